@@ -146,7 +146,8 @@ void check_n_plus_one(Findings& found) {
     found.fail(nodes_fail(known, "") + " N+1, and the plan does not fix that").is_preexisting =
         true;
   if (!plan.after.is_map()) return;
-  if (!before.empty()) return found.cure("all nodes pass N+1 afterwards");
+  if (!before.empty() || contains(plan.notes, "TAKEOVER_RESTORED", &plan::CodedText::code))
+    return found.cure("all nodes pass N+1 afterwards");
   // A node can fail N+1 in the middle of a step, which the check of the soft limits reports.
   const bool is_interrupted = std::ranges::any_of(plan.steps, [](const plan::Step& step) {
     const Value* rule = step.system.find("soft_limit");
@@ -157,6 +158,8 @@ void check_n_plus_one(Findings& found) {
 
 void check_soft_limits(Findings& found) {
   const std::map<std::string, std::string> words{{"n_plus_one", "N+1"},
+                                                 {"secondary_memory", "N+1"},
+                                                 {"memory_unallocated", "free memory"},
                                                  {"exclusion_tag", "exclusion tags"},
                                                  {"cpu_ratio", "the vCPU ratio"},
                                                  {"spindle_ratio", "the spindle ratio"}};

@@ -11,6 +11,7 @@
 #include "ballast/plan/estimate.hpp"
 
 #include "core/terminal_layout.hpp"
+#include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/options.hpp"
 #include "tools/ganeti_tools.hpp"
 
@@ -125,8 +126,8 @@ Exit deliver(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
   warn_of_unfinished_drain(snapshot.cluster, report.result().state, part, settings, output);
   // find_plan has replayed the steps. Files such as --save-plan are written before the first job.
   const Exit planned = deliver_plan(
-      snapshot, part, settings, settings.balance.ignore_soft_errors, [&] { return report.plan(); },
-      output);
+      snapshot, part, settings, is_forced(snapshot.cluster, settings),
+      [&] { return report.plan(); }, output);
   if (!settings.execute || !settings.source.luxi_socket || !may_execute(planned, settings))
     return planned;
   // An empty plan is executed too: after a failed copy, nothing is left to move, but a mirror is
@@ -160,7 +161,8 @@ Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
     if (!has_preamble(settings) && !broken.empty()) output.say("\n" + broken);
     return ballast::cli::kDone;
   }
-  if (!wish.has_other_aim() && broken.empty() && initial.is_good_enough(settings.balance)) {
+  if (!wish.has_other_aim() && !cluster.is_recovering && broken.empty() &&
+      initial.is_good_enough(settings.balance)) {
     output.say(initial.nothing_to_do(settings.balance));
     return deliver(snapshot, part,
                    BalanceReport(snapshot, part, initial.unchanged(snapshot), settings), settings,
@@ -188,6 +190,7 @@ std::string too_many_aims(const HbalSettings& settings, const SearchWish& wish) 
   if (settings.tool.explained_instance) aims.emplace_back("--explain");
   if (wish.room) aims.emplace_back("--make-room");
   if (wish.only_storage) aims.emplace_back("--only-storage");
+  if (wish.recover) aims.emplace_back("--recover");
   if (wish.repair) aims.emplace_back("--repair");
   if (!wish.only_above.empty()) aims.emplace_back("--only-above");
   if (wish.asks_for_search()) aims.emplace_back(wish.minimized ? "--minimize" : "--search");
@@ -202,10 +205,11 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   auto started = start_tool(frame(), hbal_table, invocation, streams, hbal_search_table(wish));
   if (!started) return started.error();
   if (wish.is_wanted || wish.has_other_aim()) started->settings.load.counts_once = true;
+  const bool recovers = wish.recover || wish.minimized;
+  started->settings.load.recovers = recovers;
   if (!started->settings.tool.by_dependencies) {
-    started->settings.tool.by_dependencies = wish.minimized.has_value();
-    started->settings.output.parallel =
-        wish.minimized ? kDefaultParallelCopies : plan::kAllTransfers;
+    started->settings.tool.by_dependencies = recovers;
+    started->settings.output.parallel = recovers ? kDefaultParallelCopies : plan::kAllTransfers;
   }
   const HbalSettings& settings = started->settings;
   Output& output = started->output;
@@ -228,6 +232,11 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
     return presented.error();
   const auto part = choose_group(*snapshot, settings.group, output);
   if (!part) return part.error();
+  // Even without a crashed node, -X must not report success while an instance is down.
+  snapshot->cluster.is_recovering |= wish.recover;
+  // The output of htools has no times.
+  if (settings.tool.by_dependencies || !repeats_htools(settings, snapshot->cluster))
+    measure_copy_rates(*snapshot, settings);
   return balance_group(*snapshot, *part, settings, wish, output);
 }
 

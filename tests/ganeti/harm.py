@@ -112,7 +112,7 @@ def harm_of(cluster, plan, may_make_room):
                     yield f"step {step['n']} copies while an instance that fits is down"
         for primary, secondary in places_of(step):
             if primary == guest.primary:
-                seconds += 30 + math.ceil(guest.disk / 60)
+                seconds += 30 + math.ceil(guest.disk / 40)
                 if primary == cluster.crashed:
                     yield f"step {step['n']} copies from the crashed node"
             else:

@@ -53,12 +53,16 @@ class Questions:
         return self.rows("affected_instances", "hcheck", *(source or self.source), *(f"--what-if={loss}" for loss in losses))
 
     def losses(self):
-        """After a failure pins alone are asked."""
+        """After a failure, the rules hold as in a recovery; recovery.py compares the two."""
         if self.affected("location=rack:r1") != self.affected("node=n1", "node=n2"):
             yield "a rack is not its nodes"
         for loss in ["node=n1", "location=rack:r1", "group=default", *(["unit=sharedfile/pool@n1"] if "units" in self.cell else [])]:
             rows = self.affected(loss)
-            if self.rule.name != "pin":
+            if self.rule.name in ("apart", "together", "reserve"):
+                for row, bare in zip(rows, self.affected(loss, source=["-t", "bare.data"]), strict=True):
+                    if row["fate"] != bare["fate"] and not re.search(self.rule.told, row["reason"]):
+                        yield f"{loss}: the fate of {row['name']} changes, but its reason does not name the rule: {row['reason']}"
+            elif self.rule.name != "pin":
                 if not rows or rows != self.affected(loss, source=["-t", "bare.data"]):
                     yield f"{loss}: the rule changes who runs where"
             elif [row["runs_on"] for row in rows if row["name"] == "s1"] not in ([None], ["n2"]):

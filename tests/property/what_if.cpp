@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What-if questions on random clusters. For one node the answer agrees with the global N+1 check;
-// for any loss nothing runs on what is lost, and what is untouched is not mentioned.
+// What-if questions on random clusters. If the global N+1 check of htools can evacuate a node, no
+// instance is stuck without it; ganeti/recovery.py compares both answers with an exact packing.
+// For any loss nothing runs on what is lost, and what is untouched is not mentioned.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -35,14 +36,10 @@ std::string disagreement(const Snapshot& snapshot, std::size_t& asked) {
   for (const Part& part : parts_of(cluster, snapshot.state)) {
     EvacuationCheck check(cluster, snapshot.state, part.nodes);
     for (const NodeId node : part.nodes) {
-      const Evacuation expected = check.can_evacuate(node);
-      if (expected == Evacuation::ReferenceWouldDie) continue;
+      if (check.can_evacuate(node) != Evacuation::Possible) continue;
       const WhatIf answer = what_if(cluster, snapshot.state, {{node}, {}});
-      const bool is_possible =
-          std::none_of(answer.affected.begin(), answer.affected.end(), finds_no_place);
-      if (is_possible != (expected == Evacuation::Possible))
-        return fmt::format("node {}: the N+1 check says {}", cluster[node].name,
-                           expected == Evacuation::Possible);
+      if (std::any_of(answer.affected.begin(), answer.affected.end(), finds_no_place))
+        return fmt::format("node {}: the N+1 check can evacuate it", cluster[node].name);
       ++asked;
     }
   }

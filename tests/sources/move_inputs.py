@@ -7,7 +7,7 @@ import re
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
-from fake_master import FakeMaster
+from fake_master import FakeMaster, JobFailure
 from master_test import MasterTest, main
 
 RESTARTS = {"be/always_failover": True}
@@ -137,12 +137,14 @@ class Parameters(InputTest):
         return re.findall(r"\|((?:resync-rate|migration_bandwidth|software_version)=[^|\n]*)", (self.work / "out.original").read_text())
 
     def test_rates_are_inherited_by_key(self):
-        for hypervisor, own, bandwidth, resync in (("kvm", {}, 250, 61440), ("xen-pvm", {"metavg": "ssd"}, 0, 61440),
-                                                   ("kvm", {"resync-rate": 2048}, 250, 2048),
-                                                   ("kvm", {"resync-rate": 2048, "dynamic-resync": True}, 250, 90000),
-                                                   ("kvm", {"disk-custom": "--c-fill-target 1M  --c-max-rate=200M"}, 250, 204800),
-                                                   ("kvm", {"disk-custom": "--c-max-rate 4096 --c-plan-ahead 0"}, 250, 61440),
-                                                   ("kvm", {"disk-custom": "--c-max-rate"}, 250, 61440)):
+        wide, fixed = {"net-custom": "--max-buffers 36k"}, {"disk-custom": "--c-plan-ahead 0"}
+        for hypervisor, own, bandwidth, resync in (("kvm", {}, 250, 40960), ("xen-pvm", {"metavg": "ssd"}, 0, 40960),
+                                                   ("kvm", {"resync-rate": 2048, **fixed}, 250, 2048),
+                                                   ("kvm", {"resync-rate": 614400, "net-custom": "--max-buffers=8000", **fixed}, 250, 160000),
+                                                   ("kvm", {"resync-rate": 2048, "dynamic-resync": True, **wide}, 250, 90000),
+                                                   ("kvm", {"disk-custom": "--c-fill-target 1M  --c-max-rate=200M", **wide}, 250, 204800),
+                                                   ("kvm", {"disk-custom": "--c-max-rate 4096 --c-plan-ahead 0", **wide}, 250, 61440),
+                                                   ("kvm", {"disk-custom": "--c-max-rate", **wide}, 250, 102400)):
             master = draining(hypervisor)
             master.hvparams["kvm"]["migration_bandwidth"] = 250
             master.drbd["c-max-rate"] = 90000
@@ -159,9 +161,10 @@ class Parameters(InputTest):
         self.assertIn("unless it has always_failover", self.summary("-E", master=master))
 
     def test_bad_value_in_a_file(self):
-        self.succeed("hscan", "--storage", master=draining())
+        self.succeed("hscan", "--storage", master=draining(status="ERROR_nodeoffline", admin_state="down", **{"be/minmem": 512}))
         text = (self.work / "LOCAL.data").read_text()
-        for good, bad in (("migration=live", "migration=warm"), ("resync-rate=61440", "resync-rate=0"),
+        for good, bad in (("migration=live", "migration=warm"), ("resync-rate=40960", "resync-rate=0"),
+                          ("minmem=512", "minmem=1g"), ("admin_state=down", "admin_state=off"),
                           ("migration_bandwidth=0", "migration_bandwidth=1g")):
             with self.subTest(bad):
                 (self.work / "bad.data").write_text(text.replace(good, bad, 1))
@@ -169,6 +172,12 @@ class Parameters(InputTest):
                 done = self.run_tool("hbal", "-t", "bad.data")
                 self.assertEqual(done.returncode, 1)
                 self.assertIn(f"bad.data:{len(before)}:{len(before[-1]) + 1}: {bad.split('=')[0]} is", done.stderr)
+
+    def test_lists_may_end_in_a_semicolon(self):
+        self.succeed("hscan", "--storage", master=draining())
+        text, count = re.subn(r"(,(?:drbd8|lvm-vg),[^|\n]*)", r"\1;", (self.work / "LOCAL.data").read_text())
+        (self.work / "ended.data").write_text(text)
+        self.assertEqual((count, self.summary("-t", "ended.data")), (5, self.summary("-t", "LOCAL.data")))
 
     def test_saved_free_memory_follows_the_moves(self):
         for words in (["--format=text"], ["--minimize=time"]):
@@ -178,6 +187,88 @@ class Parameters(InputTest):
                 rows = [line.split("|") for line in (self.work / "out.balanced").read_text().split("\n\n")[1].splitlines()]
                 self.assertNotEqual(master.places(), piled().places())
                 self.assertEqual({row[0]: int(row[3]) for row in rows}, {name: master.node_row(name)["mfree"] for name in master.nodes})
+
+
+class Recovery(InputTest):
+    @staticmethod
+    def crashed():
+        """n3 is down. db starts on n1 only after web has left it."""
+        master = empty()
+        for name, nodes, memory in (("db", ["n3", "n1"], 30000), ("dns", ["n3", "n2"], 1000), ("web", ["n1", "n2"], 20000)):
+            master.add(name, "drbd", nodes, [(1024, "xenvg")], memory=memory)
+        master.add("base", "plain", ["n1"], [(1024, "xenvg")], memory=20000)
+        master.nodes["n3"]["offline"] = True
+        return master
+
+    def test_every_source_says_what_starts(self):
+        master = empty(nodes=2)
+        master.add("base", "rbd", ["n1"], [(1024, "pool")], memory=55000)
+        for name, template, memory, fields in (("retired", "rbd", 4000, {"admin_state": "down"}), ("wiki", "rbd", 8000, {"be/minmem": 2000}),
+                                               ("router", "diskless", 4000, {"be/auto_balance": False})):
+            master.add(name, template, ["n2"], [(1024, "pool")] * (template == "rbd"), memory=memory)
+            master.instances[name]["fields"].update(fields, status="ERROR_nodeoffline")
+        master.nodes["n2"]["offline"] = True
+        for words, live in self.sources(master):
+            with self.subTest(words=words):
+                plan = json.loads(self.succeed("hbal", "--recover", "--json", "--save-plan=plan.json", *words, master=live).stdout)
+                self.assertEqual([step["subject"]["name"] for step in plan["steps"]], ["router", "wiki", "retired"])
+                self.succeed("hplan", "check", "plan.json", *words, master=live)
+
+    def test_failed_job_stops_only_its_dependents(self):
+        for refused, left in ((None, []), ("dns", ["dns"]), ("web", ["db"]), ("db", ["db"])):
+            for words in (["--recover"], ["--minimize=time", "--search-steps=1000"]):
+                with self.subTest(refused, words=words):
+                    master = self.crashed()
+                    master.rejected = {refused: "a bridge is missing"} if refused else {}
+                    done = self.run_tool("hbal", "-X", *words, master=master)
+                    self.assertEqual([name for name, nodes in master.places().items() if "n3" in nodes], left)
+                    self.assertEqual((done.returncode, re.findall(r"(\w+) is still down: ", done.stderr)), (len(left), left))
+                    self.assertEqual("The final check passed" in done.stdout, not left)
+
+    def test_instance_that_moves_but_does_not_start_gets_its_mirror(self):
+        master = self.crashed()
+        def migrate(opcode):
+            FakeMaster.op_instance_migrate(master, opcode)
+            if opcode["instance_name"] == "dns":
+                master.instances["dns"]["fields"]["status"] = "ERROR_down"
+                raise JobFailure("Could not start instance", "OpExecError")
+        master.op_instance_migrate = migrate
+        for reason in ("Could not start instance", "gnt-instance startup"):
+            done = self.run_tool("hbal", "--recover", "-X", master=master)
+            self.assertEqual((done.returncode, master.places()["dns"], master.places()["db"]), (1, ["n2", "n1"], ["n1", "n2"]))
+            self.assertRegex(done.stderr, f"dns is still down: .*{reason}")
+
+    def test_instance_that_cannot_move_fails_the_run(self):
+        master = self.crashed()
+        master.add("scratch", "plain", ["n3"], [(1024, "xenvg")])
+        self.assertEqual(self.run_tool("hbal", "--recover", "--fail-on=danger", master=master).returncode, 3)
+        done = self.run_tool("hbal", "--recover", "-X", master=master)
+        self.assertEqual((done.returncode, done.stderr.splitlines()[-1]), (1, "  scratch stays down on n3: its disks are only on that node"))
+
+
+class Rates(InputTest):
+    START = (1000, " - INFO: Waiting for instance wiki to sync disks")
+
+    def test_finished_jobs_give_the_rate(self):
+        master = draining()
+        for seconds in (5, 64, 128, 1024):
+            job = master.run_job([{"OP_ID": "OP_INSTANCE_REPLACE_DISKS", "instance_name": "wiki", "remote_node": "n2"}])
+            master.logs[job] = [self.START, (1000 + seconds, " - INFO: Instance wiki's disks are in sync")]
+        self.assertIn("disk copies at 8.0 MiB/s, as measured in 3 finished copy jobs", self.summary("-E", master=master))
+        self.assertEqual(json.loads(self.succeed("hbal", "-E", "--json", master=master).stdout)["steps"][0]["ganeti"]["copy_seconds"], 128)
+        self.assertNotIn("as measured", self.summary("-E", "--rate=5", master=master))
+
+    def test_running_copy_updates_the_time(self):
+        master = draining()
+        for one in master.instances.values():
+            one["disks"] = [(102400, "xenvg")]
+        def poll():
+            if len(master.jobs) in master.logs:
+                return None
+            master.logs[len(master.jobs)] = [self.START, (1360, " - INFO: - device disk/0:  2.00% done, 9m 3s remaining (estimated)")]
+            return "running"
+        master.on_poll = poll
+        self.assertRegex(self.succeed("hbal", "-E", "-X", "--parallel=1", master=master).stdout, r"0 of 2 steps done, about 9 h")
 
 
 class Recheck(InputTest):

@@ -36,6 +36,7 @@ class FakeMaster:
         self.groups = {"uuid-a": {"name": "default", "diskparams": {}}}
         self.sets, self.jobs = [], {}  # the job sets as submitted; [status, results] by job ID
         self.opcodes = {}  # by job ID
+        self.logs = {}  # by job ID: (seconds, text) of its last opcode
         self.on_submit = self.on_poll = self.on_read = lambda: None
         self.rejected = {}  # instance or node name -> error message of its jobs
 
@@ -87,6 +88,7 @@ class FakeMaster:
         opcodes = self.opcodes[number]
         subjects = [opcode.get("instance_name") or opcode.get("node_name") for opcode in opcodes]
         return {"id": number, "status": self.jobs[number][0], "opresult": self.jobs[number][1], "ops": opcodes,
+                "oplog": [[[0, [seconds, 0], "message", text] for seconds, text in self.logs.get(number, [])]],
                 "summary": [opcode["OP_ID"][3:] + (f"({subject})" if subject else "") for opcode, subject in zip(opcodes, subjects, strict=True)]}
 
     def device_status(self, name, node):

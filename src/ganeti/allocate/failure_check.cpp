@@ -161,6 +161,11 @@ NewHome FailureSteps::recreate(InstanceId id, std::span<const NodeId> targets) {
   });
 }
 
+NodeId FailureSteps::force(InstanceId id, Move move) {
+  work_ += 2 * kMoveWork + (move.target.is_none() ? 0 : std::ssize(state().nodes));
+  return make(id, *evaluate_unchecked(rescue_.cluster, state(), id, move));
+}
+
 void FailureSteps::undo(TrialState::Mark mark) {
   std::vector<NodeId> restored;
   trial_.back_to(mark, [&](NodeId node) { restored.push_back(node); });
@@ -189,11 +194,10 @@ std::vector<NodeId> FailureSteps::screened(InstanceId id, std::span<const NodeId
   const Cluster& cluster = rescue_.cluster;
   if (targets.size() < kLeastScreened || !scope_ || !simulator_.has_scores()) return {};
   std::vector<NodeId> allowed(targets.begin(), targets.end());
-  if (!is_restart || !cluster.rules.empty()) {
+  if (!is_restart) {
     const InstanceRef ref = ref_of(id);
     std::erase_if(allowed, [&](NodeId node) {
-      return rescue_.pin_against(ref, node) ||
-             (!is_restart && check_policy(cluster, node, cluster[id]));
+      return rescue_.pin_against(ref, node) || check_policy(cluster, node, cluster[id]);
     });
   }
   return simulator_.promising_targets(id, is_restart, *scope_, allowed);
@@ -217,10 +221,7 @@ namespace {
 using Attempt = tl::expected<MoveEffect, Refusal>;
 
 Attempt moved_by(const Rescue& rescue, const InstanceRef& ref, Move move) {
-  Attempt effect = evaluate_on(rescue.cluster, rescue.nodes, ref, move, Checks::Hard);
-  if (!effect) return effect;
-  if (auto no = rescue.pin_against(ref, effect->placement.primary)) return tl::unexpected(*no);
-  return effect;
+  return evaluate_on(rescue.cluster, rescue.nodes, ref, move, Checks::Hard);
 }
 
 tl::expected<NodeState, Refusal> made_on(const Rescue& rescue, const InstanceRef& ref,

@@ -16,7 +16,7 @@
 namespace ballast::ganeti {
 
 // Where one instance of a failed node goes, with hard rules only: Ganeti knows no reserves then.
-// Every exact test of group N+1 and every what-if asks here, whatever holds its nodes.
+// This is the global N+1 check of htools, whose answers hail, hspace and hcheck must repeat.
 // FailureSimulator answers without asking, and must change with these rules.
 
 /// What becomes of the nodes, or one refusal for each node that was tried, in that order.
@@ -26,8 +26,8 @@ using Rescued = tl::expected<MoveEffect, std::vector<Refusal>>;
 struct Rescue {
   const Cluster& cluster;
   const NodeStates& nodes;
-  /// Nothing starts where a rule of administrators does not let it run. Ganeti itself knows no such
-  /// rule, so its own N+1 check does not ask.
+  /// Nothing is recreated where a rule of administrators does not let it run. Ganeti itself knows
+  /// no such rule, so its own N+1 check does not ask.
   bool keeps_pins = false;
 
   /// The rule that keeps the instance from running on the node, if `keeps_pins` is set.
@@ -78,6 +78,8 @@ class FailureSteps {
   NewHome fail_over(InstanceId id);
   NewHome restart(InstanceId id, std::span<const NodeId> targets);
   NewHome recreate(InstanceId id, std::span<const NodeId> targets);
+  /// Makes a move of find_restarts(), and returns the new primary node.
+  NodeId force(InstanceId id, Move move);
   /// Puts back everything since this mark of trial().
   void undo(TrialState::Mark mark = 0);
 
@@ -170,7 +172,7 @@ namespace ballast::ganeti {
 
 // The short form of what_if(), for searches that ask about many losses.
 
-/// Whether what_if() leaves no instance down. `steps` must keep pins and start at `state`, and it
+/// Whether what_if() leaves no instance down. `steps` must start at `state`, and it
 /// is left there.
 bool keeps_all_running(const Cluster& cluster, const State& state, const Loss& loss,
                        FailureSteps& steps);

@@ -259,7 +259,7 @@ std::vector<DownTogether> nodes_down_together_within(const Cluster& cluster, con
                                                      std::size_t most_tries,
                                                      std::int64_t most_work) {
   std::vector<DownTogether> all;
-  FailureSteps steps(cluster, state, true);
+  FailureSteps steps(cluster, state);
   const std::vector<Part> parts = parts_of(cluster, state);
   auto nodes_left = std::ranges::count(cluster.nodes, false, &Node::is_offline);
   for (const Part& part : parts) {

@@ -3,7 +3,6 @@
 #include "ballast/ganeti/allocate/what_if.hpp"
 
 #include <algorithm>
-#include <cassert>
 #include <map>
 #include <utility>
 
@@ -13,6 +12,7 @@
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ganeti/allocate/failure_check.hpp"
+#include "ganeti/allocate/restarts.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -69,15 +69,16 @@ class Failure {
       : cluster_(cluster), before_(state), damage_(cluster, loss), steps_(steps) {}
 
   bool keeps_all_running() {
-    for (const NodeId node : node_ids(cluster_)) {
-      leave(node);
-      if (is_any_down_) return false;
-    }
-    return true;
+    return std::ranges::all_of(hit_by_group(),
+                               [&](const auto& hit) { return restart(hit.second, true).empty(); });
   }
 
   WhatIf run() {
-    for (const NodeId node : node_ids(cluster_)) leave(node);
+    std::vector<InstanceId> left;
+    for (const auto& [group, hit] : hit_by_group()) append_all(left, restart(hit));
+    std::ranges::stable_sort(
+        left, {}, [&](InstanceId id) { return std::pair(is_local(id), -cluster_[id].memory_mib); });
+    for (const InstanceId id : left) is_local(id) ? recreate(id) : note_stuck(id);
     note_lost_mirrors();
     std::sort(result_.affected.begin(), result_.affected.end(),
               [](const Affected& a, const Affected& b) { return a.instance < b.instance; });
@@ -86,39 +87,17 @@ class Failure {
   }
 
  private:
-  /// The steps of empty_by(). None stops it, because every instance needs a fate.
-  struct Departure {
-    Failure& failure;
-    NodeId node;
-    std::vector<NodeId> targets{};
+  [[nodiscard]] bool is_local(InstanceId id) const {
+    return mirroring_of(cluster_[id].disk_template) == Mirroring::None;
+  }
 
-    [[nodiscard]] bool fail_over(InstanceId id) const {
-      failure.fail_over(id);
-      return false;
+  [[nodiscard]] std::map<GroupId, std::vector<InstanceId>> hit_by_group() const {
+    std::map<GroupId, std::vector<InstanceId>> hit;
+    for (const NodeId node : node_ids(cluster_)) {
+      if (!damage_.is_gone(node) && !damage_.has_lost_units()) continue;
+      for (const InstanceId id : hit_primaries(node)) hit[cluster_[node].group].push_back(id);
     }
-    bool surely_take(const std::vector<InstanceId>& /*shared*/,
-                     const std::vector<InstanceId>& /*fixed*/) {
-      targets = failure.targets_of(node);
-      assert(!contains(targets, node));
-      failure.steps_.score_on(failure.scored_nodes(node, targets));
-      return false;
-    }
-    [[nodiscard]] bool restart(InstanceId id) const {
-      failure.restart(id, targets);
-      return false;
-    }
-    [[nodiscard]] bool recreate(InstanceId id) const {
-      failure.recreate(id, targets);
-      return false;
-    }
-  };
-
-  void leave(NodeId node) {
-    if (!damage_.is_gone(node) && !damage_.has_lost_units()) return;
-    Departure departure{*this, node};
-    empty_by(departure, residents_of(hit_primaries(node), [&](InstanceId id) -> const Instance& {
-               return cluster_[id];
-             }));
+    return hit;
   }
 
   /// Each once, though an allocator request attaches it twice.
@@ -131,32 +110,60 @@ class Failure {
     return hit;
   }
 
-  void fail_over(InstanceId id) {
-    const NodeId secondary = before_[id].secondary;
-    if (secondary.is_none() || damage_.is_hit(cluster_[id], secondary))
-      return note(id, Fate::Lost, NodeId(), {});
-    wanted_[secondary] += memory_of(id);
-    if (cluster_[secondary].is_offline) {
-      const Refusal offline{FailReason::Internal, Rule::TargetOffline, secondary, -1, {}, 0, 0};
-      return note(id, Fate::Stuck, NodeId(), {offline});
+  /// Starts the instances of one group, and returns those that stay down.
+  std::vector<InstanceId> restart(std::vector<InstanceId> hit, bool needs_all = false) {
+    std::vector<NodeId> hosts;
+    if (!std::ranges::all_of(
+            hit, [&](InstanceId id) { return has_secondary(cluster_[id].disk_template); }))
+      hosts = targets_of(before_[hit.front()].primary);
+    const auto is_intact = [&](InstanceId id, NodeId node) {
+      return !damage_.is_hit(cluster_[id], node);
+    };
+    const Outage outage{.down = hit, .hosts = hosts, .may_use = is_intact, .needs_all = needs_all};
+    for (const auto& [id, move] : find_restarts(cluster_, steps_.state(), outage)) {
+      if (std::erase(hit, id) == 0) continue;
+      const NodeId host = steps_.force(id, move);
+      wanted_[host] += memory_of(id);
+      note(id, move.kind == MoveKind::Failover ? Fate::FailsOver : Fate::Restarts, host, {});
     }
-    note(id, steps_.fail_over(id), Fate::FailsOver, Fate::Stuck);
+    return hit;
   }
 
-  void restart(InstanceId id, const std::vector<NodeId>& targets) {
-    const std::vector<NodeId> usable = usable_for(id, targets);
-    const bool is_pool_gone = usable.empty() && !targets.empty();
-    note(id, steps_.restart(id, usable), Fate::Restarts, is_pool_gone ? Fate::Lost : Fate::Stuck);
+  void note_stuck(InstanceId id) {
+    const Placement& at = before_[id];
+    std::vector<NodeId> hosts = usable_for(id);
+    bool is_lost =
+        hosts.empty() && targets_of(at.primary).size() > (damage_.is_up(at.primary) ? 1U : 0U);
+    if (has_secondary(cluster_[id].disk_template)) {
+      hosts = {at.secondary};
+      is_lost = at.secondary.is_none() || damage_.is_hit(cluster_[id], at.secondary);
+      if (!is_lost) wanted_[at.secondary] += memory_of(id);
+    }
+    if (is_lost) return note(id, Fate::Lost, NodeId(), {});
+    std::vector<Refusal> refusals;
+    for (const NodeId host : hosts) {
+      const Move move = failover_to(cluster_[id], host);
+      if (cluster_[host].is_offline) {
+        refusals.push_back(refusal(FailReason::Internal, Rule::TargetOffline, host, 0, 0));
+      } else if (const auto effect = evaluate(cluster_, steps_.state(), id, move, true); !effect) {
+        refusals.push_back(effect.error());
+      }
+    }
+    note(id, Fate::Stuck, NodeId(), std::move(refusals));
   }
 
-  void recreate(InstanceId id, const std::vector<NodeId>& targets) {
-    note(id, steps_.recreate(id, usable_for(id, targets)), Fate::Recreatable, Fate::Lost);
+  void recreate(InstanceId id) {
+    const NodeId from = before_[id].primary;
+    steps_.score_on(scored_nodes(from, targets_of(from)));
+    NewHome home = steps_.recreate(id, usable_for(id));
+    if (!home) return note(id, Fate::Lost, NodeId(), std::move(home.error()));
+    wanted_[*home] += memory_of(id);
+    note(id, Fate::Recreatable, *home, {});
   }
 
-  [[nodiscard]] std::vector<NodeId> usable_for(InstanceId id, std::vector<NodeId> targets) const {
-    if (!damage_.has_lost_units()) return targets;
-    std::erase_if(targets, [&](NodeId node) { return damage_.is_hit(cluster_[id], node); });
-    return targets;
+  [[nodiscard]] std::vector<NodeId> usable_for(InstanceId id) const {
+    return filtered(targets_of(before_[id].primary),
+                    [&](NodeId node) { return !damage_.is_hit(cluster_[id], node); });
   }
 
   /// Online nodes of the group; where none of the group is left, of the other groups that take new
@@ -165,7 +172,7 @@ class Failure {
     std::vector<NodeId> inside;
     std::vector<NodeId> outside;
     for (const NodeId node : node_ids(cluster_)) {
-      if (node == from || !damage_.is_up(node)) continue;
+      if (!damage_.is_up(node)) continue;
       const GroupId group = cluster_[node].group;
       if (group == cluster_[from].group)
         inside.push_back(node);
@@ -215,14 +222,7 @@ class Failure {
     return cluster_[id].uses_memory() ? cluster_[id].memory_mib : 0;
   }
 
-  void note(InstanceId id, NewHome home, Fate success, Fate failure) {
-    if (home && success != Fate::FailsOver) wanted_[*home] += memory_of(id);
-    if (home) return note(id, success, *home, {});
-    note(id, failure, NodeId(), std::move(home.error()));
-  }
-
   void note(InstanceId id, Fate fate, NodeId now, std::vector<Refusal> refusals) {
-    is_any_down_ = is_any_down_ || is_down(fate);
     result_.affected.push_back({id, fate, before_[id], now, std::move(refusals)});
   }
 
@@ -230,7 +230,6 @@ class Failure {
   const State& before_;
   Damage damage_;
   FailureSteps& steps_;
-  bool is_any_down_ = false;
   std::map<NodeId, std::int64_t> wanted_;
   WhatIf result_;
 };

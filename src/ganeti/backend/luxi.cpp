@@ -100,7 +100,7 @@ namespace {
 
 using json::Value;
 
-// Each list ends with the fields that htools does not ask for: "storage", the last two of an
+// Each list ends with the fields that htools does not ask for: "storage", the last four of an
 // instance, and "diskparams".
 constexpr std::array<std::string_view, 19> kNodeFields{
     "name",       "mtotal",     "mnode",
@@ -111,11 +111,11 @@ constexpr std::array<std::string_view, 19> kNodeFields{
     "sptotal",    "spfree",     "ndp/cpu_speed",
     "storage"};
 
-constexpr std::array<std::string_view, 16> kInstanceFields{
-    "name",           "disk_usage", "be/memory",     "be/vcpus",        "status",
-    "pnode",          "snodes",     "tags",          "be/auto_balance", "disk_template",
-    "be/spindle_use", "disk.sizes", "disk.spindles", "forthcoming",     "be/always_failover",
-    "hypervisor"};
+constexpr std::array<std::string_view, 18> kInstanceFields{
+    "name",           "disk_usage",  "be/memory",     "be/vcpus",        "status",
+    "pnode",          "snodes",      "tags",          "be/auto_balance", "disk_template",
+    "be/spindle_use", "disk.sizes",  "disk.spindles", "forthcoming",     "be/always_failover",
+    "hypervisor",     "admin_state", "be/minmem"};
 
 constexpr std::array<std::string_view, 6> kGroupFields{"uuid",    "name", "alloc_policy",
                                                        "ipolicy", "tags", "diskparams"};
@@ -166,10 +166,10 @@ struct Cells {
   }
 };
 
-/// Checks the length of a row and reads its name. A recorded response may lack the last `extra`
-/// fields.
+/// Checks the length of a row and reads its name. A recorded response may lack up to `extra`
+/// fields at its end.
 Status start_row(const Cells& cells, std::string_view what, std::size_t extra, std::string& name) {
-  if (cells.row.size() != cells.fields.size() && cells.row.size() != cells.fields.size() - extra)
+  if (cells.row.size() > cells.fields.size() || cells.row.size() < cells.fields.size() - extra)
     return fail(fmt::format("Invalid {} query result: {}", what, internal(cells.row)));
   auto found = cells.all().bare(cells.index("name"), json::to_string);
   if (!found) return fail(fmt::format("Parsing new {}: {}", what, found.error().message));
@@ -230,7 +230,7 @@ Status LuxiReader::read_node(const LuxiRow& row) {
 Status LuxiReader::read_instance(const LuxiRow& row) {
   Instance instance;
   const Cells cells{row, kInstanceFields, "Instance", instance.name};
-  if (auto status = start_row(cells, "instance", 2, instance.name); !status) return status;
+  if (auto status = start_row(cells, "instance", 4, instance.name); !status) return status;
   FieldReader data(cells);
   data.read(instance.disk_mib, "disk_usage");
   data.read(instance.memory_mib, "be/memory");
@@ -254,6 +254,7 @@ Status LuxiReader::read_instance(const LuxiRow& row) {
   data.read(instance.is_forthcoming, "forthcoming");
   if (!data) return fail(data.error());
   set_usual_takings(instance);
+  read_start_parameters(cells.if_good("admin_state"), cells.if_good("be/minmem"), instance);
   parameters_.add_instance(cells.if_good("be/always_failover"), cells.if_good("hypervisor"));
   builder_.add(std::move(instance), placement);
   return {};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The job queue and the DRBD mirrors of a master.
-#include "ballast/ganeti/backend/master.hpp"
+#include "ganeti/backend/master.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -13,11 +13,13 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/value.hpp"
 #include "ballast/ganeti/backend/luxi_client.hpp"
@@ -477,6 +479,97 @@ Result<std::vector<MirrorFault>> find_mirror_faults(const LuxiMaster& master,
   auto layout = master.layout();
   if (!layout) return fail(layout.error());
   return MirrorReader(master, std::move(*queue), std::move(*layout)).read(names, limit);
+}
+
+namespace {
+
+/// The seconds of a text such as "1h 2m 3s remaining"; 0 if it has none.
+double logged_seconds(std::string_view text) {
+  const std::map<char, double> units{{'d', 86400}, {'h', 3600}, {'m', 60}, {'s', 1}};
+  return sum_of(split(text, ' '), [&](std::string_view word) {
+    const auto count = parse_count<std::int32_t>(word.substr(0, word.size() - 1));
+    return count ? *count * lookup(units, word.back()) : 0;
+  });
+}
+
+/// An entry is [serial, [seconds, microseconds], type, text]. The texts are those of WaitForSync.
+std::optional<CopyProgress> progress_in(const ballast::Value& log) {
+  // DRBD's own estimate follows the last seconds, so it serves only until there is an average.
+  constexpr double kLeastAveragedSeconds = 60;
+  std::optional<double> start;
+  std::optional<CopyProgress> slowest;
+  double last_time = 0;
+  for (const ballast::Value& entry : lenient::elements(log)) {
+    const auto time = static_cast<double>(
+        lenient::as<std::int64_t>(lenient::element(lenient::element(entry, 1), 0)));
+    const auto text = lenient::as<std::string>(lenient::element(entry, 3));
+    if (text.ends_with("Sync devices") || text.ends_with(" to sync disks")) start = time;
+    const double elapsed = time - start.value_or(time);
+    if (text.ends_with("disks are in sync")) return CopyProgress{elapsed, 0};
+    const std::size_t end = text.find("% done, ");
+    if (end == std::string::npos) continue;
+    const std::size_t begin = text.rfind(' ', end) + 1;
+    const double done = parse_double("", text.substr(begin, end - begin)).value_or(0) / 100;
+    const double left = elapsed >= kLeastAveragedSeconds && done >= 1e-4
+                            ? elapsed * (1 - done) / done
+                            : logged_seconds(text.substr(end));
+    // The disks of an instance are reported together.
+    const bool is_new_report = time > std::exchange(last_time, time) + 1;
+    if (left > 0 && (!slowest || is_new_report || left > slowest->seconds_left))
+      slowest = {elapsed + left, left};
+  }
+  return slowest;
+}
+
+}  // namespace
+
+std::vector<std::optional<CopyProgress>> copy_progress(const LuxiMaster& master,
+                                                       const std::vector<std::int64_t>& jobs) {
+  if (jobs.empty()) return {};
+  return mapped(master.job_field(jobs, "oplog").value_or(ValueList(jobs.size())),
+                [](const ballast::Value& logs) {
+                  std::optional<CopyProgress> last;
+                  for (const ballast::Value& log : lenient::elements(logs)) {
+                    if (const auto progress = progress_in(log)) last = progress;
+                  }
+                  return last;
+                });
+}
+
+void read_copy_rates(const LuxiMaster& master, Snapshot& snapshot) {
+  constexpr std::size_t kMostJobsOfGroup = 10;
+  constexpr double kLeastSeconds = 30;  // A shorter copy mostly measures Ganeti's polling.
+  Cluster& cluster = snapshot.cluster;
+  // The master reads its archive only for a query that has the field "archived".
+  auto rows = master.rows("job", {"id", "status", "summary", "archived"});
+  if (!rows) return;
+  std::ranges::sort(*rows, std::greater{}, [](const ValueList& row) { return job_id(row[0]); });
+  std::map<GroupId, std::vector<std::int64_t>> jobs;
+  std::map<std::int64_t, std::int64_t> mib_of_job;
+  for (const ValueList& row : *rows) {
+    const auto id = job_id(row[0]);
+    if (!id || row[1] != ballast::Value("success")) continue;
+    for (const ballast::Value& summary : lenient::elements(row[2])) {
+      const auto [name, subject] = operation_of(lenient::as<std::string>(summary));
+      const auto index =
+          name == kReplaceDisks ? resolve_name(cluster.instances, subject) : std::nullopt;
+      if (!index || cluster.instances[*index].disks.empty()) continue;
+      auto& of_group = jobs[cluster[snapshot.state.placements[*index].primary].group];
+      if (of_group.size() < kMostJobsOfGroup) append_once(of_group, *id);
+      mib_of_job[*id] =
+          std::ranges::max(cluster.instances[*index].disks, {}, &Disk::size_mib).size_mib;
+    }
+  }
+  for (const auto& [group, ids] : jobs) {
+    std::vector<double>& rates = cluster.groups[group.index()].measured_mib_per_s;
+    const auto copies = copy_progress(master, ids);
+    for (std::size_t i = 0; i < ids.size(); ++i) {
+      const auto mib = static_cast<double>(mib_of_job[ids[i]]);
+      if (copies[i] && copies[i]->seconds >= kLeastSeconds && mib > 0)
+        rates.push_back(mib / copies[i]->seconds);
+    }
+    std::ranges::sort(rates);
+  }
 }
 
 }  // namespace ballast::ganeti

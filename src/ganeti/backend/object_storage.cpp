@@ -10,6 +10,7 @@
 #include "ballast/ganeti/backend/objects.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ganeti/backend/objects.hpp"
+#include "ganeti/model/ganeti_release.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -175,16 +176,23 @@ auto known_value(Convert convert, json::Value value, const Keys&... keys) {
   return known;
 }
 
-/// The value of a drbdsetup option in the disk parameter disk-custom. Rates are in KiB/s, or have a
-/// suffix.
-std::optional<std::int64_t> custom_option(std::string options, std::string_view name) {
+// These are the defaults of DRBD 8.4. It requests at most max-buffers / 2 blocks of 4 KiB every
+// 100 ms (drbd_rs_number_requests).
+constexpr std::int64_t kDrbdMaxRateKib = 102'400;
+constexpr std::int64_t kDrbdMaxBuffers = 2048;
+constexpr std::int64_t kKibPerSecondAndBuffer = 20;
+
+/// The value of a drbdsetup option in disk-custom or net-custom. `units` are its suffixes, from the
+/// one that a plain number has.
+std::optional<std::int64_t> custom_option(std::string options, std::string_view name,
+                                          std::string_view units = "kmg") {
   std::ranges::replace(options, '=', ' ');
   std::vector<std::string_view> words = split(options, ' ');
   std::erase(words, "");
   const auto found = std::ranges::find(words, name);
   if (words.end() - found < 2) return std::nullopt;
   std::string digits = lower_case(found[1]);
-  const std::size_t unit = std::string_view("kmg").find(digits.back());
+  const std::size_t unit = units.find(digits.back());
   if (unit != std::string_view::npos) digits.pop_back();
   const auto number = parse_count<std::int32_t>(digits);
   if (!number) return std::nullopt;
@@ -202,11 +210,20 @@ Migration migration_mode_of(const std::vector<std::string>& hypervisors, json::V
 
 }  // namespace
 
+void read_start_parameters(json::Value admin_state, json::Value minmem, Instance& instance) {
+  const auto status = status_of_admin_state(known_value(json::to_string, admin_state).value_or(""));
+  if (instance.is_node_reported_down() && status != InstanceStatus::Running)
+    instance.hidden_status = status;
+  const auto mib = known_value(json::to_int, minmem);
+  if (mib > 0 && mib < instance.memory_mib) instance.min_memory_mib = mib;
+}
+
 MoveParameters::Resync MoveParameters::resync_in(json::Value disk_parameters) {
   return {known_value(json::to_bool, disk_parameters, "drbd", "dynamic-resync"),
           known_value(json::to_int, disk_parameters, "drbd", "resync-rate"),
           known_value(json::to_int, disk_parameters, "drbd", "c-max-rate"),
-          known_value(json::to_string, disk_parameters, "drbd", "disk-custom")};
+          known_value(json::to_string, disk_parameters, "drbd", "disk-custom"),
+          known_value(json::to_string, disk_parameters, "drbd", "net-custom")};
 }
 
 void MoveParameters::add_group(json::Value disk_parameters) {
@@ -234,12 +251,16 @@ void MoveParameters::apply(json::Value info, Cluster& cluster) const {
     const auto filled = [&](auto member) {
       return groups_[i].*member ? groups_[i].*member : inherited.*member;
     };
-    // Without dynamic-resync, Ganeti leaves the controller of DRBD 8.4 as disk-custom sets it.
+    // Without dynamic-resync, Ganeti leaves DRBD's controller on unless disk-custom turns it off.
+    // resync-rate is then only the rate at which a copy begins.
     const std::string custom = filled(&Resync::custom).value_or("");
-    auto rate = custom_option(custom, "--c-max-rate");
-    if (!rate || custom_option(custom, "--c-plan-ahead") == 0)
-      rate = filled(&Resync::static_kib_per_s);
+    auto rate = filled(&Resync::static_kib_per_s);
+    if (rate > 0 && custom_option(custom, "--c-plan-ahead") != 0)
+      rate = custom_option(custom, "--c-max-rate").value_or(kDrbdMaxRateKib);
     if (filled(&Resync::is_dynamic) == true) rate = filled(&Resync::most_kib_per_s);
+    const auto buffers =
+        custom_option(filled(&Resync::net_custom).value_or(""), "--max-buffers", " k");
+    if (rate) rate = std::min(*rate, buffers.value_or(kDrbdMaxBuffers) * kKibPerSecondAndBuffer);
     if (rate > 0) cluster.groups[i].resync_kib_per_s = rate;
   }
 

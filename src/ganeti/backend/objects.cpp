@@ -8,6 +8,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/backend/objects.hpp"
+#include "ganeti/model/ganeti_release.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -59,8 +60,7 @@ std::vector<Disk> read_sized_disks(FieldReader<>& data) {
 InstanceStatus status_of(Value object) {
   const Value state = object.member("admin_state");
   if (state.is_missing() || !state.is(Kind::String)) return InstanceStatus::Running;
-  if (state.text_equals("down")) return InstanceStatus::AdminDown;
-  return state.text_equals("offline") ? InstanceStatus::AdminOffline : InstanceStatus::Running;
+  return status_of_admin_state(state.text()).value_or(InstanceStatus::Running);
 }
 
 Result<NodeId> read_node_name(Value value, const std::string& instance, const IndexByName& nodes) {

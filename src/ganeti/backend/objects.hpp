@@ -212,6 +212,10 @@ inline constexpr auto kInstanceInputs = std::to_array<MoveInput<Instance>>({
     {"hypervisor", "has another hypervisor", nullptr, true},
 });
 
+/// Reads whether and with how much memory a failover starts the instance. Either value may be
+/// missing. Precondition: its status and its memory are set.
+void read_start_parameters(json::Value admin_state, json::Value minmem, Instance& instance);
+
 /// Resolves the parameters that groups and instances inherit from the cluster. htools does not read
 /// them, so a value that is missing or has another type is unknown, and no error.
 class MoveParameters {
@@ -228,6 +232,7 @@ class MoveParameters {
     std::optional<std::int64_t> static_kib_per_s;
     std::optional<std::int64_t> most_kib_per_s;
     std::optional<std::string> custom;
+    std::optional<std::string> net_custom;
   };
   struct Guest {
     std::optional<bool> always_fails_over;

@@ -277,6 +277,8 @@ Status RapiReader::read_instance(Value object) {
       disks.size() == instance.disks.size()) {
     if (auto status = read_disk_units(instance, object, builder_.cluster()); !status) return status;
   }
+  read_start_parameters(object.member("admin_state"), object.member("beparams").member("minmem"),
+                        instance);
   parameters_.add_instance(object.member("beparams").member("always_failover"),
                            object.member("hypervisor"));
   builder_.add(std::move(instance), placement);

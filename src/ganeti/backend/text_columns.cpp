@@ -19,6 +19,9 @@ namespace ballast::ganeti {
 namespace {
 
 constexpr std::string_view kMigrationKey = "migration";
+constexpr std::string_view kMinmemKey = "minmem";
+constexpr std::string_view kAdminStateKey = "admin_state";
+constexpr std::array kInstanceKeys{kMigrationKey, kMinmemKey, kAdminStateKey};
 constexpr std::string_view kResyncKey = "resync-rate";
 constexpr std::string_view kBandwidthKey = "migration_bandwidth";
 constexpr std::string_view kVersionKey = "software_version";
@@ -39,12 +42,12 @@ tl::unexpected<Error> bad_parameter(const Fields& fields, Place place, std::stri
               std::move(place));
 }
 
-Status read_rate(const Fields& fields, const Place& place, std::string_view name,
-                 std::int64_t least, std::optional<std::int64_t>& rate) {
+Status read_amount(const Fields& fields, const Place& place, std::string_view name,
+                   std::int64_t least, std::optional<std::int64_t>& amount) {
   const auto text = find_parameter(fields, name);
   if (!text) return {};
-  rate = parse_count<std::int64_t>(*text);
-  if (rate >= least) return {};
+  amount = parse_count<std::int64_t>(*text);
+  if (amount >= least) return {};
   return bad_parameter(fields, place, name, *text,
                        fmt::format("a whole number of at least {}", least));
 }
@@ -57,28 +60,37 @@ std::string parameter_column(std::string_view name, const std::optional<T>& valu
 }  // namespace
 
 Status read_instance_parameters(Fields& fields, const Place& place, Instance& instance) {
-  const auto text = find_parameter(fields, kMigrationKey);
-  if (!text) return {};
-  const auto* word = std::ranges::find(kMigrationWords, *text);
-  if (word == kMigrationWords.end())
-    return bad_parameter(fields, place, kMigrationKey, *text, "live, non-live or failover");
-  instance.migration = static_cast<Migration>(word - kMigrationWords.begin());
+  if (const auto text = find_parameter(fields, kMigrationKey)) {
+    const auto* word = std::ranges::find(kMigrationWords, *text);
+    if (word == kMigrationWords.end())
+      return bad_parameter(fields, place, kMigrationKey, *text, "live, non-live or failover");
+    instance.migration = static_cast<Migration>(word - kMigrationWords.begin());
+  }
+  if (const auto text = find_parameter(fields, kAdminStateKey)) {
+    const auto status = status_of_admin_state(*text);
+    if (!status) return bad_parameter(fields, place, kAdminStateKey, *text, "up, down or offline");
+    if (instance.is_node_reported_down() && status != InstanceStatus::Running)
+      instance.hidden_status = status;
+  }
   // An instance whose disks are unknown has no column for them.
-  fields.has_rest = text->data() != fields.rest.data() + kMigrationKey.size() + 1;
-  return {};
+  const std::size_t equals = fields.rest.find('=');
+  fields.has_rest =
+      equals == std::string_view::npos || !contains(kInstanceKeys, fields.rest.substr(0, equals));
+  return read_amount(fields, place, kMinmemKey, 1, instance.min_memory_mib);
 }
 
 Status read_policy_parameters(const Fields& fields, const Place& place, Cluster& cluster,
                               Group* group) {
-  if (group != nullptr) return read_rate(fields, place, kResyncKey, 1, group->resync_kib_per_s);
+  if (group != nullptr) return read_amount(fields, place, kResyncKey, 1, group->resync_kib_per_s);
   cluster.ganeti_version = find_parameter(fields, kVersionKey).value_or("");
-  return read_rate(fields, place, kBandwidthKey, 0, cluster.migration_mib_per_s);
+  return read_amount(fields, place, kBandwidthKey, 0, cluster.migration_mib_per_s);
 }
 
 std::string ignored_parameter(const Fields& fields, ParameterLine line) {
-  constexpr std::array kAll{kMigrationKey, kResyncKey, kBandwidthKey, kVersionKey};
+  constexpr std::array kAll{kMigrationKey, kMinmemKey,    kAdminStateKey,
+                            kResyncKey,    kBandwidthKey, kVersionKey};
   std::vector<std::string_view> expected;
-  if (line == ParameterLine::Instance) expected = {kMigrationKey};
+  if (line == ParameterLine::Instance) expected.assign(kInstanceKeys.begin(), kInstanceKeys.end());
   if (line == ParameterLine::ClusterPolicy) expected = {kBandwidthKey, kVersionKey};
   if (line == ParameterLine::GroupPolicy) expected = {kResyncKey};
   bool is_escaped = false;
@@ -104,8 +116,14 @@ std::string ignored_parameter(const Fields& fields, ParameterLine line) {
 }
 
 std::string instance_parameters(const Instance& instance) {
-  if (instance.migration == Migration::Unknown) return "";
-  return parameter_column(kMigrationKey, std::optional(word_of(instance.migration)));
+  std::optional<std::string_view> migration;
+  std::optional<std::string_view> admin_state;
+  if (instance.migration != Migration::Unknown) migration = word_of(instance.migration);
+  if (instance.hidden_status)
+    admin_state = instance.hidden_status == InstanceStatus::AdminDown ? "down" : "offline";
+  return parameter_column(kMigrationKey, migration) +
+         parameter_column(kMinmemKey, instance.min_memory_mib) +
+         parameter_column(kAdminStateKey, admin_state);
 }
 
 std::string policy_parameters(const Cluster& cluster, const Group* group) {
@@ -123,7 +141,7 @@ bool has_parameters(const Cluster& cluster) {
              cluster.groups,
              [](const Group& group) { return group.resync_kib_per_s.has_value(); }) ||
          std::ranges::any_of(cluster.instances, [](const Instance& instance) {
-           return instance.migration != Migration::Unknown;
+           return !instance_parameters(instance).empty();
          });
 }
 
@@ -254,7 +272,8 @@ struct Entry {
   std::size_t offset = 0;
 };
 
-/// Entries separated by ';', fields by ','. A backslash makes the next character literal; a bare
+/// Entries separated or ended by ';', fields by ','. A backslash makes the next character literal;
+/// a bare
 /// '|' ends the column.
 class ColumnReader {
  public:
@@ -263,15 +282,14 @@ class ColumnReader {
 
   Result<std::vector<Entry>> read() {
     std::vector<Entry> entries;
-    if (column_.empty() || column_.front() == '|') return entries;
-    for (;;) {
+    while (at_ < column_.size() && column_[at_] != '|') {
       Entry entry;
       entry.offset = at_;
       if (const Status status = read_entry(entry); !status) return fail(status.error());
       entries.push_back(std::move(entry));
-      if (at_ == column_.size() || column_[at_] == '|') return entries;
-      ++at_;
+      if (column_.substr(at_).starts_with(';')) ++at_;
     }
+    return entries;
   }
 
   [[nodiscard]] tl::unexpected<Error> bad(const Entry& entry, std::size_t offset,

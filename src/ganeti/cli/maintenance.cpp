@@ -12,12 +12,12 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/allocate/what_if.hpp"
 #include "ballast/ganeti/driver/delivery.hpp"
 #include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/maintenance/squeeze.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "ganeti/driver/options.hpp"
+#include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -223,25 +223,11 @@ OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& f
 
 void warn_of_lost_redundancy(const Snapshot& before, const SqueezePlan& found, plan::Plan& plan) {
   if (found.action != SqueezeAction::Squeeze || plan.steps.empty()) return;
-  const auto strands = [](const Cluster& cluster, const State& state, NodeId node) {
-    return contains(what_if(cluster, state, {{node}, {}}).affected, Fate::Stuck, &Affected::fate);
-  };
-  std::vector<std::string> names;
-  const Part part = whole_part(found.cluster);
-  for (const NodeId id : part.nodes) {
-    if (!found.cluster[id].is_offline && strands(found.cluster, found.balance.state, id) &&
-        !strands(before.cluster, before.state, id))
-      names.push_back(found.cluster[id].name);
+  check_takeovers(before.cluster, before.state, whole_part(before.cluster), plan);
+  for (plan::Warning& warning : plan.warnings) {
+    if (warning.code == "NO_TAKEOVER")
+      warning.text += ". Raise --target-resources to keep more nodes online";
   }
-  if (names.empty()) return;
-  plan.warnings.push_back(
-      {"NO_TAKEOVER",
-       plan::Severity::Warning,
-       fmt::format("if {}{} fails after the plan, the online nodes cannot take over all its "
-                   "instances. Raise --target-resources to keep more nodes online",
-                   names.size() > 1 ? "one of " : "", listed(names)),
-       {},
-       {}});
 }
 
 namespace {

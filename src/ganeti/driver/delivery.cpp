@@ -89,10 +89,12 @@ namespace {
 
 /// A plan without steps is no good news if nodes fail N+1, so cron must still send a mail.
 std::string unfixed_failures(const plan::Plan& plan, const Output& output) {
-  const auto found = std::ranges::find(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code);
-  return found == plan.warnings.end()
-             ? ""
-             : fmt::format("{}: warning: {}\n", output.role(), found->text);
+  std::string lines;
+  for (const plan::Warning& warning : plan.warnings) {
+    if (warning.code == "NOT_N_PLUS_ONE" || warning.code == "NO_TAKEOVER_NOW")
+      lines += fmt::format("{}: warning: {}\n", output.role(), warning.text);
+  }
+  return lines;
 }
 
 /// What is written besides what is printed.

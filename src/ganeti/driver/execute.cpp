@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cassert>
 #include <cmath>
 #include <span>
@@ -22,8 +23,11 @@
 #include "ballast/ganeti/driver/load.hpp"
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/planning/move_step.hpp"
+#include "ganeti/backend/master.hpp"
+#include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/job_runner.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "ganeti/repair/recovery.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -56,6 +60,11 @@ class Execution {
                                             std::span<const BalanceStep> running);
   Status end_moves(std::span<const BalanceStep> set, const Result<std::vector<EndedJob>>& jobs);
   Status run_by_dependencies(const std::vector<BalanceStep>& steps);
+  /// Finds the steps of a recovery that depend on the one whose job has failed.
+  Status go_on_without(const std::vector<BalanceStep>& steps, std::size_t index,
+                       const EndedJob& job);
+  /// What a recovery has left undone, with the reasons.
+  [[nodiscard]] std::vector<std::string> outages() const;
   Status await_mirrors(const NameSet& instances);
   Status switch_power(const std::vector<std::string>& nodes, std::string_view command);
   Status mark_online(std::vector<std::string> nodes);
@@ -78,6 +87,10 @@ class Execution {
   NameSet syncing_;  ///< the instances whose mirrors were synchronizing before the first step
   /// What went wrong without ending the run.
   std::vector<std::string> problems_;
+  State planned_ = snapshot_.state;             ///< after all steps
+  std::map<InstanceId, std::string> setbacks_;  ///< why an instance did not move as planned
+  std::set<std::size_t> failed_;                ///< steps of run_by_dependencies()
+  std::set<std::size_t> dependents_;            ///< the steps that cannot run without them
 };
 
 namespace {
@@ -174,17 +187,91 @@ bool may_stop_before(const std::vector<BalanceStep>& steps, std::size_t index) {
   return index == 0 || steps[index - 1].move.joined <= 1;
 }
 
-/// `scale` is how much longer than in the cost model the done tasks took.
-std::string progress_line(std::vector<plan::Task> tasks, std::int64_t parallel, double now,
-                          double scale) {
-  const auto done = std::ranges::count(tasks, plan::Task::State::Done, &plan::Task::state);
-  for (plan::Task& task : tasks) {
-    task.seconds *= scale;
-    task.start -= now;
+/// The tasks of a run by dependencies, with times that follow what the jobs achieve.
+class Timetable {
+ public:
+  std::vector<plan::Task> tasks;
+
+  Timetable(const Cluster& cluster, const std::vector<BalanceStep>& steps,
+            const OutputSettings& how)
+      : tasks(move_tasks(cluster, steps, how.rate_mib)),
+        parallel_(how.parallel),
+        copy_seconds_(mapped(steps, [&](const BalanceStep& step) {
+          return static_cast<double>(
+              move_time(cluster, step.instance, step.move, step.before, how.rate_mib).copy_seconds);
+        })) {}
+
+  [[nodiscard]] double now() const {
+    return std::chrono::duration<double>(timer_.elapsed()).count();
   }
-  const std::string left = duration_text(1 + std::llround(plan::schedule(tasks, parallel)));
-  return fmt::format("{} of {} done{}\n", done, counted(tasks.size(), "step"),
-                     done < std::ssize(tasks) ? ", about " + left + " left" : "");
+  [[nodiscard]] bool copies(std::size_t i) const { return copy_seconds_[i] > 0; }
+
+  /// The time of a task that has failed or was skipped says nothing about the others.
+  void end(std::size_t i, bool has_succeeded) {
+    tasks[i].state = plan::Task::State::Done;
+    if (has_succeeded) {
+      seconds_[i] = now() - tasks[i].start;
+      ++succeeded_;
+    } else {
+      seconds_.erase(i);
+    }
+  }
+
+  /// Returns whether the report changes the remaining time by more than a tenth.
+  bool report(std::size_t i, const CopyProgress& copy) {
+    if (std::exchange(reports_[i], copy) == copy) return false;
+    const double rest = tasks[i].seconds - copy_seconds_[i] - kStepSeconds;
+    seconds_[i] = now() - tasks[i].start + copy.seconds_left + rest;
+    const double left = seconds_left();
+    return std::abs(now() + left - announced_end_) > std::max(kStepSeconds, left / 10);
+  }
+
+  std::string progress_line() {
+    const double left = seconds_left();
+    announced_end_ = now() + left;
+    const bool is_over =
+        std::ranges::count(tasks, plan::Task::State::Done, &plan::Task::state) == std::ssize(tasks);
+    return fmt::format("{} of {} done{}\n", succeeded_, counted(tasks.size(), "step"),
+                       is_over ? "" : ", about " + duration_text(1 + std::llround(left)) + " left");
+  }
+
+ private:
+  /// Copies and the steps without one are scaled separately, because quick failovers do not make
+  /// copies quick. The sums start above 0, so that one tiny disk does not decide.
+  [[nodiscard]] double seconds_left() const {
+    const auto scaled_part = [&](std::size_t i) {
+      return copies(i) ? copy_seconds_[i] : tasks[i].seconds;
+    };
+    std::array delay{0.0, 0.0};
+    std::array modelled{1.0, kStepSeconds};
+    for (const auto& [i, seconds] : seconds_) {
+      delay[copies(i) ? 1 : 0] += std::max(seconds - tasks[i].seconds, -scaled_part(i));
+      modelled[copies(i) ? 1 : 0] += scaled_part(i);
+    }
+    std::vector<plan::Task> scaled = tasks;
+    for (std::size_t i = 0; i < scaled.size(); ++i) {
+      const std::size_t kind = copies(i) ? 1 : 0;
+      scaled[i].seconds =
+          lookup(seconds_, i, tasks[i].seconds + scaled_part(i) * delay[kind] / modelled[kind]);
+      scaled[i].start -= now();
+    }
+    return plan::schedule(scaled, parallel_);
+  }
+
+  std::int64_t parallel_;
+  std::vector<double> copy_seconds_;
+  Backoff timer_;
+  std::map<std::size_t, double> seconds_;  ///< measured, or projected from a running copy
+  std::map<std::size_t, CopyProgress> reports_;
+  std::size_t succeeded_ = 0;
+  double announced_end_ = 0;
+};
+
+/// The number of steps up to the last one that leaves a crashed node.
+std::size_t recovery_length(const Cluster& cluster, const std::vector<BalanceStep>& steps) {
+  std::size_t count = steps.size();
+  while (count > 0 && !is_on_crashed_node(cluster, steps[count - 1].before)) --count;
+  return count;
 }
 
 }  // namespace
@@ -243,15 +330,20 @@ bool Execution::starts_set(bool may_stop) {
 Status Execution::move(const std::vector<BalanceStep>& steps, bool first_set_only) {
   if (steps.empty() || is_stopped_) return {};
   const Cluster& cluster = snapshot_.cluster;
+  for (const BalanceStep& step : steps) {
+    if (auto effect = evaluate_unchecked(cluster, planned_, step.instance, step.move))
+      apply(planned_, step.instance, std::move(*effect));
+  }
   tell("Checking the cluster before the first job");
   const auto faults = watch_.mirror_faults(touched_by(cluster, steps).instances);
   if (!faults) return fail(faults.error());
-  const auto skipped = steps_to_skip(snapshot_, steps, watch_.expected(), *faults,
-                                     settings_.balance.ignore_soft_errors);
+  const auto skipped =
+      steps_to_skip(snapshot_, steps, watch_.expected(), *faults, is_forced(cluster, settings_));
   for (const auto& [index, reason] : skipped) {
     const std::string& name = cluster[steps[index].instance].name;
     output_.note(fmt::format("Warning: skipping move {} ({}): {}\n", index + 1, name, reason));
     problems_.push_back(fmt::format("move {} ({}) was skipped: {}", index + 1, name, reason));
+    setbacks_.try_emplace(steps[index].instance, "its step was skipped, because " + reason);
   }
   // The output of htools, which is the default, does not show the downtime.
   for (std::size_t i = 0; i < steps.size(); ++i) {
@@ -282,22 +374,37 @@ Status Execution::move(const std::vector<BalanceStep>& steps, bool first_set_onl
 }
 
 // After an error nothing more starts, but the running jobs are followed, because they may fail too.
+// In a recovery, a failed job is no such error.
 Status Execution::run_by_dependencies(const std::vector<BalanceStep>& steps) {
-  const std::int64_t parallel = settings_.output.parallel;
-  auto tasks = move_tasks(snapshot_.cluster, steps, settings_.output.rate_mib);
-  const Backoff timer;
-  const auto now = [&] { return std::chrono::duration<double>(timer.elapsed()).count(); };
+  const Cluster& cluster = snapshot_.cluster;
+  Timetable timetable(cluster, steps, settings_.output);
+  std::vector<plan::Task>& tasks = timetable.tasks;
   std::vector<EndedJob> running;
   std::map<std::int64_t, std::size_t> step_of_job;
   std::vector<std::string> errors;
-  double measured = 1;  // seconds of the done steps
-  double modelled = 1;
+  const auto follow_copies = [&] {
+    const auto copies = [&](const EndedJob& job) { return timetable.copies(step_of_job[job.id]); };
+    const auto ids = filtered(running, copies, &EndedJob::id);
+    const auto reports = copy_progress(master_, ids);
+    for (std::size_t k = 0; k < ids.size(); ++k) {
+      if (reports[k] && timetable.report(step_of_job[ids[k]], *reports[k]) && errors.empty())
+        runner_.progress(timetable.progress_line());
+    }
+  };
   for (;;) {
-    if (errors.empty())
-      runner_.progress(progress_line(tasks, parallel, now(), measured / modelled));
+    if (errors.empty()) runner_.progress(timetable.progress_line());
+    // A skipped step ends only in its turn, so that the later steps on its nodes keep their order.
+    for (const std::size_t i : dependents_) {
+      const auto is_done = [&](std::size_t k) { return tasks[k].state == plan::Task::State::Done; };
+      if (tasks[i].state != plan::Task::State::Waiting ||
+          !std::ranges::all_of(tasks[i].predecessors, is_done))
+        continue;
+      timetable.end(i, false);
+      setbacks_.try_emplace(steps[i].instance, "its step depends on a job that failed");
+    }
     std::map<plan::Task::State, std::vector<BalanceStep>> by_state;
     for (std::size_t i = 0; i < steps.size(); ++i) by_state[tasks[i].state].push_back(steps[i]);
-    const auto ready = plan::start_tasks(tasks, parallel, [&](std::size_t i) {
+    const auto ready = plan::start_tasks(tasks, settings_.output.parallel, [&](std::size_t i) {
       return errors.empty() && starts_set(may_stop_before(steps, i));
     });
     const auto jobs = ready.empty()
@@ -310,22 +417,77 @@ Status Execution::run_by_dependencies(const std::vector<BalanceStep>& steps) {
       running.push_back((*jobs)[k]);
       step_of_job[running.back().id] = ready[k];
       runner_.progress(fmt::format("Job {} moves {}\n", running.back().id,
-                                   snapshot_.cluster[steps[ready[k]].instance].name));
-      tasks[ready[k]].start = now();
+                                   cluster[steps[ready[k]].instance].name));
+      tasks[ready[k]].start = timetable.now();
     }
     if (running.empty()) return errors.empty() ? Status() : fail(joined(errors, "\n"));
-    const auto ended = runner_.wait(running, true);
+    const auto ended = runner_.wait(running, true, follow_copies);
     if (!ended)
       return fail(joined(errors, "\n") + (errors.empty() ? "" : "\n") + ended.error().message);
     for (const EndedJob& job : *ended) {
       const std::size_t i = step_of_job.at(job.id);
-      if (const Status done = end_moves({&steps[i], 1}, std::vector{job}); !done)
-        errors.push_back(done.error().message);
-      tasks[i].state = plan::Task::State::Done;
-      measured += now() - tasks[i].start;
-      modelled += tasks[i].seconds;
+      Status done = end_moves({&steps[i], 1}, std::vector{job});
+      timetable.end(i, done.has_value());
+      if (!done && recovery_length(cluster, steps) > 0) done = go_on_without(steps, i, job);
+      if (!done) errors.push_back(done.error().message);
     }
   }
+}
+
+// Ganeti records the new node before it starts the instance or copies its disks, so a job that has
+// failed may still have moved it.
+Status Execution::go_on_without(const std::vector<BalanceStep>& steps, std::size_t index,
+                                const EndedJob& job) {
+  const Cluster& cluster = snapshot_.cluster;
+  const BalanceStep& step = steps[index];
+  const std::string why = job.has_failed()
+                              ? fmt::format("job {} failed: {}", job.id, job.outcome.message())
+                              : fmt::format("job {} left its disks out of sync", job.id);
+  setbacks_.try_emplace(step.instance, why);
+  problems_.push_back(fmt::format("{}: {}", job.subject, why));
+  runner_.progress(fmt::format("{}. The recovery continues.\n", problems_.back()));
+  const auto now = master_.layout();
+  if (!now) return fail(now.error());
+  Layout::Guest& guest = watch_.expected().instances.at(job.subject);
+  guest = lookup(now->instances, job.subject, guest);
+  const bool has_moved = guest.primary == cluster[step.after.primary].name;
+  if (!has_moved || !cluster[step.before.primary].has_crashed) failed_.insert(index);
+  for (const auto& skipped : steps_to_skip(snapshot_, steps, watch_.expected(), {}, true, failed_))
+    dependents_.insert(skipped.first);
+  // What follows the recovery was planned for the state after all of it.
+  for (std::size_t i = recovery_length(cluster, steps); i < steps.size(); ++i)
+    dependents_.insert(i);
+  return {};
+}
+
+std::vector<std::string> Execution::outages() const {
+  const Cluster& cluster = snapshot_.cluster;
+  const auto rows = master_.rows("instance", {"name", "status", "pnode"});
+  if (!rows) return {"the state of the instances cannot be read: " + rows.error().message};
+  std::map<std::string, ValueList> by_name;
+  for (const ValueList& row : *rows) {
+    if (const auto* name = row[0].get<std::string>()) by_name[*name] = row;
+  }
+  std::vector<std::string> lines;
+  for (const InstanceId id : instance_ids(cluster)) {
+    const Node& home = cluster[snapshot_.state[id].primary];
+    const auto row = by_name.find(cluster[id].name);
+    if (row == by_name.end() || !nodes_.contains(home.name)) continue;
+    const bool has_failed = row->second[1] == Value(text_of(InstanceStatus::ErrorDown));
+    const bool has_stayed =
+        is_down(cluster, id, snapshot_.state[id]) && row->second[2] == Value(home.name);
+    if (needs_recovery(cluster, id, planned_[id]) && !setbacks_.contains(id)) {
+      const Part part = part_of(cluster, planned_, home.group);
+      lines.push_back(row->first + " " +
+                      why_unrecovered(cluster, planned_, part, settings_.balance, id).text);
+    } else if (has_failed || has_stayed) {
+      const char* otherwise =
+          has_stayed ? "its step did not run" : "its node is up; try gnt-instance startup";
+      lines.push_back(
+          fmt::format("{} is still down: {}", row->first, lookup(setbacks_, id, otherwise)));
+    }
+  }
+  return lines;
 }
 
 Result<std::vector<EndedJob>> Execution::start_moves(std::span<const BalanceStep> set,
@@ -498,7 +660,8 @@ Exit Execution::end(Status status) {
   const bool is_told = runner_.has_submitted();
   if (status && is_told) tell("Checking the final placement and the mirrors");
   if (status) status = verify();
-  if (status && is_told) {
+  const auto left = snapshot_.cluster.is_recovering ? outages() : std::vector<std::string>();
+  if (status && is_told && left.empty()) {
     tell(is_stopped_ || !problems_.empty() ? "The final check passed for the jobs that ran"
                                            : "The final check passed");
   }
@@ -516,6 +679,13 @@ Exit Execution::end(Status status) {
   }
   if (is_aborted)
     output_.note(fmt::format("To plan from the current state, run {} again.\n", tool));
+  if (!left.empty()) {
+    output_.note(fmt::format("Error: {}: The recovery is not complete:\n  {}\n", tool,
+                             fmt::join(left, "\n  ")));
+    if (!failed_.empty())
+      output_.note("To plan around an instance whose job fails, add --exclude-instances NAME.\n");
+    return ballast::cli::kFailed;
+  }
   // With --detailed-exit-code, the status of the plan would say that it was carried out.
   const bool is_cut_short = is_stopped_ && settings_.output.detailed_exit_code;
   return status && problems_.empty() && !is_cut_short ? ballast::cli::kDone : ballast::cli::kFailed;

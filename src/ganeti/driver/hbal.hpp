@@ -89,14 +89,33 @@ HeldSnapshot hold(const Snapshot& snapshot, const Part& part,
 /// "Held, as an earlier plan moved it: ...", for text and plan.
 std::string held_text(const std::vector<std::string>& held);
 
-// hbal --minimize, and the warning that recommends it after a node has crashed.
+// hbal --recover and --minimize, and the warning that recommends them after a node has crashed.
+
+/// Whether the steps of a plan may exceed soft limits.
+inline bool is_forced(const Cluster& cluster, const Settings& settings) {
+  return settings.balance.ignore_soft_errors || cluster.is_recovering;
+}
+
+/// "Start 3 of 4 instances that are down, and restore 7 of 7 mirrors."
+std::string recovery_headline(const Snapshot& snapshot, const Part& part, const State& after);
+
+/// One block for each instance that is still down or without a mirror because of a crash.
+std::vector<plan::Blocked> unrecovered(const Cluster& cluster, const State& after, const Part& part,
+                                       const BalanceOptions& options);
+
+/// Adds what the plan recovers, what it does not, and which soft limits it leaves exceeded.
+void describe_recovery(const Snapshot& snapshot, const Part& part, const BalanceOptions& options,
+                       FoundPlan& found);
+
+/// Sets Group::measured_mib_per_s if the source is a master and --rate is not given.
+void measure_copy_rates(Snapshot& snapshot, const Settings& settings);
 
 /// How the plan runs, and the limits on its time and on the data of each node.
 Window window_of(const HbalSettings& settings, const SearchWish& wish);
 
-/// The steps that start the instances which are down, and then those that fix broken rules.
-BalanceResult urgent_steps(const Snapshot& snapshot, const Part& part,
-                           const HbalSettings& settings);
+/// The steps of a recovery, and then those that fix broken rules.
+BalanceResult urgent_steps(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                           bool with_mirrors);
 
 /// The steps that follow `urgent`. In `cluster`, the instances of --since cannot move.
 FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
@@ -107,7 +126,7 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
 /// The warnings about instances that stay down, or start only after a copy.
 std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,
                                            const BalanceResult& result,
-                                           const HbalSettings& settings, bool is_minimized);
+                                           const HbalSettings& settings);
 
 // hbal --make-room: the moves after which the allocator takes a new instance.
 

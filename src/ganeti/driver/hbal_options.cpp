@@ -27,7 +27,7 @@ OptionTable hbal_table(HbalSettings& s) {
       {"parallel", "hbal", kOutputHeading, InPlan::Recorded,
        field::integer(s.output.parallel, "N", {1, plan::kAllTransfers}).then([&s] { s.tool.by_dependencies = true; })
            .recorded_as([&s] { return s.tool.by_dependencies ? Value(s.output.parallel) : Value(); }),
-       "run steps by dependencies, not job sets, with N copies or live migrations at a time (with --minimize: 4)"},
+       "run steps by dependencies, not job sets, with N copies or live migrations at a time (with --minimize or --recover: 4)"},
   };
 }
 // clang-format on
@@ -150,6 +150,8 @@ OptionTable aim_table(SearchWish& w) {
        field::parsed(w.keep_seconds, "TIME", "string", set_time), "with --since: ignore plan files older than TIME (7d, 12h or seconds)"},
       {"repair", "hbal", common(kTaskHeading), InPlan::Recorded,
        field::flag(w.repair), "make only the fewest moves that fix all broken rules"},
+      {"recover", "hbal", common(kTaskHeading), InPlan::Recorded,
+       field::flag(w.recover), "after a crash: start the instances that are down, then restore the mirrors"},
       {"only-above", "hbal", kTaskHeading, InPlan::Recorded,
        field::custom("RESOURCE=SHARE%,...", "string", std::bind_front(set_thresholds, std::ref(w.only_above)))
            .as_list(ListKind::Joined).recorded_as([&w] { return to_string(w.only_above); }),
@@ -167,8 +169,8 @@ OptionTable improvement_table(SearchWish& w) {
   const auto seconds = [&w] { return w.asks_for_search() && !w.minimized ? Value(w.improve.seconds) : Value(); };
   return {
       TableRow{"minimize", "hbal", common(kTaskHeading), InPlan::Recorded,
-       field::choice(w.minimized, {{"time", Minimized::Time}, {"data", Minimized::Data}}).then(search),
-       "balance as well as the greedy plan, in the least time or with the least data"}
+       field::choice(w.minimized, {{"time", Minimized::Time}, {"data", Minimized::Data}, {"cost", Minimized::Cost}}).then(search),
+       "balance as well as the greedy plan, in the least time or with the least data; cost: copy only what is worth it"}
           // Each of these would trade the score for something else, or make the plan depend on the clock.
           .excluding({"search", "explain-bound", "move-price", "data-price", "max-steps", "max-data", "max-per-node", "never-worse", "stop-at"}),
       {"search", "hbal", common(kTaskHeading), InPlan::Recorded,

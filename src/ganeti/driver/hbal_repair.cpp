@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// `hbal --repair`, `--only-above` and `--make-room`.
+// `hbal --repair`, `--recover`, `--only-above` and `--make-room`.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
@@ -19,6 +21,8 @@
 #include "ballast/ganeti/repair/make_room.hpp"
 #include "ballast/ganeti/repair/repair.hpp"
 #include "ganeti/driver/hbal.hpp"
+#include "ganeti/planning/move_costs.hpp"
+#include "ganeti/repair/recovery.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -181,6 +185,69 @@ FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSett
   }
   found.result = std::move(mended.plan);
   return found;
+}
+
+std::string recovery_headline(const Snapshot& snapshot, const Part& part, const State& after) {
+  const Cluster& cluster = snapshot.cluster;
+  const auto faults_in = [&](const State& state) {
+    std::pair<std::size_t, std::size_t> faults;
+    for (const InstanceId id : part.instances) {
+      if (is_down(cluster, id, state[id])) ++faults.first;
+      if (has_secondary(cluster[id].disk_template) && is_on_crashed_node(cluster, state[id]))
+        ++faults.second;
+    }
+    return faults;
+  };
+  const auto [down, bare] = faults_in(snapshot.state);
+  const auto [still_down, still_bare] = faults_in(after);
+  if (down + bare == 0) {
+    return fmt::format(
+        "No instance of node group {} is down or without a mirror because of a crashed node.",
+        cluster[part.group].name);
+  }
+  return fmt::format("Start {} of {} that {} down, and restore {} of {}.", down - still_down,
+                     ballast::counted(down, "instance"), of_count(down, "is", "are"),
+                     bare - still_bare, ballast::counted(bare, "mirror"));
+}
+
+std::vector<plan::Blocked> unrecovered(const Cluster& cluster, const State& after, const Part& part,
+                                       const BalanceOptions& options) {
+  return filtered(
+      part.instances, [&](InstanceId id) { return needs_recovery(cluster, id, after[id]); },
+      [&](InstanceId id) { return why_unrecovered(cluster, after, part, options, id); });
+}
+
+void describe_recovery(const Snapshot& snapshot, const Part& part, const BalanceOptions& options,
+                       FoundPlan& found) {
+  const Cluster& cluster = snapshot.cluster;
+  const State& after = found.result.state;
+  found.remark += recovery_headline(snapshot, part, after) + "\n";
+  for (const plan::Blocked& one : unrecovered(cluster, after, part, options))
+    found.remark += fmt::format("  {} {}\n", one.subject.name, one.text);
+  std::map<std::string_view, std::vector<std::string>> exceeded;
+  for (const NodeId id : part.nodes) {
+    const Node& node = cluster[id];
+    const NodeState& now = after[id];
+    if (node.is_offline && !node.has_crashed && !(now.primaries.empty() && now.secondaries.empty()))
+      found.remark += node.alias + " still reports its memory, so it counts as drained (see -E).\n";
+    if (node.is_offline || found.result.steps.empty()) continue;
+    const auto is_low = [](const Capacity& unit) { return unit.free_mib < unit.low_water_mib; };
+    for (const auto& [limit, is_exceeded] :
+         {std::pair("N+1", now.fails_n1),
+          std::pair("the vCPU ratio", now.cpu_ratio > node.vcpu_ratio),
+          std::pair("the spindle ratio", now.inst_spindles > node.high_spindles),
+          std::pair("exclusion tags", conflicting_primaries(now) > 0),
+          std::pair("--min-disk", cluster.has_storage ? std::ranges::any_of(now.capacities, is_low)
+                                                      : now.free_disk < node.low_disk)}) {
+      if (is_exceeded) exceeded[limit].push_back(node.alias);
+    }
+  }
+  if (exceeded.empty()) return;
+  const std::string limits = joined(exceeded, "; ", [](const auto& entry) {
+    return fmt::format("{} on {}", entry.first, ballast::listed(entry.second));
+  });
+  found.notes.push_back({"LIMITS_EXCEEDED", "Soft limits exceeded afterwards: " + limits + "."});
+  found.remark += found.notes.back().text + "\n";
 }
 
 BalanceResult mended_rules(const Snapshot& snapshot, const Part& part,

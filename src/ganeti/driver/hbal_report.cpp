@@ -120,12 +120,15 @@ OrExit<void> BalanceReport::print_commands(const std::string& file, Output& outp
 
 plan::Plan BalanceReport::plan() const {
   plan::Plan plan = balance_plan(snapshot_.cluster, snapshot_.state, part_, result_, job_sets_,
-                                 settings_.balance.ignore_soft_errors);
+                                 is_forced(snapshot_.cluster, settings_));
   add_health_warnings(snapshot_, part_, settings_, plan);
-  const bool is_minimized = more_options_.find("minimize") != nullptr;
-  const auto outages = outage_warnings(snapshot_.cluster, part_, result_, settings_, is_minimized);
+  const auto outages = outage_warnings(snapshot_.cluster, part_, result_, settings_);
   plan.warnings.insert(plan.warnings.begin(), outages.begin(), outages.end());
   add_load_assumption(settings_, plan);
+  if (plan.totals.bytes > 0) {
+    const std::string rate = measured_rate(snapshot_.cluster, part_.nodes.front());
+    if (!rate.empty()) plan.assumptions.push_back({"MEASURED_RATE", rate});
+  }
   const auto stays = [&](InstanceId id) {
     return is_left_behind(snapshot_.cluster, result_.state, id);
   };
@@ -140,8 +143,13 @@ plan::Plan BalanceReport::plan() const {
   if (plan.steps.empty() && min_score > BalanceOptions{}.min_score &&
       result_.score_before - result_.lower_bound < min_score)
     plan.headline += fmt::format(" No move was tried, because of --min-score {}.", min_score);
-  if (settings_.balance.evacuation) {
+  if (more_options_.find("recover") != nullptr)
+    plan.headline = recovery_headline(snapshot_, part_, result_.state);
+  plan.blocked = unrecovered(snapshot_.cluster, result_.state, part_, settings_.balance);
+  if (settings_.balance.evacuation && more_options_.find("recover") == nullptr) {
     add_staying(plan);
+  } else if (!plan.blocked.empty()) {
+    plan.result = plan::Outcome::Blocked;
   } else {
     warn_of_staying(snapshot_.cluster, result_.state, part_, plan);
   }
@@ -236,7 +244,8 @@ Health health_of(const Snapshot& snapshot, const Part& part) {
       if (!has_nan(snapshot.cluster[id], state)) continue;
     }
     health.others.push_back(id);
-    if (policy_health(snapshot.cluster[id], state) != "Ok ()") health.violating.push_back(id);
+    if (!snapshot.cluster[id].has_crashed && policy_health(snapshot.cluster[id], state) != "Ok ()")
+      health.violating.push_back(id);
   }
   return health;
 }

@@ -21,10 +21,11 @@
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/ganeti/planning/replay.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/backend/master.hpp"
 #include "ganeti/driver/hbal.hpp"
-#include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/minimize.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "ganeti/repair/recovery.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -243,16 +244,11 @@ FoundPlan within_limits(const Snapshot& snapshot, HbalSettings settings, const S
   }
 }
 
-/// Broken rules are fixed first, whatever is held, and that counts against the limits. With
-/// --minimize, the instances that are down start even before that.
-FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& part,
-                 const HbalSettings& settings, const SearchWish& wish_as_given, Output& output) {
-  const Clock clock = started_clock(when_output_closes(settings));
+/// The plan that begins with the steps of `mended`, which count against the limits.
+FoundPlan search_after(const BalanceResult& mended, const Snapshot& snapshot, const Snapshot& held,
+                       const Part& part, const HbalSettings& settings,
+                       const SearchWish& wish_as_given, const Clock& clock, Output& output) {
   SearchWish wish = wish_as_given;
-  const auto mend = [&](const HbalSettings& how) {
-    return FoundPlan{(wish.minimized ? urgent_steps : mended_rules)(snapshot, part, how), ""};
-  };
-  const BalanceResult mended = within_limits(snapshot, settings, wish, mend).result;
   HbalSettings rest = settings;
   const auto count = static_cast<std::int64_t>(mended.steps.size());
   if (rest.balance.max_length >= 0)
@@ -284,6 +280,32 @@ FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& par
     }
   }
   return found;
+}
+
+/// A recovery and the fixes of broken rules come first, whatever is held. The search may place the
+/// new mirrors, so that no disk is copied twice, unless it then recovers less.
+FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& part,
+                 const HbalSettings& settings, const SearchWish& wish, Output& output) {
+  const Cluster& cluster = snapshot.cluster;
+  const Clock clock = started_clock(when_output_closes(settings));
+  const auto urgent = [&](bool with_mirrors) {
+    const auto mend = [&](const HbalSettings& how) {
+      return FoundPlan{urgent_steps(snapshot, part, how, with_mirrors), ""};
+    };
+    return within_limits(snapshot, settings, wish, mend).result;
+  };
+  const auto damage_of = [&](const State& state) {
+    return std::pair(
+        sum_of(part.instances, [&](InstanceId id) { return is_down(cluster, id, state[id]); }),
+        sum_of(part.instances,
+               [&](InstanceId id) { return needs_recovery(cluster, id, state[id]); }));
+  };
+  FoundPlan found =
+      search_after(urgent(false), snapshot, held, part, settings, wish, clock, output);
+  if (damage_of(found.result.state).second == 0) return found;
+  const BalanceResult whole = urgent(true);
+  if (damage_of(found.result.state) <= damage_of(whole.state)) return found;
+  return search_after(whole, snapshot, held, part, settings, wish, clock, output);
 }
 
 OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
@@ -318,6 +340,14 @@ OrExit<FoundPlan> plan_for_aim(const Snapshot& snapshot, const Part& part,
                                const HbalSettings& settings, const SearchWish& wish,
                                Output& output) {
   if (wish.room) return room_for(snapshot, part, settings, *wish.room, output);
+  if (wish.recover) {
+    FoundPlan found = within_limits(snapshot, settings, wish, [&](const HbalSettings& how) {
+      return FoundPlan{recover(snapshot.cluster, snapshot.state, part, how.balance), ""};
+    });
+    found.heading = "Looking for the moves that start instances and restore mirrors...\n";
+    found.is_settled = found.result.steps.empty();
+    return found;
+  }
   if (wish.repair) {
     return within_limits(snapshot, settings, wish,
                          [&](const HbalSettings& how) { return repair_plan(snapshot, part, how); });
@@ -360,14 +390,16 @@ OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
         {"TRY_MINIMIZE", "--minimize=time usually reaches this score much sooner"});
     if (output.is_text()) output.hint(found->notes.back().text);
   }
+  if (found && snapshot.cluster.is_recovering)
+    describe_recovery(snapshot, part, settings.balance, *found);
   if (found && output.is_text()) {
-    for (const plan::Warning& outage : outage_warnings(snapshot.cluster, part, found->result,
-                                                       settings, wish.minimized.has_value()))
+    for (const plan::Warning& outage :
+         outage_warnings(snapshot.cluster, part, found->result, settings))
       output.hint(outage.text);
   }
   if (!found || is_aloud) return found;
   const Status replayed = replay(snapshot.cluster, snapshot.state, part, found->result.steps,
-                                 settings.balance.ignore_soft_errors);
+                                 is_forced(snapshot.cluster, settings));
   if (replayed) return found;
   return tl::unexpected(output.fail(fmt::format(
       "hbal: internal error: the plan is not shown, because {}\n", replayed.error().message)));
@@ -393,7 +425,7 @@ std::string effort_text(const Cluster& cluster, const BalanceResult& plan, const
 
 /// Why the plan is not what the option promises, as sentences that each start with a space.
 std::string reservations(const Minimization& found, const BalanceResult& greedy,
-                         const BalanceOptions& options) {
+                         const BalanceOptions& options, bool weighs_cost) {
   constexpr double kRounding = 1e-8;
   const double score = found.plan.score_after;
   const bool has_goal = options.min_score > BalanceOptions{}.min_score;
@@ -406,7 +438,9 @@ std::string reservations(const Minimization& found, const BalanceResult& greedy,
   if (found.is_cut_short) {
     text += " The rest does not fit into --max-time.";
   } else if (!found.skips_balance && !is_goal_met && score > greedy.score_after + kRounding) {
-    text += " This plan scores higher, because it puts uptime and N+1 before balance.";
+    text += weighs_cost
+                ? " More copying would gain too little."
+                : " This plan scores higher, because it puts uptime and N+1 before balance.";
   }
   if (has_goal && !is_goal_met) text += " No plan that reaches --min-score was found.";
   return text;
@@ -421,10 +455,10 @@ BalanceResult default_plan(const Snapshot& snapshot, const Cluster& cluster, con
   return after_steps(fixes, balance(cluster, fixes.state, part, options));
 }
 
-std::string_view outage_advice(const BalanceOptions& options, bool is_minimized) {
-  if (!is_minimized) return "; --minimize=time starts every instance that fits before any copy";
-  if (options.evacuation) return "; without -E, migrations may make room";
-  return options.ignore_soft_errors ? "" : "; with --ignore-soft-errors, migrations may make room";
+std::string_view outage_advice(const Settings& settings) {
+  if (!settings.load.recovers) return "; --recover starts every instance that fits before any copy";
+  return settings.balance.evacuation ? "; with --recover and without -E, migrations may make room"
+                                     : "";
 }
 
 /// None unless an instance that is down starts only after a copy.
@@ -460,19 +494,28 @@ std::optional<plan::Warning> late_start_warning(const Cluster& cluster,
 
 }  // namespace
 
+void measure_copy_rates(Snapshot& snapshot, const Settings& settings) {
+  const SourceSettings& source = settings.source;
+  if (!source.luxi_socket || settings.output.rate_mib ||
+      !contains(snapshot.cluster.instances, DiskTemplate::Drbd, &Instance::disk_template))
+    return;
+  // A large archive must not hold up a recovery for the sake of an estimate.
+  const std::chrono::seconds timeout(10);
+  read_copy_rates(
+      {*source.luxi_socket, timeout, static_cast<std::size_t>(source.most_answer_bytes)}, snapshot);
+}
+
 Window window_of(const HbalSettings& settings, const SearchWish& wish) {
   return {wish.max_seconds, settings.output.rate_mib, settings.output.parallel,
           wish.max_per_node_mib, settings.tool.by_dependencies};
 }
 
-BalanceResult urgent_steps(const Snapshot& snapshot, const Part& part,
-                           const HbalSettings& settings) {
-  const auto is_out = [&](InstanceId id) {
-    return is_down(snapshot.cluster, id, snapshot.state[id]);
-  };
-  if (std::ranges::none_of(part.instances, is_out)) return mended_rules(snapshot, part, settings);
-  const BalanceResult started =
-      recover_instances({snapshot.cluster, snapshot.state, part, settings.balance, false, {}, {}});
+BalanceResult urgent_steps(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                           bool with_mirrors) {
+  if (!snapshot.cluster.is_recovering) return mended_rules(snapshot, part, settings);
+  BalanceOptions options = settings.balance;
+  options.disk_moves &= with_mirrors;
+  const BalanceResult started = recover(snapshot.cluster, snapshot.state, part, options);
   Snapshot running = snapshot;
   running.state = started.state;
   HbalSettings rest = settings;
@@ -508,11 +551,17 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
   if (!whole.steps.empty()) {
     found.remark = fmt::format("This plan, with --parallel={}: {}.\n", window.parallel,
                                effort_text(cluster, whole, window));
+    const std::string rate = measured_rate(cluster, whole.steps.front().before.primary);
+    if (!rate.empty()) found.remark += fmt::format("The times assume {}.\n", rate);
   }
+  const bool weighs_cost = wish.minimized == Minimized::Cost;
   if (best.skips_balance) {
-    add_note("SMALL_GAIN", fmt::format("The cluster is not balanced further, because that would "
-                                       "lower the score by less than {} %.",
-                                       100 * kLeastGainShare));
+    add_note("SMALL_GAIN",
+             weighs_cost
+                 ? "The cluster is not balanced further, because the gain is not worth the moves."
+                 : fmt::format("The cluster is not balanced further, because that would "
+                               "lower the score by less than {} %.",
+                               100 * kLeastGainShare));
     found.is_settled = whole.steps.empty();
   }
   if (found.is_settled || (whole.steps.empty() && greedy.steps.empty())) return found;
@@ -524,14 +573,14 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
       urgent.steps.empty() ? greedy : default_plan(snapshot, cluster, part, by_job_sets);
   add_note("MINIMIZED", fmt::format("Greedy plan, by job sets: {}.{}",
                                     effort_text(cluster, usual, window_of(by_job_sets, {})),
-                                    reservations(best, usual, options)));
+                                    reservations(best, usual, options, weighs_cost)));
   return found;
 }
 
 std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,
                                            const BalanceResult& result,
-                                           const HbalSettings& settings, bool is_minimized) {
-  const std::string_view advice = outage_advice(settings.balance, is_minimized);
+                                           const HbalSettings& settings) {
+  const std::string_view advice = outage_advice(settings);
   std::vector<plan::Warning> warnings;
   for (const auto& warning : {still_down_warning(cluster, result.state, part, advice),
                               late_start_warning(cluster, result.steps, settings, advice)}) {

@@ -117,7 +117,8 @@ Result<std::vector<EndedJob>> JobRunner::submit(std::vector<Job> jobs) {
   return running;
 }
 
-Result<std::vector<EndedJob>> JobRunner::wait(std::vector<EndedJob>& running, bool for_any) {
+Result<std::vector<EndedJob>> JobRunner::wait(std::vector<EndedJob>& running, bool for_any,
+                                              const std::function<void()>& meanwhile) {
   const auto ids = mapped(running, &EndedJob::id);
   const auto lost = [&](const Error& error) {
     return fail(fmt::format("Checking job status: {}. These jobs may still be running: {}",
@@ -131,6 +132,7 @@ Result<std::vector<EndedJob>> JobRunner::wait(std::vector<EndedJob>& running, bo
       const auto* status = (*statuses)[i].get<std::string>();
       if (status == nullptr || QueuedJob{0, *status, {}}.has_ended()) ended.push_back(running[i]);
     }
+    if (ended.empty() && meanwhile) meanwhile();
     if (ended.empty()) backoff.pause();
   }
   const auto outcomes = master_.wait(mapped(ended, &EndedJob::id));
@@ -447,8 +449,8 @@ std::string predicted_rejection(const Cluster& cluster, const BalanceStep& step,
 std::map<std::size_t, std::string> steps_to_skip(const Snapshot& snapshot,
                                                  const std::vector<BalanceStep>& steps,
                                                  const Layout& layout,
-                                                 const std::vector<MirrorFault>& faults,
-                                                 bool force) {
+                                                 const std::vector<MirrorFault>& faults, bool force,
+                                                 const std::set<std::size_t>& failed) {
   const Cluster& cluster = snapshot.cluster;
   std::map<std::size_t, std::string> skipped;
   State state = snapshot.state;
@@ -462,8 +464,8 @@ std::map<std::size_t, std::string> steps_to_skip(const Snapshot& snapshot,
     if (std::string why = predicted_rejection(cluster, step, layout, is_degraded); !why.empty())
       return why;
     // Until a step is skipped, the states are those of the verified plan.
-    auto effect = skipped.empty() ? evaluate_unchecked(cluster, state, step.instance, step.move)
-                                  : evaluate(cluster, state, step.instance, step.move, force);
+    auto effect = stuck.empty() ? evaluate_unchecked(cluster, state, step.instance, step.move)
+                                : evaluate(cluster, state, step.instance, step.move, force);
     if (!effect) return "it is valid only after a step that is skipped";
     apply(state, step.instance, std::move(*effect));
     return "";
@@ -475,6 +477,10 @@ std::map<std::size_t, std::string> steps_to_skip(const Snapshot& snapshot,
     std::optional<State> before;
     if (together > 1) before = state;
     for (std::size_t i = first; i < end && !skipped.contains(first); ++i) {
+      if (failed.contains(i)) {
+        stuck.insert(steps[i].instance);
+        continue;
+      }
       std::string why = attempt(steps[i]);
       if (why.empty()) continue;
       skipped[i] = std::move(why);

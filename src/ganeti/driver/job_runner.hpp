@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include <csignal>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -49,9 +50,10 @@ class JobRunner {
   /// Runs the jobs in parallel. There is no time limit, because copying a disk can take hours.
   Result<std::vector<EndedJob>> attempt(std::vector<Job> jobs);
   /// The two halves of `attempt`. `wait` removes the jobs that it returns; with `for_any`, it
-  /// returns as soon as one has ended.
+  /// returns as soon as one has ended, and calls `meanwhile` between its polls.
   Result<std::vector<EndedJob>> submit(std::vector<Job> jobs);
-  Result<std::vector<EndedJob>> wait(std::vector<EndedJob>& running, bool for_any);
+  Result<std::vector<EndedJob>> wait(std::vector<EndedJob>& running, bool for_any,
+                                     const std::function<void()>& meanwhile = {});
   /// The same as `attempt`, but a job that fails is an error.
   Status run(std::vector<Job> jobs) { return attempt(std::move(jobs)).and_then(all_succeeded); }
   [[nodiscard]] bool has_submitted() const { return has_submitted_; }
@@ -136,11 +138,12 @@ class RunLock {
 
 /// The steps that Ganeti would reject, and those that are not valid without them, as index and
 /// reason. Like htools, the planner does not distinguish offline from drained nodes, and knows
-/// nothing about mirrors. `force` lifts the soft limits.
+/// nothing about mirrors. `force` lifts the soft limits. The `failed` steps were tried, and moved
+/// nothing.
 std::map<std::size_t, std::string> steps_to_skip(const Snapshot& snapshot,
                                                  const std::vector<BalanceStep>& steps,
                                                  const Layout& layout,
-                                                 const std::vector<MirrorFault>& faults,
-                                                 bool force);
+                                                 const std::vector<MirrorFault>& faults, bool force,
+                                                 const std::set<std::size_t>& failed = {});
 
 }  // namespace ballast::ganeti::cli

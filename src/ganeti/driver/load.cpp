@@ -113,6 +113,7 @@ PipelineOptions pipeline_options(const LoadSettings& load, std::vector<Utilisati
   options.ignore_storage = load.ignore_storage;
   options.corrected_n1 = load.corrected_n1;
   options.uncorrected_n1 = load.uncorrected_n1;
+  options.recovers = load.recovers;
   return options;
 }
 

@@ -62,6 +62,7 @@ std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene
   if (const auto down = still_down_warning(state.cluster(), state.state(), scene.part))
     plan.warnings.insert(plan.warnings.begin(), *down);
   if (plan.blocked.empty()) warn_of_staying(state.cluster(), state.state(), scene.part, plan);
+  check_takeovers(start.cluster, start.state, scene.part, plan);
   plan.objects = inventory(start.cluster, start.state, scene.part);
   plan.before = node_summary(start.cluster, start.state, scene.part);
   plan.after = node_summary(state.cluster(), state.state(), scene.part);
@@ -285,7 +286,7 @@ void warn_of_soft_limits(const Start& start, const Part& part, plan::Plan& deriv
   plan::Plan copy = derived;
   copy.warnings.clear();
   (void)fill_states(copy, start.cluster, start.state, part, true);
-  append_all(derived.warnings, copy.warnings);
+  for (const plan::Warning& warning : copy.warnings) append_once(derived.warnings, warning);
   for (std::size_t i = 0; i < copy.steps.size(); ++i)
     derived.steps[i].system = copy.steps[i].system;
 }

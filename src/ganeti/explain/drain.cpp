@@ -27,6 +27,7 @@
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/explain/explain.hpp"
+#include "ganeti/repair/recovery.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -262,6 +263,8 @@ class Teller {
   [[nodiscard]] plan::Blocked of(InstanceId id) const {
     const Instance& instance = cluster_[id];
     const Placement& now = state_[id];
+    if (is_on_crashed_node(cluster_, now))
+      return why_unrecovered(cluster_, state_, part_, options_, id);
     plan::Blocked blocked;
     blocked.code = "STAYS";
     blocked.subject = {"instance", instance.name, ""};

@@ -8,12 +8,14 @@
 #include <map>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/node_ops.hpp"
 #include "ganeti/model/ganeti_release.hpp"
+#include "ganeti/model/node_ops.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -55,11 +57,30 @@ Status set_movable(Cluster& cluster, const PipelineOptions& options) {
   if (!unknown.empty())
     return fail("Unknown instance(s): " + shown_list(std::span<const std::string>(unknown)));
   for (Instance& instance : cluster.instances) {
-    instance.is_movable = is_movable_by_default(instance.disk_template);
-    if (!selected.empty() && !selected.contains(instance.name)) instance.is_movable = false;
-    if (!excluded.empty() && excluded.contains(instance.name)) instance.is_movable = false;
+    instance.is_excluded = (!selected.empty() && !selected.contains(instance.name)) ||
+                           (!excluded.empty() && excluded.contains(instance.name));
+    instance.is_movable = is_movable_by_default(instance.disk_template) && !instance.is_excluded;
   }
   return {};
+}
+
+void mark_crashes(Snapshot& snapshot) {
+  Cluster& cluster = snapshot.cluster;
+  for (const InstanceId id : instance_ids(cluster)) {
+    Instance& instance = cluster.instances[id.index()];
+    const Placement& at = snapshot.state[id];
+    for (const NodeId used : {at.primary, at.secondary}) {
+      if (used.is_none()) continue;
+      Node& node = cluster.nodes[used.index()];
+      const bool is_reported = used == at.primary && instance.is_node_reported_down();
+      if (is_down(node) || (node.is_offline && is_reported))
+        node.has_crashed = cluster.is_recovering = true;
+    }
+    if (const auto status = std::exchange(instance.hidden_status, {})) instance.status = *status;
+    // A failover also starts an instance that had failed before its node did.
+    if (cluster[at.primary].has_crashed && instance.status == InstanceStatus::ErrorDown)
+      instance.status = InstanceStatus::ErrorNodeOffline;
+  }
 }
 
 /// The longest suffix of the first name that begins with a dot and ends all others.
@@ -140,6 +161,7 @@ Result<std::vector<std::string>> run_pipeline(Snapshot& snapshot, const Pipeline
   Cluster& cluster = snapshot.cluster;
   apply_utilisation(cluster, options);
   if (const Status status = set_movable(cluster, options); !status) return fail(status.error());
+  if (options.recovers) mark_crashes(snapshot);
   set_aliases(cluster);
   set_tags(snapshot, options.exclusion_prefixes);
   set_storage(snapshot, options);

@@ -49,6 +49,8 @@ Cluster with_free_memory_of(Cluster cluster, const State& state) {
     // A node that is down reports nothing, whatever leaves it.
     if (node.total_mem <= 0) continue;
     node.free_mem = recorded_free_mem(node, state.nodes[i]) - state.nodes[i].lost_mem;
+    // An instance that starts with less than its maxmem takes only what is there.
+    if (cluster.is_recovering) node.free_mem = std::max<std::int64_t>(0, node.free_mem);
   }
   return cluster;
 }

@@ -19,6 +19,13 @@ constexpr std::string_view word_of(Migration migration) {
   return kMigrationWords.at(static_cast<std::size_t>(migration));
 }
 
+/// The status of an instance with this admin_state while all is well; none for another word.
+inline std::optional<InstanceStatus> status_of_admin_state(std::string_view word) {
+  if (word == "down") return InstanceStatus::AdminDown;
+  if (word == "offline") return InstanceStatus::AdminOffline;
+  return word == "up" ? std::optional(InstanceStatus::Running) : std::nullopt;
+}
+
 // How the releases of Ganeti differ.
 
 /// Whether the htools of a version such as "3.1.1" bases its initial N+1 check on unallocated

@@ -48,7 +48,22 @@ class Mover {
     return checks_ == Checks::All ? Checks::Hard : checks_;
   }
   [[nodiscard]] MaybeRefusal migration(NodeId from, NodeId to) const {
-    return checks_ == Checks::None ? std::nullopt : check_migration(cluster_, from, to);
+    // Migration tags restrict live migrations, and none starts from a crashed node.
+    if (checks_ == Checks::None || cluster_[from].has_crashed) return std::nullopt;
+    return check_migration(cluster_, from, to);
+  }
+  [[nodiscard]] bool is_restart() const {
+    return cluster_[primary_].has_crashed && relaxes_ && checks_ != Checks::None;
+  }
+  /// Ganeti demands minmem, and only of an instance that it starts (TLMigrateInstance). The node is
+  /// charged maxmem, because the instance takes as much as it finds.
+  [[nodiscard]] MaybeRefusal start_memory(NodeId target) const {
+    if (!is_restart() || !old_.instance->uses_memory()) return std::nullopt;
+    const std::int64_t need = old_.instance->start_memory_mib();
+    const std::int64_t free = unallocated_mem(cluster_[target], states_.at(target));
+    if (need <= free) return std::nullopt;
+    return refusal(FailReason::Mem, Rule::MemoryUnallocated, target, need,
+                   std::max<std::int64_t>(0, free));
   }
 
   [[nodiscard]] InstanceRef moved(NodeId primary, NodeId secondary) const {
@@ -120,7 +135,8 @@ Evaluation Mover::failover() {
     return refuse(refusal(FailReason::Internal, Rule::Internal, primary_, 0, 0));
   NodeState on_primary = without_primary();
   NodeState on_secondary = without_secondary();
-  const Checks relaxed = relaxed_if(is_offline(primary_));
+  const Checks relaxed = is_restart() ? Checks::None : relaxed_if(is_offline(primary_));
+  if (auto no = start_memory(secondary_)) return refuse(*no);
   if (auto no = migration(primary_, secondary_)) return refuse(*no);
   if (auto no = add_primary(cluster_, secondary_, on_secondary, old_, relaxed)) return refuse(*no);
   if (auto no = add_secondary(cluster_, primary_, on_primary, old_, secondary_, relaxed,
@@ -137,8 +153,9 @@ Evaluation Mover::failover() {
 Evaluation Mover::failover_to_any(NodeId target) {
   if (auto no = migration(primary_, target)) return refuse(*no);
   NodeState on_target = states_.at(target);
-  if (auto no = add_primary(cluster_, target, on_target, old_, relaxed_if(is_offline(primary_))))
-    return refuse(*no);
+  const Checks relaxed = is_restart() ? Checks::Disks : relaxed_if(is_offline(primary_));
+  if (auto no = start_memory(target)) return refuse(*no);
+  if (auto no = add_primary(cluster_, target, on_target, old_, relaxed)) return refuse(*no);
   MoveEffect effect;
   put_node_state(effect, target, std::move(on_target));
   put_node_state(effect, primary_, without_primary());
@@ -175,8 +192,9 @@ Evaluation Mover::replace_secondary(NodeId target) {
   if (auto no = add_secondary(cluster_, target, on_target, after, primary_, relaxed))
     return refuse(*no);
   NodeState on_primary = without_primary();
-  if (auto no = add_primary(cluster_, primary_, on_primary, after, at_most_hard()))
-    return refuse(*no);
+  // Unlike htools, Ganeti asks nothing of the primary node (TLReplaceDisks).
+  const Checks again = cluster_[secondary_].has_crashed ? Checks::None : at_most_hard();
+  if (auto no = add_primary(cluster_, primary_, on_primary, after, again)) return refuse(*no);
   return effect_of(after.placement, {{{secondary_, without_secondary()},
                                       {target, std::move(on_target)},
                                       {primary_, std::move(on_primary)}}});
@@ -278,7 +296,11 @@ Evaluation evaluate_on(const Cluster& cluster, const NodeStates& nodes, const In
 
 Evaluation evaluate(const Cluster& cluster, const State& state, InstanceId id, Move move,
                     bool force) {
-  if (auto no = unknown_unit(cluster, state, id)) return refuse(*no);
+  if (auto no = unknown_unit(cluster, state, id)) {
+    // A start after a crash needs no disk space.
+    if (!cluster[state[id].primary].has_crashed || copied_mib(cluster, id, move) > 0)
+      return refuse(*no);
+  }
   Evaluation effect = evaluate_on(cluster, StatesOf(state), own(cluster, state, id), move,
                                   force ? Checks::Hard : Checks::All);
   if (effect) {

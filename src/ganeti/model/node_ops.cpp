@@ -128,12 +128,13 @@ MaybeRefusal check_shadow_primary(const Cluster& cluster, NodeId id, const Befor
 }
 
 MaybeRefusal check_real_primary(const Cluster& cluster, NodeId id, NodeState& state,
-                                const InstanceRef& ref, bool force, const Before& before) {
+                                const InstanceRef& ref, Checks checks, const Before& before) {
+  const bool force = checks != Checks::All;
   const Node& node = cluster[id];
   const Instance& instance = *ref.instance;
   const std::int64_t unallocated = unallocated_mem(node, state);
   const std::int64_t need = instance.uses_memory() ? instance.memory_mib : 0;
-  if (unallocated <= 0)
+  if (checks != Checks::Disks && unallocated < (force && cluster.is_recovering ? 0 : 1))
     return refusal(FailReason::Mem, Rule::MemoryUnallocated, id, need, unallocated + need);
   if (auto no = check_disks<false>(cluster, id, state, ref, before, force)) return no;
   if (force) return std::nullopt;
@@ -177,8 +178,7 @@ MaybeRefusal add_primary(const Cluster& cluster, NodeId id, NodeState& state,
     shift_real(node, state, ref, 1);
     if (checks == Checks::None) {
       if (cluster.has_storage) take_units(node, state, ref, kRealFigure);
-    } else if (auto no =
-                   check_real_primary(cluster, id, state, ref, checks == Checks::Hard, before)) {
+    } else if (auto no = check_real_primary(cluster, id, state, ref, checks, before)) {
       return no;
     }
   }

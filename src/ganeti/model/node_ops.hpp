@@ -11,6 +11,11 @@
 
 namespace ballast::ganeti {
 
+/// A node that is merely drained, or offline through -O, still reports its memory.
+inline bool is_down(const Node& node) {
+  return node.has_crashed || (node.is_offline && !node.is_drained && node.total_mem <= 0);
+}
+
 inline void push_front(std::vector<InstanceId>& list, InstanceId id) {
   list.insert(list.begin(), id);
 }

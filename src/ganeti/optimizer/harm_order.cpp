@@ -8,7 +8,6 @@
 #include <limits>
 #include <map>
 #include <set>
-#include <tuple>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/ganeti/balance/balance.hpp"
@@ -304,6 +303,8 @@ void order_for_time(const OrderTask& task, std::optional<double> rate_mib, Balan
     take(std::span(group.begin(), free));
     if (free != group.end()) take(fastest_order(rest, rate_mib, {free, group.end()}));
   }
+  // The new order may use up the room for a takeover before another step has freed some.
+  if (steps_within(task, order, Harm::DeepensN1) < order.size()) order = plan.steps;
   plan = plan_of_steps(task, std::move(order));
 }
 
@@ -323,22 +324,34 @@ bool is_needless_interruption(const Cluster& cluster, const State& state, Instan
   });
 }
 
+/// The harm of the move that led to `state`, if a node's instances can no longer be taken over.
+Harm takeover_harm(const Cluster& cluster, Takeovers& takeovers, const State& state, InstanceId id,
+                   const Placement& before) {
+  if (takeovers.follow(state, id, before)) return Harm::None;
+  const bool has_to_move = cluster[before.primary].is_offline ||
+                           (!before.secondary.is_none() && cluster[before.secondary].is_offline);
+  return has_to_move ? Harm::DeepensN1 : Harm::Forbidden;
+}
+
 /// Follows the steps of a plan, and counts those before the first that does too much harm.
 struct HarmWatch {
   const OrderTask& task;
   Harm most;
   State state;
+  Takeovers takeovers;
   std::size_t count = 0;  ///< Joined moves count only once all of them have passed.
   std::size_t seen = 0;
   InstanceId offender{};
 
   void see(const BalanceStep& step) {
     if (!offender.is_none()) return;
-    if (harm_of(task, state, step.instance, step.move) > most) {
+    const Harm harm = harm_of(task, state, step.instance, step.move);
+    apply(state, step.instance, *evaluate_unchecked(task.cluster, state, step.instance, step.move));
+    if (harm > most ||
+        takeover_harm(task.cluster, takeovers, state, step.instance, step.before) > most) {
       offender = step.instance;
       return;
     }
-    apply(state, step.instance, *evaluate_unchecked(task.cluster, state, step.instance, step.move));
     ++seen;
     if (step.move.joined <= 1) count = seen;
   }
@@ -374,30 +387,6 @@ class HarmlessSearch {
     }
   }
 
-  void recover() {
-    const Cluster& cluster = task_.cluster;
-    const auto is_still_down = [&](InstanceId id) { return is_down(cluster, id, state()[id]); };
-    std::vector<InstanceId> down = filtered(task_.part.instances, is_still_down);
-    // A mirrored instance has one node to go to, where the small ones first make the most fit.
-    // The others can go anywhere, and pack best from the largest down.
-    std::ranges::stable_sort(down, {}, [&](InstanceId id) {
-      const bool is_mirrored = has_secondary(cluster[id].disk_template);
-      return std::pair(!is_mirrored, (is_mirrored ? 1 : -1) * cluster[id].memory_mib);
-    });
-    for (const InstanceId id : down) {
-      if (const auto move = best_without_copy(id); move && has_room_for(1)) take(id, move->move);
-    }
-    for (const InstanceId id : filtered(down, is_still_down)) make_room_for(id);
-    if (std::ranges::none_of(down, is_still_down)) return;
-    // Only the greedy search moves the instances that a rule keeps together.
-    Cluster rest = cluster;
-    for (const InstanceId id : task_.part.instances)
-      rest.instances[id.index()].is_movable &= is_still_down(id);
-    BalanceOptions options = task_.options;
-    options.disk_moves = false;
-    run_greedy(rest, options, Harm::DeepensN1);
-  }
-
   [[nodiscard]] const State& state() const { return work_.state(); }
 
   BalanceResult finish() {
@@ -407,34 +396,19 @@ class HarmlessSearch {
   }
 
  private:
-  struct Choice {
-    std::int64_t shortfall;  ///< that it adds
-    double score;
-    InstanceId id;
-    Move move;
-
-    bool operator<(const Choice& other) const {
-      return std::tie(shortfall, score) < std::tie(other.shortfall, other.score);
-    }
-  };
-
-  [[nodiscard]] bool has_room_for(std::int64_t steps) const {
-    const std::int64_t most = task_.options.max_length;
-    return most < 0 || std::ssize(plan_.steps) + steps <= most;
-  }
-
   void take(InstanceId id, Move move) {
     const Placement before = state()[id];
     [[maybe_unused]] const bool is_made = work_.make(id, move);
     assert(is_made);
     work_.keep();
+    takeovers_.follow(state(), id, before);
     plan_.steps.push_back({id, move, before, state()[id], work_.score()});
   }
 
   /// Takes greedy steps up to the first that does too much harm, and returns its instance.
   InstanceId run_greedy(const Cluster& cluster, BalanceOptions options, Harm most) {
     if (options.max_length >= 0) options.max_length -= std::ssize(plan_.steps);
-    HarmWatch watch{task_, most, state()};
+    HarmWatch watch{task_, most, state(), takeovers_};
     const BalanceResult greedy = balance_until(
         cluster, state(), task_.part, options,
         [&](const BalanceStep& step, std::size_t) { watch.see(step); },
@@ -449,67 +423,34 @@ class HarmlessSearch {
   bool improve(const Cluster& hard, Harm most, InstanceId id) {
     const BalanceOptions& options = task_.options;
     const double now = work_.score();
-    if (!has_room_for(1) || now <= plan_.lower_bound + options.min_score ||
-        !is_considered(hard, state(), options, id))
+    if (std::ssize(plan_.steps) == options.max_length ||
+        now <= plan_.lower_bound + options.min_score || !is_considered(hard, state(), options, id))
       return false;
     // Without a margin, rounding errors could move an instance back and forth.
-    const double limit = now - std::max(1e-9, now > options.min_gain_limit ? 0 : options.min_gain);
-    std::optional<Choice> best;
-    for_each_move(work_.kinds(id), state()[id], work_.targets(), [&](Move move) {
+    double limit = now - std::max(1e-9, now > options.min_gain_limit ? 0 : options.min_gain);
+    std::optional<Move> best;
+    const Placement before = state()[id];
+    for_each_move(work_.kinds(id), before, work_.targets(), [&](Move move) {
       if (is_needless_interruption(hard, state(), id, move)) return;
-      const auto score = work_.score_below(best ? best->score : limit, id, move);
-      if (score && harm_of(task_, state(), id, move) <= most &&
-          evaluate(hard, state(), id, move, options.ignore_soft_errors))
-        best = Choice{0, *score, id, move};
+      const auto score = work_.score_below(limit, id, move);
+      if (!score || harm_of(task_, state(), id, move) > most ||
+          !evaluate(hard, state(), id, move, options.ignore_soft_errors))
+        return;
+      work_.make(id, move);
+      Takeovers takeovers = takeovers_;
+      const Harm harm = takeover_harm(task_.cluster, takeovers, state(), id, before);
+      work_.take_back();
+      if (harm > most) return;
+      best = move;
+      limit = *score;
     });
-    if (best) take(id, best->move);
+    if (best) take(id, *best);
     return best.has_value();
-  }
-
-  [[nodiscard]] std::optional<Choice> best_without_copy(InstanceId id) const {
-    std::optional<Choice> best;
-    for_each_move(work_.kinds(id), state()[id], work_.targets(), [&](Move move) {
-      if (row_of(move.kind).has(Leg::Replace)) return;
-      const auto effect = work_.effect(id, move);
-      if (!effect) return;
-      const Choice choice{added_shortfall(task_.cluster, state(), id, move),
-                          work_.score_of(*effect), id, move};
-      if (!best || choice < *best) best = choice;
-    });
-    return best;
-  }
-
-  /// Migrates instances away from the node that could start this one, if that is enough.
-  void make_room_for(InstanceId id) {
-    const Cluster& cluster = task_.cluster;
-    if (work_.targets().empty()) return;
-    const NodeId host = has_secondary(cluster[id].disk_template)
-                            ? state()[id].secondary
-                            : std::ranges::max(work_.targets(), {}, [&](NodeId node) {
-                                return unallocated_mem(cluster[node], state()[node]);
-                              });
-    if (host.is_none() || cluster[host].is_offline) return;
-    std::vector<Choice> way;
-    std::optional<Choice> start;
-    while (!(start = best_without_copy(id))) {
-      std::optional<Choice> best;
-      for (const InstanceId other : state()[host].primaries) {
-        if (!cluster[other].is_running() || cannot_migrate(cluster[other])) continue;
-        const auto choice = best_without_copy(other);
-        if (choice && (!best || *choice < *best)) best = choice;
-      }
-      if (!best) break;
-      work_.make(best->id, best->move);
-      way.push_back(*best);
-    }
-    work_.take_back();
-    if (!start || !has_room_for(std::ssize(way) + 1)) return;
-    way.push_back(*start);
-    for (const Choice& choice : way) take(choice.id, choice.move);
   }
 
   const OrderTask& task_;
   WorkState work_;
+  Takeovers takeovers_ = guarded_takeovers(task_, task_.start);
   BalanceResult plan_;
 };
 
@@ -528,15 +469,17 @@ Harm harm_of(const OrderTask& task, const State& state, InstanceId id, Move move
 }
 
 std::size_t steps_within(const OrderTask& task, const std::vector<BalanceStep>& steps, Harm most) {
-  HarmWatch watch{task, most, task.start};
+  HarmWatch watch{task, most, task.start, guarded_takeovers(task, task.start)};
   for (const BalanceStep& step : steps) watch.see(step);
   return watch.count;
 }
 
-BalanceResult recover_instances(const OrderTask& task) {
-  HarmlessSearch search(task);
-  search.recover();
-  return search.finish();
+Takeovers guarded_takeovers(const OrderTask& task, const State& state) {
+  const bool is_guarded =
+      !task.options.ignore_soft_errors && std::ranges::any_of(task.part.instances, [&](auto id) {
+        return mirroring_of(task.cluster[id].disk_template) == Mirroring::External;
+      });
+  return {task.cluster, state, is_guarded ? task.part.nodes : std::span<const NodeId>()};
 }
 
 BalanceResult harmless_plan(const OrderTask& task, const BalanceResult& greedy) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "ballast/ganeti/optimizer/order.hpp"
+#include "ganeti/allocate/restarts.hpp"
 
 namespace ballast::ganeti {
 
@@ -19,9 +20,9 @@ enum class Harm : std::uint8_t {
 /// With BalanceOptions::ignore_soft_errors, shortfalls may grow.
 Harm harm_of(const OrderTask& task, const State& state, InstanceId id, Move move);
 
-/// Starts the instances that are down on other nodes, as far as that needs no copy. Other
-/// instances migrate away if one does not fit.
-BalanceResult recover_instances(const OrderTask& task);
+/// A step also deepens N+1 if it adds to what these strand. They watch no node if there is no
+/// shared storage, because the shortfalls then cover the memory, or if soft errors are ignored.
+Takeovers guarded_takeovers(const OrderTask& task, const State& state);
 
 /// The greedy plan if no step may do harm, except as the last resort of a drain. It is `greedy`
 /// itself if that does none.

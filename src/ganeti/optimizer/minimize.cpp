@@ -11,6 +11,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/parallel.hpp"
+#include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/model/move_trials.hpp"
 #include "ballast/ganeti/model/placement_rules.hpp"
 #include "ballast/ganeti/optimizer/walk.hpp"
@@ -31,8 +32,16 @@ constexpr std::int64_t kLeastTrials = 1'000'000;
 constexpr std::int64_t kMostTrials = 6'000'000;
 constexpr std::int64_t kTrialsWithRestarts = 4'000'000;
 constexpr std::int64_t kBisections = 4;
+constexpr int kMostOffenders = 8;
 constexpr double kRounding = 2e-9;
 constexpr double kStepPriceMib = 64;  // Among plans that copy as much, the shorter one wins.
+/// With --minimize=cost, a copy of average size must gain this much, in units of
+/// score_of_one_instance() divided by the nodes. One from a full node to an empty one gains over 2.
+constexpr double kCopyPrice = 1.8;
+constexpr double kStepShare = 0.1;  // The price of any step, as a share of that.
+/// All copies together must gain more than the imbalance that so many new instances cause.
+constexpr double kToleratedChanges = 15;
+constexpr double kForgoneShare = 0.04;  // Of the greedy plan's gain, if that saves copying.
 /// The share of the trials, and the heat. The later stages repair what no order of steps reaches.
 constexpr std::array kStages{std::pair(0.8, 0.9), std::pair(0.15, 0.1), std::pair(0.05, 0.02)};
 
@@ -64,7 +73,9 @@ bool fixes_as_much(const OrderTask& task, const State& state, const State& refer
   return std::ranges::none_of(kMetricIds, has_more) &&
          price_of_breaches(task.cluster, state) <= price_of_breaches(task.cluster, reference) &&
          breaches_of(task.cluster, state, task.part).size() <=
-             breaches_of(task.cluster, reference, task.part).size();
+             breaches_of(task.cluster, reference, task.part).size() &&
+         guarded_takeovers(task, state).stranded().size() <=
+             guarded_takeovers(task, reference).stranded().size();
 }
 
 /// The MiB that each step adds to N+1 shortfalls.
@@ -130,6 +141,8 @@ struct Minimizer {
   const Clock& clock;
   const BalanceResult& reference;  ///< Its final state is to be matched.
   const BalanceResult& harmless;   ///< It sets the limit for harm, and one lane starts from it.
+  Prices prices{};                 ///< in points of the score, for Minimized::Cost
+  std::int64_t most_mib = Toll::kNoLimit;
   Minimization best{harmless};
   bool is_reached = false;
   BalanceResult tied = tied_steps(task, harmless);
@@ -151,12 +164,16 @@ struct Minimizer {
   [[nodiscard]] WalkOptions walk_options(Minimized what, double score) const {
     WalkOptions walk{};
     walk.prices = {kStepPriceMib, 1};
-    walk.most = {Toll::kNoLimit, Toll::kNoLimit};
+    walk.most = {Toll::kNoLimit, most_mib};
     walk.most_score = score;
     walk.until = std::numeric_limits<double>::max();
     walk.softness = 0;
     if (task.options.max_length >= 0)
       walk.most.steps = task.options.max_length - std::ssize(tied.steps);
+    if (what == Minimized::Cost) {
+      walk.prices = prices;
+      return walk;
+    }
     Cost spent{std::ssize(reference.steps) + 1, total_copied_mib(searched, reference.steps)};
     if (what == Minimized::Time) {
       // All work counts too: it makes steps wait for each other, and takes up the parallel copies.
@@ -182,17 +199,28 @@ struct Minimizer {
     lane.walk.score_weight = walk.score_weight();
     const OrderTask rest{searched,       tied.state, task.part, task.options, false,
                          lane.walk.most, {},         {},        task.may_make};
-    const std::vector<Placement> wanted = ends.placements();
-    BalanceResult& plan = lane.plan = order_steps(rest, wanted).plan;
+    std::vector<Placement> wanted = ends.placements();
+    BalanceResult& plan = lane.plan;
+    // The walk does not know which room the instances on shared storage need after a failure. An
+    // instance that takes it stays where it is.
+    bool is_harmless = false;
+    for (int attempt = 0; attempt < kMostOffenders && !is_harmless; ++attempt) {
+      plan = order_steps(rest, wanted).plan;
+      plan.steps.insert(plan.steps.begin(), tied.steps.begin(), tied.steps.end());
+      const std::size_t count = steps_within(task, plan.steps, Harm::DeepensN1);
+      is_harmless = count == plan.steps.size();
+      if (is_harmless) continue;
+      const InstanceId offender = lane.held.emplace_back(plan.steps[count].instance);
+      wanted[offender.index()] = tied.state[offender];
+    }
     for (const InstanceId id : task.part.instances) {
       if (!is_same_place(plan.state[id], wanted[id.index()])) lane.held.push_back(id);
     }
-    plan.steps.insert(plan.steps.begin(), tied.steps.begin(), tied.steps.end());
     order_for_time(task, window.rate_mib, plan);
     ends.adopt(plan.state.placements);
     lane.is_acceptable =
-        plan.score_after <= lane.walk.most_score + kRounding && ends.walls() <= kRounding &&
-        fixes_as_much(task, plan.state, reference.state) &&
+        is_harmless && plan.score_after <= lane.walk.most_score + kRounding &&
+        ends.walls() <= kRounding && fixes_as_much(task, plan.state, reference.state) &&
         std::ssize(plan.steps) - std::ssize(tied.steps) <= lane.walk.most.steps &&
         (task.options.ignore_soft_errors ||
          sum_of(added_shortfalls(task, plan)) <= sum_of(added_shortfalls(task, harmless)));
@@ -202,6 +230,8 @@ struct Minimizer {
   [[nodiscard]] std::pair<double, double> cost_of(const BalanceResult& plan) const {
     const auto seconds = static_cast<double>(seconds_of(task.cluster, plan.steps, window));
     const auto mib = static_cast<double>(total_copied_mib(searched, plan.steps));
+    if (goal == Minimized::Cost)
+      return {plan.score_after + prices.of({std::ssize(plan.steps), std::llround(mib)}), seconds};
     return goal == Minimized::Time ? std::pair(seconds, mib) : std::pair(mib, seconds);
   }
 
@@ -212,7 +242,7 @@ struct Minimizer {
     order_for_time(task, window.rate_mib, best.plan);
     is_reached = harmless.score_after <= score + kRounding &&
                  fixes_as_much(task, harmless.state, reference.state);
-    if (is_reached && harmless.steps.empty()) return true;
+    if (is_reached && harmless.steps.empty() && goal != Minimized::Cost) return true;
     std::int64_t starts = 1;
     if (search.trials <= 0) {
       search.trials = default_trials(task.part);
@@ -220,7 +250,8 @@ struct Minimizer {
     }
     const Minimized other = goal == Minimized::Time ? Minimized::Data : Minimized::Time;
     for (std::int64_t start = 0; start < starts; ++start) {
-      run_stages(start % 2 == 0 ? goal : other, score, search);
+      if (start % 2 == 0) run_stages(goal, score, search);
+      if (start % 2 == 1 && goal != Minimized::Cost) run_stages(other, score, search);
       if (start % 2 == 1) ++search.seed;
     }
     return is_reached;
@@ -280,6 +311,74 @@ Minimization cheapest_plan(const OrderTask& task, const BalanceResult& greedy,
   return minimizer.best;
 }
 
+/// The score of a group in which every node has the disks of one average instance too many or too
+/// few. It makes the limits of --minimize=cost independent of the units of the loads.
+double score_of_one_instance(const OrderTask& task, const std::vector<NodeId>& online) {
+  double sum = 0;
+  double residents = 0;
+  for (const NodeId node : online) {
+    const NodeState& now = task.start[node];
+    sum += now.load.disk + (1 - now.disk_fraction) + (1 - now.mem_fraction);
+    residents += static_cast<double>(now.primaries.size() + now.secondaries.size());
+  }
+  return sum / std::max(1.0, residents);
+}
+
+/// Three plans build on each other: the cheapest repair, the best plan that copies no more than
+/// that, and the best plan if copies have a price. Each must gain enough over the one before.
+Minimization worthwhile_plan(const OrderTask& task, const BalanceResult& harmless,
+                             const Window& window, const ImproveOptions& search,
+                             const Clock& clock) {
+  const Cluster& cluster = task.cluster;
+  const BalanceResult repairs = repairs_of(task, harmless);
+  const double most_score = std::max(repairs.score_before, repairs.score_after);
+  Minimizer repairer{task, Minimized::Data, window, clock, repairs, repairs};
+  repairer.run(most_score, search);
+  Minimization best = repairer.best;
+  best.skips_balance = repairs.steps.size() < harmless.steps.size();
+  if (harmless.steps.empty()) return best;
+
+  const std::vector<NodeId> online = target_nodes(cluster, task.part);
+  const auto nodes = static_cast<double>(online.size());
+  const double unit = score_of_one_instance(task, online);
+  const auto sizes = filtered(
+      task.part.instances, [&](InstanceId id) { return has_secondary(cluster[id].disk_template); },
+      [&](InstanceId id) { return static_cast<double>(cluster[id].disk_mib); });
+  const double copy_price = kCopyPrice * unit / nodes;
+  const Prices prices{kStepShare * copy_price, copy_price * static_cast<double>(sizes.size()) /
+                                                   std::max(1.0, sum_of(sizes))};
+  const auto best_within = [&](std::int64_t mib) {
+    Minimizer minimizer{task, Minimized::Cost, window, clock, repairs, best.plan, prices, mib};
+    minimizer.run(most_score, search);
+    // The walks cannot move the instances that a rule keeps together.
+    Minimization greedy{harmless};
+    if (total_copied_mib(cluster, harmless.steps) > mib ||
+        minimizer.cost_of(minimizer.best.plan) <= minimizer.cost_of(harmless))
+      return minimizer.best;
+    order_for_time(task, window.rate_mib, greedy.plan);
+    return greedy;
+  };
+  // A new instance adds its disks to 2 of the nodes, and the variances of such changes add up.
+  const double noise = unit * std::sqrt(kToleratedChanges * 2 * std::max(1.0, nodes - 2)) / nodes;
+  const double repaired = best.plan.score_after;
+  const Minimization migrated = best_within(total_copied_mib(cluster, best.plan.steps));
+  const double score = migrated.plan.score_after;
+  if (repaired - score >= std::max(kLeastGainShare * repaired, noise / 2)) best = migrated;
+  if (sizes.empty() || score < noise) return best;
+  Minimization copied = best_within(Toll::kNoLimit);
+  // A cluster that is far from balance cannot have been balanced recently, so it needs no rest.
+  const double least_gain = repairs.score_before - score > 2 * noise ? noise / 2 : noise;
+  if (score - copied.plan.score_after < least_gain) return best;
+  // The last percent of the gain cost the most. What is given up must not start the next run.
+  const double enough =
+      std::min(std::lerp(harmless.score_after, harmless.score_before, kForgoneShare),
+               copied.plan.score_after + noise / 2);
+  if (enough <= copied.plan.score_after) return copied;
+  Minimizer trimmer{task, Minimized::Data, window, clock, repairs, copied.plan};
+  trimmer.run(enough, search);
+  return {trimmer.best.plan, true};
+}
+
 /// The harmless plan of the instances whose disks can be copied within the window.
 BalanceResult without_long_copies(const OrderTask& task, const Window& window) {
   Cluster cluster = task.cluster;
@@ -296,12 +395,17 @@ BalanceResult without_long_copies(const OrderTask& task, const Window& window) {
 /// The lowest score within the window. This bisects for the longest start of a harmless plan
 /// whose result can be reached in time, and trims each plan that takes too long.
 Minimization best_in_time(const OrderTask& task, const BalanceResult& harmless, Minimization best,
-                          const Window& window, ImproveOptions search, const Clock& clock) {
+                          Minimized what, const Window& window, ImproveOptions search,
+                          const Clock& clock) {
   const auto trim = [&](BalanceResult& plan) {
     fit_allowed_steps(task.cluster, task.start, task.part, task.options, window, task.may_make,
                       plan, 0);
+    plan = first_steps(task, plan, steps_within(task, plan.steps, Harm::DeepensN1));
   };
   trim(best.plan);
+  best.is_cut_short = true;
+  // The other plans would fill the time with copies that are not worth their price.
+  if (what == Minimized::Cost) return best;
   const auto by_harm = [&](const BalanceResult& plan) {
     std::vector<BalanceStep> steps;
     for (const auto& group : split_by_harm(task, window.rate_mib, plan.steps))
@@ -340,9 +444,11 @@ Minimization minimize_within(const OrderTask& task, const BalanceResult& greedy,
   BalanceResult harmless = harmless_plan(task, greedy);
   OrderTask guarded = task;
   guarded.may_make = harm_filter(task, harmless);
-  Minimization best = cheapest_plan(guarded, greedy, harmless, what, window, search, clock);
+  Minimization best = what == Minimized::Cost
+                          ? worthwhile_plan(guarded, harmless, window, search, clock)
+                          : cheapest_plan(guarded, greedy, harmless, what, window, search, clock);
   if (!is_within(task.cluster, best.plan.steps, window))
-    best = best_in_time(guarded, harmless, std::move(best), window, search, clock);
+    best = best_in_time(guarded, harmless, std::move(best), what, window, search, clock);
   assert(steps_within(task, best.plan.steps, Harm::DeepensN1) == best.plan.steps.size());
   best.plan.lower_bound = greedy.lower_bound;
   return best;

@@ -10,9 +10,11 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/model/move_trials.hpp"
+#include "ganeti/allocate/restarts.hpp"
 #include "ganeti/balance/limits.hpp"
 
 namespace ballast::ganeti {
@@ -39,11 +41,17 @@ std::int64_t longest_copy_mib(const Instance& instance) {
   return std::ranges::max(instance.disks, {}, &Disk::size_mib).size_mib;
 }
 
+double median_of(const std::vector<double>& sorted) { return sorted[(sorted.size() - 1) / 2]; }
+
 }  // namespace
 
 double resync_mib(const Cluster& cluster, NodeId node) {
-  const auto& kib = cluster[cluster[node].group].resync_kib_per_s;
-  return kib ? static_cast<double>(*kib) / 1024 : kDefaultResyncMib;
+  const Group& group = cluster[cluster[node].group];
+  const double limit = static_cast<double>(group.resync_kib_per_s.value_or(0)) / 1024;
+  if (group.measured_mib_per_s.empty()) return limit > 0 ? limit : kDefaultResyncMib;
+  // The limit may have been lowered since, or a disk may have grown.
+  const double measured = median_of(group.measured_mib_per_s);
+  return limit > 0 ? std::min(limit, measured) : measured;
 }
 
 MoveTime move_time(const Cluster& cluster, InstanceId id, Move move, const Placement& before,
@@ -112,7 +120,9 @@ std::string assumed_rates(const Cluster& cluster, const plan::Plan& plan, bool h
       return value != nullptr && *value != Value(std::int64_t{0});
     });
   };
-  const auto lacks_rate = [](const Group& group) { return !group.resync_kib_per_s; };
+  const auto lacks_rate = [](const Group& group) {
+    return !group.resync_kib_per_s && group.measured_mib_per_s.empty();
+  };
   std::vector<std::string> rates;
   if (!has_rate && has_step_with("copy_seconds") && std::ranges::any_of(cluster.groups, lacks_rate))
     rates.push_back(fmt::format("disk copies at {} MiB/s (see --rate)", kDefaultResyncMib));
@@ -121,20 +131,20 @@ std::string assumed_rates(const Cluster& cluster, const plan::Plan& plan, bool h
   return joined(rates, " and ");
 }
 
-namespace {
-
-bool is_reported_down(const Instance& instance) {
-  return instance.status == InstanceStatus::ErrorNodeDown ||
-         instance.status == InstanceStatus::ErrorNodeOffline;
+std::string measured_rate(const Cluster& cluster, NodeId node) {
+  const std::vector<double>& rates = cluster[cluster[node].group].measured_mib_per_s;
+  if (rates.empty()) return "";
+  const double rate = resync_mib(cluster, node);
+  return fmt::format("disk copies at {} MiB/s, {} measured in {}", fixed(rate, 1),
+                     rate < median_of(rates) ? "DRBD's limit, although more was" : "as",
+                     counted(rates.size(), "finished copy job"));
 }
-
-}  // namespace
 
 bool is_down(const Cluster& cluster, InstanceId id, const Placement& at) {
   const Instance& instance = cluster[id];
   const Node& node = cluster[at.primary];
   return instance.uses_memory() &&
-         (is_down(node) || (node.is_offline && is_reported_down(instance)));
+         (is_down(node) || (node.is_offline && instance.is_node_reported_down()));
 }
 
 bool is_recovery(const Cluster& cluster, const BalanceStep& step) {
@@ -142,13 +152,14 @@ bool is_recovery(const Cluster& cluster, const BalanceStep& step) {
 }
 
 bool is_recovered(const Cluster& cluster, InstanceId id, const Placement& at) {
-  return is_reported_down(cluster[id]) && !cluster[at.primary].is_offline;
+  return cluster[id].is_node_reported_down() && !cluster[at.primary].is_offline;
 }
 
 std::optional<plan::Warning> still_down_warning(const Cluster& cluster, const State& after,
                                                 const Part& part, std::string_view advice) {
-  const auto down =
-      filtered(part.instances, [&](InstanceId id) { return is_down(cluster, id, after[id]); });
+  const auto down = filtered(part.instances, [&](InstanceId id) {
+    return is_down(cluster, id, after[id]) && !cluster[id].hidden_status;
+  });
   if (down.empty()) return std::nullopt;
   const bool may_move =
       std::ranges::any_of(down, [&](InstanceId id) { return cluster[id].is_movable; });
@@ -186,6 +197,71 @@ std::int64_t added_shortfall(const Cluster& cluster, const State& state, Instanc
   return sum_of(deepened_shortfalls(cluster, state, id, move), [&](const auto& deepened) {
     return deepened.second - n1_shortfall(cluster[deepened.first], state[deepened.first]);
   });
+}
+
+namespace {
+
+/// Leaves out the nodes whose instances are stranded only by secondaries that fail N+1.
+Takeovers::Stranded unreported(Takeovers::Stranded stranded, const State& state) {
+  std::erase_if(stranded, [&](const auto& entry) {
+    return std::ranges::all_of(entry.second, [&](InstanceId id) {
+      return !state[id].secondary.is_none() && state[state[id].secondary].fails_n1;
+    });
+  });
+  return stranded;
+}
+
+plan::Warning takeover_warning(const char* code, const Cluster& cluster,
+                               const Takeovers::Stranded& stranded, std::string_view when) {
+  const auto nodes = mapped(stranded, [&](const auto& entry) { return cluster[entry.first].name; });
+  const Instance& example = cluster[stranded.begin()->second.front()];
+  const std::string text = fmt::format(
+      "if {}{} fails {}, the online nodes cannot take over all its instances, such as {}{}",
+      nodes.size() > 1 ? "one of " : "", listed(nodes, 3), when, example.name,
+      example.rules.empty() ? "" : ", which has a placement rule");
+  return {code, plan::Severity::Warning, text, {}, {}};
+}
+
+}  // namespace
+
+void check_takeovers(const Cluster& cluster, const State& start, const Part& part,
+                     plan::Plan& plan) {
+  std::erase_if(plan.warnings, [](const auto& old) { return old.code.starts_with("NO_TAKEOVER"); });
+  std::erase_if(plan.notes, [](const auto& old) { return old.code == "TAKEOVER_RESTORED"; });
+  Takeovers takeovers(cluster, start, part.nodes);
+  const Takeovers::Stranded before = takeovers.stranded();
+  PlanState now(cluster, start, part.nodes, true, plan);
+  std::optional<plan::Warning> gap;
+  bool is_followed = before.empty();
+  for (const plan::Step& step : plan.steps) {
+    const auto made = now.resolver().resolve(step);
+    if (!made || now.apply(step)) continue;
+    // `takeovers` knows the nodes and the disks only as they are at the start.
+    is_followed = is_followed && !made->tier && step.action != kPowerOn;
+    if (!is_followed || made->instance.is_none() ||
+        takeovers.follow(now.state(), made->instance, made->from))
+      continue;
+    const auto stranded = unreported(takeovers.stranded(), now.state());
+    is_followed = false;
+    if (stranded.empty()) continue;
+    gap = takeover_warning("NO_TAKEOVER_MEANWHILE", cluster, stranded, "during the plan");
+    gap->steps = {step.n};
+  }
+  const Takeovers::Stranded after =
+      plan.steps.empty() ? before : Takeovers(now.cluster(), now.state(), part.nodes).stranded();
+  Takeovers::Stranded old;
+  Takeovers::Stranded added;
+  for (const auto& entry : unreported(after, now.state()))
+    (before.contains(entry.first) ? old : added).insert(entry);
+  if (!added.empty()) gap = takeover_warning("NO_TAKEOVER", cluster, added, "after the plan");
+  if (gap) plan.warnings.push_back(*gap);
+  if (!old.empty())
+    plan.warnings.push_back(
+        takeover_warning("NO_TAKEOVER_NOW", cluster, old, "now or after the plan"));
+  if (after.empty() && !unreported(before, start).empty()) {
+    plan.notes.push_back(
+        {"TAKEOVER_RESTORED", "a node failure can now leave instances down; the plan fixes that"});
+  }
 }
 
 std::map<NodeId, std::size_t> first_recoveries(const Cluster& cluster,

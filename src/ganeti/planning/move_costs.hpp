@@ -14,13 +14,14 @@
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/ganeti/planning/replay.hpp"
 #include "ballast/plan/plan.hpp"
+#include "ganeti/model/node_ops.hpp"
 
 namespace ballast::ganeti {
 
 // The cost model of all Ganeti plans: how long a move takes, and when the steps of a plan run.
 
-/// Ganeti's defaults for resync-rate and migration_bandwidth, in MiB/s.
-inline constexpr double kDefaultResyncMib = 60;
+/// What the defaults of DRBD's max-buffers and Ganeti's migration_bandwidth allow, in MiB/s.
+inline constexpr double kDefaultResyncMib = 40;
 inline constexpr double kDefaultMigrationMib = 32;
 
 struct MoveTime {
@@ -37,7 +38,7 @@ struct MoveTime {
 MoveTime move_time(const Cluster& cluster, InstanceId id, Move move, const Placement& before,
                    std::optional<double> rate_mib);
 
-/// The MiB/s to which Ganeti limits the copy of each disk on this node.
+/// The MiB/s of each disk's copy on this node: the median of recent copies, within the limit.
 double resync_mib(const Cluster& cluster, NodeId node);
 
 /// step_tasks() in this model. A task counts as a copy if it sends disks or memory.
@@ -52,6 +53,9 @@ std::vector<plan::Task> scheduled_tasks(const Cluster& cluster,
 /// The rates that the times of the plan assume; empty if the input gave all that they need.
 std::string assumed_rates(const Cluster& cluster, const plan::Plan& plan, bool has_rate);
 
+/// Says that resync_mib() comes from finished jobs; empty if it does not.
+std::string measured_rate(const Cluster& cluster, NodeId node);
+
 /// Whether a move may be made in a state.
 using MoveFilter = std::function<bool(const State&, InstanceId, Move)>;
 
@@ -61,11 +65,6 @@ void fit_allowed_steps(const Cluster& cluster, const State& start, const Part& p
                        const MoveFilter& may_make, BalanceResult& plan, std::size_t settled);
 
 // What users of a cluster feel: instances that are down or restarted, and a lack of N+1 memory.
-
-/// A node that is merely drained, or offline through -O, still reports its memory.
-inline bool is_down(const Node& node) {
-  return node.is_offline && !node.is_drained && node.total_mem <= 0;
-}
 
 /// Whether the instance should run, but its primary node in this placement is down.
 bool is_down(const Cluster& cluster, InstanceId id, const Placement& at);
@@ -98,6 +97,11 @@ std::map<NodeId, std::int64_t> deepened_shortfalls(const Cluster& cluster, const
 
 /// The MiB that the move adds to these shortfalls.
 std::int64_t added_shortfall(const Cluster& cluster, const State& state, InstanceId id, Move move);
+
+/// Simulates the failure of each node before, during and after the plan, and replaces the plan's
+/// warnings about instances that could not start. They do not repeat what NodeState::fails_n1 says.
+void check_takeovers(const Cluster& cluster, const State& start, const Part& part,
+                     plan::Plan& plan);
 
 /// No copy starts before the recoveries that precede all copies are done. For each node that is
 /// down, this gives the index of the last of them, by the node's id.

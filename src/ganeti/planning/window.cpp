@@ -109,13 +109,15 @@ void fit_allowed_steps(const Cluster& cluster, const State& start, const Part& p
                        const BalanceOptions& options, const Window& window,
                        const MoveFilter& may_make, BalanceResult& plan, std::size_t settled) {
   if (window.is_open() || is_within(cluster, plan.steps, window)) return;
+  // The settled steps may be those of a recovery, which exceeds soft limits.
+  const BalanceOptions forced{.ignore_soft_errors = true};
   State state = start;
   std::vector<BalanceStep> kept;
   std::size_t best = std::min(settled, plan.steps.size());
   double best_score = plan.score_before;
   for (std::size_t i = 0; i < best; ++i) {
     kept.push_back(plan.steps[i]);
-    make(cluster, part, options, kept.back(), state);
+    make(cluster, part, forced, kept.back(), state);
     best_score = kept.back().score;
   }
   for (std::size_t first = best; first < plan.steps.size();) {
@@ -142,7 +144,7 @@ void fit_allowed_steps(const Cluster& cluster, const State& start, const Part& p
   plan.state = start;
   plan.score_after = plan.score_before;
   for (BalanceStep& step : plan.steps) {
-    make(cluster, part, options, step, plan.state);
+    make(cluster, part, forced, step, plan.state);
     plan.score_after = step.score;
   }
 }

@@ -14,9 +14,8 @@
 namespace ballast::ganeti {
 
 // What if a node, a group or a storage unit were gone: who runs on where, who does not and why,
-// before anybody plans anything. The steps and choices are those of the global N+1 check, so for
-// one node both agree; unlike it, this one looks at several losses at once, does not restart
-// anything on offline nodes, and goes on after the first instance that is stuck.
+// before anybody plans anything. Instances start as in a recovery, but only with all their memory
+// and without migrations. Then those that have lost their disks are recreated.
 
 struct LostUnit {
   StorageKeyId unit;
@@ -58,7 +57,7 @@ struct Survivor {
   double vcpu_limit = 0;
   bool loses_n1 = false;  ///< was N+1 happy, is no longer
 
-  [[nodiscard]] bool lacks_memory() const { return wanted_mib >= free_mib && wanted_mib > 0; }
+  [[nodiscard]] bool lacks_memory() const { return wanted_mib > free_mib && wanted_mib > 0; }
   [[nodiscard]] bool exceeds_cpu() const { return vcpu_ratio > vcpu_limit; }
   [[nodiscard]] bool is_over_committed() const {
     return lacks_memory() || exceeds_cpu() || loses_n1;

@@ -143,13 +143,14 @@ struct SearchWish {
   bool repair = false;                           ///< --repair: nothing else is searched
   Thresholds only_above;                         ///< --only-above: nothing else is searched
   std::optional<Minimized> minimized{};          ///< --minimize
+  bool recover = false;                          ///< --recover: nothing else is searched
 
   [[nodiscard]] bool asks_for_search() const {
-    return repair || !only_above.empty() ? is_more_than_limits : is_wanted;
+    return repair || recover || !only_above.empty() ? is_more_than_limits : is_wanted;
   }
   /// The score does not say whether there is anything to do.
   [[nodiscard]] bool has_other_aim() const {
-    return room || only_storage || repair || !only_above.empty();
+    return room || only_storage || recover || repair || !only_above.empty();
   }
 };
 

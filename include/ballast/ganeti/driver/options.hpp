@@ -63,6 +63,7 @@ struct LoadSettings {
   bool state_of_record = false;  ///< memory by records, not as instances run
   bool corrected_n1 = false;     ///< N+1 from the first by the figures that moves go by
   bool uncorrected_n1 = false;   ///< PipelineOptions::uncorrected_n1
+  bool recovers = false;         ///< PipelineOptions::recovers
 };
 
 /// What changes the loaded snapshot before anything is computed.

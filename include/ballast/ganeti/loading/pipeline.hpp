@@ -31,6 +31,8 @@ struct PipelineOptions {
   std::function<Status(Snapshot&)> measured_loads;
   /// Keeps the N+1 check of Ganeti 3.0, even if Cluster::ganeti_version has the corrected one.
   bool uncorrected_n1 = false;
+  /// Sets Node::has_crashed, and gives stopped instances their Instance::hidden_status.
+  bool recovers = false;
 };
 
 /// Runs the whole pipeline in place. The warnings are the reference's messages about inconsistent

@@ -26,9 +26,11 @@ struct Group {
   /// The unit that receives the metadata of new DRBD disks (Ganeti's disk parameter drbd:metavg).
   /// If it is none, the metadata is charged to the unit of the data.
   StorageKeyId metadata_unit{};
-  /// The limit of a DRBD copy: the disk parameter resync-rate, or c-max-rate with dynamic-resync.
-  /// It applies to each disk. It is positive, and empty if the source does not say.
+  /// The limit that the disk parameters and DRBD's defaults put on the copy of each disk. It is
+  /// positive, and empty if the source does not say.
   std::optional<std::int64_t> resync_kib_per_s{};
+  /// The rates that recent copy jobs achieved, in ascending order.
+  std::vector<double> measured_mib_per_s{};
 };
 
 struct Cluster {
@@ -58,6 +60,8 @@ struct Cluster {
   /// Text snapshots of this cluster need not equal those of htools. They then have the rates, the
   /// version, Instance::migration, and the free memory that the moves leave.
   bool is_saved_in_full = false;
+  /// A recovery is planned. A forced move may then take the last MiB of a node's memory.
+  bool is_recovering = false;
 
   [[nodiscard]] const Group& operator[](GroupId id) const { return groups[id.index()]; }
   [[nodiscard]] const Node& operator[](NodeId id) const { return nodes[id.index()]; }

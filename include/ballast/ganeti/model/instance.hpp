@@ -60,7 +60,19 @@ struct Instance {
   std::int32_t kept_by = -1;        ///< that rule: index into Rules::specs
   bool is_unit_unknown = false;     ///< storage counts and some disk's unit is not known: not moved
   Migration migration = Migration::Unknown;
+  std::optional<std::int64_t> min_memory_mib{};  ///< minmem; none: it equals `memory_mib`
+  /// AdminDown or AdminOffline, if the instance is stopped but `status` only says that its node is
+  /// down.
+  std::optional<InstanceStatus> hidden_status{};
+  bool is_excluded = false;  ///< by --exclude-instances or --select-instances
 
+  /// The free memory that Ganeti demands to start it.
+  [[nodiscard]] std::int64_t start_memory_mib() const {
+    return min_memory_mib && *min_memory_mib < memory_mib ? *min_memory_mib : memory_mib;
+  }
+  [[nodiscard]] bool is_node_reported_down() const {
+    return status == InstanceStatus::ErrorNodeDown || status == InstanceStatus::ErrorNodeOffline;
+  }
   [[nodiscard]] bool uses_memory() const { return !is_forthcoming && status_uses_memory(status); }
   /// Memory reserved on the secondary: a down instance still reserves it.
   [[nodiscard]] bool uses_secondary_memory() const {

@@ -54,6 +54,9 @@ struct Node {
   /// False for a node that never holds instances, such as a dedicated master. `is_offline` is then
   /// set even if the node is up, as in htools. Text snapshots do not record the difference.
   bool is_vm_capable = true;
+  /// The node is down, and the snapshot was loaded for a recovery. Moves off it get the checks of
+  /// Ganeti instead of those of htools.
+  bool has_crashed = false;
 };
 
 /// What moves change. Figures with the prefix forth_ are the shadow values that count forthcoming

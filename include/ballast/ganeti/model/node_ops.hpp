@@ -27,8 +27,8 @@ void remove_secondary(const Cluster& cluster, NodeId node, NodeState& state,
                       const InstanceRef& instance);
 
 /// Which checks an addition makes. None is for asking what a forbidden move would give; free
-/// figures can then fall below zero.
-enum class Checks : std::uint8_t { All, Hard, None };
+/// figures can then fall below zero. Disks is Hard without the check of memory.
+enum class Checks : std::uint8_t { All, Hard, None, Disks };
 
 MaybeRefusal add_primary(const Cluster& cluster, NodeId node, NodeState& state,
                          const InstanceRef& instance, Checks checks);

@@ -81,7 +81,7 @@ ImproveResult improve(const Cluster& cluster, const State& state, const Part& pa
                       const BalanceOptions& options, const ImproveOptions& improve_options,
                       const Clock& clock);
 
-enum class Minimized : std::uint8_t { Time, Data };
+enum class Minimized : std::uint8_t { Time, Data, Cost };
 struct MinimizeOptions {
   Minimized what;
   double rate_mib;        ///< MiB/s of one copy

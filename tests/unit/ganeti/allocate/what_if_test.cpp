@@ -57,14 +57,14 @@ TEST_CASE("mirrored instances fail over, or lose their mirror") {
   CHECK_FALSE(answer.survivors[0].lacks_memory());
 }
 
-TEST_CASE("an instance without room is stuck, the next one still fails over") {
+TEST_CASE("an instance without room is stuck, and the smaller one fails over") {
   const Snapshot s =
       cluster_with(line("small", 300, "a", "b", "drbd") + line("large", 900, "a", "b", "drbd"));
   const WhatIf answer = without(s, {"a"});
   REQUIRE(answer.affected.size() == 2);
-  CHECK(answer.affected[0].fate == Fate::Stuck);
-  CHECK(answer.affected[0].refusals.front().rule == Rule::MemoryUnallocated);
-  CHECK(answer.affected[1].fate == Fate::FailsOver);
+  CHECK(answer.affected[1].fate == Fate::Stuck);
+  CHECK(answer.affected[1].refusals.front().rule == Rule::MemoryUnallocated);
+  CHECK(answer.affected[0].fate == Fate::FailsOver);
   REQUIRE(answer.survivors.size() == 1);
   CHECK(answer.survivors[0].wanted_mib == 1200);
   CHECK(answer.survivors[0].lacks_memory());

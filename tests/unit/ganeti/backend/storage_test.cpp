@@ -98,7 +98,7 @@ TEST_CASE("bad storage entries are refused with file, line and column") {
         place(11) + R"(storage entry "1,2,drbd8,b": the node already has a storage unit drbd8/b)");
   CHECK(storage_error(with_storage("1,2,,b")) ==
         place(4) + R"(storage entry "1,2,,b": type is empty)");
-  CHECK(storage_error(with_storage("1,2,a,b;")) ==
+  CHECK(storage_error(with_storage("1,2,a,b;;")) ==
         place(8) + R"(storage entry "": it has 1 field, but needs at least 4)");
   CHECK(storage_error(with_storage("1,2,a,b\\")) ==
         place(7) + R"(storage entry "1,2,a,b\\": the entry ends with a backslash)");
