@@ -8,6 +8,7 @@ Usage: harm.py --bin DIR [--seeds N] [--first SEED]      60 seeds by default, 30
 import argparse
 import collections
 import dataclasses
+import itertools
 import json
 import math
 import os
@@ -122,7 +123,8 @@ def harm_of(cluster, plan, may_make_room):
             guest.primary, guest.secondary = primary, secondary
             if any(mib > before[node] for node, mib in cluster.shortfalls().items()):
                 seen["a deeper shortfall"] += 1
-                if not is_leaving and not (may_make_room and not has_copied and cluster.down()):
+                until_copy = itertools.takewhile(lambda later: not later["cost"]["bytes"], plan["steps"][step["n"] - 1:])
+                if not is_leaving and not (may_make_room and any(later["from"]["primary"] == cluster.crashed for later in until_copy)):
                     yield f"step {step['n']} deepens an N+1 shortfall"
                 if all(check["result"] != "failed" for check in plan["checks"] if check["code"] in ("n-plus-one", "policy")):
                     yield f"step {step['n']} deepens an N+1 shortfall, and the plan does not say so"

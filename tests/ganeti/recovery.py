@@ -88,6 +88,11 @@ class Recovery(unittest.TestCase):
         end = recovered(cluster_of("ax", base=guest(44, "a"), elastic=guest(12, "x", minmem=2048), rigid=guest(16, "x")))
         self.assertEqual((end.down(), end.guests["elastic"].memory), ([], 4096))
 
+    def test_instance_with_minmem_gets_the_most_memory(self):
+        for roomiest in "abc":
+            others = {node: guest(40 if node == roomiest else 50, node) for node in "abc"}
+            self.assertEqual(recovered(cluster_of("abcx", elastic=guest(32, "x", minmem=2048), **others)).guests["elastic"].memory, 24 * 1024)
+
     def test_mirrors_are_packed(self):
         cluster = cluster_of("abcx", **{f"vm{i}": guest(1, "a", "x", gib) for i, gib in enumerate([500, 490, 330, 330, 330])})
         cluster.space["a", "hdd"] *= 2

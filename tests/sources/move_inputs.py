@@ -238,6 +238,13 @@ class Recovery(InputTest):
             self.assertEqual((done.returncode, master.places()["dns"], master.places()["db"]), (1, ["n2", "n1"], ["n1", "n2"]))
             self.assertRegex(done.stderr, f"dns is still down: .*{reason}")
 
+    def test_failed_hook_is_named(self):
+        master = self.crashed()
+        def migrate(_):
+            raise JobFailure([["n1", "instance-migrate-pre.d/check", "no bridge"]], "HooksAbort")
+        master.op_instance_migrate = migrate
+        self.assertIn("the hook instance-migrate-pre.d/check rejected it: no bridge", self.run_tool("hbal", "--recover", "-X", master=master).stderr)
+
     def test_instance_that_cannot_move_fails_the_run(self):
         master = self.crashed()
         master.add("scratch", "plain", ["n3"], [(1024, "xenvg")])

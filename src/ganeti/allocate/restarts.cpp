@@ -282,7 +282,10 @@ class RestartSearch {
     seating_.allow_migrations();
     if (!outage_.migratable.empty()) grow(outage_.patience);
     seating_.uses_minmem = outage_.uses_minmem && sum_of(down, &Guest::optional_mib) > 0;
-    if (seating_.uses_minmem) grow(outage_.patience);
+    if (seating_.uses_minmem) {
+      best_ = pack(best_);
+      grow(outage_.patience);
+    }
     shorten();
     return starts_first();
   }
@@ -292,13 +295,15 @@ class RestartSearch {
   static constexpr std::size_t kMostTargets = 16;
   static constexpr std::size_t kAnyNumber = std::numeric_limits<std::size_t>::max();
 
-  std::vector<Seat> pack() {
-    seating_.adopt({});
+  /// Adds to `seats` the best host with room for each guest that is still down.
+  std::vector<Seat> pack(std::vector<Seat> seats = {}) {
+    seating_.adopt(seats);
     for (Guest* guest : seating_.down) {
+      if (guest->at != nullptr) continue;
       Host* best = nullptr;
       decltype(seating_.strain(*guest, *best)) least;
       for (Host* host : seating_.hosts_for(*guest)) {
-        if (guest->mib > 0 && guest->mib > host->free_mib) continue;
+        if (guest->mib > 0 && guest->mib - guest->optional_mib > host->free_mib) continue;
         const auto strain = seating_.strain(*guest, *host);
         if ((best != nullptr && strain >= least) || !seating_.admits(*host, *guest) ||
             seating_.added_excess(*guest, *host) > 0)
@@ -307,8 +312,9 @@ class RestartSearch {
         least = strain;
       }
       seating_.put(*guest, best);
+      if (best != nullptr) seats.emplace_back(guest, best);
     }
-    return seating_.seats();
+    return seats;
   }
 
   void grow(std::int64_t patience) {

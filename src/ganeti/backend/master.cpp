@@ -142,6 +142,14 @@ std::string JobOutcome::message() const {
         result.is_string() ? result : lenient::element(lenient::element(result, 1), 0);
     const bool is_failure = result.is_string() || lenient::element(result, 0).is_string();
     if (is_failure && text.is_string()) return visible(*text.get<std::string>());
+    // Instead of a message, a HooksAbort has [node, script, output] for each hook that has failed.
+    if (lenient::element(result, 0) != ballast::Value("HooksAbort")) continue;
+    return visible(joined(lenient::elements(text), "; ", [](const ballast::Value& hook) {
+      const auto output = lenient::as<std::string>(lenient::element(hook, 2));
+      return fmt::format("the hook {} rejected it{}{}",
+                         lenient::as<std::string>(lenient::element(hook, 1)),
+                         output.empty() ? "" : ": ", output);
+    }));
   }
   return "";
 }
@@ -364,7 +372,7 @@ class MirrorReader {
                      is_primary ? "primary" : "secondary",
                      is_primary ? guest.primary : guest.secondary),
          is_primary ? "Bring the node back, or run: gnt-instance failover " + shell_operand(name)
-                    : "Bring the node back, or replace it with hbal -E."});
+                    : "Bring the node back, or replace it with hbal --recover."});
     return true;
   }
 
@@ -457,9 +465,10 @@ class MirrorReader {
     const Layout::Guest& guest = layout_.instances.at(name);
     faults_.push_back(
         {name, FaultKind::Degraded, std::move(text),
-         fmt::format("If {} or {} is down, mark it offline and replace it with hbal -E. Otherwise "
-                     "run: gnt-instance activate-disks --wait-for-sync {}",
-                     guest.primary, guest.secondary, shell_operand(name))});
+         fmt::format(
+             "If {} or {} is down, mark it offline and replace it with hbal --recover. Otherwise "
+             "run: gnt-instance activate-disks --wait-for-sync {}",
+             guest.primary, guest.secondary, shell_operand(name))});
   }
 
   const LuxiMaster& master_;

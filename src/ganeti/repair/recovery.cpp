@@ -196,12 +196,23 @@ void add_nearest_refusal(const Cluster& cluster, const State& state, const Part&
     const Move move =
         is_start ? failover_to(cluster[id], node) : Move{MoveKind::ReplaceSecondary, node};
     const auto effect = evaluate(cluster, state, id, move, true);
-    if (effect) {
+    MaybeRefusal why = effect ? MaybeRefusal() : effect.error();
+    // The model lets a broken rule stay as broken, but a recovery does not carry that to a new
+    // node.
+    if (effect && is_start)
+      why = check_rules(cluster,
+                        {id,
+                         &cluster[id],
+                         {{}, state[id].secondary, 0},
+                         {effect->placement.primary, {}, 0},
+                         true},
+                        view_of(state));
+    if (!why) {
       blocked.gate = "plan_length";
       blocked.text += "it fits, but an option such as -l or --no-disk-moves leaves its step out";
       return;
     }
-    if (!nearest || lack_of(effect.error()) < lack_of(*nearest)) nearest = effect.error();
+    if (!nearest || lack_of(*why) < lack_of(*nearest)) nearest = why;
   }
   blocked.gate = "no_target";
   blocked.text += nearest ? refusal_text(cluster, state, cluster[id], *nearest)
