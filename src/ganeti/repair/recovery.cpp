@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/random.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/ganeti/balance/candidates.hpp"
