@@ -12,13 +12,14 @@ import sys
 import time
 from functools import partial
 
-from drbd import allocation, drain, guide, rebalance
+from drbd import allocation, crash, drain, guide, rebalance
 from drbd.cluster import DIRECTORY, Cluster, Failure
 
 SCENARIOS = {
     **{f"{name}-{event.__name__.replace('_', '-')}": partial(event, kind)
        for name, kind in (("script", drain.ByScript), ("exec", drain.ByExec))
        for event in (drain.manual_migration, drain.killed, drain.power_cut)},
+    "crash": crash.recover,
     "guide-source": partial(guide.follow, guide.install_programs),
     "guide-package": partial(guide.follow, guide.install_package),
     "allocation": allocation.allocate,

@@ -17,11 +17,15 @@ DEFAULT_KIB_PER_S = 61440
 TIMED_DISK_MIB = (64, 96, 128, 160)
 
 
+def throttle(cluster):
+    # DRBD 8.4 keeps to resync-rate only without its controller, and existing devices would keep their old rate.
+    cluster.must(f"gnt-cluster modify -D 'drbd:metavg=xenvg,dynamic-resync=false,resync-rate={RESYNC_KIB_PER_S},disk-custom=--c-plan-ahead 0'")
+
+
 def create(cluster, programs, sizes):
     cluster.clear()
     guide.prepare(cluster, programs)
-    # DRBD 8.4 keeps to resync-rate only without its controller, and existing devices would keep their old rate.
-    cluster.must(f"gnt-cluster modify -D 'drbd:metavg=xenvg,dynamic-resync=false,resync-rate={RESYNC_KIB_PER_S},disk-custom=--c-plan-ahead 0'")
+    throttle(cluster)
     for number, mib in enumerate(sizes):
         nodes = f"{name_of(1 + number % 2)}:{name_of(2 - number % 2)}"
         done = cluster.add_instance(f"instance{number + 1}", f"--no-wait-for-sync -t drbd --disk 0:size={mib} -n {nodes}")
