@@ -24,6 +24,7 @@
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ganeti/backend/master.hpp"
 #include "ganeti/driver/hbal.hpp"
+#include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/minimize.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/repair/recovery.hpp"
@@ -283,6 +284,27 @@ FoundPlan search_after(const BalanceResult& mended, const Snapshot& snapshot, co
   return found;
 }
 
+/// The steps before the first copy, followed by the starts for which they happen to make room.
+/// None if there is no such start.
+std::optional<BalanceResult> with_further_starts(const Snapshot& snapshot, const Part& part,
+                                                 BalanceOptions options, BalanceResult plan) {
+  const Cluster& cluster = snapshot.cluster;
+  if (!cluster.is_recovering) return std::nullopt;
+  const auto copy = std::ranges::find_if(plan.steps, [&](const BalanceStep& step) {
+    return copied_mib(cluster, step.instance, step.move) > 0;
+  });
+  const auto count = static_cast<std::size_t>(copy - plan.steps.begin());
+  cut(cluster, snapshot.state, part, {.ignore_soft_errors = true}, count, plan);
+  options.disk_moves = false;
+  options.evacuation = true;
+  if (options.max_length >= 0) options.max_length -= std::ssize(plan.steps);
+  BalanceResult starts = recover(cluster, plan.state, part, options);
+  if (starts.steps.empty()) return std::nullopt;
+  starts.steps.insert(starts.steps.begin(), plan.steps.begin(), plan.steps.end());
+  starts.score_before = plan.score_before;
+  return starts;
+}
+
 /// A recovery and the fixes of broken rules come first, whatever is held. The search may place the
 /// new mirrors, so that no disk is copied twice, unless it then recovers less.
 FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& part,
@@ -303,6 +325,10 @@ FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& par
   };
   FoundPlan found =
       search_after(urgent(false), snapshot, held, part, settings, wish, clock, output);
+  while (const auto first = with_further_starts(snapshot, part, settings.balance, found.result)) {
+    if (!is_within(cluster, first->steps, window_of(settings, wish))) break;
+    found = search_after(*first, snapshot, held, part, settings, wish, clock, output);
+  }
   if (damage_of(found.result.state).second == 0) return found;
   const BalanceResult whole = urgent(true);
   if (damage_of(found.result.state) <= damage_of(whole.state)) return found;
