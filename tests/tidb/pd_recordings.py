@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Compares htidb with what a real PD did in recorded store removals, and prints the figures of docs/validation.md.
+"""Compares htidb with what a real PD did in recorded changes of stores, and prints the figures of docs/validation.md.
 docs/internals/pd-model.md describes the recordings."""
 import collections
 import json
 import pathlib
 import unittest
 
-from manifests import run_tests
-from pd_clusters import STORE_FIELDS, forecast, judgement, plan, rule
+from manifests import Htidb, run_tests
+from pd_clusters import STORE_FIELDS, change, forecast, judgement, plan, rule
 
 RECORDINGS = pathlib.Path(__file__).with_name("pd_recordings.jsonl")
 
@@ -49,11 +49,37 @@ class Recordings(unittest.TestCase):
             outcome = record["outcome"]
             ratio = found["totals"].get("seconds_at_least", 0) / outcome["seconds"]
             points = forecast(found)["after"]["fullest_store"]["percent"] - outcome["fullest_percent"] if forecast(found) else 100
-            print(f"seed {record['seed']}: {ratio:.2f} times the time, {points:+.1f} points")
+            expected = found["totals"].get("seconds_expected", 0) / outcome["seconds"]
+            print(f"seed {record['seed']}: {expected:.2f} times the time, at least {ratio:.2f}, {points:+.1f} points")
+            self.assertLessEqual(ratio, 1, record["seed"])
             if abs(ratio - 1) > 0.2 or abs(points) > 5:
                 missed.append(record["seed"])
         self.assertGreaterEqual(len(timed), 20)
         self.assertLessEqual(len(missed), len(timed) // 10, missed)
+
+
+class WithTheBalancer(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        records = map(json.loads, RECORDINGS.with_name("pd_balancer_recordings.jsonl").read_text().splitlines())
+        cls.runs = [(one, Htidb().plan(**change([dict(zip(STORE_FIELDS, row, strict=True)) for row in one["stores"]], **one["change"]))) for one in records]
+
+    def test_verdicts(self):
+        counts = collections.Counter((is_harmful(record["outcome"]), judgement(found)) for record, found in self.runs)
+        print("harmful, judgement:", dict(counts))
+        self.assertGreaterEqual(len(self.runs), 60)
+        self.assertEqual(counts[True, "passes"], 0)
+        self.assertLessEqual(counts[False, "alarm"], 2)
+        self.assertLessEqual(counts[False, "open"], len(self.runs) // 10)
+
+    def test_peaks_and_times(self):
+        finished = [(record["outcome"], found["totals"]) for record, found in self.runs if record["outcome"]["result"] == "finished"]
+        peaks = sum(abs(totals.get("fullest_disk_percent", 0) - outcome["peak_percent"]) <= 5 for outcome, totals in finished)
+        times = sum(abs(totals.get("seconds_expected", 0) - outcome["seconds"]) <= 0.3 * outcome["seconds"] for outcome, totals in finished)
+        print(f"of {len(finished)} finished changes, {peaks} peaks are within 5 points, and {times} times within 30 %")
+        self.assertGreaterEqual(peaks, 0.9 * len(finished))
+        self.assertGreaterEqual(times, 0.8 * len(finished))
+        self.assertEqual([outcome for outcome, totals in finished if totals.get("seconds_at_least", 0) > outcome["seconds"]], [])
 
 
 if __name__ == "__main__":

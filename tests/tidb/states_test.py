@@ -105,6 +105,11 @@ class Replacement(unittest.TestCase):
         self.assertEqual(found["verdict"], "safe")
         self.assertRegex(text_of(found, "N-PLACEMENT"), r"from 70 % to 47 %.*peaks at 80 % on the way \(shop-tikv-2\)")
 
+    def test_the_minimum_time_when_all_old_stores_fill_up(self):
+        """A real PD took 203 s for this change."""
+        sizes = {"capacity_mib": 1003520, "available_mib": 276000, "used_mib": 727520, "regions": 121, "region_mib": 1509000, "limit": 30}
+        self.assertLess(plan([one | sizes for one in zoned("bcacab")], new("a", 1500), 1)["totals"]["seconds_at_least"], 203)
+
     def test_a_loss_on_the_way_counts(self):
         found = plan(zoned("abc"), new("c"), 1, labels=())
         self.assertIn("until the data has moved", text_of(found, "W-ISOLATION-LOST"))
