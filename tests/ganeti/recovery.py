@@ -88,6 +88,21 @@ class Recovery(unittest.TestCase):
         end = recovered(cluster_of("ax", base=guest(44, "a"), elastic=guest(12, "x", minmem=2048), rigid=guest(16, "x")))
         self.assertEqual((end.down(), end.guests["elastic"].memory), ([], 4096))
 
+    def test_a_migration_comes_before_minmem(self):
+        cluster = cluster_of("abx", db=guest(32, "x", "a", minmem=2048), web=guest(40, "a", "b"))
+        self.assertEqual(recovered(cluster).guests["db"].memory, 32 * 1024)
+        notes = {note["code"]: note["text"] for note in plan_of(cluster, "--recover", "-E")["notes"]}
+        self.assertIn("db starts with 24576 of its 32768 MiB", notes["REDUCED_MEMORY"])
+
+    def test_commands_do_not_migrate_from_a_crashed_node(self):
+        text = cluster_of("abx", db=guest(1, "x", "a"), web=guest(1, "x")).text().replace("ERROR_nodeoffline", "running")
+        commands = harness.run("hbal", "-t", "/dev/stdin", "--recover", "-C", input=text).stdout
+        self.assertEqual((commands.count("gnt-instance failover"), commands.count("gnt-instance migrate")), (2, 0))
+
+    def test_a_time_limit_that_prevents_a_repair_is_named(self):
+        cluster = cluster_of("abcd", db=guest(40, "a", "b", 400), web=guest(40, "b", "a", 400)).without()
+        self.assertIn("--max-time", str(plan_of(cluster, "--minimize=cost", "--max-time=1h", SHORT)["notes"]))
+
     def test_instance_with_minmem_gets_the_most_memory(self):
         for roomiest in "abc":
             others = {node: guest(40 if node == roomiest else 50, node) for node in "abc"}

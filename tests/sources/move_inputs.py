@@ -238,6 +238,16 @@ class Recovery(InputTest):
             self.assertEqual((done.returncode, master.places()["dns"], master.places()["db"]), (1, ["n2", "n1"], ["n1", "n2"]))
             self.assertRegex(done.stderr, f"dns is still down: .*{reason}")
 
+    def test_migration_with_a_degraded_mirror_still_makes_room(self):
+        master = self.crashed()
+        def migrate(opcode):
+            FakeMaster.op_instance_migrate(master, opcode)
+            if opcode["instance_name"] == "web":
+                master.instances["web"]["mirror"] = "degraded"
+        master.op_instance_migrate = migrate
+        done = self.run_tool("hbal", "--recover", "-X", master=master)
+        self.assertEqual((done.returncode, master.places()["db"][0]), (1, "n1"))
+
     def test_failed_hook_is_named(self):
         master = self.crashed()
         def migrate(_):

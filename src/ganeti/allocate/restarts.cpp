@@ -281,12 +281,15 @@ class RestartSearch {
       grow(std::min(outage_.patience, kPackingPatience));
     seating_.allow_migrations();
     if (!outage_.migratable.empty()) grow(outage_.patience);
+    shorten(0);
     seating_.uses_minmem = outage_.uses_minmem && sum_of(down, &Guest::optional_mib) > 0;
     if (seating_.uses_minmem) {
+      // The migrations so far give instances their full memory, which minmem must not replace.
+      const std::size_t needed = seating_.migrated.size();
       best_ = pack(best_);
       grow(outage_.patience);
+      shorten(needed);
     }
-    shorten();
     return starts_first();
   }
 
@@ -353,10 +356,10 @@ class RestartSearch {
     return needs.size();
   }
 
-  /// Takes some migrations back, and looks for a way with fewer.
-  void shorten() {
+  /// Takes some migrations back, and looks for a way with fewer, down to `enough`.
+  void shorten(std::size_t enough) {
     for (const std::int64_t end = work_ + outage_.patience / 2;
-         work_ < end && !seating_.migrated.empty();) {
+         work_ < end && seating_.migrated.size() > enough;) {
       std::vector<Guest*> undone = seating_.migrated;
       const std::size_t count = undone.size();
       random_.shuffle(undone);

@@ -440,9 +440,9 @@ Status Execution::go_on_without(const std::vector<BalanceStep>& steps, std::size
                                 const EndedJob& job) {
   const Cluster& cluster = snapshot_.cluster;
   const BalanceStep& step = steps[index];
-  const std::string why = job.has_failed()
-                              ? fmt::format("job {} failed: {}", job.id, job.outcome.message())
-                              : fmt::format("job {} left its disks out of sync", job.id);
+  const std::string why =
+      job.has_failed() ? fmt::format("job {} failed: {}", job.id, job.outcome.message())
+                       : fmt::format("its disks are not known to be in sync after job {}", job.id);
   setbacks_.try_emplace(step.instance, why);
   problems_.push_back(fmt::format("{}: {}", job.subject, why));
   runner_.progress(fmt::format("{}. The recovery continues.\n", problems_.back()));
@@ -451,7 +451,12 @@ Status Execution::go_on_without(const std::vector<BalanceStep>& steps, std::size
   Layout::Guest& guest = watch_.expected().instances.at(job.subject);
   guest = lookup(now->instances, job.subject, guest);
   const bool has_moved = guest.primary == cluster[step.after.primary].name;
-  if (!has_moved || !cluster[step.before.primary].has_crashed) failed_.insert(index);
+  // A migration that has succeeded has made its room, whatever the state of its mirror is.
+  const bool has_migrated = !job.has_failed() &&
+                            copied_mib(cluster, step.instance, step.move) == 0 &&
+                            std::ranges::count(steps, step.instance, &BalanceStep::instance) == 1;
+  if (!has_moved || !(has_migrated || cluster[step.before.primary].has_crashed))
+    failed_.insert(index);
   for (const auto& skipped : steps_to_skip(snapshot_, steps, watch_.expected(), {}, true, failed_))
     dependents_.insert(skipped.first);
   // What follows the recovery was planned for the state after all of it.

@@ -224,6 +224,21 @@ void describe_recovery(const Snapshot& snapshot, const Part& part, const Balance
   found.remark += recovery_headline(snapshot, part, after) + "\n";
   for (const plan::Blocked& one : unrecovered(cluster, after, part, options))
     found.remark += fmt::format("  {} {}\n", one.subject.name, one.text);
+  // Only the last start on a node can be short of memory.
+  std::map<NodeId, InstanceId> last_starts;
+  for (const BalanceStep& step : found.result.steps) {
+    if (is_down(cluster, step.instance, step.before))
+      last_starts[step.after.primary] = step.instance;
+  }
+  for (const auto& [node, id] : last_starts) {
+    const Instance& one = cluster[id];
+    const std::int64_t mib = one.memory_mib + unallocated_mem(cluster[node], after[node]);
+    if (mib >= one.memory_mib) continue;
+    found.notes.push_back(
+        {"REDUCED_MEMORY",
+         fmt::format("{} starts with {} of its {} MiB of memory, which its minmem allows.",
+                     one.name, mib, one.memory_mib)});
+  }
   std::map<std::string_view, std::vector<std::string>> exceeded;
   for (const NodeId id : part.nodes) {
     const Node& node = cluster[id];

@@ -101,7 +101,9 @@ OrExit<void> BalanceReport::print_commands(const std::string& file, Output& outp
   const Cluster& cluster = snapshot_.cluster;
   const auto lines = job_set_lines(result_.steps, sets, [&](const BalanceStep& step) {
     // The commands of htools would restart an instance that an earlier step has started.
-    if (settings_.tool.by_dependencies && is_recovered(cluster, step.instance, step.before))
+    // They would also migrate from a crashed node if the snapshot says that the instance runs.
+    if ((settings_.tool.by_dependencies && is_recovered(cluster, step.instance, step.before)) ||
+        (cluster[step.before.primary].has_crashed && cluster[step.instance].is_running()))
       return guarded_commands(cluster, step.instance, step.move, step.before, step.after);
     return commands_of(cluster, step.instance, step.move, step.after);
   });

@@ -582,7 +582,7 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
     if (!rate.empty()) found.remark += fmt::format("The times assume {}.\n", rate);
   }
   const bool weighs_cost = wish.minimized == Minimized::Cost;
-  if (best.skips_balance) {
+  if (best.skips_balance && !best.is_cut_short) {
     add_note("SMALL_GAIN",
              weighs_cost
                  ? "The cluster is not balanced further, because the gain is not worth the moves."

@@ -210,7 +210,8 @@ void add_nearest_refusal(const Cluster& cluster, const State& state, const Part&
                         view_of(state));
     if (!why) {
       blocked.gate = "plan_length";
-      blocked.text += "it fits, but an option such as -l or --no-disk-moves leaves its step out";
+      blocked.text +=
+          "it fits, but an option such as -l, --max-time or --no-disk-moves leaves its step out";
       return;
     }
     if (!nearest || lack_of(*why) < lack_of(*nearest)) nearest = why;
@@ -220,7 +221,10 @@ void add_nearest_refusal(const Cluster& cluster, const State& state, const Part&
                           : "the node group has no other online node";
   if (nearest) set_rule(blocked, cluster, *nearest);
   if (nearest && nearest->rule == Rule::MemoryUnallocated && !options.evacuation)
-    blocked.remedies.push_back({"stop a less important instance there, and plan again", {}, {}});
+    blocked.remedies.push_back(
+        {"if no option limits the plan, stop a less important instance there, and plan again",
+         {},
+         {}});
 }
 
 }  // namespace
