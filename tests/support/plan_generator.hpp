@@ -77,10 +77,10 @@ class PlanGenerator {
     }
     plan.totals.steps = count;
     plan.totals.phases = count == 0 ? 0 : phase;
-    for (auto* field :
-         {&plan.totals.bytes, &plan.totals.seconds_at_least, &plan.totals.added,
-          &plan.totals.removed, &plan.totals.replaced, &plan.totals.restarted,
-          &plan.totals.recreated, &plan.totals.moved, &plan.totals.fullest_disk_percent}) {
+    for (auto* field : {&plan.totals.bytes, &plan.totals.seconds_at_least, &plan.totals.added,
+                        &plan.totals.removed, &plan.totals.replaced, &plan.totals.restarted,
+                        &plan.totals.recreated, &plan.totals.moved,
+                        &plan.totals.fullest_disk_percent, &plan.totals.seconds_expected}) {
       *field = maybe_integer();
     }
     if (random_.chance(30)) {

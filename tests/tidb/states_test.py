@@ -163,10 +163,11 @@ class OneAssessment(unittest.TestCase):
             self.assertEqual("U-REGION-MAJORITY" in htidb().run("drain", "--node=of-tikv-1", "--json", **running(stores)).stdout, is_needed)
 
     def test_the_zones_of_pd(self):
-        for zones, code in (("abc", "W-PD-ISOLATION-LOST"), ("aab", "W-PD-ZONE-LOSS")):
+        for zones in ("abc", "aab"):
             files = running(zoned("abc"))
             files["nodes"][3:6] = [node(f"of-pd-{i}", zone) for i, zone in enumerate(zones)]
-            self.assertIn(code, codes(htidb().plan("--set=pd.replicas=1", **files)))
+            found = [(one["code"], one["severity"]) for one in htidb().plan("--set=pd.replicas=1", **files)["warnings"]]
+            self.assertIn(("W-PD-ISOLATION-LOST", "danger") if zones == "abc" else ("W-PD-ZONE-LOSS", "warning"), found)
             self.assertEqual("quorum if zone a fails" in htidb().run("show", **files).stdout, zones == "aab")
 
     def test_a_saved_plan_is_checked_after_its_new_set_exists(self):
