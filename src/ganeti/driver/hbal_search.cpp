@@ -246,37 +246,37 @@ FoundPlan within_limits(const Snapshot& snapshot, HbalSettings settings, const S
   }
 }
 
-/// The plan that begins with the steps of `mended`, which count against the limits.
-FoundPlan search_after(const BalanceResult& mended, const Snapshot& snapshot, const Snapshot& held,
+/// The plan that begins with the steps of `urgent`, which count against the limits.
+FoundPlan search_after(const BalanceResult& urgent, const Snapshot& snapshot, const Snapshot& held,
                        const Part& part, const HbalSettings& settings,
                        const SearchWish& wish_as_given, const Clock& clock, Output& output) {
   SearchWish wish = wish_as_given;
   HbalSettings rest = settings;
-  const auto count = static_cast<std::int64_t>(mended.steps.size());
+  const auto count = static_cast<std::int64_t>(urgent.steps.size());
   if (rest.balance.max_length >= 0)
     rest.balance.max_length = std::max<std::int64_t>(0, rest.balance.max_length - count);
   if (wish.improve.max_steps) *wish.improve.max_steps -= count;
   if (wish.max_seconds && count > 0) {
-    const std::int64_t used = seconds_of(snapshot.cluster, mended.steps, window_of(settings, wish));
+    const std::int64_t used = seconds_of(snapshot.cluster, urgent.steps, window_of(settings, wish));
     wish.max_seconds = std::max<std::int64_t>(0, *wish.max_seconds - used);
   }
   if (auto& most = wish.improve.max_data_mib; most && count > 0) {
-    const std::int64_t used = total_copied_mib(snapshot.cluster, mended.steps);
+    const std::int64_t used = total_copied_mib(snapshot.cluster, urgent.steps);
     most = std::max<std::int64_t>(0, *most - used);
   }
   const Window window = window_of(settings, wish_as_given);
-  FoundPlan found = wish.minimized ? minimized_plan(snapshot, held.cluster, mended, part, rest,
+  FoundPlan found = wish.minimized ? minimized_plan(snapshot, held.cluster, urgent, part, rest,
                                                     wish, clock, output)
-                                   : search_on(held, mended.state, part, rest, wish, clock, output);
+                                   : search_on(held, urgent.state, part, rest, wish, clock, output);
   if (count > 0) {
-    found.result.score_before = mended.score_before;
-    found.result.steps.insert(found.result.steps.begin(), mended.steps.begin(), mended.steps.end());
+    found.result.score_before = urgent.score_before;
+    found.result.steps.insert(found.result.steps.begin(), urgent.steps.begin(), urgent.steps.end());
     // What a node sends and receives for both counts together.
     fit_into(held.cluster, snapshot.state, part, settings.balance, window, found.result,
-             mended.steps.size());
+             urgent.steps.size());
     if (!found.remark.empty() && !wish.minimized) {
       found.remark =
-          fmt::format("After the {} that {} rules:\n", counted(mended.steps.size(), "step"),
+          fmt::format("After the {} that {} rules:\n", counted(urgent.steps.size(), "step"),
                       of_count(count, "fixes", "fix")) +
           found.remark;
     }

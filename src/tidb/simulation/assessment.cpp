@@ -101,10 +101,9 @@ Histograms histograms_of(const ReplicaLayout& layout, const std::vector<RegionGr
   Histograms result(layout.levels().size(), std::vector<Histogram>(layout.set_count()));
   for (std::size_t level = 0; level < result.size(); ++level) {
     for (const RegionGroup& group : groups) {
-      const Protection protection =
-          counting == Counting::LowestSoFar && !group.lowest.empty()
-              ? group.lowest[level]
-              : layout.protection(group, level, counting == Counting::LiveReplicas);
+      const Protection protection = counting == Counting::LowestSoFar && !group.lowest.empty()
+                                        ? group.lowest[level]
+                                        : layout.protection(group, level, false);
       result[level][group.set][protection] += group.weight / totals[group.set];
     }
   }

@@ -74,7 +74,7 @@ using Histogram = std::map<Protection, double>;
 using Histograms = std::vector<std::vector<Histogram>>;
 
 /// Which protection of a Region counts.
-enum class Counting : std::uint8_t { AllReplicas, LiveReplicas, LowestSoFar };
+enum class Counting : std::uint8_t { Present, LowestSoFar };
 Histograms histograms_of(const ReplicaLayout& layout, const std::vector<RegionGroup>& groups,
                          Counting counting);
 Tolerance tolerance_of(const ReplicaLayout& layout, const std::vector<RegionGroup>& groups);

@@ -56,7 +56,7 @@ class Trial {
       : changes_(changes),
         layout_(layout),
         groups_(layout.sample(division)),
-        before_(histograms_of(layout, groups_, Counting::AllReplicas)) {}
+        before_(histograms_of(layout, groups_, Counting::Present)) {}
 
   [[nodiscard]] Tolerance tolerance() const { return tolerance_of(layout_, groups_); }
 
@@ -93,7 +93,7 @@ class Trial {
     };
     auto worst = loss_by(Counting::LowestSoFar);
     if (!worst) return worst;
-    if (auto last = loss_by(Counting::AllReplicas);
+    if (auto last = loss_by(Counting::Present);
         last && last->after <= std::max(worst->after, kSurvives))
       return last;
     worst->lasts = false;

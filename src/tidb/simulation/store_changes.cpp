@@ -399,12 +399,13 @@ void move_data(const Input& input, std::span<const Line> lines, std::size_t coun
       std::ranges::any_of(input.live.stores, [](auto& one) { return one.region_mib > 0; });
   for (const Component component : {Component::Tiflash, Component::Tikv}) {
     const StoreChanges all = store_changes(input, lines, component);
+    if (!all.has_changes()) continue;
     const StoreChanges done = store_changes(input, lines.first(count), component);
     const auto stores = stores_after(done, input.live, component == Component::Tiflash, after);
     const auto moves = expected_moves(
         done, layout_of(done),
         done.stores.size() == all.stores.size() && done.line_of.size() == all.line_of.size());
-    for (std::size_t i = 0; i < stores.size() && all.has_changes(); ++i) {
+    for (std::size_t i = 0; i < stores.size(); ++i) {
       Store& store = *stores[i];
       store.labels = done.stores[i].labels;
       std::erase_if(store.labels, [&](const auto& label) {

@@ -157,9 +157,10 @@ void TikvRules::assess_restart(const LivePod& pod) {
         return store.pod == pod.name || failed.contains(store.pod);
       }));
   if (quorum.needs_isolation) append_once(journal_.assumptions, assumed_isolation());
+  if (quorum.holds()) return;
   for (const std::string& name : quorum.down) {
     const Store* other = active_store(name);
-    if (quorum.holds() || name == pod.name || other == nullptr) continue;
+    if (name == pod.name || other == nullptr) continue;
     journal_.warn(
         "W-RESTART-WITH-DOWN", name,
         fmt::format("{} is {} while other TiKV pods restart", describe(*other),
