@@ -149,6 +149,7 @@ class Run {
     for (Diagnostic& one : diagnostics) {
       if (settings_.is_plugin && one.path == "--current") one.path = "-";
     }
+    if (settings_.results != nullptr) settings_.results->errors = diagnostics;
     std::vector<std::string> lines = lines_of(diagnostics);
     const Diagnostic& first = diagnostics.front();
     if (first.fault == Fault::Usage) {
@@ -291,7 +292,13 @@ Answer present(const Program& program, const CommonSettings& settings, const pla
     return refusal({code, "-", written.error().message, written.error().place});
   const bool fails = cli::fails(plan, settings.fail_on);
   const bool expects_silence = settings.files.quiet_if_nothing && cli::is_nothing(plan);
-  if (expects_silence && !own.needs_attention && !fails && !is_in_doubt(plan)) return cli::kDone;
+  const bool needs_attention =
+      !cli::is_nothing(plan) || own.needs_attention || fails || is_in_doubt(plan);
+  if (settings.results != nullptr) {
+    settings.results->plan = plan;
+    settings.results->needs_attention = needs_attention;
+  }
+  if (expects_silence && !needs_attention) return cli::kDone;
   streams.out(rendered(settings, plan, own));
   if (settings.format == PlanFormat::Brief && (own.brief || own.tells_dangers)) {
     // No step shows why --fail-on failed, or why --quiet-if-nothing must not be silent.
@@ -324,6 +331,8 @@ std::vector<std::string> broken_lines(std::vector<std::string> problems) {
 int refuse_broken(const Program& program, const CommonSettings& settings,
                   const std::vector<std::string>& problems, cli::Streams& streams) {
   const std::vector<std::string> lines = broken_lines(problems);
+  if (settings.results != nullptr)
+    settings.results->errors = {{"", "-", joined(lines, " "), {}, Fault::Internal}};
   for (const std::string& line : lines) streams.err(fmt::format("{}: {}\n", program.tool, line));
   if (settings.is_json()) {
     streams.out(report::error_to_json(Error{joined(lines, "\n"), {}, Fault::Internal}, program.tool,
@@ -483,6 +492,7 @@ Answer present_health(const Program& program, const CommonSettings& settings, He
                       written.error().place});
     }
   }
+  if (settings.results != nullptr) settings.results->health = document;
   const bool fails = health_fails(verdict, settings.fail_on);
   // A file sends no mail, and would otherwise keep the report of an earlier run.
   if (!settings.files.quiet_if_nothing || !settings.output.empty() || fails ||

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The output, the metrics and the exit status of `hfdb analyze` and `htidb show`.
+// A planner's results as values, and the output of its health report.
 #pragma once
 
 #include <cstdint>
@@ -7,10 +7,36 @@
 #include <string>
 
 #include "ballast/operators/cli/planner.hpp"
+#include "ballast/operators/cli/system.hpp"
 #include "ballast/report/formats.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::operators {
+
+/// What a subcommand found. At most one of `plan`, `health` and `errors` is set.
+struct Results {
+  int status = cli::kFailed;
+  std::optional<plan::Plan> plan;
+  bool needs_attention = true;  ///< false for a plan that --quiet-if-nothing would not print
+  std::optional<report::Document> health;
+  std::vector<Diagnostic> errors;
+};
+
+/// Runs the program, and also returns what it printed as values.
+template <class Settings>
+Results run_for_results(const System<Settings>& system, const cli::Invocation& invocation,
+                        cli::Streams& streams) {
+  Results results;
+  Settings settings;
+  settings.results = &results;
+  const auto answer = [&](const std::string& command, cli::Streams& to) {
+    return system.answer(command, settings, to);
+  };
+  results.status =
+      run({system.program, system.usage(), system.options(settings), &settings, answer}, invocation,
+          streams);
+  return results;
+}
 
 // Without --now, these two compare the time at which the inputs were collected with the clock.
 

@@ -248,6 +248,10 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   return operators::run(kSystem, invocation, streams);
 }
 
+operators::Results run_for_results(const cli::Invocation& invocation, cli::Streams& streams) {
+  return operators::run_for_results(kSystem, invocation, streams);
+}
+
 OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool is_way_back) {
   return operators::plan_from_words(kSystem, words, is_way_back);
 }

@@ -3,6 +3,7 @@
 
 #include "ballast/tidb/cli/settings.hpp"
 #include "cli/option_table.hpp"
+#include "operators/cli/planner.hpp"
 
 namespace ballast::tidb {
 
@@ -13,5 +14,8 @@ cli::OptionTable option_rows(Settings& settings);
 inline Value shaping_options(const Settings& settings) {
   return cli::with_recorded(Value::map(), option_rows, settings, cli::KeyStyle::Underscores);
 }
+
+/// Runs htidb for the kubectl plugin.
+operators::Results run_for_results(const cli::Invocation& invocation, cli::Streams& streams);
 
 }  // namespace ballast::tidb

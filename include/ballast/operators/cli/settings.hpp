@@ -20,6 +20,8 @@ namespace ballast::operators {
 
 // The options that every planner of an operator takes, declared once.
 
+struct Results;
+
 struct CommonSettings {
   std::vector<std::string> current;  ///< files
   std::vector<std::string> desired;  ///< files
@@ -49,6 +51,7 @@ struct CommonSettings {
   std::vector<std::string> saved_sets{};
   /// The brief format prints its verdict and warnings even if standard error is not a terminal.
   bool brief_verdict = false;
+  Results* results = nullptr;  ///< set by a program that needs the results as values
 
   [[nodiscard]] bool is_json() const { return format == cli::PlanFormat::Json; }
 };
