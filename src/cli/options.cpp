@@ -10,7 +10,9 @@
 #include <limits>
 
 #include "ballast/cli/option_table.hpp"
+#include "ballast/cli/plan_output.hpp"
 #include "ballast/cli/run_main.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
@@ -214,7 +216,13 @@ Result<ParsedLine> parse_with_origins(const Usage& usage, const std::vector<Opti
   std::vector<std::string> notes;
   if (wish == ParsedLine::Wish::Run) {
     notes = misspelt_variables(table);
+    append_all(notes, scan.notes);
     for (const Found& found : scan.found) {
+      // In kubectl, --output takes a format.
+      if (const std::string file = found.value.value_or("");
+          found.option->name == "output" && (contains(kFormatWords, file) || file == "yaml"))
+        notes.push_back(fmt::format(
+            "warning: --output writes a file named {}; use --format to choose a format", file));
       if (belongs_to(*found.option, command)) continue;
       return fail(Error{fmt::format("{}: --{} belongs to {} {}\n", usage.tool, found.option->name,
                                     usage.tool, fmt::join(found.option->commands, " and ")),

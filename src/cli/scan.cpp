@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <deque>
 #include <map>
@@ -231,6 +232,10 @@ bool belongs_to(const Option& option, std::string_view command) {
 
 namespace {
 
+/// A user of kubectl may type --all for "all objects".
+constexpr auto kLiftSafeguards =
+    std::to_array<std::string_view>({"allow-unsafe", "assume-healthy", "ignore-soft-errors"});
+
 bool is_option(const std::string& word) { return word.size() > 1 && word.front() == '-'; }
 
 /// The name under which CLI11 knows an option. One that has only a letter needs a long name there.
@@ -292,6 +297,9 @@ class GnuSpellings {
       scan_.errors.push_back(
           fmt::format("option `--{}' is ambiguous: {}", name, fmt::join(names, ", ")));
     } else if (equals == std::string::npos) {
+      if (match->name != name && contains(kLiftSafeguards, match->name))
+        scan_.notes.push_back(fmt::format("warning: --{} is read as --{}, which lifts a safeguard",
+                                          name, match->name));
       add(*match, std::nullopt);
     } else if (match->takes == Takes::Nothing) {
       scan_.errors.push_back(fmt::format("option `--{}' doesn't allow an argument", name));

@@ -36,6 +36,7 @@ struct Scan {
                                     ///< lines, no final newline
   std::vector<std::string> unrecognized;  ///< in order
   std::vector<std::string> suggestions;   ///< for unrecognized ones, where a known one is near
+  std::vector<std::string> notes{};       ///< about words that may not do what the user meant
 };
 
 Scan scan_words(const std::vector<Option>& table, const std::vector<std::string>& words);

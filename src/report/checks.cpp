@@ -132,6 +132,11 @@ void add_failure(const Mention& mention, Findings& found) {
   if (check.is_preexisting && !check.is_danger) check.cure = cure_of(found.plan, mention.code);
 }
 
+/// The option with which an entry of the column `needs` ends; empty if it has none.
+std::string_view option_in(std::string_view input) {
+  return input.substr(std::min(input.rfind("--"), input.size()));
+}
+
 void apply_mention(const Mention& mention, Findings& found, Review& review) {
   const CodeRow& row = mention.row;
   const auto leave_open = [&](std::string_view clause) {
@@ -147,10 +152,10 @@ void apply_mention(const Mention& mention, Findings& found, Review& review) {
   // The other effects concern only checks that the steps make relevant.
   if (found.results.empty()) return;
   if (row.effect == Effect::Doubts) return leave_open("");
-  const auto asks = [](const Check& check) { return !check.needs.empty(); };
+  const auto asks = [](const Judged& check) { return !check.inputs.empty(); };
   if (row.effect == Effect::Lacks) {
-    std::erase_if(found.results, [&](const Check& check) {
-      return asks(check) && row.needs.ends_with(check.needs);
+    std::erase_if(found.results, [&](const Judged& check) {
+      return contains(check.inputs, row.needs) || contains(check.inputs, option_in(row.needs));
     });
   } else if (row.effect != Effect::Assumes) {
     std::erase_if(found.results, asks);
@@ -180,7 +185,7 @@ void apply_premise(const Mention& premise, const CheckRow& row, Findings& found)
   for (Judged& one : found.results) {
     if (one.result != CheckResult::NotChecked) continue;
     one.is_premised = is_covered && (one.is_denied || one.text == row.subject);
-    one.needs.clear();
+    one.inputs.clear();
   }
 }
 
@@ -202,7 +207,7 @@ void settle(std::vector<Judged> results, std::vector<Judged>& checks) {
   const auto has_passed = [](const Check& check) { return check.result == CheckResult::Passed; };
   if (!std::ranges::all_of(results, has_passed)) std::erase_if(results, has_passed);
   for (Judged& result : results) {
-    Check* same = find_where(checks, [&](const Check& check) {
+    Judged* same = find_where(checks, [&](const Check& check) {
       return std::tie(check.code, check.result, check.text, check.is_danger) ==
              std::tie(result.code, result.result, result.text, result.is_danger);
     });
@@ -213,8 +218,8 @@ void settle(std::vector<Judged> results, std::vector<Judged>& checks) {
     // A failure is inherited only if all its causes are, but one cure makes a pass a cure.
     same->is_preexisting = has_passed(result) ? same->is_preexisting || result.is_preexisting
                                               : same->is_preexisting && result.is_preexisting;
-    if (same->needs.find(result.needs) == std::string::npos)
-      same->needs += (same->needs.empty() ? "" : " and ") + result.needs;
+    merge_inputs(same->inputs, result.inputs);
+    same->needs = joined(same->inputs, " and ");
   }
 }
 
@@ -235,6 +240,7 @@ Review reviewed(const plan::Plan& plan, bool counts_cures) {
   Review review;
   const std::vector<Mention> mentions = mentions_in(plan);
   const Mention* premise = premise_in(mentions);
+  if (premise != nullptr) review.premise = first_clause(std::string(premise->text));
   for (const Mention& one : mentions) {
     if (premise != nullptr &&
         (one.row.effect == Effect::Assumes || contains(split(premise->row.clause, ' '), one.code)))
@@ -254,6 +260,7 @@ Review reviewed(const plan::Plan& plan, bool counts_cures) {
       }
       if (premise != nullptr) apply_premise(*premise, row, found);
       if (counts_cures) apply_cures(found);
+      for (Judged& one : found.results) one.needs = joined(one.inputs, " and ");
       append_all(review.by_cause, found.results);
       settle(std::move(found.results), review.checks);
       append_all(review.side_effects, found.side_effects);
@@ -265,6 +272,12 @@ Review reviewed(const plan::Plan& plan, bool counts_cures) {
 }
 
 }  // namespace
+
+void merge_inputs(std::vector<std::string_view>& inputs, std::span<const std::string_view> more) {
+  for (const std::string_view input : more) {
+    if (!contains(inputs, input, option_in)) append_once(inputs, input);
+  }
+}
 
 Review review_of(const plan::Plan& plan) {
   Review review = reviewed(plan, true);

@@ -30,6 +30,9 @@ enum class Level : std::uint8_t {
 std::string_view verdict_word(Level level);
 std::string_view origin_word(Origin origin);
 
+/// The verdict for people: "no changes", "safe", "needs review", "not safe" or "blocked".
+std::string_view verdict_label(Level level);
+
 /// The verdict of a plan that has only this result.
 Level check_level(const Judged& check);
 Level level_from(const plan::Plan& plan, const std::vector<Judged>& checks);
@@ -41,11 +44,18 @@ struct Review {
   std::set<std::string_view> reported;  ///< the codes of assumptions that a check stands for
   std::set<std::string_view> premised;  ///< the codes that the plan's premise stands for
   std::vector<Judged> by_cause;         ///< `checks` before equal results are merged
+  std::string premise{};  ///< the clause that says what is assumed; empty without a premise
 };
 
 Review review_of(const plan::Plan& plan);
 
+/// Appends the inputs that are not asked for yet. "all pods in --kube" also asks for "--kube".
+void merge_inputs(std::vector<std::string_view>& inputs, std::span<const std::string_view> more);
+
 Verdict verdict_from(const plan::Plan& plan, const Review& review);
+
+/// The label in quotes, and the gravest failure or else the effort.
+std::string short_verdict(const plan::Plan& plan);
 
 /// The assessment and its details as one paragraph. Empty if there is nothing to assess.
 std::string assessment_text(const Verdict& verdict);

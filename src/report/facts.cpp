@@ -199,7 +199,6 @@ constexpr auto kDetails = std::to_array<DetailRow>({
     {"", "bytes ?", "the amount of data is unknown"},
     {"", "bytes ", ""},
     {"", "partition ", ""},
-    {"", "evicted, deleted, back", ""},
     {"", "fields ", "changed fields: {}"},
     {"kill-processes", "processes ", "restarted processes: {}"},
     {"create-statefulset", "replicas ", "replicas: {}"},

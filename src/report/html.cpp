@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/changes.hpp"
@@ -18,9 +19,11 @@
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "report/checks.hpp"
+#include "report/consequences.hpp"
 #include "report/html_charts.hpp"
 #include "report/html_page.hpp"
 #include "report/html_steps.hpp"
+#include "report/text.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::report {
@@ -36,19 +39,23 @@ class HtmlPrinter {
   explicit HtmlPrinter(const plan::Plan& plan) : page_(plan), plan_(plan) {}
 
   std::string run() {
-    const Verdict verdict = verdict_of(plan_);
+    const Review review = review_of(plan_);
+    const Verdict verdict = verdict_from(plan_, review);
     out_ = html_head(plan_.tool + ": " + verdict.goal);
     out_ += html_verdict(subject_line(), tone_of(verdict), with_arrows(verdict.goal),
                          assessment_text(verdict), verdict.effort);
     const std::string map = html_map(page_);
-    print_navigation(!map.empty());
+    const std::string timeline = html_timeline(page_);
+    print_navigation(!map.empty(), !timeline.empty());
     print_warnings("dangers", "Dangers", dangers_of(plan_));
     print_blocked();
-    out_ += html_overview(page_);
+    print_consequences(consequences_of(plan_, review));
+    out_ += html_overview(page_) + html_pods(plan_);
     print_warnings("warnings", "Warnings", other_warnings_of(plan_));
-    print_cards();
-    out_ += map;
-    out_ += html_timeline(page_);
+    // The banner already has all totals of a database.
+    if (!has_operator(plan_.system)) print_cards();
+    print_moments();
+    out_ += map + timeline;
     print_figures();
     print_steps();
     out_ += html_score(plan_);
@@ -104,7 +111,14 @@ class HtmlPrinter {
            fmt::format("{} → {}", fixed(plan_.score->before, 2), fixed(plan_.score->after, 2)));
     }
     out_ += "</ul>\n";
-    print_moments();
+  }
+
+  void print_consequences(const std::vector<Remark>& remarks) {
+    if (remarks.empty()) return;
+    out_ += "<h2>Consequences</h2>\n<dl class=\"moments\">\n";
+    for (const Remark& one : remarks)
+      out_ += fmt::format("<dt>{}</dt><dd>{}</dd>\n", one.label, html_text(one.text));
+    out_ += "</dl>\n";
   }
 
   /// When least of something is left, and when most is there.
@@ -175,11 +189,12 @@ class HtmlPrinter {
     out_ += "<h2 id=\"blocked\">Why the plan is blocked</h2>\n" + html_boxes(boxes);
   }
 
-  void print_navigation(bool has_map) {
+  void print_navigation(bool has_map, bool has_timeline) {
     out_ += R"(<div class="find"><nav aria-label="parts of the page">)";
+    if (!plan_.pods.empty()) out_ += "<a href=\"#pods\">Pods</a> ";
     if (!other_warnings_of(plan_).empty()) out_ += "<a href=\"#warnings\">Warnings</a> ";
     if (has_map) out_ += "<a href=\"#map\">Nodes</a> ";
-    if (plan_.steps.size() > 1) out_ += "<a href=\"#timeline\">Timeline</a> ";
+    if (has_timeline) out_ += "<a href=\"#timeline\">Timeline</a> ";
     if (plan_.before.is_map() || plan_.after.is_map())
       out_ += "<a href=\"#figures\">Before and after</a> ";
     out_ += "<a href=\"#steps\">Steps</a> ";
@@ -277,14 +292,11 @@ std::string html_overview(const PageView& page) {
   text += "<dl class=\"outline\">\n";
   const Outline outline = outline_of(page.plan);
   for (const OutlineItem& item : outline.items) {
-    text += fmt::format("<dt><a href=\"#s{}\">{}</a></dt><dd>{}</dd>\n", item.first, item.range(),
+    text += fmt::format("<dt><a href=\"#s{}\">{}</a></dt><dd>{}</dd>\n", item.first,
+                        numbers_steps(page.plan) ? item.range() : std::string{item.sign},
                         html_text(page.names.shorten(item.text)));
   }
-  text += "</dl>\n";
-  if (outline.bookkeeping + outline.waits == 0) return text;
-  return text +
-         "<p class=\"faint\">The missing numbers are bookkeeping steps or waits. <a "
-         "href=\"#steps\">Steps</a> lists them all.</p>\n";
+  return text + "</dl>\n";
 }
 
 // The page of a report without a plan: what was found, the nodes at a glance, the tables.
@@ -321,17 +333,11 @@ std::string_view tone_of(const Document& document) {
   return passes ? "safe" : "neutral";
 }
 
-/// Advice that consists of Ganeti commands gets a line for each, so that it can be pasted.
-std::string advice_html(std::string action) {
-  if (!action.starts_with("gnt-") || action.find(", gnt-") == std::string::npos)
-    return "<div>What to do: " + html_text(action) + "</div>";
-  std::string lines;
-  for (std::size_t at = action.find(", gnt-"); at != std::string::npos;
-       at = action.find(", gnt-")) {
-    lines += html_text(action.substr(0, at)) + "\n";
-    action.erase(0, at + 2);
-  }
-  return "<pre>" + lines + html_text(action) + "</pre>";
+/// Each of several commands gets a line, so that they can be pasted.
+std::string advice_html(const Finding& finding) {
+  if (finding.commands.size() < 2)
+    return "<div>What to do: " + html_text(finding.action) + "</div>";
+  return "<pre>" + joined(finding.commands, "\n", html_text) + "</pre>";
 }
 
 bool is_number(const Value& value) {
@@ -419,7 +425,7 @@ class DocumentPrinter {
     std::string text =
         fmt::format(R"(<b>{}</b> {} <span class="where">[{}]</span>)", word,
                     html_text(page_.names.shorten(finding.text)), html_text(finding.code));
-    if (!finding.action.empty()) text += advice_html(finding.action);
+    if (!finding.action.empty()) text += advice_html(finding);
     return {finding.severity == Severity::Error ? "danger" : word, finding.code, std::move(text)};
   }
 
@@ -439,9 +445,7 @@ class DocumentPrinter {
         cells.push_back(html_text(page_.names.shorten(figure_words(data.columns[c], row[c]))));
       table.add(cells);
     }
-    std::string title = html_text(key_words(data.name));
-    if (!title.empty() && title.front() >= 'a' && title.front() <= 'z')
-      title.front() = static_cast<char>(title.front() - 'a' + 'A');
+    const std::string title = html_text(capitalized(key_words(data.name)));
     if (data.rows.size() <= kMostOpenRows) {
       out_ += fmt::format("<h2>{}</h2>\n{}", title, table.text());
     } else {

@@ -334,6 +334,50 @@ std::string html_map(const PageView& page) {
   return text;
 }
 
+namespace {
+
+/// `fate` is shown for a pod that exists on this side only.
+std::string pod_cell(const plan::PlacedPod& pod, const plan::PodPlace& place,
+                     std::string_view fate) {
+  const bool stays = pod.before && pod.after;
+  std::string text =
+      fmt::format("<li class=\"{}\"><b>{}</b>", stays ? "stays" : fate, html_text(pod.name));
+  if (!stays) text += fmt::format(" <i>{}</i>", fate);
+  if (place.disk_percent) {
+    text += fmt::format(
+        R"(<span><svg viewBox="0 0 100 5" preserveAspectRatio="none" aria-hidden="true"><rect class="track" width="100" height="5"/>{}</svg>{} %</span>)",
+        bar(static_cast<double>(*place.disk_percent), 0, "is"), *place.disk_percent);
+  }
+  return text + "</li>";
+}
+
+}  // namespace
+
+std::string html_pods(const plan::Plan& plan) {
+  if (plan.pods.empty()) return "";
+  // The cells before and after, by zone. The unknown zone comes last.
+  std::map<std::pair<bool, std::string>, std::array<std::string, 2>> zones;
+  const auto cells = [&](const plan::PodPlace& place) -> auto& {
+    return zones[{place.zone.empty(), place.zone}];
+  };
+  bool changes = false;
+  for (const plan::PlacedPod& pod : plan.pods) {
+    if (pod.before) cells(*pod.before)[0] += pod_cell(pod, *pod.before, "removed");
+    if (pod.after) cells(*pod.after)[1] += pod_cell(pod, *pod.after, "new");
+    changes = changes || pod.before != pod.after;
+  }
+  std::string text = fmt::format(
+      "<h2 id=\"pods\">Pods by zone</h2>\n<p class=\"faint\">A bar shows how full a disk is, if "
+      "that is known.</p>\n<table class=\"pods\">\n<tr><th>zone</th><th>{}</th></tr>\n",
+      changes ? "before</th><th>after" : "before and after");
+  for (const auto& [zone, sides] : zones) {
+    text += fmt::format("<tr><th>{}</th><td><ul>{}</ul></td>{}</tr>\n",
+                        zone.first ? "not known" : html_text(zone.second), sides[0],
+                        changes ? "<td><ul>" + sides[1] + "</ul></td>" : "");
+  }
+  return text + "</table>\n";
+}
+
 std::string html_histograms(const PageView& page) {
   const std::vector<const FigureSection*> gauges = gauges_of(page);
   if (gauges.empty()) return "";

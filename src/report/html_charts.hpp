@@ -21,6 +21,10 @@ std::string html_score(const plan::Plan& plan);
 /// "node") are frames. Empty where the plan has no gauges.
 std::string html_map(const PageView& page);
 
+/// The pods of a database by zone, before and after, with the fill of their disks. Empty if the
+/// plan lists no pods.
+std::string html_pods(const plan::Plan& plan);
+
 /// How many nodes are how full, before and after, for each gauge. Empty as above.
 std::string html_histograms(const PageView& page);
 

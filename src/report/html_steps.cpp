@@ -20,6 +20,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
 #include "report/html_page.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::report {
 namespace {
@@ -560,7 +561,8 @@ std::string_view caption_of(const plan::Plan& plan, const Timeline& timeline) {
 
 std::string html_timeline(const PageView& page) {
   const plan::Plan& plan = page.plan;
-  if (plan.steps.size() < 2) return "";
+  // An operator's own waits say little about the duration, unless the copies have times too.
+  if (plan.steps.size() < 2 || (has_operator(plan.system) && !has_copy_times(plan))) return "";
   const Timeline timeline = timeline_of(plan);
   if (timeline.lanes.empty()) return "";
   const Kinds kinds(plan);

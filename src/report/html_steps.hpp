@@ -22,7 +22,7 @@ std::string with_arrows(std::string text);
 
 /// The steps on lanes (nodes; for operators the groups of what they touch) from left to right, as
 /// wide as they take: seconds where the plan knows them, else bytes. Waits are gaps, spans without
-/// redundancy are marked. Empty for a plan of fewer than two steps.
+/// redundancy are marked. Empty for fewer than two steps, and for an operator's plan without times.
 std::string html_timeline(const PageView& page);
 
 }  // namespace ballast::report

@@ -17,6 +17,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
+#include "report/consequences.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
 
@@ -51,7 +52,10 @@ class MarkdownPrinter {
   explicit MarkdownPrinter(const plan::Plan& plan) : plan_(plan) {}
 
   std::string run() {
-    out_ = verdict_markdown(verdict_of(plan_), "#");
+    const Review review = review_of(plan_);
+    out_ = verdict_markdown(verdict_from(plan_, review), "#");
+    for (const Remark& one : consequences_of(plan_, review))
+      line(fmt::format("\n**{}:** {}", one.label, escaped(one.text)));
     line("");
     line(escaped(origin_text(plan_)));
     line("");
@@ -328,20 +332,15 @@ std::string plan_to_comment(const plan::Plan& plan) {
   for (std::string& detail : verdict.details) detail = clipped(detail);
   std::string text = verdict_markdown(verdict, "###");
   const auto item = [](const std::string& line) { return "- " + escaped(clipped(line)) + "\n"; };
-  std::vector<std::string> alerts = remark_items(summary.alerts);
-  if (!summary.omitted.empty()) alerts.push_back(item(summary.omitted));
-  add_list(text, verdict.safety < Safety::Unsafe ? "Warnings and risks" : "Dangers and warnings",
-           alerts);
-  add_list(text, "Commands", remark_items(summary.start));
   add_list(text, "Changes", mapped(summary.changes, item));
+  add_list(text, "Consequences", remark_items(summary.alerts));
   add_list(text, "Fullest nodes, before and after", mapped(summary.fullest, item));
-  std::vector<std::string> items;
-  for (std::size_t i = 0; i < summary.outline.items.size(); ++i) {
-    items.push_back(fmt::format("- **{}.** {}\n", summary.outline.label(i),
-                                escaped(clipped(summary.outline.items[i].text))));
-  }
-  add_list(text, has_gaps(summary.outline) ? "Steps, without waits and bookkeeping" : "Steps",
-           items);
+  add_list(text, "Steps", mapped(summary.outline.items, [&](const OutlineItem& one) {
+             return numbers_steps(plan)
+                        ? fmt::format("- **{}.** {}\n", one.range(), escaped(clipped(one.text)))
+                        : item(one.text);
+           }));
+  add_list(text, "Commands", remark_items(summary.start));
   add_list(text, "Assumptions and notes", remark_items(summary.remarks));
   return text + fmt::format("\n<sub>{}</sub>\n", escaped(clipped(origin_text(plan))));
 }

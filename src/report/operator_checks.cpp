@@ -2,7 +2,9 @@
 // The checks and actions of FoundationDB and TiDB.
 #include <algorithm>
 #include <array>
+#include <set>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
@@ -34,23 +36,18 @@ bool is_redundant(const plan::Plan& plan) {
 }
 
 void check_fault_tolerance(Findings& found) {
-  const plan::Weakest* pause = find_by(found.plan.weakest, "availability", &plan::Weakest::what);
-  if (pause != nullptr && pause->step) {
-    found.side_effects.push_back(
-        fmt::format("The database is briefly unavailable {}.", Findings::at(*pause->step)));
-  }
   const plan::Weakest* least = lowest_margin(found.plan, "redundancy");
-  if (least == nullptr) {
-    found.pass("the database keeps its fault tolerance");
-  } else if (const std::int64_t zones = number_in(least->left); zones < 0) {
+  const std::int64_t zones = least == nullptr ? 0 : number_in(least->left);
+  if (zones < 0) {
     found.fail_at(*least, "more zones are down than the database tolerates").is_danger =
         is_redundant(found.plan);
-  } else if (zones == 0) {
-    found.pass(fmt::format("the database stays within its fault tolerance (no margin {})",
-                           least->step ? Findings::at(*least->step) : "now"));
-  } else {
-    found.pass(fmt::format("the database can lose {} at every step", counted(zones, "more zone")));
+    return;
   }
+  found
+      .pass(least == nullptr ? "the database keeps its fault tolerance"
+                             : fmt::format("the database can lose {} at its lowest margin",
+                                           counted(zones, "more zone")))
+      .is_implied = found.plan.tolerance.has_value();
 }
 
 void check_coordinators(Findings& found) {
@@ -110,10 +107,10 @@ constexpr auto kFdbActions = std::to_array<ActionRow>({
     {"update-pvc-metadata", ActionKind::Plain, "Update the PVC labels and annotations of {}"},
     {"update-sidecar-image", ActionKind::Plain, "Stage the new binaries on {}", "pod"},
     {"configure-database", ActionKind::Plain, "Reconfigure {}", "database"},
-    {"exclude", ActionKind::Plain, "Exclude {}"},
-    {"change-coordinators", ActionKind::Plain, "Move the coordinators to {}"},
+    {"exclude", ActionKind::Plain, "Exclude {}", "pod"},
+    {"change-coordinators", ActionKind::Plain, "Move the coordinators to {}", "pod"},
     {"kill-processes", ActionKind::Disruptive, "Restart the processes of {} at once", "pod"},
-    {"delete-process-group-resources", ActionKind::Plain, "Delete the pods and volumes of {}"},
+    {"delete-process-group-resources", ActionKind::Plain, "Delete {} with the volumes", "pod", '-'},
     {"start-maintenance", ActionKind::Plain, "Start the maintenance of {}", "zone"},
     {"stop-processes", ActionKind::Disruptive, "Stop {}"},
     {"sync-pod-config", ActionKind::Bookkeeping, "Copy the new configuration to {}", "pod"},
@@ -125,6 +122,47 @@ constexpr auto kFdbActions = std::to_array<ActionRow>({
     {"reset-maintenance", ActionKind::Bookkeeping},
 });
 
+constexpr auto kFdbConsequences = std::to_array<ConsequenceRow>({
+    {"mark-for-removal", "", &Consequences::lasting, "a removal cannot be cancelled"},
+    {"delete-process-group-resources", "", &Consequences::lasting, "old volumes are deleted"},
+});
+
+/// A new cluster object has clients only if it joins a database.
+bool has_clients(const plan::Plan& plan) {
+  return plan.pods.empty() ||
+         std::ranges::any_of(plan.pods, [](const auto& pod) { return pod.before.has_value(); }) ||
+         contains(plan.assumptions, "seed-assumed", &plan::CodedText::code) ||
+         contains(plan.notes, "foreign-processes", &plan::CodedText::code);
+}
+
+void add_fdb_consequences(const plan::Plan& plan, Consequences& found) {
+  std::set<int> pauses;
+  for (const plan::Warning& warning : plan.warnings) {
+    if (warning.code == "recovery") pauses.insert(warning.steps.begin(), warning.steps.end());
+  }
+  for (const plan::Weakest& margin : plan.weakest) {
+    if (margin.what == "availability" && margin.step) pauses.insert(*margin.step);
+  }
+  if (!pauses.empty() && has_clients(plan)) {
+    found.clients.push_back(fmt::format("transactions pause {}, for a few seconds",
+                                        pauses.size() == 1   ? "once"
+                                        : pauses.size() == 2 ? "twice"
+                                                             : counted(pauses.size(), "time")));
+  }
+  const auto series = [](const Value& version) {
+    const std::string text = value_text(version);
+    return text.substr(0, text.rfind('.'));
+  };
+  const auto* state = plan.before.get<ValueMap>();
+  if (state == nullptr || contains(plan.warnings, "downgrade", &plan::Warning::code)) return;
+  // In a plan of several clusters, each key starts with the name of one.
+  for (const auto& [key, before] : *state) {
+    const Value* after = key.ends_with("running_version") ? plan.after.find(key) : nullptr;
+    if (after != nullptr && series(*after) != series(before))
+      append_once(found.lasting, "the operator does not downgrade to " + series(before));
+  }
+}
+
 }  // namespace
 
 SystemTable fdb_table() {
@@ -133,9 +171,10 @@ SystemTable fdb_table() {
           .actions = kFdbActions,
           .phase_word = "reconcile",
           .code_format = "{1} [{0}]",
-          .member_noun = "process group",
           .count_key = "pods",
-          .tracks_data = true};
+          .tracks_data = true,
+          .consequences = kFdbConsequences,
+          .add_consequences = add_fdb_consequences};
 }
 
 // The checks and actions of TiDB.
@@ -166,10 +205,12 @@ void check_region_replicas(Findings& found) {
     if (left <= required / 2) {
       found.fail_at(margin, "Regions have no majority of their replicas");
     } else if (required < 3 && has_step(found.plan, "restart-pod", "tikv")) {
-      found.fail(fmt::format("Regions with {} are unavailable while a store restarts",
-                             counted(required, "replica")));
+      found
+          .fail(fmt::format("Regions with {} are unavailable while a store restarts",
+                            counted(required, "replica")))
+          .outage = kWholeDatabase;
     } else {
-      found.pass(stay_up(left, "tikv"));
+      found.pass(stay_up(left, "tikv")).is_implied = found.plan.tolerance.has_value();
     }
   }
 }
@@ -202,16 +243,19 @@ void check_new_volumes(Findings& found) {
     found.unknown("--pvs");
 }
 
+bool changes_version(const plan::Plan& plan) {
+  const auto* sets = plan.before.get<ValueMap>();
+  return sets != nullptr && std::ranges::any_of(*sets, [&](const auto& set) {
+           const Value* after = plan.after.find(set.first);
+           const Value* from = set.second.find("version");
+           const Value* to = after == nullptr ? nullptr : after->find("version");
+           return from != nullptr && to != nullptr && *from != *to;
+         });
+}
+
 void check_version(Findings& found) {
-  const auto* sets = found.plan.before.get<ValueMap>();
-  if (sets == nullptr) return;
-  for (const auto& [name, before] : *sets) {
-    const Value* after = found.plan.after.find(name);
-    const Value* from = before.find("version");
-    const Value* to = after == nullptr ? nullptr : after->find("version");
-    if (from != nullptr && to != nullptr && *from != *to)
-      found.pass("the version goes up, in the order PD, TiKV, TiDB").is_implied = true;
-  }
+  if (changes_version(found.plan))
+    found.pass("the version goes up, in the order PD, TiKV, TiDB").is_implied = true;
 }
 
 constexpr auto kTidbChecks = std::to_array<CheckRow>({
@@ -230,8 +274,8 @@ constexpr auto kTidbChecks = std::to_array<CheckRow>({
 });
 
 constexpr auto kTidbActions = std::to_array<ActionRow>({
-    {"scale-out", ActionKind::Plain, "Add {}"},
-    {"scale-in", ActionKind::Disruptive, "Remove {}"},
+    {"scale-out", ActionKind::Plain, "Add {}", "", '+'},
+    {"scale-in", ActionKind::Disruptive, "Remove {}", "", '-'},
     {"stop-pods", ActionKind::Disruptive, "Stop all pods of {}"},
     {"start-pods", ActionKind::Plain, "Start all pods of {}"},
     {"failover-mark", ActionKind::Plain, "Record {} as failed"},
@@ -247,6 +291,36 @@ constexpr auto kTidbActions = std::to_array<ActionRow>({
     {"mark-instance", ActionKind::Bookkeeping},
 });
 
+constexpr std::string_view kStoreIsGone = "a removed store cannot rejoin with its data";
+constexpr std::string_view kConnectionsClose = "open connections are closed";
+constexpr std::string_view kLeadersMove = "latency rises briefly while leaders move";
+
+constexpr auto kTidbConsequences = std::to_array<ConsequenceRow>({
+    {"scale-in", "tikv/", &Consequences::lasting, kStoreIsGone},
+    {"scale-in", "tiflash/", &Consequences::lasting, kStoreIsGone},
+    {"failover-replace", "", &Consequences::lasting, "the volume of a failed pod is deleted"},
+    {"expand-volume", "", &Consequences::lasting, "a volume cannot shrink again"},
+    {"", "tidb/", &Consequences::clients, kConnectionsClose},
+    {"", "tiproxy/", &Consequences::clients, kConnectionsClose},
+    {"delete-statefulset", "tidb/", &Consequences::clients, kConnectionsClose},
+    {"update-service", "", &Consequences::clients, "a Service changes"},
+    {"delete-service", "", &Consequences::clients, "a Service is deleted"},
+    {"", "tiflash/", &Consequences::clients, "TiFlash queries can fail on tables with one replica"},
+    {"", "ticdc/", &Consequences::clients, "changefeeds pause"},
+    {"", "pd/", &Consequences::clients, kLeadersMove},
+    {"", "tso/", &Consequences::clients, kLeadersMove},
+    {"", "tikv/", &Consequences::clients, kLeadersMove},
+});
+
+void add_tidb_consequences(const plan::Plan& plan, Consequences& found) {
+  if (changes_version(plan) && !contains(plan.warnings, "W-DOWNGRADE", &plan::Warning::code))
+    found.lasting.emplace_back("TiDB does not support downgrades");
+  // The mildest effect would only distract from the others.
+  if (found.clients.size() > 1) std::erase(found.clients, kLeadersMove);
+  if (contains(plan.notes, "N-SMOOTH", &plan::CodedText::code))
+    found.clients.emplace_back("DDL pauses");
+}
+
 }  // namespace
 
 SystemTable tidb_table() {
@@ -256,7 +330,10 @@ SystemTable tidb_table() {
           .code_format = "{0}: {1}",
           .command_word = "equivalent to",
           .folds_by_group = true,
-          .tracks_data = true};
+          .tracks_data = true,
+          .consequences = kTidbConsequences,
+          .add_consequences = add_tidb_consequences,
+          .survives = "Regions survive"};
 }
 
 }  // namespace ballast::report

@@ -244,6 +244,7 @@ void describe(Archive& a, Field<Archive, plan::Totals> totals) {
   a.optional("peak", totals.peak);
   a.optional("per_node", totals.per_node);
   a.optional("fullest_disk_percent", totals.fullest_disk_percent);
+  a.optional("extra", totals.extra);
 }
 
 template <class Archive>
@@ -261,6 +262,28 @@ void describe(Archive& a, Field<Archive, plan::Weakest> weakest) {
   a.required("where", weakest.where);
   a.optional("left", weakest.left);
   a.optional("required", weakest.required);
+}
+
+template <class Archive>
+void describe(Archive& a, Field<Archive, plan::FaultTolerance> tolerance) {
+  a.required("level", tolerance.level);
+  a.required("before", tolerance.before);
+  a.required("lowest", tolerance.lowest);
+  a.required("after", tolerance.after);
+}
+
+template <class Archive>
+void describe(Archive& a, Field<Archive, plan::PodPlace> place) {
+  a.optional("zone", place.zone);
+  a.optional("disk_percent", place.disk_percent);
+}
+
+template <class Archive>
+void describe(Archive& a, Field<Archive, plan::PlacedPod> pod) {
+  a.required("name", pod.name);
+  a.required("group", pod.group);
+  a.optional("before", pod.before);
+  a.optional("after", pod.after);
 }
 
 /// All of the document but kind, format, version, seal, verdict, assessment and checks.
@@ -293,6 +316,8 @@ void describe(Archive& a, Field<Archive, plan::Plan> plan) {
   a.required("totals", plan.totals);
   a.optional("queues", plan.queues);
   a.one_or_list("weakest", plan.weakest);
+  a.optional("tolerance", plan.tolerance);
+  a.optional("pods", plan.pods);
 }
 
 }  // namespace ballast::report

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <set>
 #include <tuple>
@@ -19,14 +20,16 @@
 #include "ballast/report/causes.hpp"
 #include "ballast/report/words.hpp"
 #include "report/checks.hpp"
+#include "report/consequences.hpp"
 #include "report/system_table.hpp"
+#include "report/text.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::report {
 namespace {
 
-std::string with_steps(std::string text, const std::vector<int>& steps) {
-  if (steps.empty()) return text;
+std::string with_steps(const plan::Plan& plan, std::string text, const std::vector<int>& steps) {
+  if (steps.empty() || !numbers_steps(plan)) return text;
   const std::set<int> distinct(steps.begin(), steps.end());
   const auto numbers = mapped(distinct, [](int number) { return std::to_string(number); });
   if (text.ends_with('.')) text.pop_back();
@@ -51,8 +54,7 @@ std::vector<plan::Difference> pod_count_changes(const plan::Plan& plan) {
     const Value* from = values.find(key);
     const Value* to = after == nullptr ? nullptr : after->find(key);
     if (from == nullptr || to == nullptr || *from == *to) continue;
-    changes.push_back(
-        {{set.substr(0, set.rfind("/default")) + " pods", *from, *to}, plan::Coverage::Planned});
+    changes.push_back({{group_label(set) + " pods", *from, *to}, plan::Coverage::Planned});
   }
   return changes;
 }
@@ -68,6 +70,28 @@ bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
          repeats_block;
 }
 
+/// Whether other facts of the plan say what this code says. The plans of earlier releases lack
+/// them.
+bool is_superseded(const plan::Plan& plan, std::string_view code) {
+  if (code == "unbounded-replacement") return plan.totals.extra.has_value();
+  if (code == "cluster-new") return contains(plan.notes, "if-running", &plan::CodedText::code);
+  return (code == "outage-margin" || code == "fault-tolerance") && plan.tolerance;
+}
+
+/// Whether the headline has the field with its values, and the planner has nothing to add.
+bool is_in_headline(const plan::Plan& plan, const plan::Difference& one) {
+  const auto has = [&](const std::string& text) {
+    return plan.headline.find(text) != std::string::npos;
+  };
+  if (one.coverage != plan::Coverage::Planned || !one.reason.empty()) return false;
+  const auto& [path, from, to] = one.change;
+  if (path.ends_with(".version")) return has(value_text(from)) && has(value_text(to));
+  const bool is_count = path.ends_with(".replicas") || path.ends_with("ServersPerPod") ||
+                        path.starts_with("spec.processCounts.");
+  return has(fmt::format("{} {} -> {}", is_count ? "" : path.substr(path.find('.') + 1),
+                         value_text(from), value_text(to)));
+}
+
 /// Neighbouring warnings that differ only in their subject become one.
 std::vector<plan::Warning> merged_warnings(const plan::Plan& plan, plan::Severity severity) {
   std::vector<plan::Warning> merged;
@@ -75,7 +99,8 @@ std::vector<plan::Warning> merged_warnings(const plan::Plan& plan, plan::Severit
   for (const plan::Warning& warning : plan.warnings) {
     if (warning.severity != severity || is_said_elsewhere(plan, warning)) continue;
     if (names.empty() || warning.subject.name.empty() || merged.back().code != warning.code ||
-        merged.back().text != warning.text || merged.back().steps != warning.steps) {
+        merged.back().text != warning.text ||
+        (numbers_steps(plan) && merged.back().steps != warning.steps)) {
       merged.push_back(warning);
       names.clear();
     }
@@ -122,10 +147,10 @@ class Summariser {
     out_.verdict = verdict_from(plan_, review_);
     add_warnings(plan::Severity::Danger, "Danger", Safety::Unsafe, out_.alerts);
     add_blocks();
+    add_consequences();
     add_downtime();
     add_warnings(plan::Severity::Warning, "Warning", Safety::Caution, out_.alerts);
     add_risks();
-    name_hidden_warnings();
     add_changes();
     add_texts(plan_.deferred, "Not in this plan");
     add_texts(plan_.later, "Later");
@@ -166,7 +191,13 @@ class Summariser {
 
   /// Any code that is neither routine nor a part of the verdict is shown, so none is overlooked.
   [[nodiscard]] bool is_hidden(const std::string& code) const {
-    return review_.reported.contains(code) || review_.premised.contains(code) || is_routine(code);
+    const CodeRow* row = code_row(code);
+    // If the steps needed this input, the verdict would ask for it.
+    const bool is_needless = row != nullptr && row->effect == Effect::Assumes &&
+                             !row->needs.empty() && !plan_.steps.empty();
+    return review_.reported.contains(code) || review_.premised.contains(code) || is_routine(code) ||
+           is_needless || has_effect(code, Effect::Outage) || has_effect(code, Effect::Qualifies) ||
+           is_superseded(plan_, code);
   }
 
   void add_warnings(plan::Severity severity, std::string_view label, Safety level,
@@ -179,24 +210,20 @@ class Summariser {
       if (is_unplanned) warning.subject.kind.clear();
       std::string text = warning.text;
       if (!warning.subject.name.empty()) text.insert(0, subject_text(warning.subject) + ": ");
-      text = with_steps(text, warning.steps);
+      text = with_steps(plan_, text, warning.steps);
       groups.add(warning.code, {label, with_code(plan_, text, warning.code), {}, level});
     }
     groups.move_to(into, severity == plan::Severity::Danger ? 6 : 4);
   }
 
-  void name_hidden_warnings() {
-    std::vector<std::string> codes;
-    std::size_t count = 0;
-    for (const plan::Warning& warning : plan_.warnings) {
-      if (warning.severity != plan::Severity::Warning || !is_hidden(warning.code) ||
-          review_.premised.contains(warning.code))
-        continue;
-      append_once(codes, warning.code);
-      ++count;
-    }
-    if (count > 0)
-      out_.omitted = fmt::format("{} not shown: {}.", counted(count, "warning"), join(codes, ", "));
+  /// The same command is permanent for one database and temporary for the other, so a drain first
+  /// says whether it can be undone.
+  void add_consequences() {
+    const auto graver = std::ssize(out_.alerts);
+    append_all(out_.alerts, consequences_of(plan_, review_));
+    const auto first = out_.alerts.begin() + graver;
+    if (is_drain(plan_) && first != out_.alerts.end())
+      std::rotate(out_.alerts.begin(), first, first + 1);
   }
 
   void add_blocks() {
@@ -230,6 +257,7 @@ class Summariser {
     std::vector<plan::CodedText> risks;
     std::map<std::string, std::vector<int>> steps;
     for (const plan::Step& step : plan_.steps) {
+      if (is_noticed(plan_, step)) continue;
       for (const plan::CodedText& risk : step.risks) {
         if (steps[risk.text].empty()) risks.push_back(risk);
         steps[risk.text].push_back(step.n);
@@ -239,19 +267,17 @@ class Summariser {
     for (const plan::CodedText& risk : risks) {
       if (is_hidden(risk.code)) continue;
       const std::string& text = risk.text.empty() ? risk.code : risk.text;
-      groups.add(risk.code, {"Risk", with_steps(text, steps[risk.text]), {}, Safety::Caution});
+      groups.add(risk.code,
+                 {"Risk", with_steps(plan_, text, steps[risk.text]), {}, Safety::Caution});
     }
     groups.move_to(out_.alerts, 3);
   }
 
   void add_changes() {
-    constexpr std::size_t kMostChanges = 8;
     if (!has_operator(plan_.system)) return;
     std::vector<plan::Difference> fields = pod_count_changes(plan_);
     append_all(fields, plan::differences_of(plan_));
-    // The headline of an upgrade has both versions.
-    if (fields.size() == 1 && fields.front().change.path == "spec.version") return;
-    const std::size_t shown = fields.size() > kMostChanges ? kMostChanges - 1 : fields.size();
+    std::erase_if(fields, [&](const plan::Difference& one) { return is_in_headline(plan_, one); });
     // A list that is cut keeps the fields that the reader must judge, and then the short ones.
     const auto rank = [](const plan::Difference& one) {
       const bool is_open =
@@ -259,17 +285,19 @@ class Summariser {
       return std::tuple(!is_open, one.coverage == plan::Coverage::NoEffect,
                         std::ranges::count(one.change.path, '[') > 1);
     };
-    if (shown < fields.size()) std::ranges::stable_sort(fields, {}, rank);
-    for (std::size_t i = 0; i < shown; ++i) out_.changes.push_back(difference_text(fields[i]));
-    if (shown < fields.size())
-      out_.changes.push_back(fmt::format("... and {} more.", fields.size() - shown));
+    std::ranges::stable_sort(fields, {}, rank);
+    out_.changes = mapped(fields, difference_text);
   }
 
   void add_texts(const std::vector<plan::CodedText>& texts, std::string_view label) {
     Groups groups;
     for (const plan::CodedText& text : texts) {
-      if (!is_hidden(text.code))
-        groups.add(text.code, {label, with_code(plan_, text.text, text.code)});
+      if (is_hidden(text.code)) continue;
+      const CodeRow* row = code_row(text.code);
+      const bool has_short_form =
+          row != nullptr && row->effect == Effect::None && !row->clause.empty();
+      groups.add(text.code, {label, has_short_form ? std::string(row->clause)
+                                                   : with_code(plan_, text.text, text.code)});
     }
     groups.move_to(out_.remarks, 4);
   }
@@ -314,7 +342,23 @@ class Summariser {
 
 }  // namespace
 
-Summary summary_of(const plan::Plan& plan) { return Summariser(plan).run(); }
+Summary uncut_summary_of(const plan::Plan& plan) { return Summariser(plan).run(); }
+
+std::vector<std::string> cut_changes(std::vector<std::string> changes, std::size_t most) {
+  assert(most > 0);
+  if (const std::size_t all = changes.size(); all > most) {
+    changes.resize(most - 1);
+    changes.push_back(most == 1 ? fmt::format("-v lists {}.", counted(all, "changed field"))
+                                : fmt::format("... and {} more.", all - changes.size()));
+  }
+  return changes;
+}
+
+Summary summary_of(const plan::Plan& plan) {
+  Summary summary = uncut_summary_of(plan);
+  summary.changes = cut_changes(std::move(summary.changes), kMostChanges);
+  return summary;
+}
 
 namespace {
 
@@ -350,7 +394,11 @@ std::vector<Entry> outline_entries(const plan::Plan& plan) {
 /// Bookkeeping is shown only if the plan has nothing else, and waits only if it has neither.
 void drop_minor(std::vector<Entry>& entries, Outline& outline) {
   const auto is_wait = [](const Entry& entry) { return entry.action == "wait"; };
-  const auto is_minor = [](const Entry& entry) { return is_bookkeeping(entry.action); };
+  const bool deletes = contains(entries, "delete-process-group-resources", &Entry::action);
+  const auto is_minor = [&](const Entry& entry) {
+    // The deletion names the same process groups.
+    return is_bookkeeping(entry.action) || (deletes && entry.action == "mark-for-removal");
+  };
   if (!std::ranges::all_of(entries, is_wait)) outline.waits = std::erase_if(entries, is_wait);
   if (!std::ranges::all_of(entries, is_minor))
     outline.bookkeeping = std::erase_if(entries, is_minor);
@@ -442,6 +490,10 @@ struct Tally {
                                      : fmt::format(", in {} batches", phases.size());
   }
 
+  [[nodiscard]] std::string list_of_groups() const {
+    return listed(mapped(groups, [](const auto& one) { return group_label(one.first); }), 6);
+  }
+
   [[nodiscard]] std::string list(std::size_t most) const {
     if (names.size() == most + 1 && groups.size() < 2) return join(names, ", ");
     if (names.size() <= most || groups.size() < 2 || groups.size() > most + 2)
@@ -459,7 +511,7 @@ std::string subject_noun(const plan::Plan& plan, const plan::Step& step) {
                                                                     : kind_noun(step.subject.kind);
 }
 
-std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally) {
+std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally, bool has_names) {
   const plan::Step& step = *run.front().step;
   if (run.size() == 1 && is_instance_move(step)) return move_text(step);
   const ActionRow* row = action_row(run.front().action);
@@ -473,7 +525,9 @@ std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally)
       row == nullptr || row->noun.empty() ? subject_noun(plan, step) : std::string(row->noun);
   if (tally.names.size() > 1) {
     return fmt::format("{}: {}", phrase(counted(tally.names.size(), noun)),
-                       tally.list(step.action == "reboot" ? 8 : 3));
+                       has_names || step.subject.group.empty()
+                           ? tally.list(step.action == "reboot" ? 8 : 3)
+                           : tally.list_of_groups());
   }
   std::string text = phrase(noun + " " + step.subject.name);
   if (step.action == "change_tier" && !step.changes.empty())
@@ -483,10 +537,10 @@ std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally)
   return text;
 }
 
-OutlineItem item_of(const plan::Plan& plan, const Run& run) {
+OutlineItem item_of(const plan::Plan& plan, const Run& run, bool has_names) {
   constexpr double kMostBytes = 9e18;
   const Tally tally(run);
-  std::string text = run_text(plan, run, tally);
+  std::string text = run_text(plan, run, tally, has_names);
   if (tally.bytes > 0) {
     text += fmt::format(" ({} {})",
                         size_text(static_cast<std::int64_t>(std::min(tally.bytes, kMostBytes))),
@@ -494,6 +548,7 @@ OutlineItem item_of(const plan::Plan& plan, const Run& run) {
   }
   const plan::Step& step = *run.front().step;
   OutlineItem item{step.n, run.back().step->n, text + "."};
+  if (const ActionRow* row = action_row(run.front().action)) item.sign = row->sign;
   constexpr std::size_t kMostNumbers = 4;
   if (run.size() <= kMostNumbers && std::ranges::none_of(run, &Entry::is_follow_up) &&
       item.last - item.first >= std::ssize(run)) {
@@ -501,7 +556,8 @@ OutlineItem item_of(const plan::Plan& plan, const Run& run) {
   }
   const auto command =
       std::ranges::find(step.commands, plan::CommandUse::Hand, &plan::Command::use);
-  if (run.size() == 1 && step.action == "kill-processes" && command != step.commands.end())
+  if (has_names && run.size() == 1 && step.action == "kill-processes" &&
+      command != step.commands.end())
     item.command = command->text;
   return item;
 }
@@ -536,7 +592,7 @@ Outline outline_of(const plan::Plan& plan) {
   if (runs.size() > most) runs = folded(plan, entries, Folding::Neighbours);
   if (runs.size() > most) runs = folded(plan, entries, Folding::ByGroup);
   if (runs.size() > 2 * most) runs = folded(plan, entries, Folding::ByAction);
-  for (const Run& run : runs) outline.items.push_back(item_of(plan, run));
+  for (const Run& run : runs) outline.items.push_back(item_of(plan, run, true));
   // A range is shorter, and clear if its gaps are only steps that the outline leaves out.
   for (OutlineItem& item : outline.items) {
     const auto overlaps = [&](const OutlineItem& other) {
@@ -544,6 +600,15 @@ Outline outline_of(const plan::Plan& plan) {
     };
     if (!is_ganeti && std::ranges::none_of(outline.items, overlaps)) item.numbers.clear();
   }
+  return outline;
+}
+
+Outline short_outline_of(const plan::Plan& plan) {
+  Outline outline;
+  std::vector<Entry> entries = outline_entries(plan);
+  drop_minor(entries, outline);
+  for (const Run& run : folded(plan, entries, Folding::ByAction))
+    outline.items.push_back(item_of(plan, run, false));
   return outline;
 }
 

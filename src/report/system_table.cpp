@@ -30,7 +30,7 @@ constexpr std::string_view kEvidenceRows =
 /// In the order of Effect.
 constexpr auto kEffectWords = std::to_array<std::string_view>(
     {"", "routine", "fails", "existing", "unchecked", "assumes", "denied", "confirms", "worsens",
-     "cures", "doubts", "lacks", "premise", "fails-if-danger"});
+     "cures", "doubts", "lacks", "premise", "fails-if-danger", "outage", "qualifies"});
 
 /// In the order of plan::System.
 const std::array<SystemTable, 4>& system_tables() {
@@ -111,6 +111,11 @@ bool is_routine(std::string_view code) {
                             row->effect == Effect::Cures || row->effect == Effect::Premise);
 }
 
+bool has_effect(std::string_view code, Effect effect) {
+  const CodeRow* row = code_row(code);
+  return row != nullptr && row->effect == effect;
+}
+
 // The checks and actions that all operators share.
 
 namespace {
@@ -132,7 +137,7 @@ bool ends_without(const plan::Plan& plan, const std::string& component) {
 /// Only hfdb and htidb have a scheduling model, so no input would help here.
 void skip_scheduling(Findings& found) {
   check_scheduling(found);
-  for (Check& check : found.results) check.needs.clear();
+  for (Judged& check : found.results) check.inputs.clear();
 }
 
 constexpr auto kKubernetesChecks = std::to_array<CheckRow>({
@@ -144,19 +149,19 @@ constexpr auto kKubernetesChecks = std::to_array<CheckRow>({
 });
 
 constexpr auto kKubernetesActions = std::to_array<ActionRow>({
-    {"create-pod", ActionKind::Plain, "Create {}", "pod"},
-    {"delete-pod", ActionKind::Disruptive, "Delete {}", "pod"},
+    {"create-pod", ActionKind::Plain, "Create {}", "pod", '+'},
+    {"delete-pod", ActionKind::Disruptive, "Delete {}", "pod", '-'},
     {"restart-pod", ActionKind::Disruptive, "Restart {}"},
     {"update-service", ActionKind::Plain, "Update {}", "Service"},
-    {"delete-service", ActionKind::Plain, "Delete {}", "Service"},
-    {"create-statefulset", ActionKind::Plain, "Create {}"},
-    {"delete-statefulset", ActionKind::Plain, "Delete {}"},
+    {"delete-service", ActionKind::Plain, "Delete {}", "Service", '-'},
+    {"create-statefulset", ActionKind::Plain, "Create {}", "", '+'},
+    {"delete-statefulset", ActionKind::Plain, "Delete {}", "", '-'},
     {"expand-volume", ActionKind::Plain, "Expand {}", "PVC"},
     {"wait", ActionKind::Plain, "Wait for {}"},
-    {"create-service", ActionKind::Bookkeeping, "Create {}", "Service"},
-    {"create-configmap", ActionKind::Bookkeeping, "Create {}", "ConfigMap"},
+    {"create-service", ActionKind::Bookkeeping, "Create {}", "Service", '+'},
+    {"create-configmap", ActionKind::Bookkeeping, "Create {}", "ConfigMap", '+'},
     {"update-configmap", ActionKind::Bookkeeping, "Update {}", "ConfigMap"},
-    {"delete-configmap", ActionKind::Bookkeeping, "Delete {}", "ConfigMap"},
+    {"delete-configmap", ActionKind::Bookkeeping, "Delete {}", "ConfigMap", '-'},
     {"update-template", ActionKind::Bookkeeping, "Update the pod template of {}"},
     {"create-pvc", ActionKind::Bookkeeping},
 });
@@ -190,13 +195,19 @@ void check_service(Findings& found) {
     const std::int64_t left = number_in(margin.left);
     const std::int64_t required = number_in(margin.required);
     const std::string noun = member_noun(margin.where);
+    constexpr auto kEssential = std::to_array<std::string_view>({"tidb", "tiproxy", "tso"});
+    const std::string outage =
+        contains(kEssential, margin.where) ? std::string(kWholeDatabase) : "every " + noun;
     if (left == 0 && margin.step && ends_without(found.plan, margin.where)) {
-      found.fail(fmt::format("no {} remains{}", noun,
-                             margin.where == "tidb" ? ", so clients cannot connect" : ""));
+      found
+          .fail(fmt::format("no {} remains{}", noun,
+                            margin.where == "tidb" ? ", so clients cannot connect" : ""))
+          .outage = outage;
     } else if (left < required) {
-      found.fail_at(margin, left == 0
-                                ? fmt::format("no {} is up", noun)
-                                : fmt::format("fewer than {} are up", counted(required, noun)));
+      found.fail_at(margin,
+                    left == 0 ? fmt::format("no {} is up", noun)
+                              : fmt::format("fewer than {} are up", counted(required, noun)),
+                    left == 0 ? outage : "");
     } else {
       found.pass(stay_up(left, margin.where));
     }

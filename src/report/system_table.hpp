@@ -38,6 +38,20 @@ struct ActionRow {
   ActionKind kind = ActionKind::Plain;
   std::string_view phrase{};  ///< "{}" stands for the subjects
   std::string_view noun{};    ///< empty: the kind of the subject
+  char sign = '~';            ///< see OutlineItem
+};
+
+/// What a plan costs even if it is safe. Each entry is a clause.
+struct Consequences {
+  std::vector<std::string> lasting;  ///< why it cannot be undone
+  std::vector<std::string> clients;  ///< what they notice
+};
+
+struct ConsequenceRow {
+  std::string_view action;  ///< empty: any disruptive action
+  std::string_view group;   ///< the start of the subject's group
+  std::vector<std::string> Consequences::*list;
+  std::string_view clause;
 };
 
 struct SystemTable {
@@ -46,10 +60,13 @@ struct SystemTable {
   std::string_view phase_word = "phase";
   std::string_view code_format = "{1}";  ///< how a text ({1}) shows its code ({0})
   std::string_view command_word = "the operator runs";
-  std::string_view member_noun = "pod";     ///< what the totals count
   std::string_view count_key = "replicas";  ///< the number of pods in Plan::before and Plan::after
   bool folds_by_group = false;  ///< similar steps are shown together only within one group
   bool tracks_data = false;     ///< a plan without a number of bytes copies an unknown amount
+  std::span<const ConsequenceRow> consequences{};  ///< empty if they are not modelled
+  /// Adds the consequences that no single step shows. May be null.
+  void (*add_consequences)(const plan::Plan&, Consequences&) = nullptr;
+  std::string_view survives = "survives";  ///< starts the clause about the fault tolerance
 };
 
 SystemTable ganeti_table();
@@ -77,7 +94,9 @@ enum class Effect : std::uint8_t {
   Doubts,
   Lacks,
   Premise,
-  FailsIfDanger
+  FailsIfDanger,
+  Outage,
+  Qualifies
 };
 
 struct CodeRow {
@@ -97,6 +116,7 @@ plan::Severity severity_in_table(std::string_view code);
 bool affects(const CodeRow& row, plan::System system, std::string_view check);
 /// Whether a summary leaves this code out.
 bool is_routine(std::string_view code);
+bool has_effect(std::string_view code, Effect effect);
 
 // Collects the results of one check.
 
@@ -111,6 +131,9 @@ struct Judged : Check {
   bool is_premised = false;  ///< not made, and a premise of the plan says what is assumed instead
   std::string_view cause{};  ///< the code behind it, in the plan; empty if the steps show it
   std::string_view rule{};   ///< the rule that emitted this code, if any
+  std::vector<std::string_view> inputs{};  ///< the parts of `needs`, which point into the tables
+  std::string moment{};                    ///< of a failure at one step: `text` without that step
+  std::string outage{};                    ///< what the failure makes unavailable, if anything
 
   /// Empty if the result is not a finding: the check was not made, or there never was a problem.
   [[nodiscard]] std::optional<Origin> origin() const {
@@ -128,6 +151,9 @@ inline std::int64_t number_in(const Value& value) {
   return number == nullptr ? 0 : *number;
 }
 
+/// The value of Judged::outage if no client is served.
+inline constexpr std::string_view kWholeDatabase = "the database";
+
 class Findings {
  public:
   Findings(const plan::Plan& of, const CheckRow& row) : plan(of), row_(row) {}
@@ -141,15 +167,21 @@ class Findings {
   void cure(std::string text) { pass(std::move(text)).is_preexisting = true; }
 
   /// A margin without a step is that of the cluster as it is.
-  Check& fail_at(const plan::Weakest& margin, const std::string& text) {
-    Check& check = fail(margin.step ? fmt::format("{} {}", text, at(*margin.step)) : text);
+  Judged& fail_at(const plan::Weakest& margin, const std::string& text,
+                  std::string_view outage = kWholeDatabase) {
+    Judged& check = fail(margin.step ? fmt::format("{} {}", text, at(*margin.step)) : text);
     check.is_preexisting = !margin.step;
+    if (margin.step && has_operator(plan.system)) {
+      check.moment = text;
+      check.outage = outage;
+    }
     return check;
   }
 
   /// Without `what`, the whole check was not made.
   void unknown(std::string_view needs, std::string_view what = "") {
-    add(CheckResult::NotChecked, std::string(what.empty() ? row_.subject : what)).needs = needs;
+    Judged& check = add(CheckResult::NotChecked, std::string(what.empty() ? row_.subject : what));
+    if (!needs.empty()) check.inputs = {needs};
   }
 
   [[nodiscard]] std::string_view code() const { return row_.code; }

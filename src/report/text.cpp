@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
@@ -24,6 +25,7 @@
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "core/terminal_layout.hpp"
+#include "report/consequences.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::report {
@@ -67,13 +69,17 @@ class TextPrinter {
       : plan_(plan), options_(options) {}
 
   std::string run(std::string_view own_lines) {
-    const Verdict verdict = verdict_of(plan_);
+    const Review review = review_of(plan_);
+    const Verdict verdict = verdict_from(plan_, review);
     line(0, verdict.goal, Ink::Strong);
     if (!verdict.assessment.empty()) line(0, verdict.assessment, ink_of(verdict.safety));
     for (const std::string& detail : verdict.details) line(0, detail);
     if (!verdict.effort.empty()) line(0, verdict.effort);
+    for (const Remark& one : consequences_of(plan_, review))
+      line(0, fmt::format("{}: {}", one.label, one.text));
     line(0, origin_text(plan_), Ink::Faint);
     out_ += own_lines;
+    if (plan_.differences) print_lines("Changes", mapped(*plan_.differences, difference_text));
     print_warnings("Dangers", dangers_of(plan_), Ink::Alarm);
     print_blocked();
     print_warnings("Warnings", other_warnings_of(plan_), Ink::Plain);
@@ -112,8 +118,7 @@ class TextPrinter {
   void print_steps() {
     if (plan_.system == plan::System::Tidb) return print_chunks();
     for (const PhaseRange& range : phases_of(plan_)) {
-      std::string word(phase_word(plan_.system));
-      word.front() = static_cast<char>(word.front() - 'a' + 'A');
+      const std::string word = capitalized(std::string(phase_word(plan_.system)));
       const std::size_t count = range.last - range.first;
       heading(fmt::format("{} {}: {}", word, range.phase, counted(count, "step")));
       for (std::size_t i = range.first; i < range.last; ++i) print_step(plan_.steps[i]);
@@ -184,8 +189,7 @@ class TextPrinter {
     }
   }
   std::string chunk_heading(const Chunk& chunk) const {
-    std::string word(phase_word(plan_.system));
-    word.front() = static_cast<char>(word.front() - 'a' + 'A');
+    const std::string word = capitalized(std::string(phase_word(plan_.system)));
     const int phase = plan_.steps[chunk.first].phase;
     const int last = plan_.steps[chunk.last - 1].phase;
     if (last > phase) return fmt::format("{}s {} to {}: one step each", word, phase, last);
@@ -364,40 +368,71 @@ constexpr std::ptrdiff_t kAnyLines = std::numeric_limits<std::ptrdiff_t>::max();
 
 std::ptrdiff_t lines_in(std::string_view text) { return std::ranges::count(text, '\n'); }
 
-std::string_view verbose_hint(const plan::Plan& plan, const Summary& summary) {
-  if (summary.omitted.empty())
-    return plan.steps.empty() ? "" : "Use -v for every step and command.";
-  // The heading of the steps may already mention -v.
-  return has_gaps(summary.outline) ? "" : "Use -v to see everything.";
-}
-
 class SummaryPrinter {
  public:
-  explicit SummaryPrinter(bool colour) : colour_(colour) {}
+  SummaryPrinter(const plan::Plan& plan, bool colour, std::string_view own_lines)
+      : plan_(plan), summary_(uncut_summary_of(plan)), colour_(colour), own_lines_(own_lines) {}
 
-  std::string run(const plan::Plan& plan, std::string_view own_lines) {
-    const Summary summary = summary_of(plan);
-    paragraph("", summary.verdict.goal, 2, Ink::Strong);
-    paragraph("", summary.verdict.assessment, 2, ink_of(summary.verdict.safety));
-    for (const std::string& detail : summary.verdict.details) paragraph("", detail, 2);
-    paragraph("", summary.verdict.effort, 2);
-    out_ += own_lines;
-    print_remarks(summary.alerts);
-    print_remarks(summary.start);
-    print_list("Changes:", summary.changes);
-    print_list("Fullest nodes, before and after:", summary.fullest);
-    const std::string head = std::exchange(out_, "");
-    print_remarks(summary.remarks);
-    paragraph("", summary.omitted, 2);
-    paragraph("", verbose_hint(plan, summary), 2, Ink::Faint);
-    const std::string foot = std::exchange(out_, head);
-    // The moves of a safe Ganeti plan need no review one by one, so it is cut to one screen.
-    const bool may_cut = !has_operator(plan.system) && summary.verdict.safety == Safety::Safe;
-    print_outline(summary.outline, may_cut ? kScreenLines - lines_in(foot) : kAnyLines);
-    return out_ + foot;
+  /// Only the lists of fields and of steps get shorter to fit the screen, and never a finding.
+  std::string run() {
+    constexpr std::size_t kFewChanges = 3;
+    if (fits(summary_.outline, kMostChanges) || numbers_steps(plan_)) return out_;
+    const Outline outline = short_outline_of(plan_);
+    for (const Outline& steps : {outline, Outline{}}) {
+      for (std::size_t most = kMostChanges; most > 0; --most) {
+        if (fits(steps, most)) return out_;
+      }
+    }
+    // The reader must scroll anyway.
+    fits(outline, kFewChanges);
+    return out_;
   }
 
  private:
+  /// Prints the whole summary anew.
+  bool fits(const Outline& outline, std::size_t most_changes) {
+    out_.clear();
+    print_remarks(summary_.start);
+    // The notes of a drain continue its commands.
+    if (!summary_.start.empty()) print_remarks(summary_.remarks, false);
+    print_conclusion();
+    const std::string foot = std::exchange(out_, "");
+    paragraph("", summary_.verdict.goal, 2, Ink::Strong);
+    for (const std::string& line : cut_changes(summary_.changes, most_changes))
+      paragraph("  ", line, 6);
+    out_ += own_lines_;
+    print_remarks(summary_.alerts);
+    if (summary_.start.empty()) print_remarks(summary_.remarks, summary_.alerts.empty());
+    print_list("Fullest nodes, before and after:", summary_.fullest);
+    // The moves of a safe Ganeti plan need no review one by one.
+    const bool may_cut = numbers_steps(plan_) && summary_.verdict.safety == Safety::Safe;
+    print_outline(outline, may_cut ? kScreenLines - lines_in(foot) : kAnyLines);
+    out_ += foot;
+    return lines_in(out_) <= kScreenLines;
+  }
+
+  void print_conclusion() {
+    const Verdict& verdict = summary_.verdict;
+    const bool has_body =
+        !summary_.alerts.empty() || !summary_.remarks.empty() || !summary_.changes.empty();
+    // A headline that stands alone already says that nothing changes.
+    if (verdict.assessment.empty() && (!has_body || !has_operator(plan_.system))) return;
+    out_ += '\n';
+    if (verdict.effort.ends_with('.')) {
+      paragraph(
+          "Plan: ",
+          fmt::format("{} (-v: {}).", verdict.effort.substr(0, verdict.effort.size() - 1),
+                      numbers_steps(plan_) ? "commands" : counted(plan_.steps.size(), "step")),
+          2);
+    }
+    for (const std::string& detail : verdict.details) paragraph("", detail, 2);
+    paragraph("",
+              verdict.assessment.empty()
+                  ? capitalized(std::string(verdict_label(Level::Unchanged))) + "."
+                  : verdict.assessment,
+              2, ink_of(verdict.safety));
+  }
+
   void paragraph(std::string_view prefix, std::string_view text, std::size_t indent,
                  Ink ink = Ink::Plain) {
     if (text.empty()) return;
@@ -409,8 +444,8 @@ class SummaryPrinter {
     out_ += '\n' + in_ink(text, Ink::Strong, colour_) + '\n';
   }
 
-  void print_remarks(const std::vector<Remark>& remarks) {
-    if (!remarks.empty()) out_ += '\n';
+  void print_remarks(const std::vector<Remark>& remarks, bool is_apart = true) {
+    if (is_apart && !remarks.empty()) out_ += '\n';
     for (const Remark& remark : remarks) {
       paragraph(fmt::format("{}: ", remark.label), remark.text, 2,
                 remark.level == Safety::Safe ? Ink::Plain : ink_of(remark.level));
@@ -433,15 +468,16 @@ class SummaryPrinter {
   void print_outline(const Outline& outline, std::ptrdiff_t most_lines) {
     constexpr std::size_t kFewestItems = 2;
     if (outline.items.empty()) return;
-    heading(has_gaps(outline) ? "Steps (-v adds the waits and the bookkeeping):" : "Steps:");
-    std::size_t width = 0;
-    for (std::size_t i = 0; i < outline.items.size(); ++i)
-      width = std::max(width, outline.label(i).size());
+    out_ += '\n';
+    const auto labels = mapped(outline.items, [&](const OutlineItem& item) {
+      return numbers_steps(plan_) ? item.range() + ". " : std::string{item.sign, ' '};
+    });
+    const std::size_t indent = 2 + std::ranges::max(labels, {}, std::ranges::size).size();
     std::vector<std::size_t> starts;
     for (std::size_t i = 0; i < outline.items.size(); ++i) {
       starts.push_back(out_.size());
-      paragraph(pad_left(outline.label(i), width + 2) + ". ", outline.items[i].text, width + 4);
-      if (!outline.items[i].command.empty()) print_command(outline.items[i].command, width + 4);
+      paragraph(pad_left(labels[i], indent), outline.items[i].text, indent);
+      if (!outline.items[i].command.empty()) print_command(outline.items[i].command, indent);
     }
     if (lines_in(out_) > most_lines && starts.size() > kFewestItems + 1) {
       for (; lines_in(out_) >= most_lines && starts.size() > kFewestItems; starts.pop_back())
@@ -467,14 +503,17 @@ class SummaryPrinter {
     out_ += in_ink(line, Ink::Faint, colour_) + '\n';
   }
 
+  const plan::Plan& plan_;
+  const Summary summary_;
   bool colour_;
+  std::string_view own_lines_;
   std::string out_;
 };
 
 }  // namespace
 
 std::string summary_with(const plan::Plan& plan, bool colour, std::string_view lines) {
-  return SummaryPrinter(colour).run(plan, lines);
+  return SummaryPrinter(plan, colour, lines).run();
 }
 
 std::string plan_to_summary(const plan::Plan& plan, bool colour) {

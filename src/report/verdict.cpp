@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The verdict that opens every plan and health report.
+// The verdict of every plan and health report.
 #include "report/verdict.hpp"
 
 #include <fmt/format.h>
@@ -29,23 +29,30 @@ constexpr std::string_view kEditedCode = "PLAN_EDITED";
 /// The clauses of the checks, by what they mean for the reader.
 struct Clauses {
   std::vector<std::string> blocks, dangers, cautions, existing, passed;
-  std::vector<std::pair<std::string, std::vector<std::string>>> unchecked;  ///< by missing input
+  std::vector<std::string> lacking;  ///< not checked for lack of `inputs`
+  std::vector<std::string> unknown;  ///< not checked, and no input would help
+  std::vector<std::string_view> inputs;
 
   explicit Clauses(const std::vector<Judged>& checks) {
+    std::vector<std::string> moments;
     for (const Judged& check : checks) {
-      if (!check.is_implied && !check.is_premised) append_once(list_of(check), check.text);
+      if (check.is_implied || check.is_premised) continue;
+      merge_inputs(inputs, check.inputs);
+      if (check.moment.empty()) {
+        append_once(list_of(check), check.text);
+      } else {
+        append_once(check.is_danger ? dangers : moments, check.moment);
+      }
     }
+    if (!moments.empty())
+      cautions.insert(cautions.begin(), "during the change, " + joined_with_and(moments));
     // One cause can fail the completion and another check.
     std::erase_if(cautions, [&](const std::string& text) { return contains(blocks, text); });
   }
 
-  std::vector<std::string>& list_of(const Check& check) {
+  std::vector<std::string>& list_of(const Judged& check) {
     if (check.result == CheckResult::Passed) return passed;
-    if (check.result == CheckResult::NotChecked) {
-      auto* known =
-          find_where(unchecked, [&](const auto& one) { return one.first == check.needs; });
-      return known == nullptr ? unchecked.emplace_back(check.needs, 0).second : known->second;
-    }
+    if (check.result == CheckResult::NotChecked) return check.inputs.empty() ? unknown : lacking;
     if (check.code == kCompletion) return blocks;
     if (check.is_preexisting) return existing;
     return check.is_danger ? dangers : cautions;
@@ -63,22 +70,20 @@ std::string sentence(std::string_view start, std::vector<std::string> clauses,
 }
 
 std::string unchecked_sentence(const Clauses& found) {
-  std::vector<std::string> parts;
-  parts.reserve(found.unchecked.size());
-  for (const auto& [needs, subjects] : found.unchecked)
-    parts.push_back(joined_with_and(subjects) + (needs.empty() ? "" : " (give " + needs + ")"));
+  std::vector<std::string> parts = found.unknown;
+  if (!found.lacking.empty()) {
+    parts.push_back(
+        fmt::format("{} (give {})", joined_with_and(found.lacking), joined(found.inputs, ", ")));
+  }
   return sentence("Not checked: ", parts, parts.size());
 }
 
-std::string blocked_sentence(const plan::Plan& plan, const Clauses& found) {
-  if (found.blocks.empty()) return "";
-  std::string start =
-      plan.result == plan::Outcome::Changes || !plan.steps.empty() ? " in part" : "";
-  if (has_operator(plan.system) && !plan.blocked.empty()) {
-    start = plan.steps.empty() ? "" : fmt::format(" after step {}", plan.steps.size());
-    if (is_unsafe_block(plan.blocked.front())) start = " as unsafe";
-  }
-  return fmt::format("Blocked{}: {}.", start, found.blocks.front());
+/// A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
+bool is_stuck(const plan::Plan& plan) { return has_operator(plan.system) && !plan.blocked.empty(); }
+
+std::string_view kind_of_block(const plan::Plan& plan) {
+  if (is_stuck(plan)) return is_unsafe_block(plan.blocked.front()) ? " as unsafe" : "";
+  return plan.result == plan::Outcome::Changes || !plan.steps.empty() ? " in part" : "";
 }
 
 std::string advice_on_block(const plan::Plan& plan) {
@@ -90,11 +95,22 @@ std::string advice_on_block(const plan::Plan& plan) {
              : "Do not go ahead: the operator would leave the change half done.";
 }
 
-/// "Safe" must not make the reader skip the warnings.
-std::string warnings_hint(const plan::Plan& plan) {
-  const std::int64_t count =
-      std::ranges::count(plan.warnings, plan::Severity::Warning, &plan::Warning::severity);
-  return count == 0 ? "" : fmt::format(" See {}.", counted(count, "warning"));
+/// Empty if the inputs leave the number open, or if a danger that it does not count may lower it.
+std::string tolerance_clause(const plan::Plan& plan, const Review& review) {
+  const auto is_in_doubt = [](const Judged& check) {
+    return check.result == CheckResult::NotChecked &&
+           (check.code == "fault-tolerance" || check.code == "replicas" || check.code == "input");
+  };
+  if (!plan.tolerance || plan.steps.empty() || std::ranges::any_of(review.checks, is_in_doubt))
+    return "";
+  const auto& [level, before, lowest, after] = *plan.tolerance;
+  if (review.level >= Level::Unsafe && after >= before) return "";
+  const std::string start =
+      fmt::format("{} {}", table_of(plan.system).survives, counted(before, level + " failure"));
+  if (lowest < std::min(before, after))
+    return fmt::format("{} now, {} at times, and {} afterwards", start, lowest, after);
+  if (before != after) return fmt::format("{} now, and {} afterwards", start, after);
+  return before > 0 ? start + " throughout" : start;
 }
 
 Safety safety_of(Level level) {
@@ -103,35 +119,64 @@ Safety safety_of(Level level) {
   return level > Level::Safe ? Safety::Caution : Safety::Safe;
 }
 
-/// The sentences that say whether the plan is safe. The worst finding comes first.
-std::vector<std::string> judgement(const plan::Plan& plan, const Review& review) {
-  const Clauses found(review.checks);
-  const Safety safety = safety_of(review.level);
-  if (safety == Safety::Safe) {
-    if (review.level == Level::Unchanged) return {};
-    return {(found.passed.empty() ? "Safe: all checks passed." : sentence("Safe: ", found.passed)) +
-            warnings_hint(plan)};
+/// One of the five verdicts with its reason. Takes the clauses that it uses out of `found`.
+std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses& found) {
+  const std::string label = capitalized(std::string(verdict_label(review.level)));
+  const auto take = [](std::vector<std::string>& clauses) { return std::exchange(clauses, {}); };
+  const auto because = [&](std::string_view start, std::vector<std::string>& clauses,
+                           std::size_t most) {
+    return label + (clauses.empty() ? "." : sentence(start, take(clauses), most));
+  };
+  const std::string premise = review.premise.empty() ? "" : ", assuming that " + review.premise;
+  switch (review.level) {
+    case Level::Unchanged:
+      return "";
+    case Level::Safe:
+      if (found.passed.empty()) found.passed = {"all checks passed"};
+      return because(": ", found.passed, 6);
+    case Level::NoDanger:
+      return fmt::format("{}: no danger found{}.", label, premise);
+    case Level::ExistingProblem:
+      return fmt::format("{}: no danger found in the change{}.{}", label, premise,
+                         sentence(" Existing problem: ", take(found.existing), 3));
+    case Level::Unchecked: {
+      const std::string open = unchecked_sentence(found);
+      found.lacking = found.unknown = {};
+      return fmt::format("{}: no danger found. {}", label, open);
+    }
+    case Level::Caution:
+      return because(": ", found.cautions, 6);
+    case Level::Unsafe:
+      // Scripts written for earlier releases search the text for "danger:".
+      return because(". The danger: ", found.dangers, 3);
+    case Level::Blocked:
+      break;
   }
-  // Scripts written for earlier releases search the text for "danger:".
-  std::vector<std::string> sentences{sentence("Not safe. The danger: ", found.dangers, 3),
-                                     blocked_sentence(plan, found)};
-  // A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
-  const bool is_stuck = has_operator(plan.system) && !plan.blocked.empty();
-  if (is_stuck && found.dangers.empty()) sentences.push_back(advice_on_block(plan));
-  sentences.push_back(sentence(safety == Safety::Caution ? "Caution: " : "Also, ", found.cautions));
-  if (safety == Safety::Caution && found.cautions.empty()) {
-    const std::string open = found.unchecked.empty() ? "" : " " + unchecked_sentence(found);
-    sentences.push_back(found.existing.empty() ? "No danger found." + open
-                                               : "No danger found in the change.");
+  found.blocks.resize(std::min<std::size_t>(1, found.blocks.size()));
+  const std::string text = because(fmt::format("{}: ", kind_of_block(plan)), found.blocks, 1);
+  if (!found.dangers.empty())
+    return text + sentence(" Not safe either. The danger: ", take(found.dangers), 3);
+  return is_stuck(plan) ? text + " " + advice_on_block(plan) : text;
+}
+
+void add_judgement(const plan::Plan& plan, const Review& review, Verdict& verdict) {
+  Clauses found(review.checks);
+  // After a failure, what else holds is a detail, unless the user can still run the steps.
+  const bool shows_passes =
+      has_operator(plan.system) ? review.level < Level::Caution : found.dangers.empty();
+  std::string tolerance = tolerance_clause(plan, review);
+  if (review.level == Level::Safe && !tolerance.empty())
+    found.passed.insert(found.passed.begin(), std::exchange(tolerance, ""));
+  verdict.assessment = assessment_of(plan, review, found);
+  for (const plan::CodedText& note : plan.notes) {
+    if (has_effect(note.code, Effect::Qualifies)) verdict.assessment += " " + note.text;
   }
-  sentences.push_back(sentence("Existing problem: ", found.existing, 3));
-  const bool is_said =
-      safety == Safety::Caution && found.cautions.empty() && found.existing.empty();
-  // What else holds is of no use until the operator can proceed.
-  if (!is_said && !is_stuck) sentences.push_back(unchecked_sentence(found));
-  if (!is_stuck && found.dangers.empty()) sentences.push_back(sentence("Passed: ", found.passed));
-  std::erase(sentences, "");
-  return sentences;
+  verdict.details = {tolerance.empty() ? "" : capitalized(tolerance) + ".",
+                     shows_passes ? sentence("Passed: ", found.passed) : "",
+                     is_stuck(plan) ? "" : unchecked_sentence(found),
+                     sentence("Existing problem: ", found.existing, 3),
+                     sentence("Other findings: ", found.cautions)};
+  std::erase(verdict.details, "");
 }
 
 }  // namespace
@@ -167,6 +212,12 @@ std::string_view verdict_word(Level level) {
       .at(static_cast<std::size_t>(level));
 }
 
+std::string_view verdict_label(Level level) {
+  return std::to_array<std::string_view>({"no changes", "safe", "needs review", "needs review",
+                                          "needs review", "needs review", "not safe", "blocked"})
+      .at(static_cast<std::size_t>(level));
+}
+
 Level check_level(const Judged& check) {
   if (check.result == CheckResult::Passed) return Level::Safe;
   if (check.result == CheckResult::NotChecked)
@@ -196,13 +247,20 @@ Verdict verdict_from(const plan::Plan& plan, const Review& review) {
   Verdict verdict;
   verdict.goal = headline_text(plan);
   verdict.safety = safety_of(review.level);
-  if (const auto sentences = judgement(plan, review); !sentences.empty()) {
-    verdict.assessment = sentences.front();
-    verdict.details.assign(sentences.begin() + 1, sentences.end());
-  }
+  add_judgement(plan, review, verdict);
   append_all(verdict.details, review.side_effects);
-  verdict.effort = effort_of(plan);
+  verdict.effort = effort_of(plan, review.level != Level::Blocked || !has_operator(plan.system));
   return verdict;
+}
+
+std::string short_verdict(const plan::Plan& plan) {
+  const Review review = review_of(plan);
+  const Judged* worst = find_by(review.checks, review.level, check_level);
+  std::string reason = worst != nullptr && worst->result == CheckResult::Failed
+                           ? worst->text
+                           : effort_of(plan, false);
+  if (reason.ends_with('.')) reason.pop_back();
+  return fmt::format("\"{}\"{}{}", verdict_label(review.level), reason.empty() ? "" : ": ", reason);
 }
 
 Verdict verdict_of(const plan::Plan& plan) { return verdict_from(plan, review_of(plan)); }
@@ -245,8 +303,10 @@ namespace {
 std::vector<std::string> work_counts(const plan::Plan& plan) {
   const plan::Totals& totals = plan.totals;
   std::vector<std::string> parts;
-  const auto add = [&](std::int64_t count, std::string_view noun, std::string_view verb) {
-    if (count > 0) parts.push_back(fmt::format("{} {}", counted(count, noun), verb));
+  const auto add = [&](std::int64_t count, std::string_view verb) {
+    if (count > 0)
+      parts.push_back(fmt::format(
+          "{} {}", parts.empty() ? counted(count, "pod") : std::to_string(count), verb));
   };
   if (plan::parallel_copies(plan) > 0) return {counted(plan.steps.size(), "step")};
   if (!has_operator(plan.system)) {
@@ -261,12 +321,11 @@ std::vector<std::string> work_counts(const plan::Plan& plan) {
   const auto beyond_replaced = [&](const std::optional<std::int64_t>& count) {
     return std::max(count.value_or(0), replaced) - replaced;
   };
-  const std::string_view noun = table_of(plan.system).member_noun;
-  add(replaced, noun, "replaced");
-  add(beyond_replaced(totals.added), noun, "added");
-  add(beyond_replaced(totals.removed), noun, "removed");
-  if (replaced == 0) add(totals.restarted.value_or(0), noun, "restarted");
-  add(totals.recreated.value_or(0), "pod", "recreated");
+  add(replaced, "to replace");
+  add(beyond_replaced(totals.added), "to add");
+  add(beyond_replaced(totals.removed), "to remove");
+  if (replaced == 0) add(totals.restarted.value_or(0), "to restart");
+  add(totals.recreated.value_or(0), "to recreate");
   if (parts.empty()) parts.push_back(counted(plan.steps.size(), "operator action"));
   return parts;
 }
@@ -289,6 +348,13 @@ bool is_estimated_in_full(const plan::Plan& plan) {
          !contains(plan.assumptions, "REBOOT", &plan::CodedText::code);
 }
 
+bool has_copy_times(const plan::Plan& plan) {
+  // A wait has a time of its own.
+  return std::ranges::any_of(plan.steps, [](const plan::Step& step) {
+    return step.action != "wait" && step.cost.bytes && step.cost.seconds_at_least;
+  });
+}
+
 bool has_uncounted_bytes(const plan::Plan& plan) {
   // htidb leaves out the bytes of a step if the size of its store was not given, and those that PD
   // moves to new stores in the background.
@@ -297,7 +363,7 @@ bool has_uncounted_bytes(const plan::Plan& plan) {
           std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; }));
 }
 
-std::string effort_of(const plan::Plan& plan) {
+std::string effort_of(const plan::Plan& plan, bool finishes) {
   if (plan.steps.empty()) return "";
   const auto& bytes = plan.totals.bytes;
   const bool is_partial = has_uncounted_bytes(plan);
@@ -310,22 +376,19 @@ std::string effort_of(const plan::Plan& plan) {
   } else {
     parts.emplace_back(is_unknown ? "an unknown amount of data to copy" : "no data to copy");
   }
-  // Only --rate or a rate limit gives a duration to a step that copies. A wait has one of its own.
-  const bool has_rate = std::ranges::any_of(plan.steps, [](const plan::Step& step) {
-    return step.action != "wait" && step.cost.bytes && step.cost.seconds_at_least;
-  });
-  const bool omits_copying = is_unknown || (has_bytes && !has_rate);
+  const bool omits_copying = is_unknown || (has_bytes && !has_copy_times(plan));
   const bool is_estimate =
       !omits_copying &&
       (has_operator(plan.system) ? plan::is_paced(plan) : is_estimated_in_full(plan));
   const std::string work = join(parts, ", ");
+  if (!finishes) return work + ".";
   if (const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0); seconds > 0) {
     return fmt::format(
         "{}. {} {}{}.", work, is_estimate ? "About" : "At least",
         duration_text(is_estimate ? plan.totals.seconds_expected.value_or(seconds) : seconds),
         omits_copying ? ", plus copying" : "");
   }
-  return work + (has_bytes ? ". Add --rate to estimate the time." : ". The time is not estimated.");
+  return work + (has_bytes ? ". Add --rate to estimate the time." : ".");
 }
 
 namespace {
@@ -378,6 +441,18 @@ std::vector<Fullest> fullest_nodes(const plan::Plan& plan) {
 std::string joined_with_and(std::span<const std::string> parts) {
   if (parts.size() < 2) return join(parts, "");
   return join(parts.first(parts.size() - 1), ", ") + " and " + parts.back();
+}
+
+std::string capitalized(std::string text) {
+  if (!text.empty()) text[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
+  return text;
+}
+
+std::string group_label(const std::string& group) {
+  const auto parts = split(group, '/');
+  return parts.size() == 2 && (parts[1] == "default" || parts[1] == parts[0])
+             ? std::string(parts[0])
+             : group;
 }
 
 std::string kind_noun(std::string_view kind) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The verdict that opens every plan and health report.
+// The verdict of every plan and health report.
 #pragma once
 
 #include <cstdint>
@@ -30,8 +30,11 @@ bool needs_attention(const Finding& finding);
 /// Whether the total time of a Ganeti plan is an estimate of all its work, and not a lower bound.
 bool is_estimated_in_full(const plan::Plan& plan);
 
-/// The last line of the verdict: counts, data and time. Empty if the plan has no steps.
-std::string effort_of(const plan::Plan& plan);
+/// Counts, data and, if the change finishes, its time. Empty if the plan has no steps.
+std::string effort_of(const plan::Plan& plan, bool finishes);
+
+/// Only --rate or a rate limit gives a duration to a step that copies.
+bool has_copy_times(const plan::Plan& plan);
 
 /// Whether the plan copies more data than its total says.
 bool has_uncounted_bytes(const plan::Plan& plan);
@@ -58,6 +61,11 @@ std::vector<Fullest> fullest_nodes(const plan::Plan& plan);
 
 /// "a", "a and b", "a, b and c".
 std::string joined_with_and(std::span<const std::string> parts);
+
+std::string capitalized(std::string text);
+
+/// "tikv" for "tikv/default" and for "tikv/tikv".
+std::string group_label(const std::string& group);
 
 /// The kind of a subject as its own system spells it: "PVC" for "claim".
 std::string kind_noun(std::string_view kind);

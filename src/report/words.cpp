@@ -171,7 +171,7 @@ std::string change_text(const plan::Change& change) {
 std::string difference_text(const plan::Difference& difference) {
   std::string remark = difference.reason;
   if (difference.coverage == plan::Coverage::Tuning) remark = "tuning";
-  if (difference.coverage == plan::Coverage::Reported) remark = "see above";
+  if (difference.coverage == plan::Coverage::Reported) remark = "see the findings";
   if (difference.coverage == plan::Coverage::NoEffect) remark.insert(0, "no effect: ");
   if (difference.coverage == plan::Coverage::Unchecked)
     remark.insert(0, remark.empty() ? "not checked" : "not checked: ");

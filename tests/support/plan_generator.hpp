@@ -93,6 +93,17 @@ class PlanGenerator {
     some([&] {
       plan.weakest.push_back({maybe_step(count), word(), word(), maybe_value(), maybe_value()});
     });
+    if (random_.chance(30))
+      plan.totals.extra =
+          plan::Peak{maybe_integer(), maybe_integer(), maybe_integer(), maybe_integer(),
+                     maybe_integer(), maybe_integer(), std::nullopt};
+    if (random_.chance(30)) plan.tolerance = {word(), integer(), integer(), integer()};
+    some([&] {
+      plan::PlacedPod& pod = plan.pods.emplace_back(plan::PlacedPod{word(), word()});
+      for (auto* place : {&pod.before, &pod.after}) {
+        if (random_.chance(70)) *place = plan::PodPlace{maybe_word(), maybe_integer()};
+      }
+    });
     return plan;
   }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "ballast/core/value.hpp"
 
@@ -17,6 +18,8 @@ struct Finding {
   Value subject = Value::map();  ///< names by kind: "group", "node", "instance", "unit", "tag"
   Value figures = Value::map();  ///< numbers by name; sizes in bytes, names end in _bytes
   std::string action{};          ///< what to do about it
+  /// The same as lines for a shell, with comments; empty unless `action` starts with commands.
+  std::vector<std::string> commands{};
 };
 
 }  // namespace ballast

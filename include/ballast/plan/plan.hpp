@@ -262,6 +262,8 @@ struct Totals {
   std::vector<NodeTraffic> per_node;                   ///< nodes with any, by name
   std::optional<std::int64_t> fullest_disk_percent{};  ///< at its peak
   std::optional<std::int64_t> seconds_expected{};  ///< if it is estimated apart from the minimum
+  std::optional<Peak>
+      extra{};  ///< the most that the pods and volumes need beyond what they have now
   friend bool operator==(const Totals&, const Totals&) = default;
 };
 
@@ -281,6 +283,30 @@ struct Weakest {
   Value left;  ///< bytes where `what` is free memory or free space
   Value required;
   friend bool operator==(const Weakest&, const Weakest&) = default;
+};
+
+/// How many fault domains may fail, whichever they are, before a database stops.
+struct FaultTolerance {
+  std::string level;  ///< "zone", "host", "store", or another label
+  std::int64_t before = 0;
+  std::int64_t lowest = 0;
+  std::int64_t after = 0;
+  friend bool operator==(const FaultTolerance&, const FaultTolerance&) = default;
+};
+
+struct PodPlace {
+  std::string zone;                            ///< empty if it is not known
+  std::optional<std::int64_t> disk_percent{};  ///< none if it has no disk, or its fill is not known
+  friend bool operator==(const PodPlace&, const PodPlace&) = default;
+};
+
+/// A pod of a database. It has no state for a time at which it does not exist.
+struct PlacedPod {
+  std::string name;  ///< as the steps name it
+  std::string group;
+  std::optional<PodPlace> before{};
+  std::optional<PodPlace> after{};
+  friend bool operator==(const PlacedPod&, const PlacedPod&) = default;
 };
 
 struct Plan {
@@ -320,6 +346,8 @@ struct Plan {
   std::vector<std::string> start_commands{};
   /// None if the planner did not compare two specs, as in the plans of releases before 0.4.0.
   std::optional<std::vector<Difference>> differences{};
+  std::optional<FaultTolerance> tolerance{};  ///< none if the inputs do not show it
+  std::vector<PlacedPod> pods{};
   friend bool operator==(const Plan&, const Plan&) = default;
 };
 

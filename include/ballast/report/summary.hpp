@@ -22,6 +22,7 @@ struct OutlineItem {
   /// What the operator runs, for the one kind of step that interrupts the whole database.
   std::string command{};
   std::vector<int> numbers{};  ///< set if the steps are few and not consecutive
+  char sign = '~';             ///< '+' if the steps add something, and '-' if they remove it
 
   /// "4", "4-9" or "4,7,9".
   [[nodiscard]] std::string range() const;
@@ -71,11 +72,11 @@ inline constexpr std::string_view kStartNote = "To start the drain, run: ";
 
 struct Summary {
   Verdict verdict;
-  std::vector<Remark> alerts;  ///< dangers, blocks, warnings and risks; repeated ones are grouped
+  std::vector<Remark> alerts;  ///< dangers, blocks, consequences and warnings, the gravest first
   std::vector<std::string> changes;
   Outline outline;
   std::vector<Remark> remarks;  ///< what is left out, what is assumed, notes
-  std::string omitted;          ///< counts and names the warnings that are left out; may be empty
+  std::string omitted;          ///< always empty
   std::vector<Remark> start;    ///< the commands with which the user starts the plan, if it has any
   std::vector<std::string> fullest{};  ///< "memory: a 91 % -> b 74 %", for each resource of Ganeti
 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The opening of every plan: what changes, whether it is safe, and what it takes.
+// The conclusion of every plan: what changes, whether it is safe, and what it takes.
 #pragma once
 
 #include <string>

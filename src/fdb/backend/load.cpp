@@ -168,6 +168,9 @@ class Loader {
     append_all(cluster.assumptions, stored_.assumptions());
     result_.objects = std::move(objects);
     if (status) result_.status_document = std::move(*status);
+    // The current and the desired spec often give the same note.
+    for (Remark& note : std::exchange(result_.snapshot.notes, {}))
+      append_once(result_.snapshot.notes, std::move(note));
     return std::move(result_);
   }
 

@@ -15,6 +15,7 @@
 #include "ballast/fdb/model/spec.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/plan/changes.hpp"
+#include "fdb/checks/planner.hpp"
 #include "fdb/model/spec.hpp"
 #include "operators/rules/diff.hpp"
 
@@ -136,16 +137,32 @@ std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
 }
 
 /// If no setting explains the plan, the reason of its first real step does.
-std::string cause_text(const std::string& cluster, const Simulation& simulation,
-                       const std::vector<FieldChange>& edits) {
-  for (const TraceStep& step : simulation.steps) {
-    if (step.action != Action::MarkForRemoval || step.because.empty()) continue;
-    return fmt::format("Replace {} in {}: {}.", listed(step.targets, 3), cluster, step.because);
+std::string cause_text(const std::string& cluster, const Cluster& snapshot,
+                       const ClusterSpec& desired, const Simulation& simulation) {
+  const std::vector<FieldChange> edits = changed_fields(snapshot.spec, desired);
+  std::vector<std::string> reasons;
+  const auto marked = targets_of(simulation.steps, [&](const TraceStep& step) {
+    if (step.action != Action::MarkForRemoval || step.because.empty()) return false;
+    append_once(reasons, step.because);
+    return true;
+  });
+  const auto names = [](const auto& ids) {
+    return listed(std::vector<std::string>(ids.begin(), ids.end()), 3);
+  };
+  if (!marked.empty())
+    return fmt::format("Replace {} in {}: {}.", names(marked), cluster, listed(reasons, 2));
+  const auto leaving = targets_of(simulation.steps, [](const TraceStep& step) {
+    return step.action == Action::Exclude || step.action == Action::DeleteResources;
+  });
+  for (const ProcessGroup& group : snapshot.groups) {
+    const int servers = desired.density(group.process_class);
+    if (leaving.contains(group.id) && group.pod && group.pod->servers != servers)
+      append_once(reasons, fmt::format("{} servers per pod {} -> {}", name(group.process_class),
+                                       group.pod->servers, servers));
   }
-  for (const TraceStep& step : simulation.steps) {
-    if (step.action != Action::Exclude && step.action != Action::DeleteResources) continue;
-    return fmt::format("Finish the removal of {} from {}.", listed(step.targets, 3), cluster);
-  }
+  if (!leaving.empty())
+    return fmt::format("Finish the removal of {} from {}{}{}.", names(leaving), cluster,
+                       reasons.empty() ? "" : ": ", listed(reasons, 2));
   for (const TraceStep& step : simulation.steps) {
     const bool is_minor = step.action == Action::Wait || step.action == Action::Blocked ||
                           step.action == Action::SetStatus ||
@@ -199,9 +216,7 @@ std::string edit_text(const Cluster& snapshot, const ClusterSpec& desired,
 std::string headline(const Cluster& snapshot, const ClusterSpec& desired,
                      const Simulation& simulation, const plan::Plan& plan) {
   const std::string edit = edit_text(snapshot, desired, simulation, plan);
-  return edit.empty() ? cause_text(plan::cluster_label(plan), simulation,
-                                   changed_fields(snapshot.spec, desired))
-                      : edit;
+  return edit.empty() ? cause_text(plan::cluster_label(plan), snapshot, desired, simulation) : edit;
 }
 
 void set_headline(const Cluster& snapshot, const ClusterSpec& desired, const Simulation& simulation,

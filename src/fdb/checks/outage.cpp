@@ -370,7 +370,7 @@ class OutagePlanner {
                        "This also deletes the emptyDir volumes of other applications",
                        joined(outage_.nodes, " ", shell_word)));
     }
-    afterwards_.emplace_back("wait until hfdb analyze reports a healthy cluster");
+    afterwards_.emplace_back("wait until hfdb status reports a healthy cluster");
     const Replacements& replacements = snapshot_.spec.automation.replacements;
     note("N-AFTER-DRAIN",
          "afterwards: " + joined(afterwards_, "; ") +
@@ -423,6 +423,13 @@ class OutagePlanner {
     states.front().lasts = true;
     if (outage_state_) states.push_back({plan_.steps.back().n, 0, true, outage_state_});
     plan_.totals.fullest_disk_percent = peak_fill_percent(simulation);
+    add_layout(snapshot_, simulation, plan_);
+    if (plan_.tolerance && !plan_.weakest.empty()) {
+      // The nodes come back, and the margin of the outage also covers a recovery during it.
+      plan_.tolerance->after = plan_.tolerance->before;
+      plan_.tolerance->lowest = std::clamp<std::int64_t>(
+          report::number_in(plan_.weakest.front().left), 0, plan_.tolerance->lowest);
+    }
     WarningList list(snapshot_, snapshot_.spec, options_, simulation);
     warn_of_space(list);
     warn_of_snapshot(list);

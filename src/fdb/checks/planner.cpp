@@ -145,6 +145,13 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   append_all(plan.notes,
              wave_notes(simulation, waves, [](std::size_t n) { return static_cast<int>(n); }));
   add_summaries(snapshot, desired, simulation, plan);
+  add_layout(snapshot, simulation, plan);
+  if (contains(simulation.steps, Action::CreatePod, &TraceStep::action)) {
+    const Footprint more = extra_footprint(make_world(snapshot, desired, options), simulation);
+    plan.totals.extra = {more.pods,         more.cpu_milli,           more.cpu_unknown_pods,
+                         more.memory_bytes, more.memory_unknown_pods, more.volume_bytes,
+                         std::nullopt};
+  }
   const CopiesDown copies =
       follow_copies(snapshot, desired.redundancy().fault_tolerance, simulation.steps);
   add_exposures(snapshot, copies, plan);
@@ -318,6 +325,7 @@ class Merger {
     merged_.cluster = first.cluster;
     merged_.profile = first.profile;
     merged_.now = first.now;
+    merged_.tolerance = first.tolerance;
     merged_.assumptions = first.assumptions;
     merged_.cluster.set("objects", text_list(names_));
     merged_.fingerprint = sha256_hex(joined(plans_, "\n", &plan::Plan::fingerprint) + "\n");
@@ -364,6 +372,14 @@ class Merger {
     for (const auto total : {&Totals::bytes, &Totals::added, &Totals::removed, &Totals::replaced,
                              &Totals::restarted, &Totals::recreated, &Totals::moved})
       add_known(sum.*total, own.*total);
+    if (own.extra) {
+      using plan::Peak;
+      Peak extra = sum.extra.value_or(Peak{});
+      for (const auto part : {&Peak::pods, &Peak::cpu_milli, &Peak::cpu_unknown_pods,
+                              &Peak::memory_bytes, &Peak::memory_unknown_pods, &Peak::volume_bytes})
+        add_known(extra.*part, *own.extra.*part);
+      sum.extra = extra;
+    }
     sum.fullest_disk_percent = std::max(sum.fullest_disk_percent, own.fullest_disk_percent);
     if (own.seconds_at_least)
       sum.seconds_at_least = std::max(sum.seconds_at_least.value_or(0), *own.seconds_at_least);
@@ -415,6 +431,14 @@ class Merger {
       merged_.weakest.push_back(std::move(weakest));
     }
     take_totals(own.totals);
+    append_all(merged_.pods, own.pods);
+    // Each simulation sees the whole database, so the worst view counts.
+    if (own.tolerance && merged_.tolerance) {
+      using plan::FaultTolerance;
+      for (const auto part :
+           {&FaultTolerance::before, &FaultTolerance::lowest, &FaultTolerance::after})
+        *merged_.tolerance.*part = std::min(*merged_.tolerance.*part, *own.tolerance.*part);
+    }
     take_summary(merged_.before, own.before, names_[i]);
     take_summary(merged_.after, own.after, names_[i]);
   }

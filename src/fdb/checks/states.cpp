@@ -8,8 +8,10 @@
 #include <array>
 #include <cassert>
 #include <cmath>
+#include <map>
 
 #include "ballast/core/strings.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -161,6 +163,61 @@ std::optional<std::int64_t> peak_fill_percent(const Simulation& simulation) {
   }
   if (!peak) return std::nullopt;
   return std::llround(100 * std::clamp(*peak, 0.0, 1.0));
+}
+
+Footprint extra_footprint(const World& start, const Simulation& simulation) {
+  Footprint more = start.latest_footprint;
+  for (const TraceStep& step : simulation.steps) raise(more, step.footprint);
+  for (const auto sum : kFootprintSums) more.*sum -= start.latest_footprint.*sum;
+  return more;
+}
+
+namespace {
+
+std::optional<plan::FaultTolerance> zone_tolerance(const Cluster& snapshot, const World& end) {
+  if (!snapshot.database.is_given || end.states.empty()) return std::nullopt;
+  const auto zones = mapped(end.states, [](const AssessedState& state) {
+    return state.assessment->is_readable ? std::max(0, state.assessment->zone_failures) : 0;
+  });
+  return plan::FaultTolerance{"zone", zones.front(), std::ranges::min(zones), zones.back()};
+}
+
+plan::PodPlace pod_place(const ProcessGroup& group) {
+  plan::PodPlace place{zone_of_group(group)};
+  if (is_unknown_place(place.zone)) place.zone.clear();
+  for (const Process& process : group.processes) {
+    if (const auto share = free_share(process); share && is_stateful(group.process_class))
+      place.disk_percent = std::max<std::int64_t>(
+          place.disk_percent.value_or(0), std::llround(100 * std::clamp(1 - *share, 0.0, 1.0)));
+  }
+  return place;
+}
+
+}  // namespace
+
+void add_layout(const Cluster& snapshot, const Simulation& simulation, plan::Plan& plan) {
+  const World& end = simulation.world;
+  plan.tolerance = zone_tolerance(snapshot, end);
+  std::map<std::string_view, std::size_t> known;
+  const auto pod_of = [&](const ProcessGroup& group) -> plan::PlacedPod& {
+    const auto [at, is_new] = known.try_emplace(group.id, plan.pods.size());
+    if (is_new) plan.pods.push_back({group.id, std::string(name(group.process_class))});
+    return plan.pods[at->second];
+  };
+  for (const ProcessGroup& group : snapshot.groups) pod_of(group).before = pod_place(group);
+  std::map<std::string, std::size_t> domains;
+  for (const Member& group : end.groups) {
+    if (group.resources_deleted) continue;
+    pod_of(group).after = pod_place(group);
+    if (bound_domain(group)) ++domains[zone_of_group(group)];
+  }
+  if (domains.empty() || plan.steps.empty()) return;
+  const auto with_size = [](const auto& one) {
+    return fmt::format("{} ({})", one.first, one.second);
+  };
+  plan.notes.push_back(
+      {"fault-domains", "the fault domains afterwards, with their numbers of pods: " +
+                            listed(mapped(domains, with_size), 30)});
 }
 
 void warn_of_health(WarningList& list) {

@@ -33,4 +33,10 @@ void warn_of_health(WarningList& list);
 /// Full disks, data on log pods, and data that cannot move.
 void warn_of_data_movement(WarningList& list);
 
+/// The most that any step needs beyond what `start` has.
+Footprint extra_footprint(const World& start, const Simulation& simulation);
+
+/// Sets Plan::tolerance and Plan::pods, and names the logical fault domains in a note.
+void add_layout(const Cluster& snapshot, const Simulation& simulation, plan::Plan& plan);
+
 }  // namespace ballast::fdb

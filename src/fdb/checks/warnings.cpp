@@ -233,10 +233,7 @@ void warn_of_extra_room(WarningList& list, const Misfits& misfits) {
   if (misfits.count <= 1 || list.desired.automation.max_concurrent_replacements ||
       list.options.profile != Profile::Today)
     return;
-  const Footprint now = list.start().latest_footprint;
-  Footprint more = now;
-  for (const Wave& wave : waves_of(list.simulation)) raise(more, wave.peak);
-  for (const auto sum : kFootprintSums) more.*sum -= now.*sum;
+  const Footprint more = extra_footprint(list.start(), list.simulation);
   if (more.pods <= 0) return;
   list.warn("unbounded-replacement",
             fmt::format("maxConcurrentReplacements is not set, so all replacements run at "

@@ -192,8 +192,9 @@ std::string selection_text(const std::vector<DrainPart>& parts) {
 
 std::string drain_goal(const Cluster& snapshot, const std::vector<DrainPart>& parts,
                        const std::vector<std::string>& ids) {
-  return fmt::format("Drain {} of {} (namespace {}): replace {}.", selection_text(parts),
-                     snapshot.name, snapshot.name_space, ballast::listed(ids, 3));
+  return fmt::format("Drain {} of {} (namespace {}) permanently: replace {}.",
+                     selection_text(parts), snapshot.name, snapshot.name_space,
+                     ballast::listed(ids, 3));
 }
 
 tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
@@ -304,27 +305,50 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
       opening.notes.push_back({"drain-start", std::string(report::kStartNote) + command});
     const bool has_nodes = !wanted.nodes.empty() || !wanted.node_labels.empty();
     opening.notes.push_back(
-        {"drain-end", fmt::format("the removal cannot be cancelled once it has started{}",
-                                  has_nodes ? ". When these groups are removed (see hfdb groups), "
-                                              "run kubectl drain for the other pods. After the "
-                                              "maintenance, run kubectl uncordon"
-                                            : "")});
+        {"drain-end", has_nodes ? "when hfdb status shows no change, run kubectl drain for the "
+                                  "other pods. After the maintenance, run kubectl uncordon"
+                                : "hfdb status shows the progress of the removal"});
     return opening;
   };
   return present_plan(loaded, desired, settings, preface, streams);
 }
 
-Answer present_analysis(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
-  if (settings.format == Format::Shell) return operators::no_shell_form(kProgram, "analyze");
+namespace {
+
+Answer present_health(const Loaded& loaded, const Settings& settings, std::string_view command,
+                      cli::Streams& streams) {
+  if (settings.format == Format::Shell) return operators::no_shell_form(kProgram, command);
   if (loaded.snapshot.groups.empty()) return refuse_no_groups(settings);
-  const Analysis analysis = analyse(loaded.snapshot, loaded.desired, settings.plan);
   const Cluster& cluster = loaded.snapshot;
-  return operators::present_health(
-      kProgram, settings,
-      {cluster.name_space, cluster.name,
-       with_remarks(analysis_document(analysis, cluster), cluster),
-       analysis_to_text(analysis, cluster), input_remarks(cluster, true), !analysis.is_well()},
-      streams);
+  const Analysis analysis = analyse(cluster, loaded.desired, settings.plan);
+  operators::HealthReport health{cluster.name_space,
+                                 cluster.name,
+                                 with_remarks(analysis_document(analysis, cluster), cluster),
+                                 analysis_to_text(analysis, cluster),
+                                 input_remarks(cluster, true),
+                                 !analysis.is_well()};
+  if (command == "status") {
+    const auto rest =
+        checked_plan(cluster, loaded.desired, settings.plan, loaded.desired_generation);
+    if (!rest) return operators::refuse_broken(kProgram, settings, rest.error(), streams);
+    World now = make_world(cluster, loaded.desired, settings.plan);
+    update_status(now);
+    health.document.options.set("subcommand", command);
+    const std::string progress = operators::add_progress(
+        rest->plan, activity_of(analysis, now, rest->plan), health.document);
+    health.text = status_to_text(analysis, cluster, progress, settings.verbosity > 0);
+  }
+  return operators::present_health(kProgram, settings, std::move(health), streams);
+}
+
+}  // namespace
+
+Answer present_status(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
+  return present_health(loaded, settings, "status", streams);
+}
+
+Answer present_analysis(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
+  return present_health(loaded, settings, "analyze", streams);
 }
 
 Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,

@@ -15,6 +15,7 @@
 #include "ballast/operators/cli/system.hpp"
 #include "ballast/plan/plan.hpp"
 #include "ballast/report/document.hpp"
+#include "operators/cli/progress.hpp"
 
 namespace ballast::fdb {
 
@@ -29,7 +30,7 @@ OrLines<JointPlan> checked_plan(const std::vector<Loaded>& objects, const PlanOp
 /// The plan or its rollback for another program, which prints it.
 OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback);
 
-/// What a subcommand adds to its plan. Only the text format shows `text`.
+/// What a subcommand adds to its plan. Only the text of -v shows `text`.
 struct Opening {
   std::string text;
   std::vector<plan::CodedText> notes;
@@ -60,6 +61,7 @@ std::string input_remarks(const Cluster& cluster, bool with_assumptions);
 
 Answer present_groups(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
 Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
+Answer present_status(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
 Answer present_analysis(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
 Answer present_fixed_addresses(const Loaded& loaded, const Settings& settings,
                                cli::Streams& streams);
@@ -69,6 +71,11 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
 
 /// One screen; ends in a newline.
 std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster);
+/// The same with the lines of `progress`, and without the lines that report nothing.
+std::string status_to_text(const Analysis& analysis, const Cluster& cluster,
+                           const std::string& progress, bool has_table);
+/// What the operator and the database are doing. `rest` is the plan from the present state.
+operators::Activity activity_of(const Analysis& analysis, const World& now, const plan::Plan& rest);
 /// Tables of classes, exclusions and terminating resources; what is not well as findings.
 report::Document analysis_document(const Analysis& analysis, const Cluster& cluster);
 

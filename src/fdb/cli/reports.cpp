@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The output of `analyze`, `drain`, `fix-addresses` and `groups`.
+// The output of `status`, `analyze`, `drain`, `fix-addresses` and `groups`.
 #include "ballast/fdb/cli/reports.hpp"
 
 #include <fmt/format.h>
@@ -22,9 +22,7 @@ namespace {
 
 constexpr std::size_t kTold = 8;  ///< of a list, to stay on one screen; --json has all
 
-std::string line(std::string_view word, std::string_view text) {
-  return fmt::format("  {:<13} {}\n", word, visible(text));
-}
+using operators::status_line;
 
 std::string listed(const std::vector<std::string>& texts) {
   if (texts.empty()) return "none";
@@ -68,29 +66,30 @@ std::string_view health_text(const Analysis& analysis, const Cluster& cluster) {
 std::string database_lines(const Analysis& analysis) {
   if (!analysis.is_known) {
     const std::string problem = analysis.is_available ? analysis.replication : "unavailable";
-    return line("database", problem.empty() ? "unknown (no database status was given)"
-                                            : problem + ", as the operator last reported");
+    return status_line("database", problem.empty() ? "unknown (no database status was given)"
+                                                   : problem + ", as the operator last reported");
   }
   std::string available =
       analysis.is_available && analysis.commits && analysis.is_readable ? "yes" : "NO";
   if (!analysis.primary.empty()) available += ", primary data center " + analysis.primary;
-  std::string text = line("available", available);
-  text += line("replication", analysis.replication.empty() ? "full" : analysis.replication);
+  std::string text = status_line("available", available);
+  text += status_line("replication", analysis.replication.empty() ? "full" : analysis.replication);
   std::string coordinators = fmt::format("{} of {} reachable", analysis.coordinators_reachable,
                                          analysis.coordinators_total);
   if (!analysis.coordinators.empty()) coordinators += "; " + analysis.coordinators;
-  text += line("coordinators", coordinators);
+  text += status_line("coordinators", coordinators);
   if (analysis.is_readable)
-    text += line("tolerates", counted(std::int64_t{analysis.zone_failures}, "zone failure"));
+    text += status_line("tolerates", counted(std::int64_t{analysis.zone_failures}, "zone failure"));
   if (const auto& now = analysis.fullest_disk_percent) {
     const std::int64_t peak = analysis.peak_disk_percent.value_or(0);
-    text +=
-        line("fullest disk", peak > *now ? fmt::format("{} %, and will peak at {} %", *now, peak)
-                                         : fmt::format("{} %", *now));
+    text += status_line("fullest disk", peak > *now
+                                            ? fmt::format("{} %, and will peak at {} %", *now, peak)
+                                            : fmt::format("{} %", *now));
   }
   if (analysis.unconverted_servers > 0) {
-    text += line("engine", counted(std::int64_t{analysis.unconverted_servers}, "storage server") +
-                               " left to convert");
+    text += status_line(
+        "engine",
+        counted(std::int64_t{analysis.unconverted_servers}, "storage server") + " left to convert");
   }
   return text;
 }
@@ -115,24 +114,95 @@ std::string class_table(const Analysis& analysis) {
   return fitted_table(table, " ");
 }
 
-}  // namespace
+/// Whether the operator's own work is all that sets the cluster apart from a healthy one.
+bool is_only_changing(Analysis analysis, const Cluster& cluster) {
+  const bool has_steps = std::exchange(analysis.steps, 0) > 0;
+  analysis.left.clear();
+  std::erase_if(analysis.exclusions, std::mem_fn(&RunningExclusion::is_marked));
+  std::erase_if(analysis.terminating, std::not_fn(&TerminatingResource::is_stuck));
+  return has_steps && analysis.is_well() && analysis.is_known && cluster.disagreements.empty();
+}
 
-std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
+std::string health_lines(const Analysis& analysis, const Cluster& cluster,
+                         std::string_view health) {
   std::string text = fmt::format("{}/{} at {}: {}\n", cluster.name_space, cluster.name,
-                                 kube::format_time(cluster.now), health_text(analysis, cluster));
+                                 kube::format_time(cluster.now), health);
   text += database_lines(analysis);
-  for (const Remark& danger : analysis.dangers) text += line("danger", danger.text);
-  for (const Remark& problem : analysis.problems) text += line("problem", problem.text);
+  for (const Remark& danger : analysis.dangers) text += status_line("danger", danger.text);
+  for (const Remark& problem : analysis.problems) text += status_line("problem", problem.text);
   for (const Remark& remark : cluster.disagreements) {
     if (!contains(analysis.problems, remark.code, &Remark::code))
-      text += line("problem", remark.text);
+      text += status_line("problem", remark.text);
   }
-  text += line("reconciled", reconciled_text(analysis));
-  text += line("unhealthy", listed(analysis.unhealthy));
-  text += line("terminating", listed(mapped(analysis.terminating, &terminating_text)));
-  text += line("exclusions", listed(mapped(analysis.exclusions, &exclusion_text)));
+  return text;
+}
+
+}  // namespace
+
+std::string status_to_text(const Analysis& analysis, const Cluster& cluster,
+                           const std::string& progress, bool has_table) {
+  std::string text =
+      health_lines(analysis, cluster,
+                   is_only_changing(analysis, cluster) ? "available, with an unfinished change"
+                                                       : health_text(analysis, cluster));
+  const auto add = [&](std::string_view label, const std::vector<std::string>& texts) {
+    if (!texts.empty()) text += status_line(label, listed(texts));
+  };
+  add("conditions", analysis.unhealthy);
+  add("terminating", mapped(analysis.terminating, &terminating_text));
+  add("exclusions",
+      filtered(analysis.exclusions, std::not_fn(&RunningExclusion::is_marked), &exclusion_text));
+  if (!analysis.maintenance_zone.empty()) add("maintenance", {"zone " + analysis.maintenance_zone});
+  text += progress;
+  add("blocked", analysis.blocked);
+  if (analysis.steps == 0 && analysis.blocked.empty())
+    add("reconciled", {reconciled_text(analysis)});
+  return has_table ? text + "\n" + class_table(analysis) : text;
+}
+
+operators::Activity activity_of(const Analysis& analysis, const World& now,
+                                const plan::Plan& rest) {
+  operators::Activity activity;
+  for (const Member& group : now.groups) {
+    if (group.is_marked() || group.conditions.any()) activity.unfinished.insert(group.id);
+  }
+  if (!rest.steps.empty() && rest.steps.front().reason.code == "failure-detection")
+    activity.change =
+        "None yet. The operator replaces the failed process groups unless they recover.";
+  const auto emptied =
+      filtered(analysis.exclusions, &RunningExclusion::is_complete, &RunningExclusion::id);
+  if (!emptied.empty()) activity.done.push_back("the exclusion of " + ballast::listed(emptied, 3));
+  // Nothing is copied in a database that is down, or whose data distribution is turned off.
+  const Database& db = now.snapshot->database;
+  if (!db.is_available || db.messages.contains("data_distribution_disabled")) return activity;
+  std::vector<std::string> leaving;
+  std::optional<std::int64_t> bytes;
+  for (const RunningExclusion& one : analysis.exclusions) {
+    if (one.is_complete) continue;
+    leaving.push_back(one.id);
+    add_known(bytes, one.bytes_left);
+  }
+  const auto add = [&](const std::string& work, std::optional<std::int64_t> left) {
+    activity.running.push_back(
+        left > 0 ? fmt::format("{}: {} left", work, size_text(left.value_or(0))) : work);
+  };
+  if (!leaving.empty()) add("excluding " + ballast::listed(leaving, 3), bytes);
+  if (db.is_healing) {
+    add("restoring missing replicas", db.moving_bytes);
+  } else if (leaving.empty() && db.moving_bytes > 0) {
+    add("moving data between storage servers", db.moving_bytes);
+  }
+  return activity;
+}
+
+std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
+  std::string text = health_lines(analysis, cluster, health_text(analysis, cluster));
+  text += status_line("reconciled", reconciled_text(analysis));
+  text += status_line("unhealthy", listed(analysis.unhealthy));
+  text += status_line("terminating", listed(mapped(analysis.terminating, &terminating_text)));
+  text += status_line("exclusions", listed(mapped(analysis.exclusions, &exclusion_text)));
   if (!analysis.maintenance_zone.empty())
-    text += line("maintenance", "zone " + analysis.maintenance_zone);
+    text += status_line("maintenance", "zone " + analysis.maintenance_zone);
   return text + "\n" + class_table(analysis);
 }
 

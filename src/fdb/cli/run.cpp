@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <utility>
 
 #include "ballast/core/contains.hpp"
@@ -22,18 +23,66 @@
 #include "fdb/cli/present.hpp"
 #include "fdb/cli/settings.hpp"
 #include "operators/cli/planner.hpp"
+#include "operators/cli/settings.hpp"
+#include "report/checks.hpp"
 
 namespace ballast::fdb {
 namespace {
 
 using Presenter = Answer (*)(const Loaded&, const Settings&, cli::Streams&);
 
-Answer plan_as_wished(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
-  return present_plan(loaded, loaded.desired, settings, {}, streams);
+/// The verdict that the same --set would get if a cluster ran the manifest.
+plan::CodedText verdict_if_running(const Settings& settings) {
+  LoadRequest request = settings.load;
+  request.desired = request.current;
+  std::string verdict = "was not checked";
+  std::error_code ignored;
+  // A pipe cannot be read again.
+  if (std::filesystem::is_regular_file(request.current, ignored)) {
+    if (const auto running = load(request)) {
+      const auto planned = checked_plan(running->snapshot, running->desired, settings.plan,
+                                        running->desired_generation);
+      if (planned) verdict = "gets the verdict " + report::short_verdict(planned->plan);
+    }
+  }
+  return {"if-running", fmt::format("This plans a new cluster. On a running one, the edit {}. For "
+                                    "that plan, also give the manifest as --desired.",
+                                    verdict)};
 }
 
-constexpr std::array<std::pair<std::string_view, Presenter>, 6> kAnswers{
+Answer plan_as_wished(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
+  Opening opening;
+  if (contains(loaded.snapshot.assumptions, "cluster-new", &Remark::code))
+    opening.notes.push_back(verdict_if_running(settings));
+  return present_plan(
+      loaded, loaded.desired, settings, [&](const Simulation&, bool) { return opening; }, streams);
+}
+
+/// Like settle(), but --current may be a directory without an index.
+tl::expected<void, std::vector<Diagnostic>> settle_files(Settings& settings) {
+  const auto found = operators::expand_directory(settings, settings.drain.is_empty());
+  if (!found) return operators::refusal({"F001", "", found.error().message, found.error().place});
+  for (const auto* files : {&found->current, &found->desired, &found->status}) {
+    if (files->size() > 1)
+      return operators::refusal(
+          {"F001", "--current",
+           fmt::format("{} are inputs of the same kind; keep one in the directory",
+                       listed(*files))});
+  }
+  if (!settings.load.status && !found->status.empty()) settings.load.status = found->status.front();
+  settle(settings);
+  return {};
+}
+
+/// Whether the output already shows the notes about the input.
+bool prints_notes(std::string_view command, const Settings& settings) {
+  return (command == "plan" || command == "drain") && settings.format == Format::Text &&
+         settings.output.empty() && !settings.files.quiet_if_nothing;
+}
+
+constexpr std::array<std::pair<std::string_view, Presenter>, 7> kAnswers{
     {{"plan", plan_as_wished},
+     {"status", present_status},
      {"groups", present_groups},
      {"analyze", present_analysis},
      {"spread", present_spread},
@@ -41,7 +90,7 @@ constexpr std::array<std::pair<std::string_view, Presenter>, 6> kAnswers{
      {"fix-addresses", present_fixed_addresses}}};
 
 void note_old_input(std::string_view command, const Settings& settings, Loaded& loaded) {
-  if (command == "analyze") {
+  if (operators::is_health_command(command)) {
     if (const auto warning =
             operators::old_input_warning(settings, loaded.collected, loaded.snapshot.given.status))
       loaded.snapshot.disagreements.push_back(*warning);
@@ -58,13 +107,14 @@ Answer plan_objects(const Settings& settings, cli::Streams& streams) {
   note_old_input("plan", settings, objects->front());
   Answer answer = present_plan_together(*objects, settings, streams);
   for (const Loaded& loaded : *objects) {
-    if (answer) streams.err(input_remarks(loaded.snapshot, false));
+    if (answer && !prints_notes("plan", settings))
+      streams.err(input_remarks(loaded.snapshot, false));
   }
   return answer;
 }
 
 Answer answer_to(const std::string& command, Settings& settings, cli::Streams& streams) {
-  settle(settings);
+  if (const auto settled = settle_files(settings); !settled) return tl::unexpected(settled.error());
   if (settings.load.current.empty())
     return operators::wrong_usage(
         {"F017", "--current",
@@ -87,7 +137,7 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
       std::ranges::find(kAnswers, command, &std::pair<std::string_view, Presenter>::first);
   Answer answer = found->second(*loaded, settings, streams);
   // A plan lists its assumptions itself, and a health report may have to stay quiet.
-  if (answer && command != "analyze")
+  if (answer && !operators::is_health_command(command) && !prints_notes(command, settings))
     streams.err(input_remarks(loaded->snapshot, command != "plan" && command != "drain"));
   return answer;
 }
@@ -146,7 +196,8 @@ tl::expected<plan::Plan, Lines> plan_of_several(const Settings& settings, bool i
 }  // namespace
 
 OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
-  settle(settings);
+  if (const auto settled = settle_files(settings); !settled)
+    return tl::unexpected(operators::lines_of(settled.error()));
   if (settings.load.current.empty())
     return tl::unexpected(
         Lines{"--current is required: give the file with the FoundationDBCluster"});
@@ -233,7 +284,7 @@ Answer present(plan::Plan& plan, const std::vector<TraceStep>* trace, const std:
   plan.tool_version = kVersion;
   plan.options = shaping_options(settings);
   operators::OwnForms own;
-  own.opening = opening;
+  own.below_headline = opening.empty() ? "" : "\n" + opening;
   if (trace != nullptr) own.brief = [trace] { return to_brief(*trace); };
   own.tells_dangers = true;
   own.needs_attention = std::ranges::any_of(plan.warnings, [](const plan::Warning& warning) {

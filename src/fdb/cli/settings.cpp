@@ -166,7 +166,9 @@ void settle(Settings& s) {
   s.load.sets = s.sets;
   s.load.kube = s.kube;
   s.load.pod_files = s.kube.size();
-  for (const auto* more : {&s.nodes, &s.volumes}) append_all(s.load.kube, *more);
+  for (const auto* more : {&s.nodes, &s.volumes}) {
+    for (const std::string& file : *more) append_once(s.load.kube, file);
+  }
   s.load.name = s.name;
   s.load.name_space = s.name_space;
   s.load.now = s.now;
@@ -184,7 +186,7 @@ void settle(Settings& s) {
 cli::Usage usage() {
   return {
       "hfdb",
-      "hfdb plan|groups|analyze|spread|drain|fix-addresses --current FILE [OPTION...]",
+      "hfdb SUBCOMMAND --current FILE|DIR [OPTION...]",
       "Predicts what the FoundationDB Kubernetes operator does. It only reads files.",
       {std::string(operators::kExitStatuses), "", "Examples:", "  # Plan an upgrade.",
        "  hfdb plan --current cluster.yaml --status status.json --set version=7.4.1",
@@ -193,8 +195,9 @@ cli::Usage usage() {
        "  # Plan the drain of a Kubernetes node.",
        "  hfdb drain --current fdb.yaml --kube pods.json --status status.json --node n2"},
       {{"plan", "predict the operator's steps, with their reasons and waits"},
+       {"status", "show the health of the cluster, and the progress of a change"},
        {"groups", "list the process groups, their pods and their conditions"},
-       {"analyze", "summarize the health of the cluster"},
+       {"analyze", "like status -v, without the progress"},
        {"spread", "show how the process groups would spread over logical fault domains"},
        {"drain", "plan moving the processes off nodes or zones, or taking these down for a while"},
        {"fix-addresses",
@@ -203,11 +206,11 @@ cli::Usage usage() {
 }
 
 cli::OptionTable option_rows(Settings& s) {
-  const operators::SubcommandRoles roles{"plan spread drain analyze", "plan spread drain",
-                                         "analyze"};
-  const operators::InputHelp help{"the current FoundationDBCluster, with its status",
-                                  "the desired FoundationDBCluster, its spec, or a patch",
-                                  "pods,pvc,svc"};
+  const operators::SubcommandRoles roles{"plan spread drain status analyze", "plan spread drain",
+                                         "status analyze"};
+  const operators::InputHelp help{
+      "the current FoundationDBCluster with its status, or a directory of inputs",
+      "the desired FoundationDBCluster, its spec, or a patch", "pods,pvc,svc"};
   cli::OptionTable times = operators::time_rows(s, roles);
   // Every released plan of hfdb has the key "parallel".
   times.back().is_always_recorded = true;

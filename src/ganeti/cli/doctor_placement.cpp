@@ -35,6 +35,22 @@ struct Conflict {
   std::vector<InstanceId> instances;  ///< primaries of the node with the tag, in index order
 };
 
+struct Advice {
+  std::vector<std::string> commands{};
+  std::vector<std::string> reasons{};  ///< for the commands that only make room
+  std::string obstacle{};              ///< what keeps the commands from being enough
+
+  void add_to(Finding& finding) const {
+    finding.action = join(commands, ", ");
+    if (!reasons.empty()) finding.action += " (" + join(reasons, "; ") + ")";
+    if (!obstacle.empty()) finding.action += (commands.empty() ? "" : "; then ") + obstacle;
+    if (commands.empty()) return;
+    finding.commands = commands;
+    for (const std::string& reason : reasons) finding.commands.push_back("# " + reason);
+    if (!obstacle.empty()) finding.commands.push_back("# then " + obstacle);
+  }
+};
+
 class Parting {
  public:
   Parting(const Patient& patient, const Part& part)
@@ -42,7 +58,7 @@ class Parting {
 
   /// The commands that leave one of the conflict's instances on the node, as many as can be had,
   /// and what keeps the others there.
-  std::string advice(const Conflict& conflict);
+  Advice advice(const Conflict& conflict);
 
  private:
   struct Way {
@@ -56,12 +72,8 @@ class Parting {
 
   [[nodiscard]] std::vector<InstanceId> still_together(const Conflict& conflict) const;
   [[nodiscard]] Ways best_ways(std::vector<InstanceId> instances, NodeId node) const;
-  struct Told {
-    std::vector<std::string> commands;
-    std::vector<std::string> reasons;  ///< why another instance has to move first
-  };
-  void go(const Way& way, Told& told);
-  bool go_after_another(const Way& way, Told& told);
+  void go(const Way& way, Advice& told);
+  bool go_after_another(const Way& way, Advice& told);
   [[nodiscard]] std::string what_keeps(const std::optional<Way>& forbidden) const;
   [[nodiscard]] std::optional<InstanceId> in_the_way(const Way& way) const;
 
@@ -92,7 +104,7 @@ std::vector<Conflict> conflicts_on(const Patient& patient, NodeId node) {
   return conflicts;
 }
 
-Finding conflict_finding(const Cluster& cluster, const Conflict& conflict, std::string advice) {
+Finding conflict_finding(const Cluster& cluster, const Conflict& conflict, const Advice& advice) {
   const std::vector<std::string> names = names_of(cluster, conflict.instances);
   const std::string& tag = cluster.symbols[conflict.tag.index()];
   Finding finding;
@@ -104,7 +116,7 @@ Finding conflict_finding(const Cluster& cluster, const Conflict& conflict, std::
       .set("tag", tag)
       .set("instances", text_list(names));
   finding.figures.set("instances", names.size());
-  finding.action = std::move(advice);
+  advice.add_to(finding);
   return finding;
 }
 
@@ -124,11 +136,8 @@ void look_at_exclusion(const Patient& patient, Findings& findings) {
 
 namespace {
 
-std::string commands_text(const Cluster& cluster, const ChosenMove& move) {
-  std::string text;
-  for (const std::string& command : commands_of(cluster, move.instance, move.move, move.after))
-    text += (text.empty() ? "gnt-instance " : ", gnt-instance ") + command;
-  return text;
+void add_commands(std::vector<std::string>& list, std::vector<std::string> commands) {
+  for (std::string& command : commands) list.push_back("gnt-instance " + std::move(command));
 }
 
 class LocationCheck {
@@ -178,7 +187,7 @@ class LocationCheck {
                                  listed(names), tag, location);
       finding.subject.set("location", location).set("tag", tag).set("instances", text_list(names));
       finding.figures.set("instances", names.size());
-      finding.action = parting_moves(place, instances);
+      parting_moves(place, instances).add_to(finding);
       findings_.push_back(std::move(finding));
     }
   }
@@ -196,12 +205,12 @@ class LocationCheck {
     return false;
   }
 
-  std::string parting_moves(const Place& place, const std::vector<InstanceId>& instances) {
+  Advice parting_moves(const Place& place, const std::vector<InstanceId>& instances) {
     const std::vector<InstanceId> members = filtered(part_.instances, [&](InstanceId id) {
       return contains(cluster_[id].exclusion_tags, place.second);
     });
-    std::string text;
-    for (std::size_t round = 1; round < instances.size(); ++round) {
+    Advice advice;
+    for (std::size_t round = 1; round < instances.size() && advice.obstacle.empty(); ++round) {
       std::vector<InstanceId> left;
       std::ranges::copy_if(instances, std::back_inserter(left), [&](InstanceId id) {
         return contains(cluster_[chooser_.state()[id].primary].location_tags, place.first);
@@ -210,23 +219,20 @@ class LocationCheck {
       const auto leaves = [&](InstanceId id, const Placement& after) {
         return !meets_member(after.primary, members, id);
       };
-      const std::string way = best_way(left, leaves);
-      if (way.empty()) {
-        const std::string why = why_not(left, leaves);
-        return text + (text.empty() ? "" : "; then ") + why;
-      }
-      text += (text.empty() ? "" : ", ") + way;
+      advise_move(left, leaves, advice);
     }
-    return text;
+    return advice;
   }
 
-  /// Makes the best move and returns its commands; empty where there is none.
-  std::string best_way(const std::vector<InstanceId>& instances,
-                       const MoveChooser::Wanted& is_wanted) {
-    const auto best = chooser_.best(instances, is_wanted, true);
-    if (!best) return "";
-    chooser_.make(*best);
-    return commands_text(cluster_, *best);
+  /// Makes the best move and adds its commands, or says why there is none.
+  void advise_move(const std::vector<InstanceId>& instances, const MoveChooser::Wanted& is_wanted,
+                   Advice& advice) {
+    if (const auto best = chooser_.best(instances, is_wanted, true)) {
+      chooser_.make(*best);
+      add_commands(advice.commands, commands_of(cluster_, best->instance, best->move, best->after));
+    } else {
+      advice.obstacle = why_not(instances, is_wanted);
+    }
   }
 
   /// The best of the forbidden moves, with what forbids it.
@@ -260,19 +266,20 @@ class LocationCheck {
                       listed(shared), cluster_[at.primary].name, cluster_[at.secondary].name);
       finding.subject.set("instance", cluster_[id].name).set("location", text_list(shared));
       finding.figures.set("locations", shared.size());
-      finding.action = spreading_move(id);
+      spreading_move(id).add_to(finding);
       findings_.push_back(std::move(finding));
     }
   }
 
-  std::string spreading_move(InstanceId id) {
+  Advice spreading_move(InstanceId id) {
     const auto spreads = [&](InstanceId, const Placement& after) {
       const auto& there = cluster_[after.secondary].location_tags;
       return std::ranges::none_of(cluster_[after.primary].location_tags,
                                   [&](TagId tag) { return contains(there, tag); });
     };
-    const std::string way = best_way({id}, spreads);
-    return way.empty() ? why_not({id}, spreads) : way;
+    Advice advice;
+    advise_move({id}, spreads, advice);
+    return advice;
   }
 
   const Patient& patient_;
@@ -308,15 +315,10 @@ void sort_by_memory(const Cluster& cluster, std::vector<InstanceId>& instances) 
   });
 }
 
-void add_commands(std::vector<std::string>& list, std::vector<std::string> commands) {
-  for (std::string& command : commands) list.push_back("gnt-instance " + std::move(command));
-}
-
 }  // namespace
 
-std::string Parting::advice(const Conflict& conflict) {
-  Told told;
-  std::string kept;
+Advice Parting::advice(const Conflict& conflict) {
+  Advice told;
   // Each round takes one instance away; with soft errors ignored another may come back meanwhile.
   for (std::size_t round = 1; round < conflict.instances.size(); ++round) {
     const auto left = still_together(conflict);
@@ -325,14 +327,11 @@ std::string Parting::advice(const Conflict& conflict) {
     if (ways.legal) {
       go(*ways.legal, told);
     } else if (!ways.forbidden || !go_after_another(*ways.forbidden, told)) {
-      kept = what_keeps(ways.forbidden);
+      told.obstacle = what_keeps(ways.forbidden);
       break;
     }
   }
-  std::string text = fmt::format("{}", fmt::join(told.commands, ", "));
-  if (!told.reasons.empty()) text += fmt::format(" ({})", fmt::join(told.reasons, "; "));
-  if (!kept.empty()) text += (text.empty() ? "" : "; then ") + kept;
-  return text;
+  return told;
 }
 
 std::vector<InstanceId> Parting::still_together(const Conflict& conflict) const {
@@ -363,7 +362,7 @@ Parting::Ways Parting::best_ways(std::vector<InstanceId> instances, NodeId node)
   return best;
 }
 
-void Parting::go(const Way& way, Told& told) {
+void Parting::go(const Way& way, Advice& told) {
   auto effect = evaluate(patient_.cluster, state_, way.instance, way.move.move,
                          patient_.options.ignore_soft_errors);
   add_commands(told.commands,
@@ -372,7 +371,7 @@ void Parting::go(const Way& way, Told& told) {
 }
 
 /// Two steps, where one instance on the target has somewhere to go.
-bool Parting::go_after_another(const Way& way, Told& told) {
+bool Parting::go_after_another(const Way& way, Advice& told) {
   if (is_crowded(state_[way.move.after.primary])) return false;
   auto made = make_way(patient_.cluster, state_, part_, patient_.options,
                        {way.instance, way.move.move, *way.move.refusal});

@@ -133,12 +133,11 @@ Meaning meaning_of(const std::string& tag, std::string_view kind) {
   return meaning;
 }
 
-std::string commands_for(const Cluster& cluster, const Meaning& meaning, const std::string& tag,
-                         std::string_view kind, const std::vector<std::string>& carriers) {
-  std::string text;
-  const auto add = [&](const std::string& command) {
-    text += (text.empty() ? "" : ", ") + command;
-  };
+std::vector<std::string> commands_for(const Cluster& cluster, const Meaning& meaning,
+                                      const std::string& tag, std::string_view kind,
+                                      const std::vector<std::string>& carriers) {
+  std::vector<std::string> commands;
+  const auto add = [&](std::string command) { commands.push_back(std::move(command)); };
   for (const std::string& one : meaning.cluster_tags) {
     if (!has_declaration(cluster, one)) add("gnt-cluster add-tags " + shell_operand(one));
   }
@@ -148,7 +147,7 @@ std::string commands_for(const Cluster& cluster, const Meaning& meaning, const s
                       shell_operand(meaning.own_tag)));
     add(fmt::format("gnt-{} remove-tags {} {}", kind, shell_operand(name), shell_operand(tag)));
   }
-  return text;
+  return commands;
 }
 
 /// One finding for each tag, with all that carry it.
@@ -179,7 +178,8 @@ void look_for_misplaced(const Cluster& cluster, const std::vector<Tagged>& all,
     } else {
       finding.subject.set(std::string(kind) + "s", text_list(names));
     }
-    finding.action = commands_for(cluster, meaning_of(tag, kind), tag, kind, names);
+    finding.commands = commands_for(cluster, meaning_of(tag, kind), tag, kind, names);
+    finding.action = join(finding.commands, ", ");
     findings.push_back(std::move(finding));
   }
 }

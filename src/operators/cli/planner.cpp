@@ -58,10 +58,6 @@ void separate_saved_sets(CommonSettings& settings) {
   if (rest == settings.saved_sets.end()) settings.sets.erase(settings.sets.begin(), own);
 }
 
-bool is_health_command(std::string_view command) {
-  return command == "analyze" || command == "show";
-}
-
 /// Whether a program or a person reads the output, as opposed to cron, which would mail it.
 bool is_output_awaited(cli::PlanFormat format) {
   return (format != cli::PlanFormat::Text && format != cli::PlanFormat::Brief) ||
@@ -454,6 +450,10 @@ std::optional<Remark> old_input_warning(const CommonSettings& settings,
                 fmt::format("the inputs are from {}, not from the last {} hours; check the job "
                             "that collects them, or give --now",
                             kube::format_time(*collected), kOldInputHours)};
+}
+
+bool is_health_command(std::string_view command) {
+  return command == "status" || command == "analyze" || command == "show";
 }
 
 bool health_fails(report::Health health, cli::FailOn level) {

@@ -48,6 +48,8 @@ std::optional<Remark> old_input_assumption(const CommonSettings& settings,
 std::optional<Remark> old_input_warning(const CommonSettings& settings,
                                         std::optional<std::int64_t> collected, bool has_status);
 
+bool is_health_command(std::string_view command);
+
 struct HealthReport {
   std::string name_space;
   std::string name;

@@ -44,7 +44,8 @@ cli::Binding input_files(std::vector<std::string>& into) {
 Option gate_option(CommonSettings& s, const SubcommandRoles& roles) {
   Option option = cli::fail_on_option(s.fail_on);
   if (!roles.health.empty())
-    option.help += fmt::format("; for {}, an unhealthy cluster is a danger", roles.health);
+    option.help +=
+        fmt::format("; for {}, an unhealthy cluster is a danger", split(roles.health, ' ').front());
   return option;
 }
 
@@ -161,6 +162,22 @@ std::vector<Option> common_options(CommonSettings& s, const InputHelp& help,
   return cli::subcommand_options(
       cli::joined_tables({input_rows(s, help, roles), selection_rows(s), rule_rows(s, roles),
                           time_rows(s, roles), output_rows(s, roles)}));
+}
+
+Result<SavedInput> expand_directory(CommonSettings& settings, bool takes_desired) {
+  if (settings.current.size() != 1 || !is_plain_directory(settings.current.front()))
+    return SavedInput{};
+  auto found = recognize_files(settings.current.front(), settings.desired);
+  if (!found) return found;
+  settings.current = found->current;
+  if (!takes_desired) found->desired.clear();
+  for (auto [own, files] : {std::pair{&settings.desired, &found->desired},
+                            {&settings.kube, &found->kube},
+                            {&settings.nodes, &found->nodes},
+                            {&settings.volumes, &found->volumes}}) {
+    if (own->empty()) *own = *files;
+  }
+  return found;
 }
 
 std::int64_t system_clock() {

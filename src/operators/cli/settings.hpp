@@ -7,6 +7,7 @@
 
 #include "ballast/operators/cli/settings.hpp"
 #include "cli/option_table.hpp"
+#include "operators/input/saved_input.hpp"
 
 namespace ballast::operators {
 
@@ -19,6 +20,10 @@ struct SubcommandRoles {
   std::string planning = "all";  ///< They print a plan.
   std::string health{};          ///< They report the health of the cluster.
 };
+
+/// If --current is a directory without an index, replaces it by its files, except where an option
+/// names others. Returns all that it found, so that the planner can take the database's own output.
+Result<SavedInput> expand_directory(CommonSettings& settings, bool takes_desired);
 
 // Each returns the rows of the function with the suffix _options in the released settings.hpp.
 cli::OptionTable input_rows(CommonSettings& settings, const InputHelp& help,

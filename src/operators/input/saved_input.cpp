@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Inputs that earlier runs and releases have stored.
+// Directories of inputs, and what earlier runs and releases have stored.
 #include "ballast/operators/input/saved_input.hpp"
 
 #include <fmt/format.h>
@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <map>
 #include <utility>
 
 #include "ballast/core/collect.hpp"
@@ -16,7 +17,9 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/kube/object.hpp"
+#include "ballast/kube/objects.hpp"
 #include "ballast/operators/input/stored_values.hpp"
+#include "operators/input/saved_input.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -196,6 +199,164 @@ bool StoredValues::accept(const Diagnostic& error, const std::string& assignment
                            "would reject it ({})",
                            error.path, error.message)});
   return true;
+}
+
+namespace {
+
+using FileList = std::vector<std::string> SavedInput::*;
+
+bool is_cluster_object(const doc::Tree& object) {
+  const std::string kind = text_at(object, {"kind"});
+  return kind == "FoundationDBCluster" || kind == "TidbCluster" ||
+         (text_at(object, {"apiVersion"}).starts_with("core.pingcap.com/") &&
+          (kind == "Cluster" || kind.ends_with("Group")));
+}
+
+/// The list for a document that is not a cluster object. Null if it is not recognized.
+FileList list_for(const doc::Tree& document) {
+  using Row = std::pair<std::string_view, FileList>;
+  constexpr auto kByKind = std::to_array<Row>({{"Node", &SavedInput::nodes},
+                                               {"PersistentVolume", &SavedInput::volumes},
+                                               {"StorageClass", &SavedInput::volumes}});
+  constexpr auto kByKey = std::to_array<Row>({
+      {"apiVersion", &SavedInput::kube},
+      {"kind", &SavedInput::kube},
+      {"client", &SavedInput::status},
+      {"cluster", &SavedInput::status},
+      {"nodes", &SavedInput::nodes},
+      {"stores", &SavedInput::pd},
+      {"members", &SavedInput::pd},
+      {"replication", &SavedInput::pd},
+      {"schedule", &SavedInput::pd},
+      {"max-replicas", &SavedInput::pd},
+      {"group_id", &SavedInput::pd},
+      {"store-id-ranges", &SavedInput::pd},
+      {"pd", &SavedInput::current},
+      {"tikv", &SavedInput::current},
+  });
+  for (const auto& [kind, list] : kByKind) {
+    if (text_at(document, {"kind"}) == kind) return list;
+  }
+  for (const auto& [key, list] : kByKey) {
+    if (document.find(key) != nullptr) return list;
+  }
+  const bool has_store_limits = std::ranges::any_of(document.entries(), [](const auto& entry) {
+    const auto& [store, limits] = entry;
+    return limits.find("add-peer") != nullptr;
+  });
+  return document.is_list() || has_store_limits ? &SavedInput::pd : nullptr;
+}
+
+class FileSorter {
+ public:
+  Status add(const std::filesystem::path& path) {
+    constexpr auto kDataEndings =
+        std::to_array<std::string_view>({".json", ".yaml", ".yml", ".gz"});
+    const std::string file = path.string();
+    const bool is_data = contains(kDataEndings, path.extension().string());
+    const auto text = read_input(file);
+    if (!text) return fail(text.error());
+    // The shell has already created the file to which this run prints.
+    if (text->empty()) return {};
+    // For a feature that is turned off, pd-ctl prints an HTTP status instead of JSON.
+    if (const std::string first = text->substr(0, text->find('\n'));
+        first.find("[412] ") != std::string::npos || first.starts_with("[404] ")) {
+      found_.pd.push_back(file);
+      return {};
+    }
+    // Notes, scripts, reports and the backups of editors may lie beside the inputs.
+    const bool may_be_output = !path.has_extension() || path.extension() == ".txt";
+    if (!is_data && !(may_be_output && (text->starts_with('{') || text->starts_with('['))))
+      return {};
+    auto documents = kube::load_documents(file);
+    if (!documents) return fail(documents.error());
+    std::erase_if(*documents, [](const doc::Tree& one) {
+      return text_at(one, {"format"}).starts_with("ballast-");
+    });
+    return add_objects(path, kube::flatten_lists(std::move(*documents)));
+  }
+
+  /// Without a live object, the manifest describes the cluster, as it does for --current FILE.
+  SavedInput take() {
+    if (found_.current.empty() && !is_new_cluster_) std::swap(found_.current, found_.desired);
+    return std::move(found_);
+  }
+
+ private:
+  Status add_objects(const std::filesystem::path& path, const std::vector<doc::Tree>& objects) {
+    const std::string file = path.string();
+    const auto is_live = [](const doc::Tree& one) {
+      return is_cluster_object(one) && (!doc::entries_of(one.find("status")).empty() ||
+                                        one.at({"metadata", "uid"}) != nullptr);
+    };
+    // Only their names tell two revisions of a manifest apart.
+    const bool is_desired = path.stem() == "desired";
+    const bool is_manifest = is_desired || (path.stem() != "current" &&
+                                            std::ranges::any_of(objects, is_cluster_object) &&
+                                            std::ranges::none_of(objects, is_live));
+    is_new_cluster_ = is_new_cluster_ || is_desired;
+    for (const doc::Tree& object : objects) {
+      const bool is_cluster = is_cluster_object(object);
+      const FileList list = is_manifest  ? &SavedInput::desired
+                            : is_cluster ? &SavedInput::current
+                                         : list_for(object);
+      if (list == nullptr)
+        return fail(
+            "this is not an input that Ballast knows; move the file, or give it with its option",
+            object.place());
+      append_once(found_.*list, file);
+      if (!is_cluster) continue;
+      const std::string name =
+          text_at(object, {"kind"}) + "/" + text_at(object, {"metadata", "name"});
+      const std::string& other = defined_in_.try_emplace({is_manifest, name}, file).first->second;
+      if (other != file)
+        return fail(
+            fmt::format("{} is also in {}; give the new one with --desired, or move one away", name,
+                        other),
+            object.place());
+    }
+    return {};
+  }
+
+  SavedInput found_;
+  std::map<std::pair<bool, std::string>, std::string> defined_in_;
+  bool is_new_cluster_ = false;  ///< if no file has the current state
+};
+
+}  // namespace
+
+bool is_plain_directory(const std::string& path) {
+  std::error_code ignored;
+  return is_saved_input(path) &&
+         !std::filesystem::exists(std::filesystem::path(path) / kSavedIndex, ignored);
+}
+
+Result<SavedInput> recognize_files(const std::string& directory,
+                                   const std::vector<std::string>& given) {
+  std::error_code error;
+  std::vector<std::filesystem::path> paths(std::filesystem::directory_iterator(directory, error),
+                                           {});
+  if (error) return fail(error.message(), Place{directory});
+  std::ranges::sort(paths);
+  FileSorter sorter;
+  for (const std::filesystem::path& path : paths) {
+    const auto is_same = [&](const std::string& file) {
+      return std::filesystem::equivalent(path, file, error);
+    };
+    if (!std::filesystem::is_regular_file(path, error) ||
+        path.filename().string().starts_with('.') || std::ranges::any_of(given, is_same))
+      continue;
+    if (const Status added = sorter.add(path); !added) return fail(added.error());
+  }
+  SavedInput found = sorter.take();
+  const bool has_cluster = !found.current.empty() || !found.desired.empty();
+  // One file can be both the current and the desired state.
+  if (!has_cluster && !given.empty()) return recognize_files(directory, {});
+  if (!has_cluster)
+    return fail(
+        "no file in this directory describes a cluster; add the output of kubectl get for it",
+        Place{directory});
+  return found;
 }
 
 }  // namespace ballast::operators

@@ -145,7 +145,7 @@ class DrainPlanner {
     }
     plan_.result = plan::Outcome::Changes;
     plan_.headline =
-        fmt::format("Drain {} for {}: stop {}.", listed(scope_.names, 3), cluster,
+        fmt::format("Drain {} temporarily for {}: stop {}.", listed(scope_.names, 3), cluster,
                     listed(mapped(pods_, [](const DrainedPod& one) { return one.pod->name; })));
     cordon();
     transfer_pd_leader();
@@ -403,6 +403,7 @@ class DrainPlanner {
     plan_.steps.clear();
     plan_.start_commands.clear();
     plan_.weakest.clear();
+    plan_.tolerance.reset();
     plan_.totals.restarted = 0;
     for (plan::Warning& warning : plan_.warnings) warning.steps.clear();
   }

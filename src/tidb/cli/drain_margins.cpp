@@ -9,6 +9,7 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "tidb/cli/parts.hpp"
 #include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/review.hpp"
 #include "tidb/simulation/store_labels.hpp"
@@ -52,6 +53,7 @@ class DrainMargins {
       }
     }
     check_rollouts();
+    add_layout(input_, {}, stopped_, plan_);
     if (!zones_.empty() && !is_down_ && !tolerated_.empty()) {
       plan_.notes.push_back(
           {"N-DRAIN-TOLERANCE", "during the drain, the database tolerates the failure of " +

@@ -14,6 +14,7 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
 #include "ballast/tidb/simulation/input.hpp"
+#include "core/notations.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/simulation/assessment.hpp"
@@ -324,8 +325,15 @@ std::vector<VersionMove> version_moves(const Input& input) {
   for (const LiveSet& set : all_sets(input.live)) {
     const SetSpec* desired = input.desired.find(set.component, set.name);
     if (desired == nullptr) continue;
-    const std::string from = version_in(set.spec);
+    std::string from = version_in(set.spec);
     const std::string to = version_in(*desired);
+    // During an upgrade, only the outdated pods still show where it began.
+    for (const LivePod& pod : set.pods) {
+      const std::string tag(split_image_name(pod.image).tag.value_or(""));
+      if (from == to && !pod.updated && parse_version(tag) &&
+          parse_version(tag) < parse_version(to))
+        from = tag;
+    }
     if (from.empty() || to.empty() || from == to) continue;
     auto move = std::ranges::find_if(
         moves, [&](const VersionMove& known) { return known.from == from && known.to == to; });

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -17,12 +18,18 @@
 #include "ballast/tidb/backend/load.hpp"
 #include "ballast/tidb/cli/settings.hpp"
 #include "ballast/tidb/simulation/input.hpp"
+#include "operators/cli/progress.hpp"
 #include "tidb/checks/rules.hpp"
 
 namespace ballast::tidb {
 
 /// A plan with the fields that depend only on the input.
 plan::Plan plan_head(const Input& input, Value options);
+
+/// Sets the pods, the fault tolerance and the extra capacity of a plan that has its steps. The pods
+/// in `stopped` are down together for a while.
+void add_layout(const Input& input, std::span<const Line> lines,
+                const std::set<std::string>& stopped, plan::Plan& plan);
 
 /// What the steps of a plan come to.
 struct Counts {
@@ -101,6 +108,9 @@ report::Document show(const Input& input);
 
 /// The same for people; tables without rows are left out.
 std::string show_text(const Input& input, const report::Document& document);
+/// Adds the progress of `rest`, the plan from the present state, and returns the text of `status`.
+std::string status_text(const Input& input, const Outcome& outcome, const plan::Plan& rest,
+                        report::Document& document, bool has_tables);
 std::string namespace_of_cluster(const Input& input);
 
 /// sets, services, pods, stores, members and failures, in the order of sets; null for what is not

@@ -26,6 +26,7 @@
 #include "ballast/tidb/cli/settings.hpp"
 #include "core/terminal_layout.hpp"
 #include "operators/cli/planner.hpp"
+#include "operators/cli/settings.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/cli/drain.hpp"
 #include "tidb/cli/parts.hpp"
@@ -186,14 +187,24 @@ Answer answer_drain(const Settings& settings, const Loaded& loaded, cli::Streams
   return operators::present(kProgram, settings, *plan, own, streams);
 }
 
-Answer answer_show(const Settings& settings, const Loaded& loaded, std::string remarks,
-                   cli::Streams& streams) {
+Answer answer_show(const Settings& settings, const Loaded& loaded, bool has_progress,
+                   std::string remarks, cli::Streams& streams) {
   Input input = input_of(loaded, settings);
   if (const auto old = operators::old_input_warning(
           settings, loaded.collected, input.live.stores_known || !input.live.uid.empty()))
     input.live.doubts.push_back({old->code, "", old->text});
   report::Document document = show(input);
-  std::string text = show_text(input, document);
+  std::string text;
+  if (has_progress) {
+    // The operator does not stop at the planner's own checks.
+    Settings as_operator = settings;
+    as_operator.plan.allow_unsafe = true;
+    const auto rest = checked_plan(as_operator, loaded, Value::map());
+    if (!rest) return operators::refuse_broken(kProgram, settings, rest.error(), streams);
+    text = status_text(input, rest->outcome, rest->plan, document, settings.verbosity > 0);
+  } else {
+    text = show_text(input, document);
+  }
   operators::HealthReport health{namespace_of_cluster(input), input.desired.name,
                                  std::move(document), std::move(text), std::move(remarks)};
   for (const plan::CodedText& assumption : settings.assumptions)
@@ -212,7 +223,7 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   if (settings.current.empty() && settings.desired.empty())
     return wrong_usage("--current or --desired is required");
   const bool is_document = settings.format == cli::PlanFormat::Text || settings.is_json();
-  if (command == "show" && settings.format == cli::PlanFormat::Shell)
+  if (operators::is_health_command(command) && settings.format == cli::PlanFormat::Shell)
     return operators::no_shell_form(kProgram, command);
   if (command == "convert" && !is_document) {
     return wrong_usage(fmt::format("{} only supports --format text and json", command));
@@ -234,7 +245,8 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   std::string remarks;
   for (const plan::CodedText& assumption : settings.assumptions)
     remarks += fmt::format("htidb: assumed: {}\n", visible(assumption.text));
-  if (command == "show") return answer_show(settings, *loaded, std::move(remarks), streams);
+  if (operators::is_health_command(command))
+    return answer_show(settings, *loaded, command == "status", std::move(remarks), streams);
   streams.err(remarks);
   return convert(settings, *loaded, streams);
 }
@@ -373,6 +385,10 @@ std::optional<Error> expand_saved_input(Settings& settings) {
 
 std::optional<Error> read_files(Settings& settings) {
   const std::vector<std::string> own_sets = settings.sets;
+  const auto found = operators::expand_directory(
+      settings, settings.drained_nodes.empty() && settings.drained_zones.empty());
+  if (!found) return found.error();
+  if (settings.pd.empty()) settings.pd = found->pd;
   if (auto error = expand_saved_input(settings)) return error;
   LoadRequest& load = settings.load;
   // The directory's own assignments are recorded from CommonSettings::saved_sets.

@@ -93,6 +93,8 @@ cli::OptionTable database_rows(Settings& s) {
       TableRow{"zone", "drain", cli::common(kStateHeading), InPlan::Reapplied,
        cli::field::texts(s.drained_zones, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
        "drain all nodes of this zone together; repeatable"}.for_one_cluster(),
+      {"temporary", "drain", kStateHeading, InPlan::No, cli::field::action([] {}),
+       "the nodes come back, so nothing is replaced; this is the default"},
   };
 }
 
@@ -163,7 +165,7 @@ cli::OptionTable file_rows(Settings& s) {
 cli::Usage usage() {
   return {
       "htidb",
-      "htidb plan|drain|show|convert [--current FILE] [--desired FILE] [OPTION...]",
+      "htidb SUBCOMMAND [--current FILE|DIR] [--desired FILE] [OPTION...]",
       "Predicts what TiDB Operator does when a cluster's manifests change. It only reads files.",
       {std::string(operators::kExitStatuses), "",
        "Examples:", "  # Plan the change to an edited manifest, before kubectl apply.",
@@ -176,17 +178,17 @@ cli::Usage usage() {
        "  # Add a second set of TiKV pods as a TidbCluster of its own.",
        "  htidb convert --to clusters --current live.yaml --set +big.tikv.replicas=3"},
       {{"plan", "list the operator's steps, with their reasons and waits"},
+       {"status", "show the health of the cluster, and the progress of a change"},
        {"drain", "check whether nodes or a zone can be drained, and list what to do first"},
        {"show", "list the sets, pods, members and stores, and any inconsistencies"},
        {"convert", "print the desired state in another format"}}};
 }
 
 cli::OptionTable option_rows(Settings& s) {
-  const operators::SubcommandRoles roles{"plan show convert", "plan drain", "show"};
-  const operators::InputHelp help{
-      "the live objects, a values file, or a directory saved by kubectl ballast",
-      "the new manifests, or a patch (default: the same as --current)", "statefulsets,pods,pvc",
-      ", or the short form"};
+  const operators::SubcommandRoles roles{"plan status show convert", "plan drain", "status show"};
+  const operators::InputHelp help{"the live objects, a values file, or a directory of inputs",
+                                  "the new manifests, or a patch (default: the same as --current)",
+                                  "statefulsets,pods,pvc", ", or the short form"};
   return cli::joined_tables(
       {operators::input_rows(s, help, roles), database_rows(s), operators::selection_rows(s),
        operator_rows(s), operators::rule_rows(s, roles), operators::time_rows(s, roles),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// `htidb show`.
+// `htidb status` and `htidb show`.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -10,9 +10,12 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/object.hpp"
+#include "ballast/report/words.hpp"
 #include "ballast/tidb/cli/run.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "core/terminal_layout.hpp"
+#include "report/checks.hpp"
+#include "report/verdict.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/review.hpp"
@@ -164,25 +167,123 @@ std::string namespace_of_cluster(const Input& input) {
   return input.desired.ns.empty() ? input.live.ns : input.desired.ns;
 }
 
-std::string show_text(const Input& input, const report::Document& document) {
-  const std::string ns = namespace_of_cluster(input);
-  std::string text =
-      fmt::format("Cluster {}{}, profile {}\n", input.desired.name,
-                  ns.empty() ? "" : ", namespace " + ns, name_of(input.options.profile));
+namespace {
+
+std::string tables_text(const report::Document& document) {
+  std::string text;
   for (const report::DataTable& table : document.tables) {
     if (!table.rows.empty()) text += "\n" + fitted_columns(lines_of(table));
   }
+  return text;
+}
+
+std::string unchecked_text(const Live& live) {
+  const std::string parts =
+      joined(unknown_parts(live), ", ", [](const auto& part) { return part.second; });
+  return parts.empty() ? "" : "Not checked: " + parts + ".\n";
+}
+
+void add_store_removals(const Live& live, operators::Activity& activity) {
+  for (const Store& store : live.stores) {
+    if (store.state != StoreState::Offline) continue;
+    std::vector<std::string> left;
+    if (store.regions) left.push_back(counted(*store.regions, "Region"));
+    if (store.used_bytes) left.push_back(size_text(*store.used_bytes));
+    activity.busy.insert(store.pod);
+    activity.unfinished.insert(store.pod);
+    activity.running.push_back(
+        fmt::format("removing store {} on {}: {} left", store.id, store.pod,
+                    left.empty() ? "an unknown amount of data" : join(left, " and ")));
+  }
+}
+
+operators::Activity activity_of(const Input& input) {
+  operators::Activity activity;
+  for (const LiveSet& set : all_sets(input.live)) {
+    const SetSpec* desired = input.desired.find(set.component, set.name);
+    const bool is_outdated = desired == nullptr || !restart_fields(set.spec, *desired).empty();
+    for (const LivePod& pod : set.pods) {
+      if (is_outdated || !pod.updated || !pod.ready) activity.unfinished.insert(pod.name);
+      const Store* store = input.live.store_of(set.component, pod.name);
+      if (store != nullptr && store->state == StoreState::Tombstone)
+        activity.done.push_back(pod.name + " holds no data any more");
+      if (!set.rolling()) continue;
+      if (pod.updated && !pod.ready) {
+        activity.running.push_back(pod.name + " has the new template, and is not Ready yet");
+      } else if (!pod.updated && pod.evict_begin && store != nullptr) {
+        activity.running.push_back(
+            fmt::format("moving the Region leaders off {}{}", pod.name,
+                        store->leaders ? fmt::format(": {} left", *store->leaders) : ""));
+      }
+    }
+    const auto outdated = filtered(set.pods, std::not_fn(&LivePod::updated), &LivePod::name);
+    if (set.rolling() && !outdated.empty())
+      activity.running.push_back(fmt::format("rolling out {}: {} left ({})", set.statefulset,
+                                             counted(outdated.size(), "pod"), listed(outdated, 3)));
+  }
+  add_store_removals(input.live, activity);
+  return activity;
+}
+
+/// What the rest of the change runs into is a problem of the cluster too.
+void add_outlook(const plan::Plan& rest, report::Document& document) {
+  if (rest.steps.empty() && rest.blocked.empty()) return;
+  for (const report::Judged& check : report::review_of(rest).checks) {
+    if (report::check_level(check) == report::Level::Blocked)
+      document.findings.push_back(
+          {ballast::Severity::Error, "blocked", "the change is blocked: " + check.text});
+  }
+  for (const plan::Warning& danger : report::dangers_of(rest)) {
+    if (!contains(document.findings, danger.code, &Finding::code))
+      document.findings.push_back(
+          {ballast::Severity::Error, danger.code, report::warning_text(rest.system, danger)});
+  }
+}
+
+}  // namespace
+
+std::string status_text(const Input& input, const Outcome& outcome, const plan::Plan& rest,
+                        report::Document& document, bool has_tables) {
+  // The progress says the same as these findings.
+  constexpr auto kOfChange = std::to_array<std::string_view>(
+      {"template-differs", "replicas-differ", "set-not-running", "status-outdated"});
+  add_outlook(rest, document);
+  std::string lines;
+  report::Health health = report::Health::Healthy;
+  for (const Finding& finding : document.findings) {
+    if (!rest.steps.empty() && contains(kOfChange, finding.code)) continue;
+    health = std::max(health, report::health_of(finding));
+    if (finding.code == "N-STATE")
+      lines.insert(0, operators::status_line("state", finding.text + "."));
+    if (finding.severity != ballast::Severity::Note)
+      lines += operators::status_line("problem", finding.text);
+  }
+  const std::string tables = has_tables ? tables_text(document) : "";
+  operators::Activity activity = activity_of(input);
+  activity.change = goal_text(input, outcome, rest);
+  lines += operators::add_progress(rest, activity, document);
+  constexpr auto kWords = std::to_array<std::string_view>(
+      {"healthy", "no problem found", "needs attention", "unhealthy"});
+  const std::string ns = namespace_of_cluster(input);
+  return fmt::format("{}{} at {}: {}{}\n{}{}{}", ns.empty() ? "" : ns + "/", input.desired.name,
+                     rest.now, kWords.at(static_cast<std::size_t>(health)),
+                     rest.steps.empty() ? "" : ", with an unfinished change", lines, tables,
+                     unchecked_text(input.live));
+}
+
+std::string show_text(const Input& input, const report::Document& document) {
+  const std::string ns = namespace_of_cluster(input);
+  std::string text = fmt::format("Cluster {}{}, profile {}\n{}", input.desired.name,
+                                 ns.empty() ? "" : ", namespace " + ns,
+                                 name_of(input.options.profile), tables_text(document));
   std::string problems;
   for (const report::Finding& finding : document.findings) {
     if (finding.code == "N-STATE") text += fitted("\n" + visible(finding.text) + ".\n");
     if (finding.severity != ballast::Severity::Note)
-      problems += "  " + visible(finding.text) + "\n";
+      problems += join(wrapped("  ", visible(finding.text), 4), "\n") + "\n";
   }
   text += problems.empty() ? "\nNo problems were found.\n" : "\nProblems:\n" + problems;
-  const auto unknown = unknown_parts(input.live);
-  if (unknown.empty()) return text;
-  return text + fmt::format("Not checked: {}.\n",
-                            joined(unknown, ", ", [](const auto& part) { return part.second; }));
+  return text + unchecked_text(input.live);
 }
 
 namespace {

@@ -282,6 +282,7 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
   plan.before = sets_value(input, outcome, false);
   plan.after = sets_value(input, outcome, true);
   fill_totals(plan, counts);
+  add_layout(input, outcome.steps, {}, plan);
   if (input.options.rate_mib || plan::is_paced(plan))
     plan::estimate_time(plan, {input.options.rate_mib, input.options.parallel});
   return plan;

@@ -68,6 +68,10 @@ class Trial {
       moves.stores[removal.first].state = StoreState::Tombstone;
     scenario.fullest = fullest_of(moves.stores);
     scenario.fullest_old = fullest_of(std::span(moves.stores).first(changes_.running));
+    for (const Holder& store : moves.stores) {
+      if (store.capacity_bytes > 0 && store.state == StoreState::Up)
+        scenario.fills.push_back({store.pod, store.fill()});
+    }
     scenario.tolerance = tolerance_of(layout_, moves.groups);
     scenario.loss = loss_in(moves, before_);
     if (!scenario.loss || std::ranges::all_of(changes_.stores, [](const StoreLoad& store) {

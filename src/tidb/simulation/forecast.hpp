@@ -41,6 +41,7 @@ struct Scenario : Course {
   Fullness fullest{};      ///< once PD has settled
   Fullness fullest_old{};  ///< the same, among the stores that run now
   Tolerance tolerance{};
+  std::vector<Fullness> fills{};  ///< of each store of known size, once PD has settled
 
   /// To go from two tolerated failures to one is no harm.
   [[nodiscard]] bool loses_protection() const { return loss && loss->after <= kSurvives; }

@@ -407,6 +407,7 @@ class StoreCheck {
         Value::map().set("fullest_store", fullness_value(forecast_.fullest_before));
     Value after_value = Value::map().set(
         "fullest_store", fullness_value(after).set("percent_at_most", percent(most)));
+    after_value.set("stores", value_list(expected().fills, fullness_value));
     std::string text =
         fmt::format("the fullest {} store goes from {} % to {} % ({})",
                     is_tikv_ ? "TiKV" : "TiFlash", percent(forecast_.fullest_before.share),
@@ -555,8 +556,12 @@ void check_stores_of(const Input& input, Outcome& outcome, Component component) 
     append_once(outcome.assumptions, assumed_labels());
   const bool is_known =
       assume_for_removals(input, outcome, component, changes) && is_whole && holds_data(changes);
+  // A pod that runs has a store, even if the list of stores is empty.
+  const bool has_stores =
+      changes.running > 0 || std::ranges::any_of(all_pods(input.live, component),
+                                                 [](const LivePod& pod) { return pod.ready; });
   // The pods of a failover already count the data of the failed stores.
-  if (changes.running > 0 && !(is_known && changes.has_sizes) &&
+  if (has_stores && !(is_known && changes.has_sizes) &&
       std::ranges::any_of(changes.adding_lines,
                           [&](std::size_t i) { return outcome.steps[i].bytes == 0; })) {
     append_once(outcome.notes,

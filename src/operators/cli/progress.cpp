@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// How far a change has come.
+#include "operators/cli/progress.hpp"
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "report/checks.hpp"
+#include "report/text.hpp"
+#include "report/verdict.hpp"
+
+namespace ballast::operators {
+namespace {
+
+struct GroupProgress {
+  std::string name;
+  std::int64_t done = 0;
+  std::int64_t all = 0;
+};
+
+/// Counts the pods that the cluster has at the end.
+std::vector<GroupProgress> progress_by_group(const plan::Plan& rest,
+                                             std::set<std::string> unfinished) {
+  for (const plan::Step& step : rest.steps) {
+    if (!report::is_kind(step.action, report::ActionKind::Disruptive)) continue;
+    unfinished.insert(step.subject.name);
+    for (const plan::Subject& target : step.targets) unfinished.insert(target.name);
+  }
+  std::vector<GroupProgress> groups;
+  for (const plan::PlacedPod& pod : rest.pods) {
+    if (!pod.after) continue;
+    const std::string name = report::group_label(pod.group);
+    GroupProgress* group = find_by(groups, name, &GroupProgress::name);
+    if (group == nullptr) group = &groups.emplace_back(GroupProgress{name});
+    ++group->all;
+    if (pod.before && !unfinished.contains(pod.name)) ++group->done;
+  }
+  return groups;
+}
+
+/// Empty if the operator can take its next step at once.
+std::string current_wait(const plan::Plan& rest, const Activity& activity) {
+  const plan::Step* step = find_where(
+      rest.steps, [](const plan::Step& one) { return !report::is_bookkeeping(one.action); });
+  if (step == nullptr) return "";
+  if (step->action == "wait") {
+    std::vector<std::string> names{step->subject.name};
+    append_all(names, mapped(step->targets, &plan::Subject::name));
+    return listed(names, 3) + ": " + step->reason.text;
+  }
+  const bool has_begun = activity.busy.contains(step->subject.name) && !step->waits_for.empty();
+  return has_begun ? "until " + step->waits_for.front().text : "";
+}
+
+}  // namespace
+
+std::string add_progress(const plan::Plan& rest, const Activity& activity,
+                         report::Document& document) {
+  report::DataTable table{"progress", {"part", "text"}, {}};
+  std::string lines;
+  const auto add = [&](std::string_view part, const std::vector<std::string>& texts) {
+    std::string_view label = part;
+    for (const std::string& text : texts) {
+      if (text.empty()) continue;
+      table.rows.push_back({part, text});
+      lines += status_line(std::exchange(label, ""), text);
+    }
+  };
+  const bool has_work = !rest.steps.empty() || !rest.blocked.empty();
+  if (has_work) add("change", {activity.change.empty() ? rest.headline : activity.change});
+  // A blocked plan does not show which pods the cluster should have at the end.
+  if (has_work && rest.blocked.empty()) {
+    const auto groups = progress_by_group(rest, activity.unfinished);
+    const auto done = sum_of(groups, &GroupProgress::done);
+    const auto all = sum_of(groups, &GroupProgress::all);
+    document.summary.set("pods_done", done).set("pods_desired", all);
+    const auto share = [](const GroupProgress& one) {
+      return fmt::format("{} {}/{}", one.name, one.done, one.all);
+    };
+    std::vector<std::string> clauses{fmt::format("{} of {} up to date: {}", done,
+                                                 counted(all, "desired pod"),
+                                                 listed(mapped(groups, share), 8))};
+    append_all(clauses, activity.done);
+    add("done", clauses);
+  }
+  add("now", activity.running);
+  add("waiting", {current_wait(rest, activity)});
+  add("to do", mapped(report::short_outline_of(rest).items, &report::OutlineItem::text));
+  add("left", {report::verdict_of(rest).effort});
+  document.summary.set("steps_left", rest.steps.size());
+  document.tables.push_back(std::move(table));
+  return lines.empty() ? "" : "\n" + lines;
+}
+
+std::string status_line(std::string_view label, std::string_view text) {
+  return fmt::format("  {:<13} {}\n", label, visible(text));
+}
+
+}  // namespace ballast::operators

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// How far a change has come, for `status`. The plan from the present state shows what is left.
+#pragma once
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/plan/plan.hpp"
+#include "ballast/report/document.hpp"
+
+namespace ballast::operators {
+
+/// What only the live state shows.
+struct Activity {
+  std::string change;                ///< a sentence; empty for the plan's headline
+  std::vector<std::string> done;     ///< clauses, besides the number of finished pods
+  std::vector<std::string> running;  ///< clauses, each with how much is left
+  std::set<std::string> busy;        ///< the pods whose step has begun
+  std::set<std::string> unfinished;  ///< the pods that are outdated, leaving or not ready
+};
+
+/// Adds the table `progress` and its numbers to the report, and returns its lines.
+std::string add_progress(const plan::Plan& rest, const Activity& activity,
+                         report::Document& document);
+
+/// One line of a health report.
+std::string status_line(std::string_view label, std::string_view text);
+
+}  // namespace ballast::operators

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What a plan costs even if it is safe.
+#include "report/consequences.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "report/verdict.hpp"
+
+namespace ballast::report {
+namespace {
+
+bool applies_to(const ConsequenceRow& row, const plan::Step& step) {
+  return step.subject.group.starts_with(row.group) &&
+         (row.action.empty() ? is_kind(step.action, ActionKind::Disruptive)
+                             : row.action == step.action);
+}
+
+bool is_temporary_drain(const plan::Plan& plan) {
+  return !plan.steps.empty() && plan.steps.front().reason.code == "NODE_DRAINED";
+}
+
+/// Empty if everything stays available.
+std::string outage_clause(const plan::Plan& plan, const Review& review) {
+  std::vector<std::string> parts;
+  for (const Judged& check : review.checks) {
+    if (!check.outage.empty()) append_once(parts, check.outage);
+  }
+  std::vector<std::string> pods;
+  for (const plan::Warning& warning : plan.warnings) {
+    if (has_effect(warning.code, Effect::Outage)) append_once(pods, warning.subject.name);
+  }
+  if (!pods.empty()) return "an outage, because no pod can take over from " + listed(pods, 4);
+  if (contains(parts, kWholeDatabase)) parts = {std::string(kWholeDatabase)};
+  return parts.empty() ? "" : "an outage of " + joined_with_and(parts);
+}
+
+Consequences known_consequences(const plan::Plan& plan, const Review& review) {
+  const SystemTable& table = table_of(plan.system);
+  Consequences found;
+  if (std::string outage = outage_clause(plan, review); !outage.empty())
+    found.clients.push_back(std::move(outage));
+  for (const ConsequenceRow& row : table.consequences) {
+    if (std::ranges::any_of(plan.steps, [&](const auto& step) { return applies_to(row, step); }))
+      append_once(found.*row.list, std::string(row.clause));
+  }
+  if (table.add_consequences != nullptr && !plan.steps.empty()) table.add_consequences(plan, found);
+  return found;
+}
+
+/// Whether the steps show all that the change does. The open checks of the cluster's state are no
+/// reason to doubt that, and the verdict names them.
+bool is_understood(const plan::Plan& plan, const Review& review) {
+  constexpr auto kOfChange = std::to_array<std::string_view>(
+      {"settings", "operator", "version", "clients", "data", "input", "other"});
+  const auto is_open = [&](const Judged& check) {
+    return check.result != CheckResult::Passed && contains(kOfChange, check.code);
+  };
+  const auto is_known = [](const plan::Step& step) { return action_row(step.action) != nullptr; };
+  return !plan.steps.empty() && !table_of(plan.system).consequences.empty() &&
+         (plan.differences || is_temporary_drain(plan)) && review.level < Level::Unsafe &&
+         std::ranges::none_of(review.checks, is_open) && std::ranges::all_of(plan.steps, is_known);
+}
+
+/// Empty if the plan needs no more than the cluster has.
+std::string capacity_text(const plan::Totals& totals) {
+  const plan::Peak extra = totals.extra.value_or(plan::Peak{});
+  std::vector<std::string> parts;
+  const auto add = [&](std::optional<std::int64_t> amount, auto text, const char* noun) {
+    if (amount > 0) parts.push_back(text(amount.value_or(0)) + noun);
+  };
+  const auto bytes = [](std::int64_t amount) { return size_text(amount); };
+  add(
+      extra.pods, [](std::int64_t pods) { return counted(pods, "pod"); }, "");
+  add(
+      extra.cpu_milli,
+      [](std::int64_t milli) { return fmt::format("{:g}", static_cast<double>(milli) / 1000); },
+      " CPU");
+  add(extra.memory_bytes, bytes, " memory");
+  add(extra.volume_bytes, bytes, " disk");
+  if (parts.empty()) return "";
+  const bool is_partial = extra.cpu_unknown_pods > 0 || extra.memory_unknown_pods > 0;
+  return (is_partial ? "at least " : totals.removed > 0 ? "up to " : "") + join(parts, ", ") + ".";
+}
+
+}  // namespace
+
+std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review) {
+  Consequences found = known_consequences(plan, review);
+  const bool is_complete = is_understood(plan, review);
+  std::vector<Remark> remarks;
+  if (!found.lasting.empty()) {
+    remarks.push_back({"Cannot be undone", join(found.lasting, "; ") + ".", {}, Safety::Caution});
+  } else if (is_temporary_drain(plan)) {
+    remarks.push_back({"Can be undone", "the pods keep their volumes, and nothing is replaced."});
+  } else if (is_complete) {
+    remarks.push_back({"Can be undone", "no step is irreversible."});
+  }
+  if (!found.clients.empty()) {
+    if (review.level == Level::Unsafe) found.clients.emplace_back("see also the danger");
+    remarks.push_back({"Clients", join(found.clients, "; ") + ".", {}, Safety::Caution});
+  } else if (is_complete && !contains(review.checks, CheckResult::Failed, &Check::result)) {
+    remarks.push_back({"Clients", "no interruption is expected."});
+  }
+  if (std::string text = capacity_text(plan.totals); !text.empty())
+    remarks.push_back({"Extra capacity", std::move(text)});
+  return remarks;
+}
+
+bool is_noticed(const plan::Plan& plan, const plan::Step& step) {
+  return std::ranges::any_of(table_of(plan.system).consequences, [&](const ConsequenceRow& row) {
+    return row.list == &Consequences::clients && applies_to(row, step);
+  });
+}
+
+bool is_drain(const plan::Plan& plan) {
+  return is_temporary_drain(plan) || contains(plan.notes, "drain-end", &plan::CodedText::code);
+}
+
+}  // namespace ballast::report

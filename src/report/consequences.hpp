@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What a plan costs even if it is safe: what cannot be undone, what clients notice, and the extra
+// capacity.
+#pragma once
+
+#include <vector>
+
+#include "ballast/report/summary.hpp"
+#include "report/checks.hpp"
+
+namespace ballast::report {
+
+/// In this order. A remark says that there is no such cost only if the whole change is understood.
+std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review);
+
+/// Whether these remarks say what clients notice of the step, so that its risks add nothing.
+bool is_noticed(const plan::Plan& plan, const plan::Step& step);
+
+bool is_drain(const plan::Plan& plan);
+
+}  // namespace ballast::report

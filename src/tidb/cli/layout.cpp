@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The pods before and after a plan, the capacity that it adds, and the failures that it tolerates.
+#include <algorithm>
+#include <map>
+
+#include "ballast/core/find.hpp"
+#include "ballast/report/words.hpp"
+#include "report/system_table.hpp"
+#include "tidb/cli/parts.hpp"
+#include "tidb/simulation/assessment.hpp"
+
+namespace ballast::tidb {
+namespace {
+
+/// What one pod of a set requests: pods, CPU, memory and disk, in the units of plan::Peak.
+using Demand = std::array<std::int64_t, 4>;
+
+Demand demand_of(const SetSpec& set) {
+  const Placement& pod = set.placement;
+  return {1, pod.cpu_milli + pod.extra_cpu_milli, pod.memory_bytes + pod.extra_memory_bytes,
+          set.storage_bytes.value_or(0) + sum_of(pod.claims, &kube::ClaimRequest::bytes)};
+}
+
+plan::Peak extra_capacity(const Input& input, std::span<const Line> lines) {
+  constexpr std::size_t kDisk = 3;
+  Demand now{};
+  Demand most{};
+  // The pods that this plan has started or grown, whose old requests no longer count.
+  std::set<std::pair<std::string, bool>> renewed;
+  for (const Line& line : lines) {
+    if (!line.component) continue;
+    const LiveSet* live = input.live.find(*line.component, line.set);
+    const SetSpec* desired = input.desired.find(*line.component, line.set);
+    const Demand was = live == nullptr ? Demand{} : demand_of(live->spec);
+    const Demand is = desired == nullptr ? was : demand_of(*desired);
+    const bool grows = line.action == Action::ExpandVolume;
+    if (line.action == Action::ScaleOut) renewed.emplace(line.object, false);
+    // The claims of a pod grow in steps of their own, and its demand has their sum.
+    const std::string pod = grows && line.ordinal >= 0
+                                ? fmt::format("{}/{}", set_label(line), line.ordinal)
+                                : line.object;
+    const bool renews = (grows || line.action == Action::RestartPod) &&
+                        (renewed.emplace(pod, grows).second || pod.ends_with('?'));
+    for (std::size_t i = 0; i < now.size(); ++i) {
+      if (line.action == Action::CreateStatefulSet) now[i] += line.count * is[i];
+      if (line.action == Action::ScaleOut)
+        now[i] += (line.replicas_after - line.replicas_before) * is[i];
+      // The volume of a removed pod may stay.
+      if (line.action == Action::ScaleIn && i != kDisk) now[i] -= was[i];
+      if (renews && grows == (i == kDisk)) now[i] += is[i] - was[i];
+      most[i] = std::max(most[i], now[i]);
+    }
+  }
+  return {most[0], most[1], {}, most[2], {}, most[kDisk], {}};
+}
+
+/// A value of the state that PD's moves lead to. Null unless the line has that forecast.
+const Value* forecast_after(const Line& line, std::string_view key) {
+  const Value* value = &line.facts;
+  for (const std::string_view part : {std::string_view("forecast"), std::string_view("after"), key})
+    value = value == nullptr ? nullptr : value->find(part);
+  return value;
+}
+
+bool changes_pods(const Line& line) {
+  return is_scaling(line) || line.action == Action::CreateStatefulSet ||
+         line.action == Action::DeleteStatefulSet;
+}
+
+class PodLayout {
+ public:
+  explicit PodLayout(const Input& input)
+      : input_(input), capacity_(input), zones_(input, capacity_) {
+    for (const LiveSet& set : all_sets(input.live)) {
+      const std::string group = fmt::format("{}/{}", name_of(set.component), set.name);
+      for (const LivePod& pod : set.pods) {
+        plan::PodPlace place{zones_.of_pod(pod.name, set.spec)};
+        const Store* store = input.live.store_of(set.component, pod.name);
+        if (store != nullptr && store->capacity_bytes > 0 && store->available_bytes)
+          place.disk_percent =
+              percent(1 - static_cast<double>(*store->available_bytes) /
+                              static_cast<double>(store->capacity_bytes.value_or(1)));
+        pods_.push_back({pod.name, group, place, place});
+      }
+    }
+  }
+
+  std::vector<plan::PlacedPod> after(std::span<const Line> lines) {
+    std::set<std::string, std::less<>> changed;
+    std::multimap<std::string, std::int64_t> fills;
+    for (const Line& line : lines) {
+      if (!line.component) continue;
+      if (changes_pods(line)) {
+        apply(line, input_.desired.find(*line.component, line.set));
+        changed.emplace(name_of(*line.component));
+      }
+      if (const Value* stores = forecast_after(line, "stores")) {
+        for (const Value& one : *stores->get<ValueList>())
+          fills.emplace(report::value_text(*one.find("pod")),
+                        report::number_in(*one.find("percent")));
+      }
+    }
+    for (plan::PlacedPod& pod : pods_) {
+      if (!pod.after || !changed.contains(pod.group.substr(0, pod.group.find('/')))) continue;
+      // Without a forecast, the old fill would pass for the new one.
+      const auto fill = fills.extract(pod.name);
+      pod.after->disk_percent = fill ? std::optional(fill.mapped()) : std::nullopt;
+    }
+    return std::move(pods_);
+  }
+
+ private:
+  void apply(const Line& line, const SetSpec* desired) {
+    const std::string group = set_label(line);
+    if (line.action == Action::ScaleIn || line.action == Action::DeleteStatefulSet)
+      return remove(line, group);
+    if (desired == nullptr) return;
+    const auto add = [&](std::string name, const std::string& node) {
+      const std::string zone = zones_.of_node(node);
+      pods_.push_back({std::move(name),
+                       group,
+                       {},
+                       plan::PodPlace{zone.empty() ? zones_.pinned_to(*desired) : zone}});
+    };
+    for (std::int64_t n = line.replicas_before;
+         line.action == Action::ScaleOut && n < line.replicas_after; ++n)
+      add(line.object, line.node);
+    std::int64_t ordinal = 0;
+    for (std::size_t i = 0;
+         line.action == Action::CreateStatefulSet && std::cmp_less(i, line.count); ++i, ++ordinal) {
+      while (contains(desired->slots, ordinal)) ++ordinal;
+      add(desired->statefulset + "-" + (desired->group ? "??????" : std::to_string(ordinal)),
+          i < line.nodes.size() ? line.nodes[i] : "");
+    }
+  }
+
+  /// Operator v2 may remove an instance whose name the plan does not know.
+  void remove(const Line& line, const std::string& group) {
+    const bool is_one = line.action == Action::ScaleIn;
+    for (plan::PlacedPod& pod : pods_) {
+      if (!pod.after || pod.group != group ||
+          (is_one && pod.name != line.object && !line.object.ends_with('?')))
+        continue;
+      pod.after.reset();
+      if (is_one) return;
+    }
+  }
+
+  const Input& input_;
+  const Capacity capacity_;
+  const ZoneFinder zones_;
+  std::vector<plan::PlacedPod> pods_;
+};
+
+/// At the highest level at which the Regions tolerate a failure at some time.
+std::optional<plan::FaultTolerance> region_tolerance(const Input& input,
+                                                     std::span<const Line> lines,
+                                                     const PodNames& stopped) {
+  if (!input.live.stores_known) return std::nullopt;
+  const StoreChanges stores = tikv_stores(input, input.live);
+  if (!stores.are_rules_known && !input.live.placement_rules_off) return std::nullopt;
+  const Assessment state = assess(input.live, stores);
+  if (state.regions.voters == 0) return std::nullopt;
+  const Tolerance& before = state.tolerance;
+  std::optional<Tolerance> forecast;
+  bool moves = false;
+  bool restarts = false;
+  for (const Line& line : lines) {
+    if (line.component != Component::Tikv) continue;
+    moves = moves || changes_pods(line);
+    restarts = restarts || line.action == Action::RestartPod;
+    if (const Value* value = forecast_after(line, "tolerated_failure"))
+      forecast = {report::value_text(*value->find("level")),
+                  static_cast<int>(report::number_in(*value->find("count")))};
+  }
+  if (moves && !forecast) return std::nullopt;
+  const Tolerance after = forecast.value_or(before);
+  const std::string level = std::ranges::min(
+      before.level, after.level, {},
+      [&](const std::string& one) { return std::ranges::find(stores.labels, one); });
+  const auto count = [&](const Tolerance& one) { return one.level == level ? one.count : 0; };
+  const int lowest = stopped.empty() ? std::min(count(before), count(after)) - (restarts ? 1 : 0)
+                                     : count(assess(input.live, stores, stopped).tolerance);
+  return plan::FaultTolerance{level.substr(level.rfind('/') + 1), count(before),
+                              std::max(0, lowest), count(after)};
+}
+
+}  // namespace
+
+void add_layout(const Input& input, std::span<const Line> lines,
+                const std::set<std::string>& stopped, plan::Plan& plan) {
+  plan.pods = PodLayout(input).after(lines);
+  if (plan.steps.empty()) return;
+  plan.tolerance = region_tolerance(input, lines, stopped);
+  plan.totals.extra = extra_capacity(input, lines);
+}
+
+}  // namespace ballast::tidb
