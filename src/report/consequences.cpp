@@ -16,8 +16,7 @@ namespace {
 
 bool applies_to(const ConsequenceRow& row, const plan::Step& step) {
   return step.subject.group.starts_with(row.group) &&
-         (row.action.empty() ? is_kind(step.action, ActionKind::Disruptive)
-                             : row.action == step.action);
+         (row.action.empty() ? may_stop_pod(step) : row.action == step.action);
 }
 
 bool is_temporary_drain(const plan::Plan& plan) {

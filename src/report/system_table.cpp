@@ -86,6 +86,11 @@ bool is_kind(std::string_view action, ActionKind kind) {
   return row != nullptr && row->kind == kind;
 }
 
+bool may_stop_pod(const plan::Step& step) {
+  // An eviction that an annotation asks for may delete the pod.
+  return is_kind(step.action, ActionKind::Disruptive) || step.reason.code == "EVICTION_ASKED";
+}
+
 const CodeRow* code_row(std::string_view code) {
   static const std::map<std::string_view, CodeRow> rows = read_code_rows();
   const auto found = rows.find(code);
@@ -212,12 +217,8 @@ void check_service(Findings& found) {
       found.pass(stay_up(left, margin.where));
     }
   }
-  // An eviction that an annotation asks for may delete the pod.
-  const auto stops_pods = [](const plan::Step& step) {
-    return is_kind(step.action, ActionKind::Disruptive) || step.reason.code == "EVICTION_ASKED";
-  };
   if (!found.results.empty()) return;
-  if (std::ranges::none_of(found.plan.steps, stops_pods)) {
+  if (std::ranges::none_of(found.plan.steps, may_stop_pod)) {
     found.pass("no running pod is restarted or removed");
   } else if (found.plan.weakest.empty()) {
     found.unknown("");

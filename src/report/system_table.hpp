@@ -48,7 +48,7 @@ struct Consequences {
 };
 
 struct ConsequenceRow {
-  std::string_view action;  ///< empty: any disruptive action
+  std::string_view action;  ///< empty: any step that may stop a pod
   std::string_view group;   ///< the start of the subject's group
   std::vector<std::string> Consequences::*list;
   std::string_view clause;
@@ -78,6 +78,7 @@ const SystemTable& table_of(plan::System system);
 /// Null for an action that no system has.
 const ActionRow* action_row(std::string_view action);
 bool is_kind(std::string_view action, ActionKind kind);
+bool may_stop_pod(const plan::Step& step);
 
 /// What a code means for its checks. README.md in this directory explains each.
 enum class Effect : std::uint8_t {

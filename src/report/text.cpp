@@ -389,8 +389,17 @@ class SummaryPrinter {
   }
 
  private:
-  /// Prints the whole summary anew.
+  /// Prints the whole summary anew. Colours take no space, so it is measured without them.
   bool fits(const Outline& outline, std::size_t most_changes) {
+    const bool colour = std::exchange(colour_, false);
+    print(outline, most_changes);
+    const bool is_short = screen_lines(out_) <= kScreenLines;
+    colour_ = colour;
+    if (colour) print(outline, most_changes);
+    return is_short;
+  }
+
+  void print(const Outline& outline, std::size_t most_changes) {
     out_.clear();
     print_remarks(summary_.start);
     // The notes of a drain continue its commands.
@@ -408,7 +417,6 @@ class SummaryPrinter {
     const bool may_cut = numbers_steps(plan_) && summary_.verdict.safety == Safety::Safe;
     print_outline(outline, may_cut ? kScreenLines - lines_in(foot) : kAnyLines);
     out_ += foot;
-    return lines_in(out_) <= kScreenLines;
   }
 
   void print_conclusion() {

@@ -142,7 +142,8 @@ std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses&
     case Level::Unchecked: {
       const std::string open = unchecked_sentence(found);
       found.lacking = found.unknown = {};
-      return fmt::format("{}: no danger found. {}", label, open);
+      return fmt::format("{}: no danger found{}. {}", label,
+                         found.existing.empty() ? "" : " in the change", open);
     }
     case Level::Caution:
       return because(": ", found.cautions, 6);

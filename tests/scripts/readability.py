@@ -24,21 +24,21 @@ BRIEF = ["--format", "brief"]
 COLUMNS = 100
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("BALLAST_") and name != "COLUMNS"} | {"BALLAST_CONFIG": ""}
 
-# A command, what its first line must say, and the assessment that must start one of its first five lines.
+# A command, what its first line must say, and the assessment that must start its last paragraph.
 PLANS = [
     (["hbal", "-t", TIERS, *BRIEF], "Move 5 instances", "Safe"),
     (["hbal", "-t", TIERS, "-O", "rack2-b", "-E", *BRIEF], "is not fully evacuated",
      "Blocked in part: images still uses an offline or drained node afterwards"),
-    (["hbal", "-t", TIERS, "-O", "rack1-a", "-E", *BRIEF], "Drain rack1-a.dc.example completely", "Caution"),
+    (["hbal", "-t", TIERS, "-O", "rack1-a", "-E", *BRIEF], "Drain rack1-a.dc.example completely", "Needs review"),
     (["hbal", "-t", OFFICE, "--repair", *BRIEF], "Move 4 instances", "Safe"),
-    (["hcheck", "-t", TIERS, "--what-if", "tier=search2:drbd8/vg-hdd", *BRIEF], "Move 1 instance to drbd8/vg-hdd", "Caution"),
+    (["hcheck", "-t", TIERS, "--what-if", "tier=search2:drbd8/vg-hdd", *BRIEF], "Move 1 instance to drbd8/vg-hdd", "Needs review"),
     (["hroller", "-t", OFFICE, "--ignore-non-redundant", *BRIEF], "Reboot 10 nodes", "Blocked in part"),
-    (["hfdb", "plan", *FDB, "--set", "storageServersPerPod=2"], "storage servers per pod 1 -> 2", "No danger found"),
+    (["hfdb", "plan", *FDB, "--set", "storageServersPerPod=2"], "storage servers per pod 1 -> 2", "Needs review: no danger found"),
     (["hfdb", "plan", *FDB, "--set", "databaseConfiguration.redundancy_mode=single"], "double -> single", "Not safe"),
-    (["hfdb", "drain", *FDB, "--node", "node-2"], "Drain node node-2", "No danger found"),
-    (["htidb", "plan", *TIDB, "--set", "version=v8.5.2"], "from v8.5.1 to v8.5.2", "No danger found"),
-    (["htidb", "plan", *TIDB, "--set", "pd.replicas=1"], "pd pods 3 -> 1", "Caution: with so few members, PD stops if one fails"),
-    (["htidb", "plan", *TIDB, "--set", "tidb.replicas=0"], "tidb pods 2 -> 0", "Caution: no TiDB server remains"),
+    (["hfdb", "drain", *FDB, "--node", "node-2"], "Drain node node-2", "Needs review: no danger found"),
+    (["htidb", "plan", *TIDB, "--set", "version=v8.5.2"], "from v8.5.1 to v8.5.2", "Needs review: no danger found"),
+    (["htidb", "plan", *TIDB, "--set", "pd.replicas=1"], "pd pods 3 -> 1", "Needs review: with so few members, PD stops if one fails"),
+    (["htidb", "plan", *TIDB, "--set", "tidb.replicas=0"], "tidb pods 2 -> 0", "Needs review: no TiDB server remains"),
     (["htidb", "plan", *TIDB, "--set", "tikv.replicas=2"], "tikv pods 3 -> 2", "Blocked"),
 ]
 EXPLANATIONS = [
@@ -114,18 +114,16 @@ class Checks:
         text = self.output("hfdb", "plan", "--current", folder / "cluster.yaml", "--kube", folder / "kube.json", "--status", folder / "status.json",
                            "--set", "version=7.4.1")
         self.expect("on 16 pods" in text, "the upgrade does not have 16 pods", text)
-        self.expect(len(text.splitlines()) <= 40, "the upgrade is longer than 40 lines", text)
+        self.expect(len(text.splitlines()) <= 24, "the upgrade is longer than 24 lines", text)
         self.expect_narrow("the upgrade", text)
-        numbers = [int(number) for number in re.findall(r"^ +(\d+)\. ", text, re.MULTILINE)]
-        self.expect(numbers and numbers == sorted(set(numbers)), "the steps are out of order", text)
-        self.expect("-v adds the waits and the bookkeeping" in text, "the gaps in the step numbers are not explained", text)
+        self.expect(re.search(r"~ Stage .*~ Restart .*\+ Create .*- Delete ", text, re.DOTALL), "the steps are out of order", text)
 
     def verdicts(self):
         for command, goal, assessment in PLANS:
             text = self.output(*command)
-            lines = text.splitlines()[:5]
-            self.expect(goal in lines[0], f"the first line does not say {goal!r}", text)
-            self.expect(any(re.match(assessment + "[:,.]", line) for line in lines), f"the first five lines do not say {assessment!r}", text)
+            lines = text.replace("\n  ", " ").splitlines()
+            self.expect(goal in text.splitlines()[0], f"the first line does not say {goal!r}", text)
+            self.expect(re.match(assessment + "[:,.]", lines[-1]), f"the last paragraph does not say {assessment!r}", text)
 
     def conclusions(self):
         for command, conclusion in EXPLANATIONS:

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Every format shows the verdict, the checks, the warnings and the step numbers that the JSON has.
+"""Every format shows the verdict, the checks, the warnings and the consequences that the JSON has.
 
 Renders the plan of every golden case in every format. Then runs the planners themselves in every format, which must not change the plan.
 """
@@ -15,14 +15,13 @@ import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
+from summaries import omissions
 from verdict_prose import PLANNERS, golden, plans_of
 
 FULL_FORMATS = {"text -v": ["-v"], "markdown": ["--markdown"], "html": ["--html"], "shell": ["--shell"]}
 SUMMARIES = {"text": [], "comment": ["--markdown", "--summary"]}
-OPENINGS = {"safe": "Safe", "existing-problem": "No danger found in the change", "unchecked": "No danger found", "caution": "Caution",
-            "unsafe": "Not safe", "blocked": ("Blocked", "Not safe")}
-# The summary shows these warnings as a part of its headline, of a cause, or of its list of stopped instances.
-SHOWN_OTHERWISE = {"W-UNHEALTHY", "left-unhealthy", "STOPPED"}
+OPENINGS = {"safe": "Safe", "existing-problem": "Needs review: no danger found in the change", "unchecked": "Needs review: no danger found",
+            "caution": "Needs review", "unsafe": "Not safe", "blocked": "Blocked"}
 DENSITY = "--current data/fdb/density/cluster.yaml --kube data/fdb/density/pods.json --status data/fdb/density/status.json --now 2026-11-28T12:00:00Z"
 FIG1 = "--current data/tidb/figures/values-fig1.yaml --kube data/tidb/state/fig1-healthy/kube.json --now 2026-11-28T12:00:00Z"
 COMMANDS = (f"hfdb plan {DENSITY} --set version=7.4.1", f"hfdb drain {DENSITY} --node node-2", f"htidb plan {FIG1} --set tikv.replicas=2",
@@ -51,7 +50,7 @@ def without_domain(text, plan):
 
 
 def step_labels(name, output):
-    patterns = {"comment": r"^- \*\*([\d,-]+)\.\*\* ", "text": r"^ +([\d,-]+)\. ", "html": r'^<dt><a href="#s\d+">([\d,-]+)</a>'}
+    patterns = {"comment": r"^- \*\*([\d,-]+)\.\*\* ", "text": r"^ +([\d,-]+)\. ", "html": r'^<dt><a href="#s\d+">(\d[\d,-]*)</a>'}
     return re.findall(patterns[name], output, re.MULTILINE)
 
 
@@ -62,7 +61,8 @@ def format_problems(name, output, plan, overview):
         # A comment shortens very long sentences.
         return letters(without_domain(text, plan))[:400 if name == "comment" else None] in shown
 
-    if not has(plan.get("assessment", "")):
+    # The summary for a terminal prints the details before the verdict.
+    if not all(map(has, plan.get("assessment", "").split(". ") if name == "text" else [plan.get("assessment", "")])):
         yield "another verdict"
     warnings = [warning for warning in plan["warnings"] if warning["severity"] != "note"]
     if name in FULL_FORMATS:
@@ -71,13 +71,7 @@ def format_problems(name, output, plan, overview):
                 yield f"lacks the check {check['code']}"
         yield from (f"lacks the warning {warning['code']}" for warning in warnings if not has(warning["text"]))
         return
-    for code in {warning["code"] for warning in warnings} - SHOWN_OTHERWISE:
-        if not has(code) and not any(has(warning["text"]) for warning in warnings if warning["code"] == code):
-            yield f"neither shows nor names the warning {code}"
-    if match := re.search(r"(\d+) warnings? not shown: ([^.]*)\.", output):
-        codes = re.split(r",\s+", match[2].replace("\\", ""))
-        if int(match[1]) != sum(warning["code"] in codes and warning["severity"] == "warning" for warning in warnings):
-            yield "miscounts the warnings that it leaves out"
+    yield from omissions(plan, has)
     # The overview of the HTML report links each of its numbers to the step that has it.
     if (labels := step_labels(name, output)) != overview[:len(labels)] and overview:
         yield f"numbers its steps {labels}, but the HTML report has {overview}"
@@ -109,8 +103,9 @@ def planner_problems(command, bin_folder):
             plan = json.loads(saved.read_text())
             plans.add(json.dumps({key: value for key, value in plan.items() if key not in ("now", "seal")}))
             # The default text of hbal is that of htools.
-            if (command.split()[0], name) != ("hbal", "text") and letters(without_domain(plan["assessment"], plan)) not in visible_text(
-                    name, done.stdout + done.stderr, plan):
+            shown = visible_text(name, done.stdout + done.stderr, plan)
+            if (command.split()[0], name) != ("hbal", "text") and not all(
+                    letters(sentence) in shown for sentence in without_domain(plan["assessment"], plan).split(". ")):
                 yield f"{command} --format {name}: another verdict"
             if f'ballast_plan_verdict{{verdict="{plan["verdict"]}"}} 1' not in metrics.read_text():
                 yield f"{command} --format {name}: the metrics have another verdict"

@@ -21,8 +21,9 @@ import golden
 
 PLANNERS = ("hbal", "hroller", "hsqueeze", "hfdb", "htidb")
 PROSE_KEYS = {"text", "headline", "assessment", "cause", "condition", "substeps", "cycle", "required", "observed"}
-VERDICTS = ("Safe", "No danger found", "Caution", "Not safe", "Blocked", "Also,", "Existing problem", "Not checked", "Passed")
-LABELS = ("Danger", "Warning", "Risk", "Cause", "Downtime", "Assumed", "Note", "Later", "To start", "Fix", "Not enough by itself", "Deadlock")
+VERDICTS = ("Safe", "Needs review", "Not safe", "Blocked", "Other findings", "Existing problem", "Not checked", "Passed")
+LABELS = ("Danger", "Warning", "Risk", "Cause", "Downtime", "Assumed", "Note", "Later", "To start", "Fix", "Not enough by itself", "Deadlock",
+          "Can be undone", "Cannot be undone", "Clients", "Extra capacity")
 LABEL = re.compile(rf"^(?:({'|'.join(VERDICTS)})(?=[:,. ])|\s*- (?:\*\*)?({'|'.join(LABELS)}):|- \*\*([\d,-]+)\.)", re.MULTILINE)
 # A call that rejects the additional option still leaves no plan, which is all that matters here.
 SAVE = '{0}() {{ command {0} "$@" --save-plan "$(mktemp -p "$PLANS")"; }}\n'

@@ -169,6 +169,8 @@ operators::Activity activity_of(const Analysis& analysis, const World& now,
   if (!rest.steps.empty() && rest.steps.front().reason.code == "failure-detection")
     activity.change =
         "None yet. The operator replaces the failed process groups unless they recover.";
+  if (rest.steps.empty() && !analysis.is_available)
+    activity.change = "None while the database is unavailable.";
   const auto emptied =
       filtered(analysis.exclusions, &RunningExclusion::is_complete, &RunningExclusion::id);
   if (!emptied.empty()) activity.done.push_back("the exclusion of " + ballast::listed(emptied, 3));

@@ -319,21 +319,33 @@ struct VersionMove {
   std::vector<std::string> components;
 };
 
+std::string old_version(const Input& input, const LiveSet& set, const std::string& to) {
+  std::string from = version_in(set.spec);
+  // During an upgrade, only the outdated pods still show where it began.
+  for (const LivePod& pod : set.pods) {
+    const std::string tag(split_image_name(pod.image).tag.value_or(""));
+    if (from == to && !pod.updated && parse_version(tag) && parse_version(tag) < parse_version(to))
+      from = tag;
+  }
+  // If their images are not known, a set that has yet to start shows it.
+  const auto is_unknown = [](const LivePod& pod) { return !pod.updated && pod.image.empty(); };
+  if (from == to && std::ranges::any_of(set.pods, is_unknown)) {
+    for (const LiveSet& other : all_sets(input.live)) {
+      const SetSpec* goal = input.desired.find(other.component, other.name);
+      if (from == to && goal != nullptr && version_in(*goal) == to) from = version_in(other.spec);
+    }
+  }
+  return from;
+}
+
 /// From the specs and not from the steps, so a blocked upgrade is named too.
 std::vector<VersionMove> version_moves(const Input& input) {
   std::vector<VersionMove> moves;
   for (const LiveSet& set : all_sets(input.live)) {
     const SetSpec* desired = input.desired.find(set.component, set.name);
     if (desired == nullptr) continue;
-    std::string from = version_in(set.spec);
     const std::string to = version_in(*desired);
-    // During an upgrade, only the outdated pods still show where it began.
-    for (const LivePod& pod : set.pods) {
-      const std::string tag(split_image_name(pod.image).tag.value_or(""));
-      if (from == to && !pod.updated && parse_version(tag) &&
-          parse_version(tag) < parse_version(to))
-        from = tag;
-    }
+    const std::string from = old_version(input, set, to);
     if (from.empty() || to.empty() || from == to) continue;
     auto move = std::ranges::find_if(
         moves, [&](const VersionMove& known) { return known.from == from && known.to == to; });

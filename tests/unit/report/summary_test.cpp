@@ -47,10 +47,37 @@ TEST_CASE("a check that lacks its input is named, and the plan is not called saf
   plan.assumptions = {{"A-STORES", "all stores are Up"}};
   CHECK(verdict_of(plan).safety == Safety::Caution);
   CHECK(verdict_of(plan).assessment ==
-        "No danger found. Not checked: Region replicas (give --pd STORES); scheduling (give "
-        "--nodes).");
+        "Needs review: no danger found. Not checked: Region replicas and scheduling (give --pd "
+        "STORES, --nodes).");
   plan.assumptions.push_back({"A-NO-NODES", "the plugin may not read the nodes"});
   CHECK(verdict_of(plan).assessment.find("--nodes") == std::string::npos);
+}
+
+TEST_CASE("a pass that rests on a premise names it") {
+  plan::Plan plan = tikv_restart(2, 3);
+  plan.assumptions = {{"A-STORES", "all stores are Up"}, {"A-HEALTHY", "the cluster is healthy"}};
+  CHECK(verdict_of(plan).assessment ==
+        "Needs review: no danger found, assuming that the cluster is healthy.");
+}
+
+TEST_CASE("a summary reassures only about a change that is fully understood") {
+  plan::Plan plan;
+  plan.system = plan::System::Tidb;
+  append_step(plan, "scale-out", "tidb-2", "tidb/default");
+  CHECK(summary_of(plan).alerts.empty());
+  plan.differences = {{{"spec.tidb.replicas", 2, 3}, plan::Coverage::Planned}};
+  REQUIRE(summary_of(plan).alerts.size() == 2);
+  CHECK(summary_of(plan).alerts[0].label == "Can be undone");
+  SUBCASE("a field is not checked") { plan.differences->push_back({{"spec.x", 1, 2}}); }
+  SUBCASE("an action is not known") { append_step(plan, "defragment", "tidb-0", "tidb/default"); }
+  CHECK(summary_of(plan).alerts.empty());
+}
+
+TEST_CASE("a stored plan without the extra capacity shows its warning about it") {
+  plan::Plan plan;
+  plan.system = plan::System::Fdb;
+  plan.warnings = {{"unbounded-replacement", plan::Severity::Warning, "3 more pods", {}, {}}};
+  CHECK(plan_to_summary(plan).find("3 more pods") != std::string::npos);
 }
 
 TEST_CASE("a danger that no table knows fails a check") {
@@ -65,9 +92,8 @@ TEST_CASE("a danger that exists already does not make a cure unsafe") {
   append_step(plan, "mark-for-removal", "log-1", "log");
   plan.weakest = {{std::nullopt, "redundancy", "log-1", -1, 0}};
   const Verdict verdict = verdict_of(plan);
-  CHECK(verdict.assessment == "No danger found in the change.");
-  REQUIRE(verdict.details.size() == 1);
-  CHECK(verdict.details.front().starts_with("Existing problem: more zones are down"));
+  CHECK(verdict.assessment.starts_with(
+      "Needs review: no danger found in the change. Existing problem: more zones are down"));
 }
 
 TEST_CASE("only a new tag of a component's own image is understood") {
@@ -110,7 +136,7 @@ TEST_CASE("an instance that is shut down makes a Ganeti plan cautious") {
   plan::Plan plan = test::ganeti_plan();
   CHECK(verdict_of(plan).safety == Safety::Safe);
   plan.steps.front().action = "stop";
-  CHECK(verdict_of(plan).assessment.starts_with("Caution: 1 instance is shut down"));
+  CHECK(verdict_of(plan).assessment.starts_with("Needs review: 1 instance is shut down"));
 }
 
 TEST_CASE("the outline folds similar steps, counts bookkeeping and keeps unknown actions") {
@@ -180,7 +206,7 @@ TEST_CASE("an edited plan is not called safe") {
   mark_as_edited(plan);
   CHECK(plan.warnings.size() == 1);
   CHECK(verdict_of(plan).assessment ==
-        "Caution: the plan file was edited, so its safety is unknown.");
+        "Needs review: the plan file was edited, so its safety is unknown.");
 }
 
 TEST_CASE("the verdict depends on fields, not on wording") {

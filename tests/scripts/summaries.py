@@ -1,0 +1,216 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""A summary fits one screen and leaves out nothing grave, and hfdb and htidb are used in the same way."""
+import csv
+import json
+import os
+import pathlib
+import re
+import shutil
+import sys
+import tempfile
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import harness
+
+SAMPLES = pathlib.Path(os.environ.get("BALLAST_SHARED") or harness.ROOT.parent / "shared") / "samples"
+DENSITY, LEDGER = harness.ROOT / "data/fdb/density", harness.ROOT / "data/tidb/ledger"
+NOW = ("--now", "2026-03-01T12:00:00Z")
+EFFECTS = dict(line.split("\t")[:2] for table in (harness.ROOT / "src/report/systems").glob("*.tsv") for line in table.read_text().splitlines())
+# A summary shows these warnings as a part of its headline, of a cause, or of its list of stopped instances.
+SHOWN_OTHERWISE = {"W-UNHEALTHY", "left-unhealthy", "STOPPED"}
+IRREVERSIBLE = re.compile(r"(mark-for-removal|delete-process-group-resources|expand-volume|failover-replace) |scale-in (tikv|tiflash)/")
+DISCONNECTS = re.compile(r"(restart-pod|scale-in|move-pod|stop-pods?) (tidb|tiproxy)/")
+
+
+def omissions(plan, has):
+    """What the JSON plan has and its summary lacks. `has` searches the summary for a text."""
+    required = []
+    for warning in plan["warnings"]:
+        code, effect = warning["code"], EFFECTS.get(warning["code"])
+        if warning["severity"] != "danger":
+            if code == "unbounded-replacement" or effect == "outage":
+                required.append("Clients: an outage" if effect else "Extra capacity:")
+                continue
+            if warning["severity"] == "note" or effect in ("routine", "assumes") or code in SHOWN_OTHERWISE:
+                continue
+        if not has(code) and not any(has(other["text"]) for other in plan["warnings"] if other["code"] == code):
+            yield f"lacks the {warning['severity']} {code}"
+    steps = [f"{step['action']} {step['subject'].get('group', '')}" for step in plan["steps"]]
+    if any(map(IRREVERSIBLE.match, steps)):
+        required.append("Cannot be undone:")
+    if any(map(DISCONNECTS.match, steps)):
+        required.append("open connections are closed")
+    if any(warning["code"] in ("recovery", "bounce-all") for warning in plan["warnings"]) and any("before" in pod for pod in plan["pods"]):
+        required.append("transactions pause")
+    yield from (f"does not say {text!r}" for text in required if not has(text))
+
+
+def screen(*command, **options):
+    done = harness.run(*command, status=(0, 3), env={"COLUMNS": "80"}, **options)
+    return done.stderr + done.stdout
+
+
+def prose(*command):
+    return " ".join(screen(*command).split())
+
+
+def progress(report):
+    parts = {}
+    for row in report["tables"]["progress"]:
+        parts[row["part"]] = f"{parts.get(row['part'], '')} {row['text']}".strip()
+    return parts
+
+
+class WithScratch(unittest.TestCase):
+    def setUp(self):
+        self.scratch = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def samples(self, name):
+        if not (SAMPLES / name).is_dir():
+            self.skipTest(f"samples/{name} is missing; see tests/README.md")
+        return SAMPLES / name
+
+
+class Summaries(WithScratch):
+    def test_real_edits_fit_one_screen(self):
+        edits, fits = self.samples("edits"), []
+        for row in csv.DictReader((edits / "index.tsv").read_text().splitlines(), delimiter="\t", quoting=csv.QUOTE_NONE):
+            command = ("h" + row["system"], "plan", "--current", "before.yaml", "--desired", "after.yaml", *NOW)
+            plan = harness.plan(*command, cwd=edits / row["id"], status=(0, 1, 3))
+            if plan["kind"] == "plan":
+                text = screen(*command, cwd=edits / row["id"])
+                fits.append(sum(1 + max(0, len(line) - 1) // 80 for line in text.splitlines()) <= 24)
+                self.assertEqual([], list(omissions(plan, " ".join(text.split()).__contains__)), text)
+        print(f"{sum(fits)} of {len(fits)} plans fit 24 lines of 80 columns")
+        self.assertGreaterEqual(sum(fits) / len(fits), 0.9)
+
+    def test_order_of_consequences(self):
+        self.assertRegex(prose("hfdb", "plan", "--current", DENSITY, "--set", "storageServersPerPod=2", *NOW),
+                         r"1 -> 2.* Cannot be undone: .* pause twice.* 3 pods, 3.3 CPU, 24.8 GiB memory, 357.6 GiB disk.* \+ Create .* Plan: .* Needs review")
+
+    def test_only_some_upgrades_can_be_undone(self):
+        self.assertIn("does not downgrade to 7.3", prose("hfdb", "plan", "--current", DENSITY, "--set", "version=7.4.1"))
+        self.assertNotIn("does not downgrade", prose("hfdb", "plan", "--current", DENSITY, "--set", "version=7.3.79"))
+        self.assertIn("Cannot be undone: TiDB", prose("htidb", "plan", "--current", LEDGER, "--set", "version=v8.5.6"))
+
+    def test_fault_tolerance_is_a_number(self):
+        for command, numbers in ((("hfdb", "plan", "--set", "databaseConfiguration.redundancy_mode=triple"), (1, 1, 2)),
+                                 (("hfdb", "drain", "--node", "node-2"), (1, 1, 1)), (("hfdb", "drain", "--node", "node-2", "--temporary"), (1, 0, 1)),
+                                 (("htidb", "plan", "--set", "tikv.replicas=5"), (1, 0, 0)), (("htidb", "plan", "--set", "version=v8.5.6"), (1, 0, 1)),
+                                 (("htidb", "plan", "--set", "tidb.replicas=3"), (1, 1, 1)), (("htidb", "drain", "--zone", "east"), (1, 0, 1))):
+            plan = harness.plan(*command, "--current", DENSITY if command[0] == "hfdb" else LEDGER)
+            self.assertEqual(("zone", *numbers), tuple(plan["tolerance"].values()), command)
+        self.assertNotIn("tolerance", harness.plan("htidb", "plan", "--current", LEDGER / "cluster.yaml", "--set", "version=v8.5.6"))
+
+    def test_pods_before_and_after(self):
+        pods = {pod["name"]: pod for pod in harness.plan("htidb", "plan", "--current", LEDGER, "--set", "tikv.replicas=5")["pods"]}
+        self.assertNotIn("after", pods["ledger-tikv-5"])
+        self.assertEqual([{"zone": "north", "disk_percent": fill} for fill in (50, 80)], [pods["ledger-tikv-2"][side] for side in ("before", "after")])
+
+    def test_an_empty_store_list_shows_no_size(self):
+        (self.scratch / "stores.json").write_text('{"count": 0, "stores": []}')
+        self.assertIn("an unknown amount of data",
+                      prose("htidb", "plan", "--current", LEDGER / "cluster.yaml", "--pd", self.scratch / "stores.json", "--set", "tikv.replicas=7"))
+
+    def test_a_removal_without_an_end_has_no_time(self):
+        text = prose("htidb", "plan", "--current", LEDGER / "cluster.yaml", "--pd", LEDGER / "pd.json", "--set", "tikv.replicas=3")
+        self.assertIn("W-DRAIN-NO-ROOM", text)
+        self.assertNotIn("--rate", text)
+
+
+class Grammar(WithScratch):
+    def test_files_are_recognized_by_content(self):
+        for tool, source, edit, files in (("hfdb", DENSITY, "storageServersPerPod=2", {"--kube": "pods.json", "--status": "status.json"}),
+                                          ("htidb", LEDGER, "tikv.replicas=5", {"--kube": "pods.yaml", "--pd": "pd.json"})):
+            directory = self.scratch / tool
+            directory.mkdir()
+            (directory / "README.md").write_text("# Notes: a: b\n")
+            for n, path in enumerate(source.iterdir()):
+                shutil.copy(path, directory / f"{n}{path.suffix}")
+            options = [word for option, name in files.items() for word in (option, source / name)]
+            expected = harness.plan(tool, "plan", "--current", source / "cluster.yaml", *options, "--set", edit, *NOW, "--save-plan", directory / "plan.json")
+            self.assertEqual(expected, harness.plan(tool, "plan", "--current", directory, "--set", edit, *NOW))
+            harness.run("hplan", "check", directory / "plan.json", "--current", directory, *NOW)
+
+    def test_a_directory_is_never_half_understood(self):
+        shutil.copytree(LEDGER, self.scratch, dirs_exist_ok=True)
+        other = self.scratch / "other.yaml"
+        for content in ("Error from server (Forbidden)", '{"stores": [', (LEDGER / "cluster.yaml").read_text()):
+            other.write_text(content)
+            self.assertIn("other.yaml", harness.run("htidb", "plan", "--current", self.scratch, status=1).stderr)
+        harness.run("htidb", "plan", "--current", self.scratch, "--desired", other)
+
+    def test_a_drain_first_says_whether_it_can_be_undone(self):
+        for command, start in ((("hfdb", "--current", DENSITY), "Cannot be undone"), (("hfdb", "--current", DENSITY, "--temporary"), "Can be undone"),
+                               (("htidb", "--current", LEDGER, "--temporary", "--node", "node-1", "--allow-unsafe"), "Can be undone")):
+            text = screen(*command, "drain", "--node", "node-2")
+            self.assertTrue(text.split("\n\n")[1].startswith(start), text)
+
+    def test_misleading_options_get_a_warning(self):
+        for words, warning in ((["--all"], "--allow-unsafe"), (["--assume"], "--assume-healthy"), (["--output", "json"], "a file named json"),
+                               (["--allow-unsafe", "--verb", "--output", "plan.json"], "^$")):
+            self.assertRegex(harness.run("htidb", "plan", "--current", LEDGER, *words, cwd=self.scratch).stderr, warning)
+
+    def test_a_creation_says_what_the_edit_does_to_a_running_cluster(self):
+        (self.scratch / "new.yaml").write_text(json.dumps({"apiVersion": "apps.foundationdb.org/v1beta2", "kind": "FoundationDBCluster",
+                                                           "metadata": {"name": "a"}, "spec": {"version": "7.3.43", "storageServersPerDisk": 1}}))
+        command = ("hfdb", "plan", "--current", self.scratch, "--set", "version=7.1.67", "--fail-on", "danger")
+        self.assertIn('"blocked": the operator does not downgrade', harness.plan(*command, status=0)["assessment"])
+        self.assertEqual(1, prose(*command).count("is read as"))
+
+
+class Status(WithScratch):
+    def test_recordings(self):
+        """Each has the zone failures that the database tolerated, or None if it was down, and the repair or removal that ran."""
+        recordings = self.samples("fdb-recordings")
+        for name, (zones, work) in {
+                "healthy": (1, ""), "just-configured": (1, ""), "storage-just-killed": (0, ""), "storage-down-unnoticed": (0, ""),
+                "healing": (0, "restoring"), "maintenance": (0, ""), "density-excluding": (1, "excluding"), "two-servers-per-pod": (1, ""),
+                "quorum-lost": (None, ""), "logs-lost": (None, ""), "hall-down": (1, ""), "two-regions": (1, ""), "storage-on-log-pods": (2, "")}.items():
+            with self.subTest(name):
+                report = harness.plan("hfdb", "status", "--current", recordings / name)
+                summary, parts = report["summary"], progress(report)
+                self.assertEqual(zones, summary["zone_failures"] if summary["commits"] else None)
+                self.assertEqual(name in ("healthy", "two-regions", "two-servers-per-pod"), summary["verdict"] == "healthy")
+                self.assertEqual(work, "".join(re.findall("restoring|excluding", parts.get("now", ""))))
+                self.assertEqual(work == "excluding", not parts.get("change", "None").startswith("None"))
+
+    def test_halfway_through_a_density_change(self):
+        harness.run("hfdb", "plan", "--current", DENSITY, "--set", "storageServersPerPod=2", "--write-state", self.scratch, "--stop-after", 8)
+        parts = progress(harness.plan("hfdb", "status", "--current", self.scratch))
+        self.assertRegex(parts["change"], "storage-1, storage-2, storage-3 .* servers per pod 1 -> 2")
+        self.assertEqual("excluding storage-1, storage-2, storage-3: 89.4 GiB left", parts["now"])
+
+    def test_after_each_step_of_an_upgrade(self):
+        command = ("htidb", "plan", "--current", LEDGER, "--set", "version=v8.5.6")
+        steps = harness.plan(*command)["steps"]
+        for count in range(len(steps)):
+            harness.run(*command, "--write-state", self.scratch, "--stop-after", count)
+            report = harness.plan("htidb", "status", "--current", self.scratch)
+            restarted = sum(step["action"] == "restart-pod" for step in steps[:count])
+            self.assertEqual((restarted, 11), (report["summary"]["pods_done"], report["summary"]["pods_desired"]))
+            if restarted == 6:
+                self.assertIn("from v8.5.5 to v8.5.6 (tikv, tidb)", progress(report)["change"])
+                self.assertIn("ledger-tikv: 3 pods left", progress(report)["now"])
+
+    def test_halfway_through_a_store_removal(self):
+        harness.run("htidb", "plan", "--current", LEDGER, "--set", "tikv.replicas=5", "--write-state", self.scratch, "--stop-after", 0)
+        path = self.scratch / "pd-store.json"
+        stores = json.loads(path.read_text())
+        stores["stores"][5]["store"].update(state=1, state_name="Offline")
+        stores["stores"][5]["status"].update(region_count=3750, used_size="125GiB", available="375GiB")
+        stores["stores"][2]["status"].update(region_count=11250, used_size="375GiB", available="125GiB")
+        path.write_text(json.dumps(stores))
+        report = harness.plan("htidb", "status", "--current", self.scratch)
+        parts = progress(report)
+        self.assertIn("tikv pods 6 -> 5", parts["change"])
+        self.assertEqual("removing store 6 on ledger-tikv-5: 3750 Regions and 125.0 GiB left", parts["now"])
+        self.assertEqual("until store 6 is Tombstone", parts["waiting"])
+        self.assertEqual({"level": "zone", "count": 1}, report["summary"]["tolerated_failure"])
+        self.assertIn("W-ISOLATION-LOST", [finding["code"] for finding in report["findings"]])
+
+
+if __name__ == "__main__":
+    harness.main()
