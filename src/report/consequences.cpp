@@ -91,6 +91,9 @@ std::string capacity_text(const plan::Totals& totals) {
 std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review) {
   Consequences found = known_consequences(plan, review);
   const bool is_complete = is_understood(plan, review);
+  // Only the database's own status shows whether a pod that stops has a role that clients need.
+  const bool knows_roles = plan.tolerance || (plan.totals.removed <= 0 &&
+                                              std::ranges::none_of(plan.steps, may_stop_pod));
   std::vector<Remark> remarks;
   if (!found.lasting.empty()) {
     remarks.push_back({"Cannot be undone", join(found.lasting, "; ") + ".", {}, Safety::Caution});
@@ -102,7 +105,8 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
   if (!found.clients.empty()) {
     if (review.level == Level::Unsafe) found.clients.emplace_back("see also the danger");
     remarks.push_back({"Clients", join(found.clients, "; ") + ".", {}, Safety::Caution});
-  } else if (is_complete && !contains(review.checks, CheckResult::Failed, &Check::result)) {
+  } else if (is_complete && knows_roles &&
+             !contains(review.checks, CheckResult::Failed, &Check::result)) {
     remarks.push_back({"Clients", "no interruption is expected."});
   }
   if (std::string text = capacity_text(plan.totals); !text.empty())

@@ -50,12 +50,12 @@ class HtmlPrinter {
     print_warnings("dangers", "Dangers", dangers_of(plan_));
     print_blocked();
     print_consequences(consequences_of(plan_, review));
-    out_ += html_overview(page_) + html_pods(plan_);
+    out_ += html_overview(page_);
     print_warnings("warnings", "Warnings", other_warnings_of(plan_));
     // The banner already has all totals of a database.
     if (!has_operator(plan_.system)) print_cards();
     print_moments();
-    out_ += map + timeline;
+    out_ += html_pods(plan_) + map + timeline;
     print_figures();
     print_steps();
     out_ += html_score(plan_);
@@ -191,8 +191,8 @@ class HtmlPrinter {
 
   void print_navigation(bool has_map, bool has_timeline) {
     out_ += R"(<div class="find"><nav aria-label="parts of the page">)";
-    if (!plan_.pods.empty()) out_ += "<a href=\"#pods\">Pods</a> ";
     if (!other_warnings_of(plan_).empty()) out_ += "<a href=\"#warnings\">Warnings</a> ";
+    if (!plan_.pods.empty()) out_ += "<a href=\"#pods\">Pods</a> ";
     if (has_map) out_ += "<a href=\"#map\">Nodes</a> ";
     if (has_timeline) out_ += "<a href=\"#timeline\">Timeline</a> ";
     if (plan_.before.is_map() || plan_.after.is_map())

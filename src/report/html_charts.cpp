@@ -9,6 +9,7 @@
 #include <cmath>
 #include <map>
 #include <optional>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -355,10 +356,10 @@ std::string pod_cell(const plan::PlacedPod& pod, const plan::PodPlace& place,
 
 std::string html_pods(const plan::Plan& plan) {
   if (plan.pods.empty()) return "";
-  // The cells before and after, by zone. The unknown zone comes last.
-  std::map<std::pair<bool, std::string>, std::array<std::string, 2>> zones;
+  // The cells before and after, by zone. Zone 2 comes before zone 10, and the unknown one last.
+  std::map<std::tuple<bool, std::size_t, std::string>, std::array<std::string, 2>> zones;
   const auto cells = [&](const plan::PodPlace& place) -> auto& {
-    return zones[{place.zone.empty(), place.zone}];
+    return zones[{place.zone.empty(), place.zone.size(), place.zone}];
   };
   bool changes = false;
   for (const plan::PlacedPod& pod : plan.pods) {
@@ -372,8 +373,8 @@ std::string html_pods(const plan::Plan& plan) {
       changes ? "before</th><th>after" : "before and after");
   for (const auto& [zone, sides] : zones) {
     text += fmt::format("<tr><th>{}</th><td><ul>{}</ul></td>{}</tr>\n",
-                        zone.first ? "not known" : html_text(zone.second), sides[0],
-                        changes ? "<td><ul>" + sides[1] + "</ul></td>" : "");
+                        std::get<bool>(zone) ? "not known" : html_text(std::get<std::string>(zone)),
+                        sides[0], changes ? "<td><ul>" + sides[1] + "</ul></td>" : "");
   }
   return text + "</table>\n";
 }

@@ -74,6 +74,7 @@ bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
 /// them.
 bool is_superseded(const plan::Plan& plan, std::string_view code) {
   if (code == "unbounded-replacement") return plan.totals.extra.has_value();
+  if (code == "alias") return contains(plan.warnings, "not-in-crd", &plan::Warning::code);
   if (code == "cluster-new") return contains(plan.notes, "if-running", &plan::CodedText::code);
   return (code == "outage-margin" || code == "fault-tolerance") && plan.tolerance;
 }

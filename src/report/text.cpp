@@ -421,10 +421,12 @@ class SummaryPrinter {
 
   void print_conclusion() {
     const Verdict& verdict = summary_.verdict;
-    const bool has_body =
-        !summary_.alerts.empty() || !summary_.remarks.empty() || !summary_.changes.empty();
-    // A headline that stands alone already says that nothing changes.
-    if (verdict.assessment.empty() && (!has_body || !has_operator(plan_.system))) return;
+    // A headline that stands alone already says that nothing changes, and a warning may contradict
+    // it.
+    const bool repeats_no_change =
+        has_operator(plan_.system) && plan_.result == plan::Outcome::NoChange &&
+        summary_.alerts.empty() && summary_.remarks.size() + summary_.changes.size() > 0;
+    if (verdict.assessment.empty() && !repeats_no_change) return;
     out_ += '\n';
     if (verdict.effort.ends_with('.')) {
       paragraph(

@@ -134,6 +134,12 @@ class Grammar(WithScratch):
             self.assertEqual(expected, harness.plan(tool, "plan", "--current", directory, "--set", edit, *NOW))
             harness.run("hplan", "check", directory / "plan.json", "--current", directory, *NOW)
 
+    def test_one_file_can_have_all_objects(self):
+        node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "node-0", "labels": {"topology.kubernetes.io/zone": "east"}},
+                "status": {"allocatable": {"cpu": "8", "memory": "8Gi"}}}
+        (self.scratch / "current.yaml").write_text("\n---\n".join([(LEDGER / "cluster.yaml").read_text(), (LEDGER / "pods.yaml").read_text(), json.dumps(node)]))
+        self.assertEqual({"zone": "east"}, harness.plan("htidb", "plan", "--current", self.scratch)["pods"][0]["before"])
+
     def test_a_directory_is_never_half_understood(self):
         shutil.copytree(LEDGER, self.scratch, dirs_exist_ok=True)
         other = self.scratch / "other.yaml"

@@ -67,7 +67,7 @@ tl::expected<void, std::vector<Diagnostic>> settle_files(Settings& settings) {
       return operators::refusal(
           {"F001", "--current",
            fmt::format("{} are inputs of the same kind; keep one in the directory",
-                       listed(*files))});
+                       ballast::listed(*files))});
   }
   if (!settings.load.status && !found->status.empty()) settings.load.status = found->status.front();
   settle(settings);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The pods before and after a plan, the capacity that it adds, and the failures that it tolerates.
 #include <algorithm>
+#include <array>
 #include <map>
 
 #include "ballast/core/find.hpp"
@@ -54,11 +55,10 @@ plan::Peak extra_capacity(const Input& input, std::span<const Line> lines) {
   return {most[0], most[1], {}, most[2], {}, most[kDisk], {}};
 }
 
-/// A value of the state that PD's moves lead to. Null unless the line has that forecast.
-const Value* forecast_after(const Line& line, std::string_view key) {
+/// Null unless the line has this fact.
+const Value* fact_at(const Line& line, std::initializer_list<std::string_view> path) {
   const Value* value = &line.facts;
-  for (const std::string_view part : {std::string_view("forecast"), std::string_view("after"), key})
-    value = value == nullptr ? nullptr : value->find(part);
+  for (const std::string_view part : path) value = value == nullptr ? nullptr : value->find(part);
   return value;
 }
 
@@ -94,7 +94,7 @@ class PodLayout {
         apply(line, input_.desired.find(*line.component, line.set));
         changed.emplace(name_of(*line.component));
       }
-      if (const Value* stores = forecast_after(line, "stores")) {
+      if (const Value* stores = fact_at(line, {"forecast", "stores"})) {
         for (const Value& one : *stores->get<ValueList>())
           fills.emplace(report::value_text(*one.find("pod")),
                         report::number_in(*one.find("percent")));
@@ -169,7 +169,7 @@ std::optional<plan::FaultTolerance> region_tolerance(const Input& input,
     if (line.component != Component::Tikv) continue;
     moves = moves || changes_pods(line);
     restarts = restarts || line.action == Action::RestartPod;
-    if (const Value* value = forecast_after(line, "tolerated_failure"))
+    if (const Value* value = fact_at(line, {"forecast", "after", "tolerated_failure"}))
       forecast = {report::value_text(*value->find("level")),
                   static_cast<int>(report::number_in(*value->find("count")))};
   }

@@ -14,6 +14,7 @@
 #include "ballast/core/input.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/object.hpp"
+#include "ballast/kube/objects.hpp"
 #include "ballast/operators/cli/planner.hpp"
 #include "ballast/operators/cli/system.hpp"
 #include "ballast/operators/input/saved_input.hpp"
@@ -347,6 +348,15 @@ operators::Answer convert(const Settings& settings, const Loaded& loaded, cli::S
 
 namespace {
 
+Result<std::string> objects_in(const std::string& file,
+                               std::initializer_list<std::string_view> kinds) {
+  return kube::load_documents(file).map([&](std::vector<doc::Tree> documents) {
+    return doc::emit_json(kube::list_of(
+        filtered(kube::flatten_lists(std::move(documents)),
+                 [&](const doc::Tree& one) { return contains(kinds, kind_of_object(one)); })));
+  });
+}
+
 /// Replaces a directory that kubectl ballast saved by its files. The user's own options win.
 std::optional<Error> expand_saved_input(Settings& settings) {
   if (settings.current.size() != 1 || !operators::is_saved_input(settings.current.front()))
@@ -408,6 +418,12 @@ std::optional<Error> read_files(Settings& settings) {
                              {&settings.volumes, &load.volumes}}) {
     for (const std::string& file : *files) {
       auto text = read_input(file);
+      // One file of a directory can have objects of all kinds, but these readers take only theirs.
+      const bool is_mixed = contains(found->kube, file) || contains(found->current, file) ||
+                            (contains(found->nodes, file) && contains(found->volumes, file));
+      if (is_mixed && into == &load.nodes) text = objects_in(file, {"Node"});
+      if (is_mixed && into == &load.volumes)
+        text = objects_in(file, {"PersistentVolume", "StorageClass"});
       if (!text) return text.error();
       into->push_back({file == "-" ? "(standard input)" : file, std::move(*text)});
     }

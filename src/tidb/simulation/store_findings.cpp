@@ -407,7 +407,6 @@ class StoreCheck {
         Value::map().set("fullest_store", fullness_value(forecast_.fullest_before));
     Value after_value = Value::map().set(
         "fullest_store", fullness_value(after).set("percent_at_most", percent(most)));
-    after_value.set("stores", value_list(expected().fills, fullness_value));
     std::string text =
         fmt::format("the fullest {} store goes from {} % to {} % ({})",
                     is_tikv_ ? "TiKV" : "TiFlash", percent(forecast_.fullest_before.share),
@@ -445,7 +444,8 @@ class StoreCheck {
                                                       fullness_value(peak).set("percent_at_most",
                                                                                percent(highest))))
                         .set("after", std::move(after_value))
-                        .set("rebalancing", std::move(rebalancing)));
+                        .set("rebalancing", std::move(rebalancing))
+                        .set("stores", value_list(expected().fills, fullness_value)));
   }
 
   /// Warns if the fullest store gets far less relief than an even spread would give it.

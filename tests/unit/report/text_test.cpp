@@ -12,7 +12,7 @@ using namespace ballast::report;
 TEST_CASE("the text tells steps, reasons, costs and the lowest margin") {
   CHECK(plan_to_text(test::ganeti_plan()) ==
         R"(Apply 2 steps; the score goes from 1.50 to 1.12.
-Safe: no instance restarts unless it has always_failover; all nodes keep passing N+1. See 1 warning.
+Safe: no instance restarts unless it has always_failover; all nodes keep passing N+1.
 2 steps in 2 job sets, 40.0 GiB to copy. At least 6 min 50 s.
 hbal 0.1.0, name office.example.com, group default, 2024-05-01T10:00:00Z, snapshot 5f70bf18a086
 
@@ -70,8 +70,7 @@ Lowest margin after step 1: node1 has 4.0 GiB of memory free beyond its N+1 rese
 TEST_CASE("the text tells what blocks, and remedies") {
   CHECK(plan_to_text(test::blocked_plan()) ==
         R"(Reconcile sample (namespace default) with its spec.
-Blocked: the new pods fit on no node.
-Do not go ahead until that is resolved.
+Blocked: the new pods fit on no node. Do not go ahead until that is resolved.
 hfdb 0.1.0, name sample, namespace default, generation 7, --profile v2.1, snapshot ab12cd34
 
 Blocked
