@@ -98,7 +98,7 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
   if (!found.lasting.empty()) {
     remarks.push_back({"Cannot be undone", join(found.lasting, "; ") + ".", {}, Safety::Caution});
   } else if (is_temporary_drain(plan)) {
-    remarks.push_back({"Can be undone", "the pods keep their volumes, and nothing is replaced."});
+    remarks.push_back({"Can be undone", "nothing is replaced if the nodes come back in time."});
   } else if (is_complete) {
     remarks.push_back({"Can be undone", "no step is irreversible."});
   }

@@ -373,18 +373,22 @@ class SummaryPrinter {
   SummaryPrinter(const plan::Plan& plan, bool colour, std::string_view own_lines)
       : plan_(plan), summary_(uncut_summary_of(plan)), colour_(colour), own_lines_(own_lines) {}
 
-  /// Only the lists of fields and of steps get shorter to fit the screen, and never a finding.
+  /// Only fields, steps and empty lines give way to the screen, and never a finding.
   std::string run() {
     constexpr std::size_t kFewChanges = 3;
     if (fits(summary_.outline, kMostChanges) || numbers_steps(plan_)) return out_;
     const Outline outline = short_outline_of(plan_);
     for (const Outline& steps : {outline, Outline{}}) {
-      for (std::size_t most = kMostChanges; most > 0; --most) {
-        if (fits(steps, most)) return out_;
+      for (const std::string_view gap : {"\n", ""}) {
+        gap_ = gap;
+        for (std::size_t most = kMostChanges; most > 0; --most) {
+          if (fits(steps, most)) return out_;
+        }
       }
     }
     // The reader must scroll anyway.
-    fits(outline, kFewChanges);
+    gap_ = "\n";
+    print(outline, kFewChanges);
     return out_;
   }
 
@@ -427,7 +431,7 @@ class SummaryPrinter {
         has_operator(plan_.system) && plan_.result == plan::Outcome::NoChange &&
         summary_.alerts.empty() && summary_.remarks.size() + summary_.changes.size() > 0;
     if (verdict.assessment.empty() && !repeats_no_change) return;
-    out_ += '\n';
+    out_ += gap_;
     if (verdict.effort.ends_with('.')) {
       paragraph(
           "Plan: ",
@@ -455,7 +459,7 @@ class SummaryPrinter {
   }
 
   void print_remarks(const std::vector<Remark>& remarks, bool is_apart = true) {
-    if (is_apart && !remarks.empty()) out_ += '\n';
+    if (is_apart && !remarks.empty()) out_ += gap_;
     for (const Remark& remark : remarks) {
       paragraph(fmt::format("{}: ", remark.label), remark.text, 2,
                 remark.level == Safety::Safe ? Ink::Plain : ink_of(remark.level));
@@ -478,7 +482,7 @@ class SummaryPrinter {
   void print_outline(const Outline& outline, std::ptrdiff_t most_lines) {
     constexpr std::size_t kFewestItems = 2;
     if (outline.items.empty()) return;
-    out_ += '\n';
+    out_ += gap_;
     const auto labels = mapped(outline.items, [&](const OutlineItem& item) {
       return numbers_steps(plan_) ? item.range() + ". " : std::string{item.sign, ' '};
     });
@@ -517,6 +521,7 @@ class SummaryPrinter {
   const Summary summary_;
   bool colour_;
   std::string_view own_lines_;
+  std::string_view gap_ = "\n";  ///< between the parts
   std::string out_;
 };
 

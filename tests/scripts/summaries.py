@@ -137,7 +137,8 @@ class Grammar(WithScratch):
     def test_one_file_can_have_all_objects(self):
         node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "node-0", "labels": {"topology.kubernetes.io/zone": "east"}},
                 "status": {"allocatable": {"cpu": "8", "memory": "8Gi"}}}
-        (self.scratch / "current.yaml").write_text("\n---\n".join([(LEDGER / "cluster.yaml").read_text(), (LEDGER / "pods.yaml").read_text(), json.dumps(node)]))
+        documents = [(LEDGER / name).read_text() for name in ("cluster.yaml", "pods.yaml")] + [json.dumps(node)]
+        (self.scratch / "current.yaml").write_text("\n---\n".join(documents))
         self.assertEqual({"zone": "east"}, harness.plan("htidb", "plan", "--current", self.scratch)["pods"][0]["before"])
 
     def test_a_directory_is_never_half_understood(self):
@@ -152,7 +153,7 @@ class Grammar(WithScratch):
         for command, start in ((("hfdb", "--current", DENSITY), "Cannot be undone"), (("hfdb", "--current", DENSITY, "--temporary"), "Can be undone"),
                                (("htidb", "--current", LEDGER, "--temporary", "--node", "node-1", "--allow-unsafe"), "Can be undone")):
             text = screen(*command, "drain", "--node", "node-2")
-            self.assertTrue(text.split("\n\n")[1].startswith(start), text)
+            self.assertTrue(re.findall(r"^\S.*", text, re.MULTILINE)[1].startswith(start), text)
 
     def test_misleading_options_get_a_warning(self):
         for words, warning in ((["--all"], "--allow-unsafe"), (["--assume"], "--assume-healthy"), (["--output", "json"], "a file named json"),

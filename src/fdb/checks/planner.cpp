@@ -130,7 +130,8 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   for (const Remark& note : snapshot.notes) {
     if (note.code != "not-in-crd") plan.notes.push_back({note.code, note.text});
   }
-  plan.warnings = find_warnings(snapshot, desired, options, simulation);
+  WarningList list(snapshot, desired, options, simulation);
+  plan.warnings = all_warnings(list);
   if (restores_tolerance(snapshot, simulation, plan)) {
     plan.notes.push_back({"tolerance-restored",
                           "the failed process groups are removed or replaced, which restores the "
@@ -147,7 +148,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   add_summaries(snapshot, desired, simulation, plan);
   add_layout(snapshot, simulation, plan);
   if (contains(simulation.steps, Action::CreatePod, &TraceStep::action)) {
-    const Footprint more = extra_footprint(make_world(snapshot, desired, options), simulation);
+    const Footprint more = extra_footprint(list.start(), simulation);
     plan.totals.extra = {more.pods,         more.cpu_milli,           more.cpu_unknown_pods,
                          more.memory_bytes, more.memory_unknown_pods, more.volume_bytes,
                          std::nullopt};

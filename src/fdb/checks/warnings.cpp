@@ -57,6 +57,10 @@ operators::Registry own_rules() {
 std::vector<plan::Warning> find_warnings(const Cluster& snapshot, const ClusterSpec& desired,
                                          const PlanOptions& options, const Simulation& simulation) {
   WarningList list(snapshot, desired, options, simulation);
+  return all_warnings(list);
+}
+
+std::vector<plan::Warning> all_warnings(WarningList& list) {
   warn_of_destruction(list);
   warn_of_removals(list);
   warn_of_servers(list);

@@ -55,4 +55,7 @@ bool has_official_images(const ClusterSpec& spec);
 /// The certificates in trustedCAs, without white space. An entry may hold several.
 std::set<std::string> trusted_certificates(const ClusterSpec& spec);
 
+/// find_warnings() for a caller that also needs WarningList::start(), which is costly to build.
+std::vector<plan::Warning> all_warnings(WarningList& list);
+
 }  // namespace ballast::fdb

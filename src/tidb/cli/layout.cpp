@@ -175,7 +175,7 @@ std::optional<plan::FaultTolerance> region_tolerance(const Input& input,
   }
   if (moves && !forecast) return std::nullopt;
   const Tolerance after = forecast.value_or(before);
-  const std::string level = std::ranges::min(
+  const std::string& level = std::ranges::min(
       before.level, after.level, {},
       [&](const std::string& one) { return std::ranges::find(stores.labels, one); });
   const auto count = [&](const Tolerance& one) { return one.level == level ? one.count : 0; };
