@@ -15,6 +15,7 @@
 #include "ballast/fdb/simulation/exclude.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
 
@@ -371,6 +372,22 @@ void warn_of_small_log_volumes(WarningList& list) {
   }
 }
 
+/// Without the sizes of the data, only a condition can be stated.
+void note_less_capacity(WarningList& list) {
+  const auto bytes_per_replica = [](const ClusterSpec& spec) {
+    return static_cast<double>(spec.of(ProcessClass::Storage).volume.bytes) *
+           wanted_pods(spec)[index(ProcessClass::Storage)] / spec.redundancy().replicas;
+  };
+  const double before = bytes_per_replica(list.snapshot.spec);
+  const double after = bytes_per_replica(list.desired);
+  if (list.snapshot.database.is_given || list.snapshot.groups.empty() || after <= 0 ||
+      after >= before)
+    return;
+  list.add("N-LESS-CAPACITY", plan::Severity::Note,
+           fmt::format("The data fits if the storage disks are under {} % full now.",
+                       static_cast<int>(100 * kDangerousShare * after / before)));
+}
+
 }  // namespace
 
 void warn_of_space(WarningList& list) {
@@ -379,6 +396,7 @@ void warn_of_space(WarningList& list) {
     if (is_block(step, "no-space")) list.warn("no-space", step.observed);
   }
   warn_of_small_log_volumes(list);
+  note_less_capacity(list);
   warn_of_scarcity(list);
 }
 

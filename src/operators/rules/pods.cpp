@@ -282,33 +282,36 @@ struct Reference {
 };
 
 constexpr auto kReferences = std::to_array<Reference>({
-    {"spec", "priorityClassName", "PriorityClass", "system-cluster-critical system-node-critical"},
-    {"spec", "runtimeClassName", "RuntimeClass"},
-    {"spec", "schedulerName", "scheduler", "default-scheduler"},
-    {"spec", "serviceAccount", "ServiceAccount", "default"},
-    {"spec", "serviceAccountName", "ServiceAccount", "default"},
+    {"*", "priorityClassName", "PriorityClass", "system-cluster-critical system-node-critical"},
+    {"*", "runtimeClassName", "RuntimeClass"},
+    {"*", "schedulerName", "scheduler", "default-scheduler"},
+    {"*", "serviceAccount", "ServiceAccount", "default"},
+    {"*", "serviceAccountName", "ServiceAccount", "default"},
     {"persistentVolumeClaim", "claimName", "PVC"},
     {"secret", "secretName", "Secret"},
     {"secret secretKeyRef secretRef", "name", "Secret"},
     {"configMap configMapKeyRef configMapRef", "name", "ConfigMap", "kube-root-ca.crt"},
 });
 
-void add_references(const Tree& node, std::string_view parent, RuleFindings& found) {
+void add_references(const Tree& node, std::string_view parent, References& found) {
   for (const Tree& item : node.items()) add_references(item, parent, found);
   for (const auto& [key, value] : node.entries()) add_references(value, key, found);
-  if (!node.is_map() || is_true(node.find("optional"))) return;
+  if (!node.is_map() || is_true(node.find("optional")) ||
+      is_field_of("labels matchLabels annotations nodeSelector volumeAttributes", parent))
+    return;
   for (const Reference& row : kReferences) {
     const std::string name = text_at(node, {row.key});
     if (name.empty() || !is_field_of(row.parents, parent) ||
         contains(split(row.built_in, ' '), name))
       continue;
-    found.add(fmt::format("the {} {} exists; otherwise the first restarted pod does not start",
-                          row.kind, name));
+    found.emplace_back(row.kind, name);
   }
 }
 
 void references(const DatabasePod& pod, RuleFindings& found) {
-  add_references(pod.spec(), "spec", found);
+  for (const auto& [kind, name] : referenced_objects(pod.spec()))
+    found.add(fmt::format("the {} {} exists; otherwise the first restarted pod does not start",
+                          kind, name));
 }
 
 /// A pod that replaces no other stops nothing while it waits for an object.
@@ -557,6 +560,12 @@ void claim_pod_field(plan::Difference& difference, std::string_view field, plan:
   for (const auto& [fields, doubt] : pod_rules::kDoubts) {
     if (is_field_of(fields, edit.field)) claim(difference, plan::Coverage::Unchecked, doubt);
   }
+}
+
+References referenced_objects(const Tree& spec) {
+  References found;
+  pod_rules::add_references(spec, "spec", found);
+  return found;
 }
 
 Registry shared_rules() {

@@ -68,6 +68,11 @@ void check_pods(std::span<const PodEdit> edits, plan::System system,
 /// pod or at one of its objects. The caller must pass that pod to check_pods().
 void claim_pod_field(plan::Difference& difference, std::string_view field, plan::System system);
 
+/// The kinds and names of the objects without which a pod does not start. `spec` is that of a pod,
+/// or of a custom resource with the same fields at any depth.
+using References = std::vector<std::pair<std::string_view, std::string>>;
+References referenced_objects(const doc::Tree& spec);
+
 /// The rules that all operators share.
 Registry shared_rules();
 

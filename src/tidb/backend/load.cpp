@@ -49,6 +49,7 @@ class Loader {
     reconcile();
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     result_.live.operator_version = operator_version_;
+    if (result_.current) upgrade_operator();
     if (result_.current) find_edits();
     append_all(result_.desired.edits, pruned_edits_);
     if (result_.profile == Profile::V16) validate();
@@ -58,6 +59,35 @@ class Loader {
 
  private:
   using Check = std::function<void(const Documents&, Diagnostics&)>;
+
+  // The two parts of --operator-version [RUNNING:]RELEASE. A single release is both.
+  [[nodiscard]] std::string earlier_operator() const {
+    return request_.operator_version.substr(0, request_.operator_version.find(':'));
+  }
+  [[nodiscard]] std::string planned_operator() const {
+    return request_.operator_version.substr(request_.operator_version.find(':') + 1);
+  }
+
+  /// A new operator restarts pods if it writes another configuration for the same spec.
+  void upgrade_operator() {
+    if (earlier_operator() == planned_operator()) return;
+    result_.live.earlier_operator = earlier_operator();
+    const auto from = parse_release(earlier_operator());
+    const auto to = parse_release(planned_operator());
+    const Release& newest = result_.profile == Profile::V2 ? since_v2::kNewest : since::kNewest;
+    if (!is_modelled_release(earlier_operator(), result_.profile) || to < from || to > newest) {
+      result_.live.assumptions.push_back(
+          {"A-OPERATOR-VERSION", "",
+           fmt::format("the change of the operator from {} to {} restarts no other pods",
+                       earlier_operator(), planned_operator())});
+    }
+    if ((from < since::kTiflashPorts) == (to < since::kTiflashPorts)) return;
+    constexpr Release kTiflashWithoutPorts{7, 1, 0};
+    for (SetSpec& set : result_.desired.of(Component::Tiflash)) {
+      if (parse_release(set.version).value_or(kTiflashWithoutPorts) >= kTiflashWithoutPorts)
+        set.config[kOperatorDefaults] = planned_operator();
+    }
+  }
 
   void reconcile() {
     const Documents& current = result_.current_documents;
@@ -181,9 +211,14 @@ class Loader {
     desired_ = normalized(result_.desired_documents, result_.current_documents);
     operator_version_ = request_.operator_version.empty()
                             ? running_operator(sources_.kube, desired_, request_.ns)
-                            : request_.operator_version;
+                            : planned_operator();
     desired_.crds->set_release(operator_version_);
     undone_edits_ = undo_group_moves(current_, desired_);
+    if (earlier_operator() != planned_operator()) {
+      // The fields that only the new operator reads take effect with its upgrade.
+      Documents unedited = current_;
+      drop_newer_fields(earlier_operator(), current_, unedited);
+    }
     append_all(undone_edits_, drop_newer_fields(operator_version_, current_, desired_));
     SpecOptions& options = options_ = selection_of(request_);
     options.advanced_statefulset = request_.advanced_statefulset;
@@ -422,15 +457,14 @@ class Loader {
   }
 
   void profile(bool groups) {
-    const auto release = parse_release(request_.operator_version);
+    const auto release = parse_release(planned_operator());
     if (release && groups != (*release >= since_v2::kModelled)) {
       errors_.add("E020", "-",
                   fmt::format("--operator-version {}: the input is for operator {}",
                               request_.operator_version, groups ? "v2" : "v1"));
     }
     result_.profile = groups && !request_.profile_given ? Profile::V2 : request_.profile;
-    if (!groups && !request_.profile_given &&
-        is_modelled_release(request_.operator_version, Profile::V10))
+    if (!groups && !request_.profile_given && is_modelled_release(planned_operator(), Profile::V10))
       result_.profile = Profile::V10;
     if (groups != (result_.profile == Profile::V2)) {
       errors_.add("E020", "-",

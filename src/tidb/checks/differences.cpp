@@ -14,6 +14,7 @@
 #include "ballast/tidb/simulation/input.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/checks/rules.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -170,6 +171,9 @@ class DifferenceReview {
       return one.coverage != Coverage::NoEffect;
     };
     if (std::ranges::none_of(found_, has_effect)) add_other_causes();
+    if (const Live& live = input_.live; !live.earlier_operator.empty())
+      found_.push_back(
+          {{"operator", live.earlier_operator, live.operator_version}, Coverage::Planned});
     std::stable_partition(found_.begin(), found_.end(), has_effect);
     plan_.differences = std::move(found_);
   }
@@ -389,6 +393,7 @@ class DifferenceReview {
       if (old == nullptr || !is_comparable()) continue;
       std::vector<std::string> keys = restart_fields(*old, spec);
       for (std::string& key : config_fields(*old, spec)) append_once(keys, std::move(key));
+      std::erase(keys, kOperatorDefaults);
       for (const std::string& key : keys) {
         const std::string path =
             fmt::format("{}{}.{}", block_path(spec), spec.group ? ".template.spec" : "", key);

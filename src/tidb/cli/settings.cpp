@@ -67,7 +67,11 @@ Status add_features(std::set<std::string>& features, OptionValue given) {
 }
 
 Status set_operator_release(std::string& into, OptionValue given) {
-  if (!parse_release(given->substr(0, given->find('-'))))
+  const auto versions = split(*given, ':');
+  const auto is_release = [](std::string_view one) {
+    return parse_release(one.substr(0, one.find('-'))).has_value();
+  };
+  if (versions.empty() || versions.size() > 2 || !std::ranges::all_of(versions, is_release))
     return fail(fmt::format("{}: expected a version such as v1.5.4", quoted(*given)));
   into = *given;
   return {};
@@ -106,8 +110,8 @@ cli::OptionTable operator_rows(Settings& s) {
        cli::field::choice(s.load.profile, {{"v1.6", Profile::V16}, {"v1.0", Profile::V10}, {"v2", Profile::V2}})
            .then([&s] { s.load.profile_given = true; }),
        "the operator's rules (default: v1.6, or v2 for groups)"},
-      {"operator-version", "all hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::parsed(s.load.operator_version, "VERSION", "none", set_operator_release),
-       "the operator's release, such as v1.5.4 (default: from the pods of --kube)"},
+      {"operator-version", "all hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::parsed(s.load.operator_version, "[RUNNING:]RELEASE", "none", set_operator_release),
+       "the operator's release, such as v1.5.4 (default: from the pods of --kube); two plan its upgrade"},
       {"order", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::texts(s.load.orders, "COMPONENT=A,B", "none"),
        "the order in which the sets of a component change; repeatable"},
       {"scale-order", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::choice(plan.set_order, {{"out-first", false}, {"set-order", true}}),

@@ -25,6 +25,9 @@ namespace since_v2 {
 #include "tidb2_releases.inc"
 }
 
+/// The entry of SetSpec::config for the settings that a new operator writes differently by itself.
+inline constexpr const char* kOperatorDefaults = "operator defaults";
+
 /// vMAJOR.MINOR.PATCH
 std::string release_name(const Release& release);
 

@@ -502,6 +502,25 @@ void assume_rules(const Live& live, Outcome& outcome) {
   }
 }
 
+/// Without the sizes of the stores, only a condition can be stated.
+void note_less_capacity(const Input& input, Outcome& outcome, Component component) {
+  const auto bytes_of = [](const SetSpec& set) {
+    return static_cast<double>(set.storage_bytes.value_or(1));
+  };
+  const double before = sum_of(input.live.of(component), [&](const LiveSet& set) {
+    return bytes_of(set.spec) * static_cast<double>(set.replicas);
+  });
+  const double after = sum_of(input.desired.of(component), [&](const SetSpec& set) {
+    return bytes_of(set) * static_cast<double>(set.replicas);
+  });
+  if (before <= 0 || after <= 0) return;
+  add_warning(
+      outcome, "N-LESS-CAPACITY", "",
+      fmt::format(
+          "The data fits if the {} disks are under {} % full now.", name_of(component),
+          static_cast<int>(100 * input.live.low_space_ratio * std::min(1.0, after / before))));
+}
+
 /// Names the inputs that a removal lacks. Returns false if it is not known which store is removed.
 bool assume_for_removals(const Input& input, Outcome& outcome, Component component,
                          const StoreChanges& changes) {
@@ -512,6 +531,7 @@ bool assume_for_removals(const Input& input, Outcome& outcome, Component compone
       },
       &Line::object);
   if (removals.empty()) return true;
+  if (!input.live.store_labels_known) note_less_capacity(input, outcome, component);
   if (row_of(component).holds_regions() && !changes.are_rules_known)
     assume_rules(input.live, outcome);
   // Without any configuration, the removal of a TiKV store already asks for it.

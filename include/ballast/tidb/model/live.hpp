@@ -251,6 +251,7 @@ struct Live {
   std::vector<Remark> doubts{};       // warnings about inputs that are outdated or disagree
   std::vector<Remark> assumptions{};  // about what the given inputs lack
   std::shared_ptr<const PdScheduling> pd_scheduling{};  // may be null
+  std::string earlier_operator{};  // empty unless the change upgrades it to operator_version
 
   const std::vector<LiveSet>& of(Component c) const { return element_for(c, sets, optional_sets); }
   std::vector<LiveSet>& of(Component c) { return element_for(c, sets, optional_sets); }
