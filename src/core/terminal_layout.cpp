@@ -234,6 +234,8 @@ std::vector<std::string> wrapped(std::string_view prefix, std::string_view text,
   return wrapped_at(wrap_width, prefix, text, indent);
 }
 
+bool is_for_screen() { return output_width > 0; }
+
 std::ptrdiff_t screen_lines(std::string_view text) {
   return std::ranges::count(text, '\n') + sum_of(split(text, '\n'), [](std::string_view line) {
            return line.empty() ? 0

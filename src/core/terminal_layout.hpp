@@ -29,6 +29,9 @@ class ScopedWidth {
   std::size_t outer_output_width_;
 };
 
+/// Whether the output is fitted to a terminal, as opposed to going to a file or a pipe.
+bool is_for_screen();
+
 /// How many lines a text without colours takes, if the terminal breaks those that are too wide.
 std::ptrdiff_t screen_lines(std::string_view text);
 

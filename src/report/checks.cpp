@@ -268,6 +268,7 @@ Review reviewed(const plan::Plan& plan, bool counts_cures) {
   }
   if (has_operator(plan.system)) doubt_completion(review.checks);
   review.level = level_from(plan, review.checks);
+  if (premise != nullptr && review.level == Level::Safe) review.level = Level::NoDanger;
   return review;
 }
 

@@ -20,7 +20,12 @@ bool applies_to(const ConsequenceRow& row, const plan::Step& step) {
 }
 
 bool is_temporary_drain(const plan::Plan& plan) {
-  return !plan.steps.empty() && plan.steps.front().reason.code == "NODE_DRAINED";
+  // A blocked drain has no steps. That of TiDB is always temporary.
+  const auto has = [&](const char* option) { return plan.options.find(option) != nullptr; };
+  if (plan.steps.empty())
+    return !plan.blocked.empty() &&
+           (plan.system == plan::System::Tidb ? has("node") || has("zone") : has("temporary"));
+  return plan.steps.front().reason.code == "NODE_DRAINED";
 }
 
 /// Empty if everything stays available.
@@ -51,17 +56,50 @@ Consequences known_consequences(const plan::Plan& plan, const Review& review) {
   return found;
 }
 
+/// Whether the failure is a block at which the operator waits, and the database keeps running.
+bool only_stalls(const Judged& check) {
+  return check.is_implied &&
+         (check.code == "free-space" || check.code == "clients" || check.cause == "downgrade");
+}
+
+/// The operator does not stop at an unsafe block, so the steps before it are not all that happens.
+bool has_danger(const plan::Plan& plan, const Review& review) {
+  return std::ranges::any_of(plan.blocked, is_unsafe_block) ||
+         contains(plan.blocked, "outage", &plan::Blocked::code) ||
+         std::ranges::any_of(review.checks,
+                             [](const Judged& one) { return one.is_danger && !only_stalls(one); });
+}
+
+/// None if the plan cannot tell.
+std::optional<Remark> undo_remark(const plan::Plan& plan, const Review& review,
+                                  const Consequences& found, bool is_complete) {
+  if (!found.lasting.empty())
+    return Remark{"Cannot be undone", join(found.lasting, "; ") + ".", {}, Safety::Caution};
+  if (is_temporary_drain(plan))
+    return Remark{"Can be undone", "nothing is replaced if the nodes come back in time."};
+  if (is_complete)
+    return Remark{"Can be undone", plan.blocked.empty()
+                                       ? "no step is irreversible."
+                                       : "nothing irreversible happens before the block."};
+  if (!has_danger(plan, review)) return std::nullopt;
+  return Remark{"If reverted",
+                plan.blocked.empty() ? "no step is irreversible, but the harm may remain."
+                                     : "the harm may remain.",
+                {},
+                Safety::Caution};
+}
+
 /// Whether the steps show all that the change does. The open checks of the cluster's state are no
 /// reason to doubt that, and the verdict names them.
 bool is_understood(const plan::Plan& plan, const Review& review) {
   constexpr auto kOfChange = std::to_array<std::string_view>(
       {"settings", "operator", "version", "clients", "data", "input", "other"});
   const auto is_open = [&](const Judged& check) {
-    return check.result != CheckResult::Passed && contains(kOfChange, check.code);
+    return check.result != CheckResult::Passed && !only_stalls(check) &&
+           contains(kOfChange, check.code);
   };
   const auto is_known = [](const plan::Step& step) { return action_row(step.action) != nullptr; };
-  return !plan.steps.empty() && !table_of(plan.system).consequences.empty() &&
-         (plan.differences || is_temporary_drain(plan)) && review.level < Level::Unsafe &&
+  return (plan.differences || is_temporary_drain(plan)) && !has_danger(plan, review) &&
          std::ranges::none_of(review.checks, is_open) && std::ranges::all_of(plan.steps, is_known);
 }
 
@@ -90,24 +128,28 @@ std::string capacity_text(const plan::Totals& totals) {
 
 std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review) {
   Consequences found = known_consequences(plan, review);
-  const bool is_complete = is_understood(plan, review);
+  const bool has_effects =
+      !table_of(plan.system).consequences.empty() && !(plan.steps.empty() && plan.blocked.empty());
+  const bool is_complete = has_effects && is_understood(plan, review);
+  const bool is_harmful = has_effects && has_danger(plan, review);
   // Only the database's own status shows whether a pod that stops has a role that clients need.
   const bool knows_roles = plan.tolerance || (plan.totals.removed <= 0 &&
                                               std::ranges::none_of(plan.steps, may_stop_pod));
   std::vector<Remark> remarks;
-  if (!found.lasting.empty()) {
-    remarks.push_back({"Cannot be undone", join(found.lasting, "; ") + ".", {}, Safety::Caution});
-  } else if (is_temporary_drain(plan)) {
-    remarks.push_back({"Can be undone", "nothing is replaced if the nodes come back in time."});
-  } else if (is_complete) {
-    remarks.push_back({"Can be undone", "no step is irreversible."});
-  }
+  if (const auto undo = undo_remark(plan, review, found, is_complete); undo && has_effects)
+    remarks.push_back(*undo);
+  const auto has_failed = [](const Judged& one) {
+    return one.result == CheckResult::Failed && one.code != kCompletion && !only_stalls(one);
+  };
   if (!found.clients.empty()) {
     if (review.level == Level::Unsafe) found.clients.emplace_back("see also the danger");
     remarks.push_back({"Clients", join(found.clients, "; ") + ".", {}, Safety::Caution});
-  } else if (is_complete && knows_roles &&
-             !contains(review.checks, CheckResult::Failed, &Check::result)) {
-    remarks.push_back({"Clients", "no interruption is expected."});
+  } else if (is_harmful) {
+    remarks.push_back({"Clients", "an outage cannot be ruled out.", {}, Safety::Caution});
+  } else if (is_complete && knows_roles && std::ranges::none_of(review.checks, has_failed)) {
+    remarks.push_back({"Clients", plan.blocked.empty()
+                                      ? "no interruption is expected."
+                                      : "no interruption is expected before the block."});
   }
   if (std::string text = capacity_text(plan.totals); !text.empty())
     remarks.push_back({"Extra capacity", std::move(text)});

@@ -23,9 +23,6 @@
 
 namespace ballast::report {
 
-/// One line of CommonMark text that shows exactly `text`, and mentions nobody.
-std::string escaped(std::string_view text);
-
 /// The goal as a heading that starts with `hashes`, then the assessment and the effort.
 std::string verdict_markdown(const Verdict& verdict, std::string_view hashes);
 
@@ -45,6 +42,27 @@ std::string code_block(const std::vector<std::string>& lines) {
   }
   const std::string fence(longest + 1, '`');
   return fence + "sh\n" + body + fence + "\n";
+}
+
+bool is_letter_or_digit(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; }
+
+bool is_in_token(char c) {
+  return is_letter_or_digit(c) || std::string_view("@#_-+/.:%=").find(c) != std::string_view::npos;
+}
+
+/// GitHub and GitLab turn @name, #12, addresses and :emoji: into links or pictures even after a
+/// backslash, but not in a code span.
+bool is_expanded(std::string_view token) {
+  for (std::size_t i = 0; i < token.size(); ++i) {
+    const std::string_view rest = token.substr(i);
+    const bool starts_word = i == 0 || !is_letter_or_digit(token[i - 1]);
+    const bool has_lead = rest.starts_with('@') || rest.starts_with('#') ||
+                          rest.starts_with("www.") || matches_glob(":?*:*", rest);
+    if (rest.starts_with("://") || matches_glob("@?*.?*", rest) ||
+        (starts_word && has_lead && std::ranges::any_of(rest, is_letter_or_digit)))
+      return true;
+  }
+  return false;
 }
 
 class MarkdownPrinter {
@@ -188,20 +206,17 @@ std::string plan_to_markdown(const plan::Plan& plan) { return MarkdownPrinter(pl
 
 std::string escaped(std::string_view text) {
   const std::string line = one_line(text);
-  const auto is_word = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
   std::string out;
   for (std::size_t i = 0; i < line.size(); ++i) {
     const char c = line[i];
-    // GitHub and GitLab notify @name and link #12 even after a backslash, but not in a code span.
-    if ((c == '@' || c == '#') && (i == 0 || !is_word(line[i - 1]))) {
-      const auto name =
-          std::find_if(line.begin() + static_cast<std::ptrdiff_t>(i), line.end(), [&](char next) {
-            return !is_word(next) && std::string_view("@#_-/").find(next) == std::string_view::npos;
-          });
-      const std::string word = line.substr(i, static_cast<std::size_t>(name - line.begin()) - i);
-      if (std::ranges::any_of(word, is_word)) {
-        out += '`' + word + '`';
-        i += word.size() - 1;
+    if (i == 0 || !is_in_token(line[i - 1])) {
+      const auto end =
+          std::find_if_not(line.begin() + static_cast<std::ptrdiff_t>(i), line.end(), is_in_token);
+      std::string token(line.begin() + static_cast<std::ptrdiff_t>(i), end);
+      if (is_expanded(token)) {
+        token.erase(token.find_last_not_of('.') + 1);
+        out += '`' + token + '`';
+        i += token.size() - 1;
         continue;
       }
     }

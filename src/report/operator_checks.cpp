@@ -149,6 +149,9 @@ void add_fdb_consequences(const plan::Plan& plan, Consequences& found) {
                                         : pauses.size() == 2 ? "twice"
                                                              : counted(pauses.size(), "time")));
   }
+  if (contains(plan.warnings, "coordinator-move", &plan::Warning::code))
+    found.clients.emplace_back(
+        "those with a read-only cluster file need the new connection string");
   const auto series = [](const Value& version) {
     const std::string text = value_text(version);
     return text.substr(0, text.rfind('.'));
@@ -313,8 +316,10 @@ constexpr auto kTidbConsequences = std::to_array<ConsequenceRow>({
 });
 
 void add_tidb_consequences(const plan::Plan& plan, Consequences& found) {
-  if (changes_version(plan) && !contains(plan.warnings, "W-DOWNGRADE", &plan::Warning::code))
-    found.lasting.emplace_back("TiDB does not support downgrades");
+  if (changes_version(plan))
+    found.lasting.emplace_back(contains(plan.warnings, "W-DOWNGRADE", &plan::Warning::code)
+                                   ? "the older version can damage the data"
+                                   : "TiDB does not support downgrades");
   // The mildest effect would only distract from the others.
   if (found.clients.size() > 1) std::erase(found.clients, kLeadersMove);
   if (contains(plan.notes, "N-SMOOTH", &plan::CodedText::code))

@@ -388,6 +388,7 @@ class SummaryPrinter {
     }
     // The reader must scroll anyway.
     gap_ = "\n";
+    scrolls_ = is_for_screen();
     print(outline, kFewChanges);
     return out_;
   }
@@ -408,6 +409,12 @@ class SummaryPrinter {
     print_remarks(summary_.start);
     // The notes of a drain continue its commands.
     if (!summary_.start.empty()) print_remarks(summary_.remarks, false);
+    if (scrolls_) {
+      // The start has left the screen by now.
+      out_ += gap_;
+      paragraph("In short: ", summary_.verdict.goal, 2, Ink::Strong);
+      print_remarks(consequences_of(plan_, review_of(plan_)), false);
+    }
     print_conclusion();
     const std::string foot = std::exchange(out_, "");
     paragraph("", summary_.verdict.goal, 2, Ink::Strong);
@@ -521,6 +528,7 @@ class SummaryPrinter {
   const Summary summary_;
   bool colour_;
   std::string_view own_lines_;
+  bool scrolls_ = false;
   std::string_view gap_ = "\n";  ///< between the parts
   std::string out_;
 };

@@ -27,4 +27,7 @@ std::string summary_with(const plan::Plan& plan, bool colour, std::string_view l
 std::string full_text_with(const plan::Plan& plan, const TextOptions& options,
                            std::string_view lines);
 
+/// One line of CommonMark text that shows exactly `text`, and mentions nobody.
+std::string escaped(std::string_view text);
+
 }  // namespace ballast::report

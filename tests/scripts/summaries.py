@@ -88,11 +88,29 @@ class Summaries(WithScratch):
 
     def test_order_of_consequences(self):
         self.assertRegex(prose("hfdb", "plan", "--current", DENSITY, "--set", "storageServersPerPod=2", *NOW),
-                         r"1 -> 2.* Cannot be undone: .* pause twice.* 3 pods, 3.3 CPU, 24.8 GiB memory, 357.6 GiB disk.* \+ Create .* Plan: .* Needs review")
+                         r"1 -> 2.* Cannot be undone: .* pause twice.* new connection string.* 3 pods, 3.3 CPU, 24.8 GiB memory, 357.6 GiB disk.*"
+                         r" \+ Create .* Plan: .* Needs review")
+
+    def test_a_refused_plan_still_answers_for_undo_and_clients(self):
+        self.assertIn("If reverted: no step is irreversible, but",
+                      prose("hfdb", "plan", "--current", DENSITY, "--set", "databaseConfiguration.redundancy_mode=single"))
+        self.assertRegex(prose("htidb", "drain", "--current", LEDGER, "--node", "node-1", "--node", "node-2"), "Can be undone: .* Clients: an outage")
+        self.assertRegex(prose("htidb", "plan", "--current", LEDGER, "--set", "tikv.replicas=2"), "Cannot be undone: .* Clients: ")
+        self.assertRegex(prose("hfdb", "plan", "--current", DENSITY, "--set", "version=7.1.67"),
+                         "Can be undone: .* before the block.* Clients: .* before the block")
+        self.assertRegex(prose("hfdb", "drain", "--temporary", "--current", DENSITY, "--node", "node-1", "--node", "node-2"),
+                         "Can be undone: .* Clients: an outage")
+        self.assertNotIn("Can be undone", prose("htidb", "plan", "--current", LEDGER, "--set", "tikv.dataSubDir=other"))
+
+    def test_a_long_summary_ends_with_its_consequences(self):
+        command = ("htidb", "drain", "--current", LEDGER, "--zone", "east")
+        self.assertRegex(" ".join(screen(*command).splitlines()[-24:]), "Drain zone east .* Can be undone: .* Clients: ")
+        self.assertEqual(1, harness.run(*command).stdout.count("Clients:"))
 
     def test_only_some_upgrades_can_be_undone(self):
         self.assertIn("does not downgrade to 7.3", prose("hfdb", "plan", "--current", DENSITY, "--set", "version=7.4.1"))
         self.assertNotIn("does not downgrade", prose("hfdb", "plan", "--current", DENSITY, "--set", "version=7.3.79"))
+        self.assertIn("Cannot be undone: the older", prose("htidb", "plan", "--current", LEDGER, "--set", "version=v8.1.0"))
         self.assertIn("Cannot be undone: TiDB", prose("htidb", "plan", "--current", LEDGER, "--set", "version=v8.5.6"))
 
     def test_fault_tolerance_is_a_number(self):
@@ -128,7 +146,7 @@ class Grammar(WithScratch):
             directory.mkdir()
             (directory / "README.md").write_text("# Notes: a: b\n")
             for n, path in enumerate(source.iterdir()):
-                shutil.copy(path, directory / f"{n}{path.suffix}")
+                shutil.copy(path, directory / f"{n}{'.out' if path.suffix == '.json' else ''}")
             options = [word for option, name in files.items() for word in (option, source / name)]
             expected = harness.plan(tool, "plan", "--current", source / "cluster.yaml", *options, "--set", edit, *NOW, "--save-plan", directory / "plan.json")
             self.assertEqual(expected, harness.plan(tool, "plan", "--current", directory, "--set", edit, *NOW))
@@ -188,6 +206,7 @@ class Status(WithScratch):
         harness.run("hfdb", "plan", "--current", DENSITY, "--set", "storageServersPerPod=2", "--write-state", self.scratch, "--stop-after", 8)
         parts = progress(harness.plan("hfdb", "status", "--current", self.scratch))
         self.assertRegex(parts["change"], "storage-1, storage-2, storage-3 .* servers per pod 1 -> 2")
+        self.assertIn("3 old pods remain", parts["done"])
         self.assertEqual("excluding storage-1, storage-2, storage-3: 89.4 GiB left", parts["now"])
 
     def test_after_each_step_of_an_upgrade(self):

@@ -164,7 +164,10 @@ operators::Activity activity_of(const Analysis& analysis, const World& now,
                                 const plan::Plan& rest) {
   operators::Activity activity;
   for (const Member& group : now.groups) {
-    if (group.is_marked() || group.conditions.any()) activity.unfinished.insert(group.id);
+    // Every new coordinator outdates the cluster file of all pods for a moment.
+    const auto needs_work = [](Condition one) { return one != Condition::IncorrectConfigMap; };
+    if (group.is_marked() || std::ranges::any_of(group.conditions.list(), needs_work))
+      activity.unfinished.insert(group.id);
   }
   if (!rest.steps.empty() && rest.steps.front().reason.code == "failure-detection")
     activity.change =

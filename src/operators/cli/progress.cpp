@@ -81,6 +81,11 @@ std::string add_progress(const plan::Plan& rest, const Activity& activity,
     std::vector<std::string> clauses{fmt::format("{} of {} up to date: {}", done,
                                                  counted(all, "desired pod"),
                                                  listed(mapped(groups, share), 8))};
+    if (const auto old = std::ranges::count_if(
+            rest.pods, [](const auto& pod) { return pod.before && !pod.after; });
+        old > 0)
+      clauses.front() += fmt::format("; {} {}", counted(std::int64_t{old}, "old pod"),
+                                     of_count(old, "remains", "remain"));
     append_all(clauses, activity.done);
     add("done", clauses);
   }

@@ -265,8 +265,15 @@ class FileSorter {
       return {};
     }
     // Notes, scripts, reports and the backups of editors may lie beside the inputs.
-    const bool may_be_output = !path.has_extension() || path.extension() == ".txt";
-    if (!is_data && !(may_be_output && (text->starts_with('{') || text->starts_with('['))))
+    constexpr auto kOtherEndings = std::to_array<std::string_view>(
+        {".md", ".html", ".sh", ".py", ".toml", ".bak", ".orig", ".old", ".diff", ".patch"});
+    if (file.ends_with('~') || contains(kOtherEndings, path.extension().string())) return {};
+    const auto starts_line = [&](std::string_view start) {
+      return text->starts_with(start) ||
+             text->find(fmt::format("\n{}", start)) != std::string::npos;
+    };
+    if (!is_data && !text->starts_with('[') &&
+        std::ranges::none_of(std::array{"{", "apiVersion:", "kind:"}, starts_line))
       return {};
     auto documents = kube::load_documents(file);
     if (!documents) return fail(documents.error());
