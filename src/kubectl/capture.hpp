@@ -14,8 +14,8 @@
 #include "ballast/operators/input/saved_input.hpp"
 #include "kubectl/applier.hpp"
 #include "kubectl/client.hpp"
-#include "kubectl/cluster_kinds.hpp"
 #include "kubectl/manifests.hpp"
+#include "kubectl/repository/cluster_kinds.hpp"
 
 namespace ballast::kubectl {
 
@@ -26,7 +26,7 @@ inline constexpr std::array kCaptureFiles{
     "nodes.json",     "pvs.json",           "status.json",       "pd-store.json",
     "pd-member.json", "pd-health.json",     "pd-config.json",    "pd-rules.json",
     "pd-limits.json", "pd-schedulers.json", "pd-evictions.json", "pd-rule-groups.json",
-    "crds.json"};
+    "crds.json",      "operator.json"};
 
 inline constexpr const char* kNoDryRun = "A-NO-DRY-RUN";
 
@@ -60,6 +60,7 @@ enum class Rank : std::uint8_t {
   MayBeDeleted,
   Blocked,
   Unsafe,
+  NotRead,
   Unhealthy,
   Caution,
   Unchecked,
@@ -111,12 +112,16 @@ struct Capture {
   Words accepted;               ///< the findings that were waived before it was planned
   std::set<std::string> nodes;  ///< those that run its pods
   bool has_pod_list = false;    ///< the pods of its namespace could be listed
-  std::map<std::size_t, std::string> own_objects;  ///< whole, by their keys in Surroundings
-  std::shared_ptr<UserCrds> crds;                  ///< shared by all captures
+  std::map<std::size_t, std::string> own_objects;         ///< whole, by their keys in Surroundings
+  std::shared_ptr<UserCrds> crds;                         ///< shared by all captures
+  std::string environment;                                ///< empty unless it has a namesake
+  std::vector<plan::Warning> findings;                    ///< about what the planner does not see
+  std::pair<std::string, std::string> operator_versions;  ///< before and after; empty if not known
 
   /// KIND/NAME, as the plugin accepts it.
   [[nodiscard]] std::string label() const {
-    return std::string(kind->short_name) + "/" + index.name;
+    return std::string(kind->short_name) + "/" + index.name +
+           (environment.empty() ? "" : "@" + environment);
   }
   [[nodiscard]] bool is_plannable() const { return !error && !unplanned; }
   void assume(std::string code, std::string text) {

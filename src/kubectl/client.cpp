@@ -2,25 +2,15 @@
 // The calls of the user's kubectl.
 #include "kubectl/client.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <poll.h>
-#include <spawn.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <array>
 #include <cctype>
-#include <cerrno>
-#include <csignal>
-#include <cstring>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/objects.hpp"
-#include "core/portable.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -310,105 +300,6 @@ Reply<std::string> Client::kustomize(const std::string& directory) {
   if (!end) return other_failure("a kustomization needs kubectl or kustomize in PATH; install one");
   if (!end->succeeded) return tl::unexpected(failure_of(end->errors));
   return output;
-}
-
-namespace {
-
-class Pipe {
- public:
-  Pipe() {
-    if (::pipe(ends_.data()) != 0) ends_ = {-1, -1};
-    // No other thread starts a process, so none can inherit the pipe before this.
-    for (const int end : ends_) ::fcntl(end, F_SETFD, FD_CLOEXEC);
-  }
-  ~Pipe() {
-    close_writer();
-    if (ends_[0] >= 0) ::close(ends_[0]);
-  }
-  Pipe(const Pipe&) = delete;
-  Pipe(Pipe&&) = delete;
-  Pipe& operator=(const Pipe&) = delete;
-  Pipe& operator=(Pipe&&) = delete;
-
-  [[nodiscard]] int reader() const { return ends_[0]; }
-  [[nodiscard]] int writer() const { return ends_[1]; }
-  void close_writer() {
-    if (ends_[1] >= 0) ::close(ends_[1]);
-    ends_[1] = -1;
-  }
-
- private:
-  std::array<int, 2> ends_{};
-};
-
-Result<pid_t> spawn(std::vector<std::string> arguments, const Pipe& output, const Pipe& errors) {
-  std::vector<char*> pointers;
-  pointers.reserve(arguments.size() + 1);
-  for (std::string& argument : arguments) pointers.push_back(argument.data());
-  pointers.push_back(nullptr);
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  int error = posix_spawn_file_actions_adddup2(&actions, output.writer(), STDOUT_FILENO);
-  if (error == 0)
-    error = posix_spawn_file_actions_adddup2(&actions, errors.writer(), STDERR_FILENO);
-  pid_t child = 0;
-  if (error == 0)
-    error = posix_spawnp(&child, pointers[0], &actions, nullptr, pointers.data(),
-                         process_environment());
-  posix_spawn_file_actions_destroy(&actions);
-  if (error == ENOENT)
-    return fail(fmt::format("{0} was not found in PATH; install {0} first", arguments.front()));
-  if (error != 0)
-    return fail(fmt::format("cannot run {}: {}", arguments.front(), std::strerror(error)));
-  return child;
-}
-
-/// Reads both pipes to their ends. False if the time limit passes first.
-bool read_pipes(const Process& process, std::array<pollfd, 2> pipes, std::string& errors) {
-  constexpr int kPauseMilliseconds = 500;
-  const auto start = std::chrono::steady_clock::now();
-  std::vector<char> buffer(std::size_t{1} << 16U);
-  while (pipes[0].fd >= 0 || pipes[1].fd >= 0) {
-    if (process.time_limit && std::chrono::steady_clock::now() - start > *process.time_limit)
-      return false;
-    const int ready = ::poll(pipes.data(), pipes.size(), kPauseMilliseconds);
-    if (ready == 0 && process.on_pause) process.on_pause(errors);
-    for (std::size_t i = 0; ready > 0 && i < pipes.size(); ++i) {
-      if (pipes[i].revents == 0) continue;
-      const ssize_t count = ::read(pipes[i].fd, buffer.data(), buffer.size());
-      if (count == 0 || (count < 0 && errno != EINTR)) pipes[i].fd = -1;
-      if (count <= 0) continue;
-      const std::string_view bytes(buffer.data(), static_cast<std::size_t>(count));
-      if (i == 0) {
-        process.on_output(bytes);
-      } else {
-        errors += bytes;
-      }
-    }
-  }
-  return true;
-}
-
-}  // namespace
-
-Result<ProcessEnd> run_process(const Process& process) {
-  Pipe output;
-  Pipe errors;
-  const auto child = spawn(process.arguments, output, errors);
-  if (!child) return fail(child.error());
-  output.close_writer();
-  errors.close_writer();
-  ProcessEnd end;
-  if (!read_pipes(process, {{{output.reader(), POLLIN, 0}, {errors.reader(), POLLIN, 0}}},
-                  end.errors)) {
-    ::kill(*child, SIGKILL);
-    end.has_timed_out = true;
-    end.errors = fmt::format("no response within {} s", process.time_limit->count());
-  }
-  int status = 0;
-  while (::waitpid(*child, &status, 0) < 0 && errno == EINTR) continue;
-  end.succeeded = WIFEXITED(status) && WEXITSTATUS(status) == 0;
-  return end;
 }
 
 }  // namespace ballast::kubectl

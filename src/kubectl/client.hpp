@@ -4,7 +4,6 @@
 
 #include <tl/expected.hpp>
 
-#include <chrono>
 #include <functional>
 #include <map>
 #include <optional>
@@ -18,27 +17,10 @@
 #include "ballast/cli/run_main.hpp"
 #include "ballast/core/result.hpp"
 #include "ballast/doc/tree.hpp"
-#include "kubectl/cluster_kinds.hpp"
+#include "kubectl/repository/cluster_kinds.hpp"
+#include "kubectl/repository/process.hpp"
 
 namespace ballast::kubectl {
-
-struct Process {
-  std::vector<std::string> arguments;  ///< the first is looked up in PATH
-  std::function<void(std::string_view)> on_output;
-  /// Called with the standard error so far whenever the process has been silent for a moment.
-  std::function<void(std::string_view)> on_pause{};
-  std::optional<std::chrono::seconds> time_limit{};
-};
-
-struct ProcessEnd {
-  bool succeeded = false;
-  bool has_timed_out = false;
-  std::string errors;  ///< standard error
-};
-
-/// Runs a program without a shell. It inherits standard input, so that it can ask for credentials.
-/// Fails only if the program cannot be started.
-Result<ProcessEnd> run_process(const Process& process);
 
 // The calls of the user's kubectl. Every call is a read, a server-side dry run or an exec.
 
@@ -51,9 +33,7 @@ struct Failure {
 template <class T>
 using Reply = tl::expected<T, Failure>;
 
-using Words = std::vector<std::string>;
 using Keys = std::span<const std::string_view>;
-using Objects = std::vector<doc::Tree>;
 
 /// The outcome of listing a resource in several namespaces.
 struct Listing {

@@ -12,43 +12,49 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
+#include "ballast/doc/edit.hpp"
 #include "ballast/kube/object.hpp"
 #include "kubectl/applier.hpp"
+#include "kubectl/dependencies.hpp"
 #include "kubectl/readers.hpp"
 
 namespace ballast::kubectl {
 namespace {
 
-/// Every release of a chart changes its version labels, which the operators do not read. With
-/// Force=true, Argo CD may recreate an object for any difference.
+/// With Force=true, Argo CD may recreate an object for any difference.
 doc::Tree compared_fields(const Manifest& manifest) {
   doc::Tree object = as_written(manifest.object);
-  doc::Tree& metadata = doc::map_at(object, "metadata");
-  metadata.erase("namespace");
-  if (contains(manifest.sync_options, "Force=true")) return object;
-  for (const char* key : {"helm.sh/chart", "chart", "app.kubernetes.io/version"})
-    doc::map_at(metadata, "labels").erase(key);
-  return object;
+  doc::map_at(object, "metadata").erase("namespace");
+  return contains(manifest.sync_options, "Force=true") ? object
+                                                       : repo::without_chart_labels(object);
 }
 
 bool has_equal(const std::vector<Manifest>& manifests, const Manifest& wanted) {
   return std::ranges::any_of(manifests, [&](const Manifest& one) {
     return object_name(one.object) == object_name(wanted.object) &&
            one.sync_options == wanted.sync_options && one.unfollowed == wanted.unfollowed &&
+           one.origin.unfollowed == wanted.origin.unfollowed &&
            compared_fields(one) == compared_fields(wanted);
   });
 }
 
-/// Which of two different definitions wins depends on the tool.
-std::optional<Error> repeated_definition(const std::vector<Manifest>& manifests) {
+/// Which of two different definitions wins depends on the tool. With `counts_copies`, equal ones in
+/// two environments count too.
+std::optional<Error> repeated_definition(const std::vector<Manifest>& manifests,
+                                         bool counts_copies = false) {
+  const auto place_of = [](const Manifest& one) {
+    return one.source.empty() ? one.object.place() : Place{one.source};
+  };
   for (const Manifest& one : manifests) {
     const Manifest* first = find_where(manifests, [&](const Manifest& other) {
       return qualified_name(other.object) == qualified_name(one.object);
     });
-    if (first->object == one.object) continue;
+    const bool is_elsewhere = first->origin.root != one.origin.root ||
+                              first->origin.destination != one.origin.destination;
+    if (first->object == one.object && !(counts_copies && is_elsewhere)) continue;
     return Error{fmt::format("{} is also defined at {}; compare one environment at a time",
-                             qualified_name(one.object), to_string(first->object.place())),
-                 one.object.place()};
+                             qualified_name(one.object), to_string(place_of(*first))),
+                 place_of(one)};
   }
   return std::nullopt;
 }
@@ -73,8 +79,7 @@ bool runs_pd(const doc::Tree& object) {
   return has_replicas(doc::value_at(object, {"spec", "pd"}));
 }
 
-}  // namespace
-
+/// The deployers of both revisions. Without a base revision, all of them count as added.
 std::vector<std::pair<const Deployer*, Change>> deployer_changes(const Input& input) {
   const auto key_of = [](const Deployer& one) {
     return std::pair(object_namespace(one.object), qualified_name(one.object));
@@ -92,6 +97,31 @@ std::vector<std::pair<const Deployer*, Change>> deployer_changes(const Input& in
   for (const Deployer& one : input.head.deployers) before.erase(key_of(one));
   for (const auto& one : before) changes.emplace_back(one.second, Change::Removed);
   return changes;
+}
+
+}  // namespace
+
+Words edited_fields(const Capture& capture) {
+  Words paths;
+  const auto name_of = [](const Manifest& one) { return qualified_name(one.object); };
+  for (const auto* manifests : {&capture.base, &capture.manifests}) {
+    for (const std::string& name : mapped(*manifests, name_of)) {
+      if (contains(capture.base, name, name_of) != contains(capture.manifests, name, name_of))
+        paths.push_back(name);
+    }
+  }
+  for (const Manifest& one : capture.manifests) {
+    for (const Manifest& old : capture.base) {
+      if (qualified_name(old.object) != qualified_name(one.object)) continue;
+      for (const doc::Difference& found :
+           doc::differences(compared_fields(old), compared_fields(one)))
+        append_once(paths, found.path);
+      if (old.sync_options != one.sync_options || old.unfollowed != one.unfollowed ||
+          old.origin.unfollowed != one.origin.unfollowed)
+        append_once(paths, "the deployer's settings");
+    }
+  }
+  return paths;
 }
 
 std::vector<const Unreadable*> new_unreadable(const Rendering& revision, const Rendering& other) {
@@ -129,7 +159,9 @@ bool Comparison::follow_deployers(Manifest& manifest, const Rendering& revision)
   const doc::Tree* live = lookup(live_, {manifest.name_space, qualified_name(manifest.object)});
   bool is_edited = false;
   manifest.sync_options = sync_options_of(manifest.object);
+  append_all(manifest.sync_options, manifest.origin.sync_options);
   for (const Deployer& one : revision.deployers) {
+    if (!manifest.origin.deployers.empty()) break;
     const bool is_own = live == nullptr || options_.is_offline ? one.targets(manifest.name_space)
                                                                : one.deploys(*live);
     if (!is_own) continue;
@@ -179,7 +211,18 @@ void Comparison::complete(Capture& capture) const {
       capture.is_touched = true;
   }
   if (capture.base.size() != capture.manifests.size()) capture.is_touched = true;
-  if (options_.compares()) capture.error = repeated_definition(capture.manifests);
+  if (!options_.compares() && std::ranges::all_of(capture.manifests, [](const Manifest& one) {
+        return one.origin.deployers.empty();
+      }))
+    return;
+  capture.error = repeated_definition(capture.manifests);
+  if (const auto earlier =
+          repeated_definition(capture.base, capture.base.size() > capture.manifests.size());
+      earlier && !capture.error)
+    capture.unplanned = {
+        Rank::MayBeDeleted,
+        "The change removes one of two clusters with this name. In the base revision, " +
+            to_string(*earlier)};
 }
 
 std::optional<Comparison::Deployed> Comparison::deployed_result(const LiveObject& live) const {
@@ -219,7 +262,8 @@ std::string root_of(const Capture& capture) {
 bool holds(const doc::Tree& holder, const LiveObject& one) {
   if (text_at(holder, {"kind"}) == "Namespace")
     return object_name(holder) == one.cluster.name_space;
-  return object_name(holder) == resource_of(*one.cluster.kind, one.object);
+  return text_at(holder, {"kind"}) == "CustomResourceDefinition" &&
+         object_name(holder) == resource_of(*one.cluster.kind, one.object);
 }
 
 /// What happens to objects that their tool no longer finds in its input.
@@ -291,12 +335,16 @@ std::vector<Omitted> find_removed(const Options& options, const Input& input,
                        one.cluster, true, is_protected_from_pruning(tool, deleted),
                        &deleted == &one.object ? "" : qualified_name(deleted)});
   };
-  std::set<std::string> remaining;
-  for (const doc::Tree& holder : input.head.holders) remaining.insert(qualified_name(holder));
-  for (const doc::Tree& holder : input.base.holders) {
-    if (remaining.contains(qualified_name(holder))) continue;
+  for (const repo::ObjectChange& change : input.reading->changes) {
+    if (change.after != nullptr) continue;
+    const doc::Tree& holder = change.before->object;
     for (const LiveObject& one : live) {
       if (!holds(holder, one)) continue;
+      const Manifest* manifest = find_where(input.base.manifests, [&](const Manifest& old) {
+        return cluster_of(old.object, old.name_space) == one.cluster;
+      });
+      if (!concerns(*input.reading, change, manifest != nullptr ? *manifest : *change.before))
+        continue;
       add(one, holder);
       if (removed.back().is_kept) removed.pop_back();
     }
@@ -358,6 +406,9 @@ Unplanned deletion_of(const Options& options, const Capture& capture,
   result.summary = fmt::format(
       "{} {}{}. {}", worst.is_removed ? "The change removes" : "The input lacks",
       worst.holder.empty() ? "" : worst.holder + ", which holds ", listed(names), result.summary);
+  if (!capture.base.empty() && !capture.base.front().origin.deployers.empty())
+    result.summary +=
+        fmt::format(" Its deployer was {}.", capture.base.front().origin.deployers.back());
   const ClusterId* successor = find_where(created, [&](const ClusterId& one) {
     return one.kind == capture.kind &&
            (one.name_space == capture.index.name_space || one.name == capture.index.name);

@@ -15,14 +15,15 @@ namespace ballast::kubectl {
 
 enum class Change : std::uint8_t { None, AddedOrEdited, Removed };
 
-/// The deployers of both revisions. Without a base revision, all of them count as added.
-std::vector<std::pair<const Deployer*, Change>> deployer_changes(const Input& input);
-
 /// The unreadable documents of `revision` that `other` does not have.
 std::vector<const Unreadable*> new_unreadable(const Rendering& revision, const Rendering& other);
 
 /// A manifest without what only an export of the live object has, which a deployment ignores.
 doc::Tree as_written(doc::Tree manifest);
+
+/// The objects and the paths of the fields in which the manifests differ from those of the base
+/// revision.
+Words edited_fields(const Capture& capture);
 
 /// Refers to its arguments, which must not change while it exists.
 class Comparison {

@@ -10,22 +10,10 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
-#include "kubectl/cluster_kinds.hpp"
+#include "kubectl/repository/documents.hpp"
 
 namespace ballast::kubectl {
 namespace {
-
-struct DeployerKind {
-  std::string_view group;
-  std::string_view kind;
-  Tool tool;
-};
-
-constexpr auto kDeployerKinds =
-    std::to_array<DeployerKind>({{"helm.toolkit.fluxcd.io/v", "HelmRelease", Tool::FluxHelm},
-                                 {"kustomize.toolkit.fluxcd.io/v", "Kustomization", Tool::Flux},
-                                 {"argoproj.io/v", "Application", Tool::ArgoCd},
-                                 {"argoproj.io/v", "ApplicationSet", Tool::ArgoCd}});
 
 /// These are simulated, or do not change what is stored.
 constexpr auto kFollowedSyncOptions = std::to_array<std::string_view>(
@@ -54,18 +42,21 @@ std::string pattern_of(std::string text) {
 
 }  // namespace
 
+Tool tool_of_deployer(std::string_view kind) {
+  return kind == "HelmRelease"     ? Tool::FluxHelm
+         : kind == "Kustomization" ? Tool::Flux
+                                   : Tool::ArgoCd;
+}
+
 std::optional<Deployer> as_deployer(const doc::Tree& object) {
-  const DeployerKind* row = find_where(kDeployerKinds, [&](const DeployerKind& one) {
-    return text_at(object, {"kind"}) == one.kind &&
-           text_at(object, {"apiVersion"}).starts_with(one.group);
-  });
-  if (row == nullptr || object_name(object).empty()) return std::nullopt;
+  if (!repo::is_deployer(object)) return std::nullopt;
+  const Tool tool = tool_of_deployer(text_at(object, {"kind"}));
   const std::string name = pattern_of(object_name(application_of(object)));
   // A deployer without a namespace gets one when it is applied.
   const std::string name_space = pattern_of(object_namespace(object));
-  if (row->tool != Tool::ArgoCd) return Deployer{object, row->tool, {name_space + "/" + name}};
+  if (tool != Tool::ArgoCd) return Deployer{object, tool, {name_space + "/" + name}};
   // Argo CD puts the namespace first unless it is its own, which is not known here.
-  return Deployer{object, row->tool, {name, name_space + "_" + name}};
+  return Deployer{object, tool, {name, name_space + "_" + name}};
 }
 
 bool Deployer::deploys(const doc::Tree& live) const {

@@ -10,7 +10,7 @@
 
 namespace ballast::kubectl {
 
-/// A HelmRelease, Kustomization, Application or ApplicationSet. It is not rendered here.
+/// A HelmRelease, Kustomization, Application or ApplicationSet.
 struct Deployer {
   doc::Tree object;
   Tool tool;
@@ -23,6 +23,8 @@ struct Deployer {
   /// The paths of its settings that edit or recreate what it deploys.
   [[nodiscard]] Words unfollowed_settings() const;
 };
+
+Tool tool_of_deployer(std::string_view kind);
 
 /// None for other kinds of object.
 std::optional<Deployer> as_deployer(const doc::Tree& object);

@@ -14,6 +14,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
 #include "kubectl/comparison.hpp"
+#include "kubectl/dependencies.hpp"
 #include "kubectl/readers.hpp"
 
 namespace ballast::kubectl {
@@ -92,11 +93,15 @@ class ClusterFinder {
       if (Capture* capture = find_capture(cluster_of(one.object, one.name_space)))
         capture->manifests.push_back(one);
     }
-    for (Capture& capture : captures_) comparison.complete(capture);
+    for (Capture& capture : captures_) {
+      comparison.complete(capture);
+      add_dependencies(options_, *input.reading, capture);
+    }
     add_omitted(input);
     add_unread_kinds();
     if (!left_out_.empty()) add_left_out();
     if (has_rows()) add_unrendered(comparison, manifests);
+    if (has_rows() && options_.all_namespaces && !options_.compares()) add_undescribed();
     return finish();
   }
 
@@ -151,7 +156,9 @@ class ClusterFinder {
     std::set<std::string> stated;
     for (const Manifest& other : all) {
       const std::string name_space = object_namespace(other.object);
-      if (!name_space.empty() &&
+      const bool is_namesake = other.origin.root != manifest.origin.root &&
+                               qualified_name(other.object) == qualified_name(manifest.object);
+      if (!name_space.empty() && !is_namesake &&
           cluster_of(other.object, name_space) == cluster_of(manifest.object, name_space))
         stated.insert(name_space);
     }
@@ -175,7 +182,7 @@ class ClusterFinder {
       (is_in_scope ? selected : elsewhere).push_back(&one);
     }
     if (selected.empty() && elsewhere.empty()) {
-      if (wanted_.name.empty() ||
+      if (wanted_.name.empty() || options_.is_offline ||
           std::ranges::any_of(input.base.manifests,
                               [&](const Manifest& one) { return is_wanted(one); }))
         return selected;
@@ -279,6 +286,21 @@ class ClusterFinder {
     }
   }
 
+  /// Without a base revision, the change may have removed any cluster together with its deployer.
+  void add_undescribed() {
+    for (const LiveObject& live : live_) {
+      const Tool tool = detect_applier(live.object).tool;
+      if (find_capture(live.cluster) != nullptr || tool == Tool::Kubectl || tool == Tool::Helm)
+        continue;
+      Capture& capture = capture_for(live.cluster);
+      capture.is_touched = false;
+      capture.unplanned = {Rank::Unchecked,
+                           fmt::format("{} deploys this cluster, but the input lacks it. Give "
+                                       "--base to see whether the change removes it.",
+                                       title_of(tool))};
+    }
+  }
+
   /// A Role may allow only a get by name.
   Reply<void> get_by_name(const ClusterKind& kind, const std::string& name_space,
                           const Words& names) {
@@ -374,8 +396,15 @@ class ClusterFinder {
       const bool is_asked =
           one.is_removed &&
           (options_.cluster.empty() ? described == 0 : wanted_.matches(one.cluster, {}));
-      const bool is_whole =
-          one.is_removed || (one.is_in_release && (is_helm(one.tool) || !may_be_excerpt));
+      // An input that has only new clusters may be a rename of the one that runs beside them.
+      const bool may_be_renamed = !may_be_excerpt && options_.all_namespaces &&
+                                  std::ranges::any_of(captures_, [&](const Capture& other) {
+                                    return other.kind == one.cluster.kind &&
+                                           other.index.name_space == one.cluster.name_space &&
+                                           !contains(live_, id_of(other), &LiveObject::cluster);
+                                  });
+      const bool is_whole = one.is_removed || may_be_renamed ||
+                            (one.is_in_release && (is_helm(one.tool) || !may_be_excerpt));
       if (find_capture(one.cluster) != nullptr || is_asked || (has_rows() && is_whole)) {
         Capture& own = capture_for(one.cluster);
         own.is_touched = own.is_touched || one.is_removed;
@@ -410,13 +439,13 @@ class ClusterFinder {
   /// enough to analyze the only cluster of a namespace, as long as nothing is gated on the result.
   void add_unread_kinds() {
     if (options_.wants_one_cluster()) return;
-    const bool has_manifests = !options_.files.empty() || !options_.kustomization.empty();
     const bool is_lenient = options_.command == "analyze" && captures_.size() == 1 &&
                             !options_.all_namespaces && options_.fail_on == cli::FailOn::Nothing;
     for (const Unread& one : unread_) {
       if (one.failure.kind == Failure::Kind::UnknownResource) continue;
       // Manifests name their clusters, so an account need not see the other kinds.
-      if (has_manifests && !options_.all_namespaces && one.failure.kind == Failure::Kind::Denied)
+      if (options_.has_manifests() && !options_.all_namespaces &&
+          one.failure.kind == Failure::Kind::Denied)
         continue;
       if (is_lenient && one.failure.kind == Failure::Kind::Denied) {
         streams_.err(fmt::format("{}: warning: {}\n", kTool, one.failure.message));
@@ -482,7 +511,8 @@ Result<std::vector<Capture>> find_clusters(const Options& options, Input input, 
   auto wanted = parse_wanted(options);
   if (!wanted) return fail(wanted.error());
   ClusterFinder finder(options, std::move(*wanted), client, streams);
-  const auto crds = std::make_shared<UserCrds>(std::exchange(input.head.crds, {}));
+  const auto crds = input.crds;
+  const std::string environment = input.environment;
   const std::string release = given_operator_release(options.planner_flags);
   crds->schemas.set_release(release);
   const bool has_manifests = !input.head.manifests.empty() || options.compares();
@@ -491,6 +521,7 @@ Result<std::vector<Capture>> find_clusters(const Options& options, Input input, 
   std::set<const ClusterKind*> kinds;
   for (Capture& capture : *captures) {
     capture.crds = crds;
+    capture.environment = environment;
     if (capture.is_plannable()) kinds.insert(capture.kind);
   }
   if (release.empty() || kinds.size() < 2) return captures;

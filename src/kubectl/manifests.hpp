@@ -11,17 +11,12 @@
 #include "kubectl/client.hpp"
 #include "kubectl/deployer.hpp"
 #include "kubectl/options.hpp"
+#include "kubectl/repository/reading.hpp"
 #include "kubectl/user_crds.hpp"
 
 namespace ballast::kubectl {
 
-struct Manifest {
-  doc::Tree object;
-  /// As the user wrote it. kubectl reads YAML 1.1, so a reprinted document could mean something
-  /// else.
-  std::string text;
-  std::vector<Remark> assumptions;
-  std::string source{};                 ///< the kustomization or the template that rendered it
+struct Manifest : repo::Document {
   std::string name_space{};             ///< where it will be applied; empty: in that of the context
   std::optional<doc::Tree> previous{};  ///< the same object in --previous
   SyncOptions sync_options{};           ///< its own, and those of its Application
@@ -36,23 +31,24 @@ struct Unreadable {
   std::string name{};  ///< KIND/NAME, if it has one
 };
 
-/// One revision. Other objects, including Secrets, are dropped and never sent to the server.
+/// One revision. Other objects, including Secrets, are never sent to the server.
 struct Rendering {
   std::vector<Manifest> manifests;
-  std::vector<Deployer> deployers;
-  Objects holders;  ///< Namespaces and CRDs, without their specs; clusters are deleted with them
+  std::vector<Deployer> deployers;  ///< those whose sources were not rendered
   std::vector<Unreadable> unreadable;
-  Words skipped;  ///< the subdirectories with manifests that were not read without -R
-  UserCrds crds;
 };
 
+/// The databases of one environment.
 struct Input {
-  Rendering head;  ///< of -f or -k
-  Rendering base;  ///< of --previous
+  const repo::Reading* reading;
+  std::shared_ptr<UserCrds> crds;
+  std::string environment{};  ///< empty for the databases that have no namesake
+  Rendering head{};
+  Rendering base{};
 };
 
-/// Fails if a file or a kustomization cannot be read at all.
-Result<Input> read_manifests(const Options& options, Client& client);
+/// The first has no environment, and holds all deployers and unreadable documents.
+std::vector<Input> inputs_of(const Options& options, const repo::Reading& reading);
 
 // The mistakes in a manifest that show without an API server.
 

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <filesystem>
 #include <set>
 #include <string>
 
@@ -44,10 +45,10 @@ constexpr const char* kExamples = R"(Examples:
   helm template shop ./chart | kubectl ballast plan -f -
 
   # Gate a pull request without cluster access
-  kubectl ballast plan -k prod --previous ../old/prod --offline --fail-on danger
+  kubectl ballast plan --offline --base origin/main --fail-on danger
 
   # Check the health of all clusters; plan the drain of a node
-  kubectl ballast analyze -A
+  kubectl ballast status -A
   kubectl ballast drain --node worker-7
 
 Arguments after -- go to hfdb or htidb unchanged. Nothing is written to the cluster.
@@ -139,6 +140,17 @@ void add_cluster_options(CLI::App& app, Options& options) {
   pass_on(app, "--user", "NAME", "The kubeconfig user to use", flags);
   pass_on(app, "--as", "NAME", "The user to impersonate", flags);
   pass_on(app, "--as-group", "NAME", "A group to impersonate; repeatable", flags);
+  pass_on(app, "--as-uid", "UID", "The UID to impersonate", flags);
+  pass_on(app, "-s,--server", "ADDRESS", "The address of the API server", flags);
+  pass_on(app, "--token", "TOKEN", "The bearer token for the API server", flags);
+  pass_on(app, "--certificate-authority", "FILE", "The certificate of the server's authority",
+          flags);
+  pass_on(app, "--client-certificate", "FILE", "The client's certificate", flags);
+  pass_on(app, "--client-key", "FILE", "The client's key", flags);
+  pass_on(app, "--tls-server-name", "NAME", "The name to expect in the server's certificate",
+          flags);
+  pass_on(app, "--insecure-skip-tls-verify", "", "Do not verify the server's certificate", flags);
+  pass_on(app, "--cache-dir", "DIR", "The directory of kubectl's cache", flags);
   pass_on(app, "--request-timeout", "DURATION", "The time limit of one request, such as 30s",
           flags);
 }
@@ -177,7 +189,9 @@ void add_plan_options(CLI::App& app, Options& options) {
                            ->type_name("FILE")
                            ->group(kCommonGroup)
                            ->allow_extra_args(false);
-  app.add_flag("-R,--recursive", options.is_recursive, "Read the directories of -f recursively");
+  app.add_flag(
+      "-R,--recursive", options.is_recursive,
+      "Read the directories of -f recursively, and render their kustomizations and charts");
   app.add_option("-k,--kustomize", options.kustomization, "A kustomization directory")
       ->type_name("DIR")
       ->group(kCommonGroup)
@@ -196,7 +210,13 @@ void add_plan_options(CLI::App& app, Options& options) {
       ->type_name("FILE")
       ->group(kCommonGroup)
       ->allow_extra_args(false);
-  app.add_flag("--offline", options.is_offline, "Compare with --previous alone, without a cluster")
+  app.add_option("--base", options.base,
+                 "Find the databases of this git checkout, and compare them with this revision")
+      ->type_name("REVISION")
+      ->group(kCommonGroup)
+      ->excludes("--previous");
+  app.add_flag("--offline", options.is_offline,
+               "Compare with the base revision alone, without a cluster")
       ->group(kCommonGroup);
   app.add_option("--accept", options.accepted,
                  "Let one finding of one cluster pass, such as db/tc/shop=deleted; repeatable")
@@ -220,7 +240,10 @@ void declare_commands(CLI::App& app, const PlannerTables& tables, Options& optio
   app.set_version_flag("-V,--version", cli::version_text(kTool), "Print the version");
   app.require_subcommand(0, 1);
   CLI::App* plan = app.add_subcommand("plan", "Show what the operator will do for a change");
-  CLI::App* analyze = app.add_subcommand("analyze", "Show the health of a cluster");
+  CLI::App* status =
+      app.add_subcommand("status", "Show the health of a cluster, and the progress of a change");
+  CLI::App* analyze =
+      app.add_subcommand("analyze", "Show the health in detail, without the progress");
   CLI::App* drain = app.add_subcommand("drain", "Plan the drain of nodes or zones");
   add_plan_options(*plan, options);
   drain->add_option("--node", options.nodes, "A node to drain; repeatable")
@@ -235,11 +258,11 @@ void declare_commands(CLI::App& app, const PlannerTables& tables, Options& optio
       ->add_flag("--temporary", options.is_temporary,
                  "The nodes will come back, so replace nothing; always assumed for TiDB")
       ->group(kCommonGroup);
-  for (CLI::App* command : {plan, analyze, drain}) {
+  for (CLI::App* command : {plan, status, analyze, drain}) {
     // The inherited help flag is in CLI11's default group, whose name depends on its release.
     command->get_help_ptr()->group(kCommonGroup);
     add_cluster_options(*command, options);
-    add_output_options(*command, options, command != analyze);
+    add_output_options(*command, options, command == plan || command == drain);
     add_planner_options(*command, tables, options);
   }
 }
@@ -269,7 +292,7 @@ std::string completion_list(const CLI::App& app, const std::vector<std::string>&
       if (!names.empty()) lines.insert(join(names, ",") + " " + completion_kind(*option));
     }
   }
-  return fmt::format("{}\nchoices=plan,analyze,drain 1 1\n", fmt::join(lines, "\n"));
+  return fmt::format("{}\nchoices=plan,status,analyze,drain 1 1\n", fmt::join(lines, "\n"));
 }
 
 bool asks_for_json(const std::vector<std::string>& words) {
@@ -304,12 +327,25 @@ void read_shared_flags(const PlannerTables& tables, Options& options) {
     options.one_cluster_option = fmt::format("-o {}", cli::word_of(options.format));
 }
 
+/// kubectl splits the value of -f at commas. A file that has one in its name still wins.
+std::vector<std::string> split_file_lists(const std::vector<std::string>& values) {
+  std::vector<std::string> files;
+  for (const std::string& value : values) {
+    std::error_code ignored;
+    const bool is_list = contains(value, ',') && !std::filesystem::exists(value, ignored);
+    for (const std::string_view one :
+         is_list ? split(value, ',') : std::vector<std::string_view>{value})
+      files.emplace_back(one);
+  }
+  return files;
+}
+
 /// Empty if --previous, --offline and --accept make sense.
 std::string comparison_problem(const Options& options) {
   if (options.is_offline && !options.compares())
-    return "--offline needs --previous; give /dev/null if there is no base revision";
-  if (options.is_offline && options.files.empty() && options.kustomization.empty())
-    return "--offline needs -f FILE or -k DIR";
+    return "--offline needs --base or --previous; give --previous /dev/null if there is no base "
+           "revision";
+  if (options.is_offline && !options.has_manifests()) return "--offline needs -f FILE or -k DIR";
   if (contains(options.files, "-") && contains(options.previous, "-"))
     return "-f and --previous cannot both read standard input";
   for (const std::string& one : options.accepted) {
@@ -329,16 +365,16 @@ std::string comparison_problem(const Options& options) {
 /// Empty if the options make sense together.
 std::string usage_problem(const Options& options) {
   if (std::string problem = comparison_problem(options); !problem.empty()) return problem;
-  if (options.command == "plan" && options.cluster.empty() && options.files.empty() &&
-      options.kustomization.empty() && options.sets.empty() && options.name_space.empty() &&
-      !options.all_namespaces)
-    return "plan needs -f FILE, -k DIR, -n NAMESPACE, -A or the NAME of a cluster";
+  if (options.command == "plan" && options.cluster.empty() && !options.has_manifests() &&
+      options.sets.empty() && options.name_space.empty() && !options.all_namespaces)
+    return "plan needs -f FILE, -k DIR, --base REVISION, -n NAMESPACE, -A or the NAME of a cluster";
   if (options.command == "drain" && options.drained_text().empty() && !options.wants_one_cluster())
     return "drain needs --node NAME or --zone NAME";
   if (options.one_cluster_option.empty()) return "";
   if (options.all_namespaces) return options.one_cluster_option + " cannot be used with -A";
   if (options.command == "analyze" && options.fail_on != cli::FailOn::Nothing)
-    return options.one_cluster_option + " cannot be used with analyze --fail-on";
+    return options.one_cluster_option + " cannot be used with " +
+           (options.shows_progress ? "status" : "analyze") + " --fail-on";
   return "";
 }
 
@@ -381,16 +417,19 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
   } catch (const CLI::ParseError& error) {
     problem = error.what();
   }
-  if (problem.empty() && app.get_subcommands().empty()) problem = "expected plan, analyze or drain";
+  if (problem.empty() && app.get_subcommands().empty())
+    problem = "expected plan, status, analyze or drain";
   if (problem.empty()) {
     options.command = app.get_subcommands().front()->get_name();
+    options.shows_progress = options.command == "status";
+    if (options.shows_progress) options.command = "analyze";
     if (separator != words.end())
       options.planner_flags.insert(options.planner_flags.end(), separator + 1, words.end());
     read_shared_flags(tables, options);
+    options.files = split_file_lists(options.files);
     options.all_namespaces = options.all_namespaces || options.is_offline;
     // Without both revisions, there is nothing to compare.
-    if (options.files.empty() && options.kustomization.empty() && !options.is_offline)
-      options.previous.clear();
+    if (!options.has_manifests() && !options.is_offline) options.previous.clear();
     problem = usage_problem(options);
   }
   if (problem.empty()) return std::nullopt;

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "ballast/cli/plan_output.hpp"
+#include "kubectl/repository/reading.hpp"
 
 namespace ballast::kubectl {
 
@@ -15,28 +16,21 @@ inline constexpr const char* kTool = "kubectl-ballast";
 /// The finding that a manifest does not match the CRD that is built in.
 inline constexpr std::string_view kSchemaFinding = "schema";
 
-struct Options {
-  std::string command;  ///< "plan", "analyze" or "drain"
-  std::string cluster;  ///< NAME or KIND/NAME; may be empty
-  std::vector<std::string> files;
-  bool is_recursive = false;
-  std::string kustomization;
+struct Options : repo::Request {
+  std::string command;          ///< "plan", "analyze" or "drain"
+  bool shows_progress = false;  ///< the user gave "status", which is otherwise "analyze"
   std::vector<std::string> sets;
   std::string applied_by;             ///< empty: detect the tool
-  std::vector<std::string> previous;  ///< the files or kustomizations of the base revision
-  bool is_offline = false;
   std::vector<std::string> accepted;  ///< as NAMESPACE/KIND/NAME=FINDING
   std::string field_manager;
   bool is_server_side = false;
   bool forces_conflicts = false;
-  std::string name_space;
   std::string save;
   bool no_exec = false;
   bool no_nodes = false;
   bool is_json = false;
   std::vector<std::string> connection_flags;  ///< for every kubectl call
   std::vector<std::string> planner_flags;
-  bool all_namespaces = false;     ///< -A or --offline was given
   std::vector<std::string> nodes;  ///< to drain
   std::vector<std::string> zones;  ///< to drain
   bool is_temporary = false;
@@ -48,7 +42,6 @@ struct Options {
   bool quiet_if_nothing = false;
   std::string metrics;  ///< the file of --metrics, which is also among planner_flags
 
-  [[nodiscard]] bool compares() const { return !previous.empty(); }
   [[nodiscard]] bool wants_one_cluster() const {
     return (!cluster.empty() && !all_namespaces) || !one_cluster_option.empty();
   }

@@ -15,6 +15,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
 #include "ballast/kube/objects.hpp"
+#include "kubectl/repository/checkout.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -71,7 +72,7 @@ void add_named_files(const doc::Tree& node, const std::filesystem::path& directo
 }
 
 void add_kustomization_files(const std::filesystem::path& directory, Paths& files) {
-  const std::filesystem::path file = kustomization_file(directory).lexically_normal();
+  const std::filesystem::path file = repo::kustomization_file(directory).lexically_normal();
   if (file.empty() || !files.insert(file).second) return;
   const std::string text = read_file(file.string()).value_or("");
   for (const doc::Tree& one : doc::parse_manifests(text, "").value_or(Objects()))
@@ -139,13 +140,6 @@ std::optional<Place> manifest_place(const std::vector<Manifest>& manifests, cons
 }
 
 }  // namespace
-
-std::filesystem::path kustomization_file(const std::filesystem::path& directory) {
-  for (const char* name : {"kustomization.yaml", "kustomization.yml", "Kustomization"}) {
-    if (is_plain_file(directory / name)) return directory / name;
-  }
-  return {};
-}
 
 Place source_place(const doc::Tree& object, const std::string& source, const Place& place) {
   const auto field = source.empty() ? std::nullopt : field_at(object, nullptr, "", place);

@@ -2,16 +2,12 @@
 // From a position in a rendered or a captured file to the line that the user wrote.
 #pragma once
 
-#include <filesystem>
 #include <optional>
 #include <string>
 
 #include "kubectl/capture.hpp"
 
 namespace ballast::kubectl {
-
-/// Empty if `directory` is not a kustomization.
-std::filesystem::path kustomization_file(const std::filesystem::path& directory);
 
 /// The line of a kustomization's or a chart's files that has the field at `place` of `object`.
 /// `source` is that of Manifest. Returns `place` if no single line does.

@@ -17,8 +17,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
-#include "core/terminal_layout.hpp"
+#include "ballast/report/words.hpp"
 #include "kubectl/acceptance.hpp"
 #include "kubectl/comparison.hpp"
 #include "operators/cli/metrics_file.hpp"
@@ -31,31 +30,11 @@ namespace {
 using cli::PlanFormat;
 
 constexpr const char* kNoChanges = "No changes.";
-constexpr std::size_t kMostEntries = 20;
-
-/// In the order of Rank. They include the verdicts of plans and of health reports.
-constexpr auto kRankWords = std::to_array<std::string_view>(
-    {"error", "deleted", "may-be-deleted", "blocked", "unsafe", "unhealthy", "caution", "unchecked",
-     "existing-problem", "drift", "no-danger", "safe", "unchanged", "healthy"});
-
-std::string word_of(Rank rank) {
-  return std::string(kRankWords.at(static_cast<std::size_t>(rank)));
-}
 
 Rank rank_named(std::string_view word) {
-  const auto* found = std::ranges::find(kRankWords, word);
+  const auto* found = std::ranges::find(kRankWords, word, &RankWords::word);
   assert(found != kRankWords.end());
   return static_cast<Rank>(found - kRankWords.begin());
-}
-
-doc::Tree parsed(const std::string& json) {
-  auto documents = doc::parse_json(json, "");
-  return documents && documents->size() == 1 ? std::move(documents->front()) : doc::Tree();
-}
-
-Row planner_error_row(const Capture& capture, const doc::Tree& document) {
-  const std::string message = text_at(document, {"message"});
-  return error_row(capture, message.empty() ? "the planner printed no result" : message);
 }
 
 /// Sets the rank and the summary of a plan that has steps or needs attention.
@@ -65,7 +44,8 @@ void judge(Row& row, const plan::Plan& plan) {
   row.rank = rank_named(report::verdict_word(review.level));
   row.needs_attention = true;
   row.summary = verdict.goal;
-  if (verdict.safety != report::Safety::Safe) row.summary += " " + verdict.assessment;
+  // The overview states the premise once for all rows.
+  if (review.level > report::Level::NoDanger) row.summary += " " + verdict.assessment;
 }
 
 bool takes_capacity(const Options& options, const Row& row) {
@@ -105,7 +85,7 @@ int status_of(const Options& options, Rank rank) {
 }
 
 /// What the change does not touch is reported, and cannot fail it.
-void excuse(Row& row) {
+void excuse(const Options& options, Row& row) {
   row.status = cli::kDone;
   const bool has_steps = row.plan && !row.plan->steps.empty();
   const auto* kept =
@@ -127,11 +107,8 @@ void excuse(Row& row) {
     if (!row.needs_attention)
       std::tie(row.rank, row.summary) = std::pair(Rank::Unchanged, kNoChanges);
   }
-  if (row.rank != Rank::Unchanged) row.summary.insert(0, "Not part of this change. ");
-}
-
-std::string acceptance_of(const Row& row, std::string_view finding) {
-  return acceptance(row.name_space, row.cluster, finding);
+  if (row.rank != Rank::Unchanged && options.compares())
+    row.summary.insert(0, "Not part of this change. ");
 }
 
 /// Sorts the findings of a row into the accepted ones and the rest.
@@ -164,152 +141,11 @@ void apply_acceptances(const Options& options, Row& row) {
 
 /// Applies --previous and --accept to the verdict and the status of the row.
 void settle(const Options& options, Row& row) {
-  if (!row.is_touched) return excuse(row);
+  if (!row.is_touched) return excuse(options, row);
   apply_acceptances(options, row);
-  if (options.compares() && options.detailed_exit_code && row.needs_attention &&
+  if (options.compares() && options.detailed_exit_code && row.needs_attention && row.is_change &&
       row.status == cli::kDone)
     row.status = cli::kHasChanges;
-}
-
-std::string verdict_label(const Row& row) {
-  if (row.accepted.empty()) return word_of(row.rank);
-  return word_of(row.rank) + (row.accepted.back() == kSchemaFinding ? " (schema accepted)"
-                              : row.unaccepted.empty()              ? " (accepted)"
-                                                                    : " (partly accepted)");
-}
-
-/// Names the entries of --accept that match nothing. Empty if there are none.
-std::string unused_note(const Options& options, const std::vector<Row>& rows) {
-  Words unused = options.accepted;
-  std::erase_if(unused, [&](const std::string& entry) {
-    const std::string name = entry.substr(entry.rfind('=') + 1);
-    return std::ranges::any_of(rows, [&](const Row& row) {
-      return entry == acceptance_of(row, name) &&
-             (contains(row.accepted, name) ||
-              (row.is_touched && row.plan && mentions_finding(*row.plan, name)));
-    });
-  });
-  for (std::string& entry : unused) entry += acceptance_hint(entry.substr(entry.rfind('=') + 1));
-  return unused.empty() ? ""
-                        : fmt::format("Accepted, but not found: {}.", listed(unused, kMostEntries));
-}
-
-/// What the reader must know about the whole table.
-Words notes_on(const Options& options, const std::vector<Row>& rows) {
-  Words notes;
-  Words failing;
-  for (const Row& row : rows) {
-    const auto* premise = row.plan && row.is_touched
-                              ? find_by(row.plan->assumptions, kPremise, &plan::CodedText::code)
-                              : nullptr;
-    if (premise != nullptr) append_once(notes, fmt::format("Assumed: {}.", premise->text));
-    if ((!options.compares() && options.accepted.empty()) || row.status != cli::kBlocked ||
-        row.cluster == "-")
-      continue;
-    for (const std::string& name : row.unaccepted) failing.push_back(acceptance_of(row, name));
-  }
-  if (!failing.empty())
-    notes.push_back(
-        fmt::format("If the change is intended, accept {}.", listed(failing, kMostEntries)));
-  if (std::string note = unused_note(options, rows); !note.empty())
-    notes.push_back(std::move(note));
-  return notes;
-}
-
-std::string headline_of(const Options& options, const std::vector<Row>& rows) {
-  const std::string nodes = options.drained_text();
-  if (rows.empty() && options.compares())
-    return "Neither revision has a TiDB or FoundationDB cluster.";
-  if (rows.empty()) {
-    return fmt::format(
-        "No TiDB or FoundationDB pod {}runs on {}.",
-        options.reads_all_namespaces() ? "" : "of the namespace " + options.name_space + " ",
-        nodes);
-  }
-  std::map<std::pair<Rank, std::string>, int> counts;
-  for (const Row& row : rows) ++counts[{row.rank, verdict_label(row)}];
-  const auto count_text = [](const auto& one) {
-    return fmt::format("{} {}", one.second, one.first.second);
-  };
-  const bool are_clusters = std::ranges::all_of(rows, &Row::is_cluster);
-  return fmt::format("{}{}: {}.", counted(rows.size(), are_clusters ? "cluster" : "result"),
-                     nodes.empty() ? "" : " on " + nodes, joined(counts, ", ", count_text));
-}
-
-report::Document overview_document(const Options& options, const std::vector<Row>& rows) {
-  const bool is_json = options.format == PlanFormat::Json;
-  report::DataTable table{"clusters", {"namespace", "cluster", "verdict", "summary"}, {}};
-  if (is_json) append_all(table.columns, Words{"exit_status", "document", "touched", "accepted"});
-  for (const Row& row : rows) {
-    ValueList& cells = table.rows.emplace_back(
-        ValueList{row.name_space, row.cluster, is_json ? word_of(row.rank) : verdict_label(row),
-                  row.summary});
-    if (!is_json) continue;
-    cells.emplace_back(row.status);
-    cells.push_back(row.plan ? parsed(report::plan_to_json(*row.plan)).to_value() : row.report);
-    cells.emplace_back(row.is_touched);
-    cells.push_back(value_list(row.accepted));
-  }
-  report::Document document;
-  document.tool = kTool;
-  document.options.set("subcommand", options.command);
-  document.summary = is_json ? Value::map().set("clusters", rows.size()) : Value();
-  document.tables.push_back(std::move(table));
-  return document;
-}
-
-std::string table_text(const std::vector<Row>& rows, bool is_for_scripts) {
-  if (rows.empty()) return "";
-  std::vector<Words> lines{{"NAMESPACE", "CLUSTER", "VERDICT", "SUMMARY"}};
-  for (const Row& row : rows) {
-    lines.push_back({row.name_space.empty() ? "-" : visible(row.name_space), visible(row.cluster),
-                     verdict_label(row), visible(row.summary)});
-  }
-  return "\n" + (is_for_scripts ? aligned_columns(lines) : fitted_columns(lines));
-}
-
-/// The plans that the table does not replace, each below a heading.
-std::string plans_text(const Options& options, const std::vector<Row>& rows) {
-  std::string text;
-  for (const Row& row : rows) {
-    if (!row.plan || (!(row.needs_attention && row.is_touched) && !options.style.verbose)) continue;
-    std::string title = visible((row.name_space.empty() ? "" : row.name_space + " ") + row.cluster);
-    std::ranges::replace(title, '`', '\'');
-    text += options.format == PlanFormat::Markdown ? fmt::format("\n## `{}`\n\n", title)
-                                                   : fmt::format("\n=== {} ===\n", title);
-    text += cli::display_plan(*row.plan, options.format, options.style);
-  }
-  return text;
-}
-
-std::string overview_text(const Options& options, const std::vector<Row>& rows) {
-  const std::string headline = headline_of(options, rows);
-  const Words notes = notes_on(options, rows);
-  const std::string head = headline + "\n" + joined(notes, "", [](const std::string& note) {
-                             return visible(note) + "\n";
-                           });
-  if (options.format == PlanFormat::Brief) return head + table_text(rows, true);
-  std::string plans = options.format == PlanFormat::Json ? "" : plans_text(options, rows);
-  const std::string advice = options.command != "drain" || plans.empty()
-                                 ? ""
-                                 : "\nCordon all nodes first. Run kubectl drain only when every "
-                                   "cluster is ready for it.\n";
-  if (options.format == PlanFormat::Text)
-    return fitted(head) + table_text(rows, false) + plans + fitted(advice);
-  plans += advice;
-  const std::string text = cli::render_document(overview_document(options, rows),
-                                                {headline, join(notes, " "), {}}, options.format);
-  return options.style.summary && options.format == PlanFormat::Markdown
-             ? report::fit_to_comment(text + plans)
-             : text + plans;
-}
-
-Finding finding_in(const doc::Tree& finding) {
-  const std::string word = text_at(finding, {"severity"});
-  const Severity severity = word == "error"     ? Severity::Error
-                            : word == "warning" ? Severity::Warning
-                                                : Severity::Note;
-  return {severity, text_at(finding, {"code"}), text_at(finding, {"text"})};
 }
 
 Status write_metrics(const std::string& file, const std::vector<Row>& rows) {
@@ -331,8 +167,14 @@ Row error_row(const Capture& capture, std::string message) {
 }
 
 Row unplanned_row(const Options& options, const Capture& capture, const Unplanned& result) {
-  return {capture.index.name_space, capture.label(), result.rank, result.summary,
-          status_of(options, result.rank)};
+  Row row{capture.index.name_space, capture.label(), result.rank, result.summary};
+  for (const plan::Warning& one : capture.findings) {
+    if (result.rank == Rank::Deleted) break;
+    row.summary += " " + one.text;
+    if (one.severity == plan::Severity::Danger) row.rank = std::min(row.rank, Rank::Unsafe);
+  }
+  row.status = status_of(options, row.rank);
+  return row;
 }
 
 Row input_row(std::string message) {
@@ -382,53 +224,66 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
     add("", "", Rank::Unchecked,
         "Not compared: the base revision cannot be read at " + to_string(one->error));
   }
-  Words skipped = input.head.skipped;
-  append_all(skipped, input.base.skipped);
-  if (options.compares() && !skipped.empty())
-    add("", "", Rank::Unchecked,
-        fmt::format("Not read: {}. Add -R to include subdirectories.", listed(skipped)));
-  // The live objects of all namespaces show which deployers have clusters.
-  if (!options.compares() || (options.all_namespaces && !options.is_offline)) return rows;
-  Words unchanged;
-  for (const auto& [deployer, change] : deployer_changes(input)) {
-    const doc::Tree& object = deployer->object;
-    if (change == Change::None) {
-      unchanged.push_back(qualified_name(object));
-      continue;
-    }
-    add(object_namespace(object), qualified_name(object), Rank::Unchecked,
-        change == Change::Removed
-            ? "Not planned: the change removes this deployer, which may delete the clusters that "
-              "it deploys."
-            : "Not planned: this deployer is new or changed, and is not rendered. If it deploys a "
-              "cluster, add its manifests to both revisions.");
+  using Weight = repo::Gap::Weight;
+  for (const repo::Gap& gap : input.reading->gaps) {
+    constexpr std::array kRanks{Rank::Error, Rank::MayBeDeleted, Rank::NotRead, Rank::Unchecked};
+    Row& row =
+        add(gap.name_space, gap.name,
+            kRanks.at(static_cast<std::size_t>(std::min(gap.weight, Weight::Review))), gap.text);
+    row.is_change = row.needs_attention = gap.weight < Weight::Unrelated;
+    row.is_touched = gap.weight != Weight::Untouched;
   }
-  if (unchanged.empty() || !options.is_offline) return rows;
-  Row& rest = add("", "", Rank::Unchecked,
-                  fmt::format("What {} {} is not rendered.", listed(unchanged),
-                              of_count(unchanged.size(), "deploys", "deploy")));
-  rest.is_touched = rest.needs_attention = false;
   return rows;
 }
 
-Row plan_row(const Capture& capture, const std::string& json, int status, bool is_quiet) {
-  auto read = report::plan_from_json(json, "");
-  if (!read) return planner_error_row(capture, parsed(json));
-  Row row{capture.index.name_space, capture.label(), Rank::Unchanged, kNoChanges, status};
-  row.needs_attention = false;
-  if (!is_quiet) judge(row, read->plan);
-  row.plan = std::move(read->plan);
+Row no_database_row(const Options& options) {
+  Row row = input_row(
+      "Not checked: neither revision has a readable TiDB or FoundationDB cluster. If another tool "
+      "generates the manifests, give its output with -f and --previous.");
+  row.rank = Rank::Unchecked;
+  row.status = status_of(options, row.rank);
+  row.is_change = false;
   return row;
 }
 
-Row analysis_row(const Options& options, const Capture& capture, const std::string& json) {
-  const doc::Tree document = parsed(json);
-  if (text_at(document, {"kind"}) != "report") return planner_error_row(capture, document);
+Row plan_row(const Options& options, const Capture& capture, plan::Plan plan,
+             const operators::Results& results) {
+  Row row{capture.index.name_space, capture.label(), Rank::Unchanged, kNoChanges, results.status};
+  append_all(plan.warnings, capture.findings);
+  // The premise cannot stand for the capacity that the edit itself takes away.
+  if (contains(plan.assumptions, kPremise, &plan::CodedText::code)) {
+    for (plan::Warning& note : plan.warnings) {
+      if (note.code != "N-LESS-CAPACITY") continue;
+      std::tie(note.code, note.severity) = std::pair("W-LESS-CAPACITY", plan::Severity::Warning);
+      if (capture.kind->owner != Operator::Fdb)
+        append_once(plan.assumptions,
+                    {"A-STORE-PLACEMENT", "every zone keeps enough stores for its replicas"});
+    }
+  }
+  if (cli::fails(plan, options.fail_on)) row.status = cli::kBlocked;
+  Words edits = options.compares() && capture.is_touched ? edited_fields(capture) : Words();
+  const auto& [from, to] = capture.operator_versions;
+  if (from != to) edits.push_back(fmt::format("the operator ({} -> {})", from, to));
+  const bool is_changed = !edits.empty() || !capture.findings.empty();
+  if (is_changed && plan.result == plan::Outcome::NoChange) {
+    plan.result = plan::Outcome::Changes;
+    plan.headline =
+        edits.empty()
+            ? fmt::format("Change what {} depends on, but not its manifest.", capture.index.name)
+            : fmt::format("Change {} of {}, without any step.", listed(edits), capture.index.name);
+  }
+  row.needs_attention = false;
+  if (results.needs_attention || is_changed) judge(row, plan);
+  for (const plan::Warning& one : capture.findings) row.summary += " " + one.text;
+  row.plan = std::move(plan);
+  return row;
+}
+
+Row analysis_row(const Options& options, const Capture& capture, const report::Document& document) {
   Row row{capture.index.name_space, capture.label()};
   row.needs_attention = false;
   std::map<report::Health, Words> texts;
-  for (const doc::Tree& item : doc::items_of(document.find("findings"))) {
-    const Finding finding = finding_in(item);
+  for (const Finding& finding : document.findings) {
     const report::Health health = report::health_of(finding);
     texts[health].push_back(finding.text);
     row.needs_attention = row.needs_attention || report::needs_attention(finding);
@@ -438,8 +293,17 @@ Row analysis_row(const Options& options, const Capture& capture, const std::stri
   row.rank = rank_named(report::health_word(health));
   row.summary =
       (health == report::Health::Unchecked ? "Assumed or not checked: " : "") + listed(worst, 2);
+  if (const auto* progress = find_by(document.tables, "progress", &report::DataTable::name)) {
+    for (const char* part : {"change", "done", "now"}) {
+      const auto* cells = find_where(
+          progress->rows, [&](const ValueList& one) { return one.front() == Value(part); });
+      if (cells != nullptr)
+        row.summary += fmt::format("{} {}", row.summary.ends_with('.') ? "" : ";",
+                                   report::value_text(cells->back()));
+    }
+  }
   row.status = status_of(options, row.rank);
-  row.report = document.to_value();
+  row.report = document;
   return row;
 }
 

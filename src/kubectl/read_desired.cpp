@@ -68,6 +68,10 @@ class DesiredReader {
             visible(fmt::format("{} is deployed as it is written, and is not recreated, despite {}",
                                 qualified_name(manifest.object), listed(manifest.unfollowed))));
       }
+      if (!manifest.origin.unfollowed.empty()) {
+        capture_.assume("A-NOT-RENDERED", visible(fmt::format("the plan holds regardless of {}",
+                                                              listed(manifest.origin.unfollowed))));
+      }
       if (options_.is_offline) {
         if (Status valid = check_against_crd(edit); !valid) return valid;
         set_desired(as_written(manifest.object), false);

@@ -10,17 +10,14 @@
 #include <utility>
 
 #include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
-#include "ballast/fdb/cli/run.hpp"
 #include "ballast/operators/cli/settings.hpp"
 #include "ballast/operators/input/map_reader.hpp"
 #include "ballast/report/formats.hpp"
-#include "ballast/tidb/cli/run.hpp"
-#include "core/terminal_layout.hpp"
+#include "fdb/cli/settings.hpp"
 #include "kubectl/acceptance.hpp"
 #include "kubectl/capture.hpp"
 #include "kubectl/comparison.hpp"
@@ -28,6 +25,7 @@
 #include "kubectl/overview.hpp"
 #include "kubectl/readers.hpp"
 #include "operators/cli/planner.hpp"
+#include "tidb/cli/settings.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -37,7 +35,7 @@ void assume_same_context(const Options& options, Capture& capture) {
   Words flags;
   for (const std::string& flag : options.connection_flags) {
     if (flag.starts_with("--context=") || flag.starts_with("--kubeconfig=") ||
-        flag.starts_with("--cluster="))
+        flag.starts_with("--cluster=") || flag.starts_with("--server="))
       flags.push_back(flag);
   }
   if (flags.empty() || options.command == "analyze") return;
@@ -118,8 +116,26 @@ Status check_only_one(const Options& options, const std::vector<Capture>& captur
                           fmt::join(labels, ", ")));
 }
 
+/// Without a base revision, manifests that have no database are a mistake.
+Status check_has_database(const Options& options, const Input& input) {
+  const Rendering& head = input.head;
+  if (!head.manifests.empty() || !options.has_manifests() || options.compares()) return {};
+  if (!head.unreadable.empty()) return fail(head.unreadable.front().error);
+  if (!input.reading->head.breakages.empty())
+    return fail(input.reading->head.breakages.front().error);
+  Words sources = options.kustomization.empty() ? options.files : Words{options.kustomization};
+  std::ranges::replace(sources, std::string("-"), std::string("standard input"));
+  return fail(fmt::format(
+      "found no FoundationDBCluster, TidbCluster or TiDB group in {}; {}", join(sources, ", "),
+      head.deployers.empty()
+          ? "if the change removes the last one, give the base revision with --previous"
+          : "give the manifests that " + qualified_name(head.deployers.front().object) +
+                " deploys"));
+}
+
 struct PlannerErrors {
   std::vector<operators::Diagnostic> all;
+  bool are_captured = false;   ///< one of them was in a captured file, which the user has not seen
   bool are_in_current = true;  ///< all of them are in the live objects, or in the base revision
 };
 
@@ -158,6 +174,8 @@ class PluginRun {
   [[nodiscard]] bool has_table() const {
     if (captures_.size() != 1 || !rows_.empty() || captures_.front().unplanned) return true;
     if (options_.all_namespaces || !options_.accepted.empty()) return true;
+    if (contains(captures_.front().findings, plan::Severity::Danger, &plan::Warning::severity))
+      return true;
     if (options_.command == "analyze") return options_.fail_on != cli::FailOn::Nothing;
     // Programs read the other formats, and expect the document of one plan.
     return options_.compares() && !options_.wants_one_cluster() &&
@@ -165,20 +183,45 @@ class PluginRun {
             options_.format == cli::PlanFormat::Markdown);
   }
 
-  Status read_clusters() {
-    auto manifests = read_manifests(options_, client_);
-    if (!manifests) return fail(manifests.error());
-    rows_ = input_rows(options_, *manifests);
+  Status find_captures() {
+    const auto kustomize = [&](const std::string& directory) {
+      return client_.kustomize(directory).map_error([](const Failure& one) {
+        return Error{one.message, {}};
+      });
+    };
+    if (Status read = repo::read_revisions(options_, kustomize, reading_); !read) return read;
+    if (!reading_.warning.empty())
+      streams_.err(fmt::format("{}: warning: {}\n", kTool, reading_.warning));
+    std::vector<Input> inputs = inputs_of(options_, reading_);
+    if (Status found = check_has_database(options_, inputs.front()); !found) return found;
+    rows_ = input_rows(options_, inputs.front());
     if (options_.wants_one_cluster()) {
-      const auto unreadable = new_unreadable(manifests->head, manifests->base);
+      const auto unreadable = new_unreadable(inputs.front().head, inputs.front().base);
       if (!unreadable.empty()) return fail(unreadable.front()->error);
-      for (const Row& row : std::exchange(rows_, {}))
+      for (const Row& row : std::exchange(rows_, {})) {
+        if (row.rank <= Rank::NotRead && row.cluster != "-" && row.is_touched)
+          return fail(row.summary);
         streams_.err(visible(fmt::format("{}: warning: {}: {}", kTool, row.cluster, row.summary)) +
                      "\n");
+      }
     }
-    auto found = find_clusters(options_, std::move(*manifests), client_, streams_);
-    if (!found) return fail(found.error());
-    captures_ = std::move(*found);
+    for (Input& input : inputs) {
+      auto found = find_clusters(options_, std::move(input), client_, streams_);
+      if (!found) return fail(found.error());
+      std::ranges::move(*found, std::back_inserter(captures_));
+    }
+    if (captures_.empty() && !options_.cluster.empty() && options_.is_offline)
+      return fail("the manifests have no cluster named " + options_.cluster);
+    if (options_.compares() && captures_.empty() && !reading_.has_database &&
+        std::ranges::none_of(rows_, &Row::is_change))
+      rows_.push_back(no_database_row(options_));
+    if (options_.skips_untouched())
+      std::erase_if(captures_, [](const Capture& one) { return !one.is_touched; });
+    return {};
+  }
+
+  Status read_clusters() {
+    if (Status found = find_captures(); !found) return found;
     if (!options_.selects_by_node()) {
       if (Status one = check_only_one(options_, captures_); !one) return one;
     }
@@ -256,50 +299,54 @@ class PluginRun {
   }
 
   /// `extra` comes before the user's own arguments for the planner.
-  int run_planner(const Capture& capture, const Words& extra, cli::Streams& streams) const {
+  operators::Results run_planner(const Capture& capture, const Words& extra,
+                                 cli::Streams& streams) const {
     const bool is_fdb = capture.kind->owner == Operator::Fdb;
-    Words words{options_.command == "analyze" && !is_fdb ? "show" : options_.command,
+    Words words{options_.shows_progress                    ? "status"
+                : options_.command == "analyze" && !is_fdb ? "show"
+                                                           : options_.command,
                 "--current=" + directory()};
     for (const std::string& node : options_.nodes) {
       // The planners reject a node that has no pod of the cluster.
       if (!options_.selects_by_node() || !capture.has_pod_list || capture.nodes.contains(node))
         words.push_back("--node=" + node);
     }
-    // The drain of htidb already assumes that the nodes come back.
-    if (options_.is_temporary && is_fdb) words.emplace_back("--temporary");
+    if (options_.is_temporary) words.emplace_back("--temporary");
     for (const std::string& zone : zones_of(capture)) words.push_back("--zone=" + zone);
     if (options_.fail_on != cli::FailOn::Nothing && options_.command != "analyze")
       words.emplace_back(options_.fail_on == cli::FailOn::Danger ? "--fail-on=danger"
                                                                  : "--fail-on=unchecked");
+    if (const auto& [from, to] = capture.operator_versions; !to.empty())
+      words.push_back(fmt::format("--operator-version={}:{}", from, to));
     append_all(words, extra);
     append_all(words, planner_flags_);
-    return is_fdb ? fdb::run({kTool, words}, streams) : tidb::run({kTool, words}, streams);
+    return (is_fdb ? fdb::run_for_results : tidb::run_for_results)({kTool, words}, streams);
   }
 
-  /// The errors in a planner's output with the user's places. None if they concern no captured
-  /// file.
-  [[nodiscard]] PlannerErrors errors_in(const Capture& capture, const std::string& json) const {
-    PlannerErrors errors;
-    bool is_captured = false;
-    for (const doc::Tree& document : doc::parse_json(json, "").value_or(Objects())) {
-      for (const doc::Tree& one : doc::items_of(document.find("errors"))) {
-        const auto number = [&](const char* key) {
-          return static_cast<std::size_t>(doc::value_at(one, {"place", key}).as_int().value_or(0));
-        };
-        const Place place{text_at(one, {"place", "file"}), number("line"), number("column")};
-        const auto own = user_place(options_, capture, directory(), place);
-        is_captured = is_captured || own;
-        errors.are_in_current = errors.are_in_current && place.file.ends_with("/current.json");
-        errors.all.push_back(
-            {text_at(one, {"code"}), text_at(one, {"path"}),
-             with_user_places(options_, capture, directory(), text_at(one, {"message"})),
-             own.value_or(place)});
-      }
+  [[nodiscard]] operators::Results results_of(const Capture& capture,
+                                              const Words& extra = {}) const {
+    cli::Streams unprinted;
+    unprinted.hold();
+    return run_planner(capture, extra, unprinted);
+  }
+
+  /// The errors of a planner with the user's places.
+  [[nodiscard]] PlannerErrors errors_in(const Capture& capture,
+                                        const operators::Results& results) const {
+    PlannerErrors errors{results.errors};
+    for (operators::Diagnostic& one : errors.all) {
+      const auto own = user_place(options_, capture, directory(), one.place);
+      errors.are_captured = errors.are_captured || own;
+      errors.are_in_current = errors.are_in_current && one.place.file.ends_with("/current.json");
+      one.message = with_user_places(options_, capture, directory(), std::move(one.message));
+      one.place = own.value_or(one.place);
     }
-    return is_captured ? errors : PlannerErrors();
+    return errors;
   }
 
   Result<int> present_one(Capture& capture) {
+    for (const plan::Warning& one : capture.findings)
+      capture.assume(one.code, "this does no harm: " + one.text);
     Status ready = complete(capture);
     if (ready) ready = write_input(capture, Surroundings::Extent::Whole);
     if (!ready) return fail(ready.error());
@@ -307,8 +354,9 @@ class PluginRun {
     if (options_.format != cli::PlanFormat::Text)
       format = {fmt::format("--format={}", cli::word_of(options_.format))};
     streams_.hold();
-    const int status = run_planner(capture, format, streams_);
-    if (status == cli::kFailed) return report_errors(capture);
+    const operators::Results results = run_planner(capture, format, streams_);
+    const int status = results.status;
+    if (status == cli::kFailed) return report_errors(capture, errors_in(capture, results));
     streams_.release();
     if (capture.is_touched || status == cli::kDone ||
         (status == cli::kWrongUsage && !options_.detailed_exit_code))
@@ -320,23 +368,17 @@ class PluginRun {
   }
 
   /// Replaces the held output of a planner that has failed, if it points into the captured files.
-  Result<int> report_errors(const Capture& capture) {
-    cli::Streams held;
-    held.hold();
-    run_planner(capture, {"--json"}, held);
-    const std::string json = held.take();
-    const auto errors = errors_in(capture, json).all;
+  Result<int> report_errors(const Capture& capture, const PlannerErrors& errors) {
     const bool is_comment =
         options_.format == cli::PlanFormat::Markdown && options_.command == "plan";
-    if (!errors.empty() || is_comment) streams_.forget();
+    if (errors.are_captured || is_comment) streams_.forget();
     streams_.release();
-    const Words lines = operators::lines_of(errors);
-    if (is_comment)
-      return fail(errors.empty() ? plan_row(capture, json, cli::kFailed, false).summary
-                                 : join(lines, " "));
+    const Words lines = operators::lines_of(errors.all);
+    if (is_comment) return fail(join(lines, " "));
+    if (!errors.are_captured) return cli::kFailed;
     for (const std::string& line : lines) streams_.err(fmt::format("{}: {}\n", kTool, line));
-    if (options_.is_json && !errors.empty()) {
-      const auto listed = mapped(errors, [](const operators::Diagnostic& one) {
+    if (options_.is_json) {
+      const auto listed = mapped(errors.all, [](const operators::Diagnostic& one) {
         return report::ListedError{one.code, one.path, one.message, one.place};
       });
       streams_.out(report::errors_to_json(join(lines, "\n"), listed,
@@ -370,63 +412,43 @@ class PluginRun {
   /// The directory must still hold the input of `plan`.
   void look_past_block(const Capture& capture, plan::Plan& plan) const {
     constexpr int kMostBlocks = 5;
-    Words words{"--json", "--allow-unsafe"};
+    Words words{"--allow-unsafe"};
     for (int passed = 0; passed < kMostBlocks; ++passed) {
-      cli::Streams held;
-      held.hold();
-      run_planner(capture, words, held);
-      const auto continued = report::plan_from_json(held.take(), "");
-      if (!continued) return;
-      add_later_dangers(continued->plan, plan);
-      if (passed == 0) add_later_blocks(continued->plan, plan);
+      const auto continued = results_of(capture, words).plan;
+      if (!continued) break;
+      add_later_dangers(*continued, plan);
+      if (passed == 0) add_later_blocks(*continued, plan);
       // The rest of the edit runs once somebody has lifted the block, and no review sees it then.
-      const Words fix = smallest_fix(continued->plan);
+      const Words fix = smallest_fix(*continued);
       if (fix.empty()) return;
       for (const std::string& assignment : fix) words.push_back("--set=" + assignment);
     }
+    plan.assumptions.push_back({"A-BEHIND-BLOCK", "the steps behind the block are safe"});
   }
 
   Row planned_row(const Capture& capture, Surroundings::Extent extent) {
     if (Status written = write_input(capture, extent); !written)
       return error_row(capture, to_string(written.error()));
-    // The planner writes to a file, and the overview is then fitted to the terminal again.
-    const ScopedWidth for_file(-1);
-    // The row repeats what the planner would print on standard error.
-    cli::Streams held;
-    held.hold();
-    const bool is_analysis = options_.command == "analyze";
-    // With --output, the planner prints a report even if it is told to be quiet. Only the planner
-    // knows whether a plan without steps needs attention. If not, it is quiet.
-    const int status = run_planner(
-        capture,
-        is_analysis ? Words{"--json", "--output=" + scratch_file_}
-                    : Words{"--json", "--quiet-if-nothing", "--save-plan=" + scratch_file_},
-        held);
-    const std::string printed = held.take();
-    if (const auto errors = status == cli::kFailed ? errors_in(capture, printed) : PlannerErrors();
-        !errors.all.empty()) {
-      const std::string text = join(operators::lines_of(errors.all), " ");
-      // The change that repairs an invalid manifest must be able to pass.
-      if (options_.is_offline && errors.are_in_current && capture.is_touched &&
-          !is_invalid_alone(capture))
-        return unplanned_row(
-            options_, capture,
-            {Rank::Unchecked, "Not compared: the base revision is invalid at " + text});
-      return error_row(capture, text);
-    }
-    if (is_analysis) return analysis_row(options_, capture, printed);
-    const bool is_quiet = printed.empty() && status == cli::kDone;
-    return plan_row(capture, is_quiet ? read_file(scratch_file_).value_or("") : printed, status,
-                    is_quiet);
+    operators::Results results = results_of(capture);
+    if (results.health) return analysis_row(options_, capture, *results.health);
+    if (results.plan) return plan_row(options_, capture, std::move(*results.plan), results);
+    const PlannerErrors errors = errors_in(capture, results);
+    if (errors.all.empty()) return error_row(capture, "the planner gave no result");
+    const std::string text = join(operators::lines_of(errors.all), " ");
+    // The change that repairs an invalid manifest must be able to pass.
+    if (options_.is_offline && errors.are_in_current && capture.is_touched &&
+        !is_invalid_alone(capture))
+      return unplanned_row(
+          options_, capture,
+          {Rank::Unchecked, "Not compared: the base revision is invalid at " + text});
+    return error_row(capture, text);
   }
 
   /// Whether the planner also rejects the manifests as those of a new cluster.
   bool is_invalid_alone(Capture capture) {
     capture.index.current.clear();
-    cli::Streams held;
-    held.hold();
     return !write_input(capture, Surroundings::Extent::Whole) ||
-           run_planner(capture, {}, held) == cli::kFailed;
+           results_of(capture).status == cli::kFailed;
   }
 
   const Options& options_;
@@ -435,6 +457,7 @@ class PluginRun {
   std::string scratch_file_;
   Client client_;
   cli::Streams& streams_;
+  repo::Reading reading_;
   std::vector<Capture> captures_;
   std::vector<Row> rows_;
   Surroundings surroundings_;

@@ -67,6 +67,24 @@ class Clusters(ReadOnlyTest):
         self.assertIn("clusters", self.document.get("tables", {}), done.stderr)
         return [done.returncode, *(f"{row['namespace']} {row['cluster']} {row['verdict']}" for row in self.document["tables"]["clusters"])]
 
+    def test_status_adds_the_progress(self):
+        grown = tidb("shop", tikv=4) | {"status": {"tikv": {"statefulSet": {"replicas": 3}}}}
+        self.serve(tidbclusters=[tidb("cart"), grown], pods=pods_of("cart") + pods_of("shop"))
+        self.assertEqual(self.rows("analyze"), self.rows("status"))
+        summaries = {row["cluster"]: row["summary"] for row in self.document["tables"]["clusters"]}
+        self.assertEqual(["tikv 3/4" in text for text in (summaries["tc/shop"], self.plugin("status", "shop").stdout, summaries["tc/cart"])],
+                         [True, True, False], summaries)
+
+    def test_connection_flags_reach_every_call(self):
+        flags = ["--server=https://api.example.invalid", "--token=private", "--insecure-skip-tls-verify"]
+        done = self.plugin("plan", "--json", *flags, manifests=[tidb("shop", tikv=4)])
+        calls = next(self.directory.rglob("calls")).read_text().splitlines()
+        self.assertEqual(({" ".join(flags) in call for call in calls}, "private" in done.stdout + done.stderr), ({True}, False))
+
+    def test_rename_of_the_only_cluster_of_a_deployer(self):
+        self.serve(tidbclusters=[tidb("shop", **FLUX)])
+        self.assertEqual(self.rows("plan", "-A", "--fail-on=danger", manifests=[tidb("cart")])[:2], [3, "db tc/shop may-be-deleted"])
+
     def test_worst_row_decides(self):
         self.assertEqual(self.rows("plan", manifests=[tidb("cart"), tidb("shop", tikv=2)]), [3, "db tc/shop blocked", "db tc/cart unchanged"])
         grown = [tidb("cart"), tidb("shop", tikv=4)]
@@ -137,7 +155,7 @@ class Clusters(ReadOnlyTest):
             self.serve(tidbclusters=[tidb("cart", **marks), tidb("shop")])
             own, unrelated = ({"apiVersion": version, "kind": kind, "metadata": {"name": name, "namespace": "flux"}} for name in "ab")
             self.assertEqual(self.rows("plan", "-A", "--fail-on", "unchecked", manifests=[tidb("shop"), own])[:2], [3, "db tc/cart unchecked"])
-            self.assertEqual(self.rows("plan", "-A", manifests=[tidb("shop"), unrelated]), [0, "db tc/shop unchanged"])
+            self.assertEqual(self.rows("plan", "-A", manifests=[tidb("shop"), unrelated]), [0, "db tc/cart unchecked", "db tc/shop unchanged"])
             self.assertEqual(self.rows("plan", "-A", manifests=[tidb("shop"), tidb("cart"), own]), [0, "db tc/cart unchanged", "db tc/shop unchanged"])
 
     def test_helm_release_that_helm_wrote_last(self):
@@ -244,7 +262,7 @@ class Clusters(ReadOnlyTest):
         nodes = [resource("Node", f"n{i}", labels={"topology.kubernetes.io/zone": zone}) for i, zone in enumerate("abbcd")]
         self.serve(tidbclusters=[tidb("cart"), tidb("shop", "qa")], nodes=nodes, pods=pods_of("cart", first_node=1) + pods_of("shop", "qa"))
         self.assertEqual(self.rows("drain", "--zone", "b"), [3, "db tc/cart blocked", "qa tc/shop blocked"])
-        self.assertIn("Drain zone a for shop", self.plugin("drain", "--zone", "a").stdout)
+        self.assertIn("Drain zone a temporarily for shop", self.plugin("drain", "--zone", "a").stdout)
         self.assertEqual(self.rows("drain", "--zone", "d"), [0])
         self.assertEqual(self.rows("drain", "--zone", "x"), [1, "db tc/cart error", "qa tc/shop error"])
 

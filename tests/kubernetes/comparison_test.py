@@ -67,7 +67,7 @@ class Comparison(ReadOnlyTest):
         self.assertEqual(self.offline(ledger, ledger[1:]), [3, "cluster/ledger deleted"])
         self.assertEqual(self.offline(ledger, [*ledger[:2], ledger[3]]), [3, "cluster/ledger blocked"])
         self.assertEqual(self.offline([tidb("shop")], [tidb("shop", "qa")]), [3, "tc/shop deleted", "tc/shop no-danger"])
-        self.assertEqual(self.offline([], []), [0])
+        self.assertEqual(self.offline([], []), [0, "- unchecked"])
 
     def test_removed_parts_that_the_planner_would_leave_alone(self):
         ledger = example("tidb-v2.yaml")
@@ -101,8 +101,17 @@ class Comparison(ReadOnlyTest):
             (self.directory / revision / "db").mkdir(parents=True)
         self.write("old/db/shop.yaml", [tidb("shop")])
         words = ("kubectl-ballast", "plan", "-f", "new", "--previous", "old", "--offline")
-        self.assertRegex(self.run_tool(*words, cwd=self.directory).stdout, "unchecked .*old/db.*-R")
+        self.assertRegex(self.run_tool(*words, cwd=self.directory).stdout, "open check .*old/db.*-R")
         self.assertIn("deleted", self.run_tool(*words, "-R", cwd=self.directory).stdout)
+
+    def test_one_of_two_equal_clusters_is_removed(self):
+        for words in (["--offline"], []):
+            self.assertEqual(self.compare([tidb("shop"), tidb("shop", tikv=4)], [tidb("shop")], *words), [3, "tc/shop may-be-deleted"])
+        for directory in ("old/prod", "old/qa", "new/qa"):
+            (self.directory / directory).mkdir(parents=True)
+            self.write(f"{directory}/db.yaml", [tidb("shop")])
+        done = self.run_tool("kubectl-ballast", "plan", "-R", "-f", "new", "--previous", "old", "-A", "--no-exec", "--fail-on=danger", cwd=self.directory)
+        self.assertEqual(done.returncode, 3, done.stdout)
 
     def test_premise_passes_no_check(self):
         self.offline([tidb("shop")], [edited(tidb("shop"), "spec.version", "v8.5.3")])
@@ -298,11 +307,11 @@ class Comparison(ReadOnlyTest):
     def test_deployers(self):
         flux = resource("Kustomization", "a", "flux", "kustomize.toolkit.fluxcd.io/v1", spec={"path": "a"})
         moved = edited(flux, "spec.path", "b")
-        for head, label, status in (([flux], "-", 0), ([moved], "Kustomization/a", 3), ([], "Kustomization/a", 3)):
+        for head, label, status in (([flux], "-", 3), ([moved], "Kustomization/a", 3), ([], "Kustomization/a", 3)):
             self.assertEqual(self.offline([flux], head, "--fail-on=unchecked"), [status, f"{label} unchecked"])
         self.serve(tidbclusters=[tidb("cart", **FLUX), tidb("shop", **ARGO)])
         self.assertEqual(self.compare([flux], []), [3, "tc/cart may-be-deleted"])
-        for name, rows in (("a", ["tc/shop unchecked"]), ("{{path.basename}}", ["tc/shop unchecked"]), ("web-{{name}}", [])):
+        for name, rows in (("a", ["tc/shop unchecked"]), ("{{path.basename}}", ["tc/shop unchecked"]), ("web-{{name}}", ["- unchecked"])):
             self.assertEqual(self.compare([], [application(kind="ApplicationSet", name=name)]), [0, *rows])
         self.compare(None, [tidb("cart"), edited(flux, "spec.patches", [{"patch": "x"}])])
         self.assertIn("spec.patches", assumptions(self.rows[0]["document"])["A-SYNC-OPTION"])

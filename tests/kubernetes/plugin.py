@@ -169,21 +169,21 @@ def test_read_only_account(server, directory):
     def run_job(*manifests):
         (overlay / "all.yaml").write_text(SECRET + "---\n".join(manifests))
         done = server.run("kubectl", "ballast", "plan", "-k", overlay, "-A", "--fail-on=danger", "-o", "markdown", "--summary", "--context=limited")
-        rows = re.findall(r"^\| db \| (\S+) \| (\S+) \|", done.stdout, re.MULTILINE)
+        rows = re.findall(r"^\| db \| (\S+) \| ([^|]+) \|", done.stdout, re.MULTILINE)
         return [done.returncode, *map(" ".join, rows)]
 
     shrunk, broken = (json.dumps(one | {"spec": one["spec"] | {"tikv": one["spec"]["tikv"] | {"replicas": count}}}) + "\n"
                       for one in documents(shop) for count in (2, "many"))
-    for manifest, status, verdict in ((GROWN, 0, "unchecked"), (shrunk, 3, "blocked"), (broken, 1, "error")):
+    for manifest, status, verdict in ((GROWN, 0, "needs review: open check"), (shrunk, 3, "blocked"), (broken, 1, "error")):
         result = run_job(manifest, orders)
-        assert result == [status, f"tc/shop {verdict}", "fdb/orders unchanged"], result
+        assert result == [status, f"tc/shop {verdict}", "fdb/orders no changes"], result
     live = [resource("TidbCluster", "shop", NAMESPACE, "pingcap.com/v1alpha1"),
             resource("FoundationDBCluster", "orders", NAMESPACE, "apps.foundationdb.org/v1beta2")]
     try:
         for cluster in live:
             server.patch(cluster, {"metadata": {"annotations": {"argocd.argoproj.io/tracking-id": "prod:x"}}})
         result = run_job(shop)
-        assert result == [3, "fdb/orders may-be-deleted", "tc/shop unchanged"], result
+        assert result == [3, "fdb/orders not safe: may be deleted", "tc/shop no changes"], result
     finally:
         for cluster in live:
             server.patch(cluster, {"metadata": {"annotations": {"argocd.argoproj.io/tracking-id": None}}})

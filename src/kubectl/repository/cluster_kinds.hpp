@@ -5,11 +5,15 @@
 #include <array>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/tree.hpp"
 
 namespace ballast::kubectl {
+
+using Words = std::vector<std::string>;
+using Objects = std::vector<doc::Tree>;
 
 enum class Operator { Fdb, TidbV1, TidbV2 };
 
@@ -31,6 +35,10 @@ inline constexpr std::array<ClusterKind, 3> kClusterKinds{
       "v1beta2"},
      {Operator::TidbV1, "TidbCluster", "pingcap.com", "tidbclusters", "tc", "v1alpha1"},
      {Operator::TidbV2, "Cluster", "core.pingcap.com", "clusters", "cluster", "v1alpha1"}}};
+
+inline constexpr auto kGroupKinds = std::to_array<std::string_view>(
+    {"PDGroup", "SchedulerGroup", "SchedulingGroup", "TSOGroup", "TiCDCGroup", "TiDBGroup",
+     "TiFlashGroup", "TiKVGroup", "TiProxyGroup"});
 
 inline std::string object_name(const doc::Tree& object) {
   return text_at(object, {"metadata", "name"});

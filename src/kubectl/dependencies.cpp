@@ -1,0 +1,493 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "kubectl/dependencies.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/kube/pod_rules.hpp"
+#include "core/notations.hpp"
+#include "core/strings.hpp"
+#include "kubectl/repository/signs.hpp"
+#include "operators/rules/pods.hpp"
+#include "tidb/model/spec.hpp"
+
+namespace ballast::kubectl {
+namespace {
+
+using repo::Document;
+using repo::has_any;
+using repo::has_text;
+using repo::is_one_of;
+using repo::may_be_equal;
+
+/// An operator's Deployment, or the chart or the remote base that installs it.
+struct Installation {
+  const Document* document;
+  bool is_for_fdb;
+  std::string version;
+  std::string name_space{};  ///< the only one that it watches; empty for all
+  std::string selector{};    ///< for the labels of the clusters, as in "a=b,c!=d"
+  bool is_stopped = false;
+
+  [[nodiscard]] bool watches(const Manifest& database) const {
+    const Operator owner = cluster_kind(database.object)->owner;
+    const auto release = tidb::parse_release(version.substr(0, version.find('-')));
+    const auto holds = [&](std::string_view term) {
+      const std::string value =
+          object_label(database.object, trimmed(term.substr(0, term.find_first_of("!="))));
+      return !has_text(term, "=") ||
+             (value == trimmed(term.substr(term.rfind('=') + 1))) != has_text(term, "!=");
+    };
+    return is_for_fdb == (owner == Operator::Fdb) &&
+           (is_for_fdb || !release || (release->front() >= 2) == (owner == Operator::TidbV2)) &&
+           may_be_equal(name_space, database.name_space) &&
+           std::ranges::all_of(split(selector, ','), holds);
+  }
+};
+
+std::string tag_of(const std::string& image) {
+  return std::string(split_image_name(image).tag.value_or(""));
+}
+
+std::string flag_value(const Words& arguments, const std::string& name) {
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    const std::string_view word = trimmed(arguments[i], "-");
+    if (word.starts_with(name + "=")) return std::string(word.substr(name.size() + 1));
+    if (word == name && i + 1 < arguments.size()) return arguments[i + 1];
+  }
+  return "";
+}
+
+std::optional<Installation> deployed_operator(const Document& document) {
+  const doc::Tree& object = document.object;
+  for (const doc::Tree& container :
+       doc::items_of(object.at({"spec", "template", "spec", "containers"}))) {
+    const std::string image = text_at(container, {"image"});
+    Words arguments = mapped(doc::items_of(container.find("command")), &doc::Tree::text);
+    // The image of TiDB Operator has other programs too.
+    if (!repo::names_operator(image) ||
+        (!arguments.empty() &&
+         has_any(arguments.front(), "tidb-scheduler tidb-discovery admission-webhook")))
+      continue;
+    append_all(arguments, mapped(doc::items_of(container.find("args")), &doc::Tree::text));
+    const bool is_for_fdb = !has_text(image, "tidb-operator");
+    Installation found{&document,
+                       is_for_fdb,
+                       tag_of(image),
+                       flag_value(arguments, "watch-namespace"),
+                       flag_value(arguments, is_for_fdb ? "label-selector" : "selector"),
+                       doc::value_at(object, {"spec", "replicas"}).as_int() == 0};
+    if (flag_value(arguments, "cluster-scoped") == "false")
+      found.name_space = object_namespace(object);
+    for (const doc::Tree& variable : doc::items_of(container.find("env"))) {
+      if (text_at(variable, {"name"}) == "WATCH_NAMESPACE" && found.name_space.empty())
+        found.name_space = variable.find("valueFrom") != nullptr ? object_namespace(object)
+                                                                 : text_at(variable, {"value"});
+    }
+    return found;
+  }
+  return std::nullopt;
+}
+
+/// The operators' own charts are known well enough to be read without a download.
+std::optional<Installation> installation_in(const Document& document) {
+  const auto remote = repo::Remote::from_object(document.object);
+  if (!remote) return deployed_operator(document);
+  if (!repo::names_operator(remote->address) || has_any(remote->address, "crd rbac"))
+    return std::nullopt;
+  const doc::Tree& values = remote->values;
+  Installation found{&document, !has_text(remote->address, "tidb-operator"), remote->version};
+  // The version of FoundationDB's chart is not that of its operator.
+  if (found.is_for_fdb && found.version.starts_with("0.")) found.version.clear();
+  const std::string tag = text_at(values, {"image", "tag"}) +
+                          text_at(values, {"operator", "image", "tag"}) +
+                          tag_of(text_at(values, {"operatorImage"}));
+  if (!tag.empty()) found.version = tag;
+  if (remote->is_chart &&
+      (found.is_for_fdb ? !doc::is_true(values.at({"globalMode", "enabled"}))
+                        : doc::value_at(values, {"clusterScoped"}).as_bool() == false))
+    found.name_space = remote->name_space;
+  const doc::Tree& manager =
+      found.is_for_fdb ? values : doc::value_at(values, {"controllerManager"});
+  found.selector = joined(doc::items_of(manager.find("selector")), ",", &doc::Tree::text);
+  found.is_stopped = doc::value_at(manager, {"replicas"}).as_int() == 0 ||
+                     doc::value_at(manager, {"create"}).as_bool() == false;
+  return found;
+}
+
+/// An object belongs to the environment of the nearest database with that name.
+bool is_visible(const repo::Documents& revision, const Document& object, const Document& database) {
+  const int own = closeness(object.origin, database.origin);
+  return own >= 0 && std::ranges::none_of(revision, [&](const Document& other) {
+           return other.origin.root != database.origin.root && !other.text.empty() &&
+                  repo::identity_of(other.object) == repo::identity_of(database.object) &&
+                  closeness(object.origin, other.origin) > own;
+         });
+}
+
+/// The nearest operator that watches the database, and whose document `counts`.
+template <class Predicate>
+std::optional<Installation> operator_of(const repo::Documents& revision, const Manifest& database,
+                                        Predicate counts) {
+  std::optional<Installation> best;
+  const auto rank = [&](const Installation& one) {
+    return std::pair(closeness(one.document->origin, database.origin), !one.is_stopped);
+  };
+  for (const Document& document : revision) {
+    const auto found = installation_in(document);
+    if (found && found->watches(database) && rank(*found).first >= 0 && counts(document) &&
+        (!best || rank(*found) > rank(*best)))
+      best = found;
+  }
+  return best;
+}
+
+/// The Secrets that TiDB Operator finds by their names alone.
+void add_tls_secrets(const std::vector<Manifest>& manifests, const std::string& cluster,
+                     Words& used) {
+  const bool has_tls = std::ranges::any_of(manifests, [](const Manifest& one) {
+    return doc::is_true(one.object.at({"spec", "tlsCluster", "enabled"}));
+  });
+  if (has_tls) used.push_back(fmt::format("Secret/{}-cluster-client-secret", cluster));
+  for (const Manifest& one : manifests) {
+    const std::string prefix = "Secret/" + object_name(one.object);
+    const doc::Tree& spec = doc::value_at(one.object, {"spec"});
+    for (const char* component : {"pd", "tikv", "tidb", "tiflash", "ticdc", "tiproxy", "pump"}) {
+      if (has_tls &&
+          (spec.find(component) != nullptr ||
+           lower_case(text_at(one.object, {"kind"})) == std::string(component) + "group"))
+        used.push_back(fmt::format("{}-{}-cluster-secret", prefix, component));
+    }
+    if (doc::is_true(spec.at({"tidb", "tlsClient", "enabled"})) ||
+        doc::is_true(spec.at({"template", "spec", "security", "tls", "mysql", "enabled"})))
+      append_all(used, Words{prefix + "-tidb-server-secret", prefix + "-tidb-client-secret"});
+  }
+}
+
+/// The fields that name an object, apart from those without which any pod does not start.
+constexpr auto kNamingFields = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"*.storageClassName", "StorageClass"},
+    {"*.imagePullSecrets[*].name", "Secret"},
+    {"*SecretName", "Secret"},
+    {"*SecretNames[*]", "Secret"},
+    {"*ConfigMapName", "ConfigMap"},
+    {"*.bootstrapSQL.name", "ConfigMap"},
+});
+
+/// As KIND/NAME.
+Words used_objects(const Capture& capture) {
+  Words used;
+  for (const Manifest& one : capture.manifests) {
+    const doc::Tree& spec = doc::value_at(one.object, {"spec"});
+    for (const auto& [kind, name] : operators::referenced_objects(spec))
+      used.push_back(fmt::format("{}/{}", kind == "PVC" ? "PersistentVolumeClaim" : kind, name));
+    doc::each_leaf(spec, "spec", false, [&](const std::string& path, const doc::Tree& leaf) {
+      for (const auto& [pattern, kind] : kNamingFields) {
+        if (matches_glob(pattern, path)) used.push_back(fmt::format("{}/{}", kind, leaf.text()));
+      }
+    });
+  }
+  add_tls_secrets(capture.manifests, capture.index.name, used);
+  return used;
+}
+
+void add_written_labels(const doc::Tree& node, std::multimap<std::string, std::string>& labels) {
+  for (const auto& [key, value] : node.entries()) {
+    if (key == "affinity") continue;
+    if (is_one_of(key, "labels matchLabels")) {
+      for (const auto& [name, text] : value.entries()) labels.emplace(name, text.text());
+    }
+    add_written_labels(value, labels);
+  }
+}
+
+/// Whether each requirement holds for some pod of the cluster.
+bool may_select(const kube::Selector& selector, const Capture& capture) {
+  std::multimap<std::string, std::string> labels;
+  const auto add = [&](std::string_view keys, std::string_view values) {
+    for (const std::string_view key : split(keys, ' ')) {
+      for (const std::string_view value : split(values, ' ')) labels.emplace(key, value);
+    }
+  };
+  for (const Manifest& one : capture.manifests) {
+    add_written_labels(doc::value_at(one.object, {"spec"}), labels);
+    add(capture.kind->owner == Operator::Fdb
+            ? "foundationdb.org/fdb-cluster-name fdb-cluster-name"
+            : "app.kubernetes.io/instance pingcap.com/cluster pingcap.com/group",
+        object_name(one.object));
+  }
+  if (capture.kind->owner == Operator::Fdb) {
+    add("foundationdb.org/fdb-process-class fdb-process-class",
+        "storage log transaction stateless coordinator cluster_controller proxy commit_proxy "
+        "grv_proxy");
+  } else {
+    add("app.kubernetes.io/name", "tidb-cluster");
+    add("app.kubernetes.io/managed-by pingcap.com/managed-by", "tidb-operator");
+    add("app.kubernetes.io/component pingcap.com/component",
+        "pd tikv tidb tiflash ticdc tiproxy discovery tso scheduling");
+  }
+  return std::ranges::all_of(selector, [&](const kube::Requirement& one) {
+    const auto [first, last] = labels.equal_range(one.key);
+    return first == last ? kube::selects({one}, {})
+                         : std::any_of(first, last, [&](const auto& label) {
+                             return kube::selects({one}, {label});
+                           });
+  });
+}
+
+std::optional<kube::Selector> pod_selector(const std::string& kind, const doc::Tree& spec) {
+  if (kind == "NetworkPolicy")
+    return kube::read_selector(spec.find("podSelector")).value_or(kube::Selector());
+  if (kind == "CiliumNetworkPolicy") return kube::read_selector(spec.find("endpointSelector"));
+  if (kind == "PodDisruptionBudget") return kube::read_selector(spec.find("selector"));
+  if (kind != "Service" || doc::entries_of(spec.find("selector")).empty()) return std::nullopt;
+  const doc::Tree selector = doc::Tree::map({{"matchLabels", *spec.find("selector")}});
+  return kube::read_selector(&selector);
+}
+
+/// Each is KIND/NAMESPACE/NAME, or KIND/NAME if its namespace is not known.
+bool is_same_deployer(const std::string& a, const std::string& b) {
+  const auto adds_namespace = [](std::string without, const std::string& with) {
+    return has_text(without, "/") && matches_glob(without.insert(without.find('/'), "/*"), with);
+  };
+  return a == b || adds_namespace(a, b) || adds_namespace(b, a);
+}
+
+class DependencyCheck {
+ public:
+  DependencyCheck(const Options& options, const repo::Reading& reading, Capture& capture)
+      : options_(options),
+        reading_(reading),
+        capture_(capture),
+        before_(capture.base.front()),
+        after_(capture.manifests.front()) {}
+
+  void run() {
+    check_operator();
+    check_objects();
+    for (const Manifest& old : capture_.base) {
+      const auto is_same = [&](const Manifest& one) {
+        return qualified_name(one.object) == qualified_name(old.object);
+      };
+      if (const Manifest* now = find_where(capture_.manifests, is_same))
+        check_origin(old, now->origin);
+    }
+    if (!related_.empty())
+      add("W-RELATED-CHANGE", plan::Severity::Warning,
+          fmt::format("The change {}.", listed(related_)));
+  }
+
+ private:
+  void add(std::string code, plan::Severity severity, std::string text) {
+    capture_.findings.push_back({std::move(code), severity, std::move(text), {}, {}});
+    capture_.is_touched = true;
+  }
+
+  static std::string label_of(const Document& one) {
+    return repo::Remote::from_object(one.object) ? object_name(one.object)
+                                                 : qualified_name(one.object);
+  }
+
+  void check_operator() {
+    const repo::Documents& base = reading_.base.documents;
+    const auto old = operator_of(
+        base, before_, [&](const Document& one) { return is_visible(base, one, before_); });
+    const auto now = operator_of(reading_.head.documents, after_, [&](const Document& one) {
+      const bool is_near = is_visible(reading_.head.documents, one, after_);
+      if (!old) return is_near;
+      const bool is_new_there = std::ranges::none_of(base, [&](const Document& other) {
+        return other.origin.root == one.origin.root && label_of(other) == label_of(one);
+      });
+      // An operator that has always been in another directory serves another environment.
+      return one.origin.root == old->document->origin.root ||
+             (is_new_there && (is_near || label_of(one) == label_of(*old->document)));
+    });
+    if (old && !now) {
+      const auto* change = find_by(reading_.changes, old->document, &repo::ObjectChange::before);
+      return add("U-OPERATOR-LOST", plan::Severity::Danger,
+                 fmt::format("The change {} the operator {}. Afterwards, nothing applies edits to "
+                             "this cluster or replaces its failed pods.",
+                             change != nullptr && change->after == nullptr
+                                 ? "removes"
+                                 : "takes this cluster out of the scope of",
+                             label_of(*old->document)));
+    }
+    if (!now) return;
+    if (!old) return related_.push_back("hands it to the operator " + label_of(*now->document));
+    if (now->is_stopped && !old->is_stopped)
+      return add(
+          "W-OPERATOR-STOPPED", plan::Severity::Warning,
+          "The change scales the operator to 0, so nothing applies edits or replaces failed pods.");
+    const bool is_planned = tell_planner(*old, *now);
+    // The rest of the operator's manifest is compared as if it had the old version.
+    const auto text_of = [&](const Installation& one) {
+      const std::string text =
+          doc::emit_json(doc::canonical(repo::without_chart_labels(one.document->object), {}));
+      return is_planned ? repo::replaced_all(text, one.version, "") : text;
+    };
+    if (text_of(*old) == text_of(*now)) return;
+    related_.push_back(fmt::format("edits its operator {}{}", label_of(*now->document),
+                                   is_planned || old->version == now->version
+                                       ? ""
+                                       : fmt::format(" ({} -> {})", old->version, now->version)));
+  }
+
+  /// Returns whether the plan covers both versions.
+  bool tell_planner(const Installation& old, const Installation& now) {
+    if (options_.is_offline && now.is_for_fdb &&
+        text_at(now.document->object, {"kind"}) == "Deployment")
+      capture_.add_file(capture_.index.kube, "operator.json", doc::emit_json(now.document->object));
+    const auto is_given = [](const std::string& flag) {
+      return flag.starts_with("--operator-version");
+    };
+    if (!tidb::parse_release(old.version) || !tidb::parse_release(now.version) ||
+        std::ranges::any_of(options_.planner_flags, is_given))
+      return false;
+    // The running pods are better evidence of an operator that does not change.
+    if (options_.is_offline || old.version != now.version)
+      capture_.operator_versions = {old.version, now.version};
+    capture_.is_touched = capture_.is_touched || old.version != now.version;
+    return true;
+  }
+
+  enum class Tie : std::uint8_t { None, Related, Needed };
+
+  [[nodiscard]] Tie tie_to(const Document& document) const {
+    const doc::Tree& object = document.object;
+    const repo::Identity id = repo::identity_of(object);
+    const bool is_fdb = capture_.kind->owner == Operator::Fdb;
+    const std::string_view domain = is_fdb ? "foundationdb.org" : "pingcap.com";
+    const auto related_if = [](bool holds) { return holds ? Tie::Related : Tie::None; };
+    if (const auto remote = repo::Remote::from_object(object)) {
+      // The chart of a storage driver takes the names of its StorageClasses as values.
+      bool has_class = false;
+      doc::each_leaf(remote->values, "", false,
+                     [&](const std::string& path, const doc::Tree& leaf) {
+                       has_class = has_class || (matches_glob("*torageClass*.name", path) &&
+                                                 contains(used_, "StorageClass/" + leaf.text()));
+                     });
+      if (has_class) return Tie::Related;
+      if (installation_in(document) || !repo::names_operator(remote->address) ||
+          is_fdb == has_text(remote->address, "tidb-operator"))
+        return Tie::None;
+      return has_text(remote->address, "crd") && !has_any(remote->address, "backups restores")
+                 ? Tie::Needed
+                 : Tie::Related;
+    }
+    if (id.kind == "CustomResourceDefinition") return related_if(id.name.ends_with(domain));
+    if (id.kind == "Namespace") return related_if(id.name == after_.name_space);
+    if (id.kind.ends_with("Role")) return related_if(has_text(doc::emit_json(object), domain));
+    if (has_text(text_at(object, {"apiVersion"}), domain))
+      return related_if(!is_database(document) &&
+                        has_text(doc::emit_json(doc::value_at(object, {"spec"})),
+                                 "\"" + capture_.index.name + "\""));
+    const std::string name = id.kind + "/" + id.name;
+    if (contains(after_.origin.needs, name)) return Tie::Related;
+    if (!may_be_equal(id.name_space, after_.name_space)) return Tie::None;
+    const bool is_default_class =
+        object_annotation(object, "storageclass.kubernetes.io/is-default-class") == "true" &&
+        std::ranges::none_of(
+            used_, [](const std::string& one) { return one.starts_with("StorageClass/"); });
+    if (contains(used_, name) || is_default_class) return Tie::Needed;
+    const auto selector = pod_selector(id.kind, doc::value_at(object, {"spec"}));
+    return related_if(is_one_of(id.kind, "ResourceQuota LimitRange") ||
+                      (selector && may_select(*selector, capture_)));
+  }
+
+  void check_objects() {
+    used_ = used_objects(capture_);
+    Words removed;
+    for (const repo::ObjectChange& change : reading_.changes) {
+      const Tie tie = std::max(tie_to(change.latest()),
+                               change.before == nullptr ? Tie::None : tie_to(*change.before));
+      if (tie == Tie::None ||
+          !concerns(reading_, change, change.before == nullptr ? after_ : before_))
+        continue;
+      if (tie == Tie::Needed && change.after == nullptr) {
+        append_once(removed, label_of(*change.before));
+      } else {
+        append_once(related_, fmt::format("{} {}", change.verb(), label_of(change.latest())));
+      }
+    }
+    if (!removed.empty())
+      add("U-DEPENDENCY-REMOVED", plan::Severity::Danger,
+          fmt::format("The change removes {}, which this cluster uses.", listed(removed)));
+  }
+
+  void check_origin(const Manifest& manifest, const repo::Origin& now) {
+    const repo::Origin& old = manifest.origin;
+    if (old.is_given || now.is_given) return;
+    Words unread;
+    for (const auto* inputs : {&old.opaque, &now.opaque}) {
+      for (const auto& entry : *inputs) {
+        if (lookup(old.opaque, entry.first) != lookup(now.opaque, entry.first))
+          append_once(unread, entry.first);
+      }
+    }
+    if (!unread.empty() && !contains(capture_.findings, "U-NOT-READ", &plan::Warning::code))
+      add("U-NOT-READ", plan::Severity::Danger,
+          fmt::format("The change alters {}, and the effect on this cluster cannot be read.",
+                      listed(unread)));
+    const auto owner = [](const repo::Origin& one) {
+      return one.deployers.empty() ? "the directory " + (one.root.empty() ? "." : one.root)
+                                   : one.deployers.back();
+    };
+    const auto lost = std::ranges::find_if(old.deployers, [&](const std::string& one) {
+      return std::ranges::none_of(
+          now.deployers, [&](const std::string& other) { return is_same_deployer(one, other); });
+    });
+    const Tool tool = tool_of_deployer(owner(old).substr(0, owner(old).find('/')));
+    if (lost != old.deployers.end() && old.is_pruned &&
+        !is_protected_from_pruning(tool, manifest.object)) {
+      if (!contains(capture_.findings, "U-DEPLOYER-CHANGES", &plan::Warning::code))
+        add("U-DEPLOYER-CHANGES", plan::Severity::Danger,
+            fmt::format(
+                "The change takes this cluster away from {}, which can then delete it. {}", *lost,
+                now.deployers.empty()
+                    ? "No deployer of this repository has it afterwards."
+                    : "Make that deployer keep its objects first, in a change of its own."));
+    } else if (old.deployers.empty() ? owner(old) != owner(now)
+                                     : !is_same_deployer(owner(old), owner(now))) {
+      append_once(related_, fmt::format("moves it from {} to {}", owner(old), owner(now)));
+    }
+  }
+
+  const Options& options_;
+  const repo::Reading& reading_;
+  Capture& capture_;
+  const Manifest& before_;
+  const Manifest& after_;
+  Words used_;
+  Words related_;  ///< each completes "The change ..."
+};
+
+}  // namespace
+
+bool concerns(const repo::Reading& reading, const repo::ObjectChange& change,
+              const Document& database) {
+  const Document& object = change.before != nullptr ? *change.before : *change.after;
+  const repo::Identity id = repo::identity_of(object.object);
+  const int own = closeness(object.origin, database.origin);
+  const auto stands_in = [&](const Document& other) {
+    if (&other == change.after || !(repo::identity_of(other.object) == id)) return false;
+    const int theirs = closeness(other.origin, database.origin);
+    return theirs > own ||
+           (change.after == nullptr && other.origin.root == object.origin.root && theirs == own);
+  };
+  return is_visible((change.before != nullptr ? reading.base : reading.head).documents, object,
+                    database) &&
+         std::ranges::none_of(reading.head.documents, stands_in);
+}
+
+void add_dependencies(const Options& options, const repo::Reading& reading, Capture& capture) {
+  // A database that is created or deleted has nothing to lose by these changes.
+  if (!capture.base.empty() && !capture.manifests.empty())
+    DependencyCheck(options, reading, capture).run();
+}
+
+}  // namespace ballast::kubectl

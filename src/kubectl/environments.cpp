@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Sorts the documents of both revisions into the inputs that are planned, one for each environment.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cassert>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/doc/access.hpp"
+#include "kubectl/capture.hpp"
+#include "kubectl/origins.hpp"
+#include "kubectl/repository/checkout.hpp"
+
+namespace ballast::kubectl {
+namespace {
+
+/// The manifests of all databases with one kind, namespace and name, in the base and in the head.
+using Namesakes = std::array<std::vector<Manifest>, 2>;
+
+/// From the most general part of an origin to the most particular one.
+Words origin_parts(const repo::Origin& origin) {
+  Words parts =
+      mapped(split(origin.root, '/'), [](std::string_view one) { return std::string(one); });
+  if (!origin.destination.empty()) parts.push_back(origin.destination);
+  for (const std::string& one : origin.deployers)
+    parts.emplace_back(repo::name_of(one.substr(0, one.find(' '))));
+  if (origin.deployers.empty() && !origin.sources.empty() && !repo::is_chart(origin.sources.back()))
+    parts.emplace_back(repo::name_of(origin.sources.back()));
+  return parts;
+}
+
+std::string environment_of(const Manifest& manifest, std::size_t depth) {
+  Words parts = origin_parts(manifest.origin);
+  parts.resize(std::min(depth, parts.size()));
+  return join(parts, "/");
+}
+
+/// Whether a database that leaves one origin and appears at the other is deleted and created, as
+/// opposed to moved within the repository.
+bool are_apart(const repo::Origin& a, const repo::Origin& b) {
+  if (a.deployers.empty() != b.deployers.empty()) return false;
+  return a.destination != b.destination || (a.root != b.root && a.is_lasting && b.is_lasting);
+}
+
+/// How many parts of their origins tell the namesakes apart.
+std::size_t telling_depth(const Namesakes& both) {
+  std::size_t depth = 0;
+  for (std::size_t first = 0; first < 2; ++first) {
+    for (std::size_t second = first; second < 2; ++second) {
+      for (const Manifest& a : both.at(first)) {
+        for (const Manifest& b : both.at(second)) {
+          if (qualified_name(a.object) != qualified_name(b.object) ||
+              (first != second && !are_apart(a.origin, b.origin)))
+            continue;
+          const Words ours = origin_parts(a.origin);
+          const Words theirs = origin_parts(b.origin);
+          if (ours != theirs)
+            depth = std::max(depth, static_cast<std::size_t>(
+                                        std::ranges::mismatch(ours, theirs).in1 - ours.begin()) +
+                                        1);
+        }
+      }
+    }
+  }
+  return depth;
+}
+
+/// The environment of the head to which a manifest of the base belongs. It differs from its own if
+/// the change has moved the directory.
+std::string later_environment(const Manifest& old, const Namesakes& both, std::size_t depth) {
+  const auto name_of = [&](const Manifest& one) { return environment_of(one, depth); };
+  const auto is_move = [&](const Manifest& from, const Manifest& to) {
+    return !contains(both[1], name_of(from), name_of) && !contains(both[0], name_of(to), name_of) &&
+           !are_apart(from.origin, to.origin) &&
+           (repo::name_of(from.origin.root) == repo::name_of(to.origin.root) ||
+            from.object == to.object);
+  };
+  // The better match wins, and two databases must not become one.
+  const auto fit = [&](const Manifest& from, const Manifest& to) {
+    return !is_move(from, to)                                                 ? 0
+           : repo::name_of(from.origin.root) == repo::name_of(to.origin.root) ? 2
+                                                                              : 1;
+  };
+  const Manifest* found = find_where(both[1], [&](const Manifest& now) {
+    const int own = fit(old, now);
+    return own > 0 && std::ranges::none_of(both[0], [&](const Manifest& other) {
+             return name_of(other) != name_of(old) && fit(other, now) >= own;
+           });
+  });
+  return name_of(found != nullptr ? *found : old);
+}
+
+/// A field whose variable has no known value gets a typical one, so that the rest can be planned.
+void fill_variables(doc::Tree& node, Manifest& manifest) {
+  static constexpr auto kTypical =
+      std::to_array<std::pair<std::string_view, std::string_view>>({{"storage", "100Gi"},
+                                                                    {"storageSize", "100Gi"},
+                                                                    {"memory", "16Gi"},
+                                                                    {"cpu", "4"},
+                                                                    {"replicas", "3"}});
+  for (std::size_t i = 0; node.is_list() && i < node.items().size(); ++i)
+    fill_variables(node.items()[i], manifest);
+  if (!node.is_map()) return;
+  for (auto& [key, value] : node.entries()) {
+    fill_variables(value, manifest);
+    const auto* row = find_by(kTypical, key, &decltype(kTypical)::value_type::first);
+    if (row == nullptr || !value.text().starts_with("${")) continue;
+    const std::string what = "the value of " + value.text();
+    append_once(manifest.origin.unfollowed, what);
+    manifest.origin.opaque[what] += key;
+    value = key == "replicas" ? doc::Tree::integer(std::string(row->second))
+                              : doc::Tree::string(std::string(row->second));
+    manifest.text = doc::emit_json(manifest.object) + "\n";
+  }
+}
+
+/// Returns the manifests of databases, and adds the other documents that matter to `rendering`.
+std::vector<Manifest> sort_documents(const repo::Documents& documents, UserCrds* crds,
+                                     Rendering& rendering) {
+  std::vector<Manifest> manifests;
+  for (const repo::Document& one : documents) {
+    const doc::Tree& object = one.object;
+    if (one.error) {
+      rendering.unreadable.push_back({*one.error, one.text});
+    } else if (auto error = identity_error(object)) {
+      error->place = source_place(object, one.source, error->place);
+      rendering.unreadable.push_back({std::move(*error), doc::emit_json(object),
+                                      object_namespace(object),
+                                      object_name(object).empty() ? "" : qualified_name(object)});
+    } else if (is_database(one)) {
+      Manifest& manifest = manifests.emplace_back(Manifest{one});
+      if (!one.origin.is_given) fill_variables(manifest.object, manifest);
+    } else if (auto deployer = one.is_followed ? std::nullopt : as_deployer(object)) {
+      rendering.deployers.push_back(std::move(*deployer));
+    } else if (crds != nullptr && operators::is_operator_crd(object)) {
+      if (const Status read = crds->add(object); !read)
+        rendering.unreadable.push_back({read.error(), doc::emit_json(object)});
+    }
+  }
+  return manifests;
+}
+
+/// A deployer that adopts a manifest without a namespace only states where it already runs.
+void adopt_namespaces(std::vector<Manifest>& base, const std::vector<Manifest>& head) {
+  for (Manifest& old : base) {
+    if (old.origin.is_given || !old.origin.deployers.empty() ||
+        !object_namespace(old.object).empty())
+      continue;
+    const auto adopted = filtered(head, [&](const Manifest& one) {
+      return qualified_name(one.object) == qualified_name(old.object);
+    });
+    if (adopted.size() == 1 && !adopted.front().origin.deployers.empty() &&
+        contains(adopted.front().origin.sources, old.origin.sources.back()))
+      doc::map_at(old.object, "metadata")
+          .set("namespace", doc::Tree::string(object_namespace(adopted.front().object)));
+  }
+}
+
+}  // namespace
+
+std::vector<Input> inputs_of(const Options& options, const repo::Reading& reading) {
+  const auto crds = std::make_shared<UserCrds>();
+  std::vector<Input> inputs{{&reading, crds}};
+  Namesakes all{sort_documents(reading.base.documents, nullptr, inputs.front().base),
+                sort_documents(reading.head.documents, crds.get(), inputs.front().head)};
+  adopt_namespaces(all[0], all[1]);
+  const auto id_of = [&](const Manifest& one) {
+    return cluster_of(one.object, object_namespace(one.object).empty()
+                                      ? options.name_space
+                                      : object_namespace(one.object));
+  };
+  std::map<ClusterId, Namesakes> clusters;
+  for (std::size_t side = 0; side < 2; ++side) {
+    for (const Manifest& one : all.at(side)) clusters[id_of(one)].at(side).push_back(one);
+  }
+  std::map<ClusterId, std::size_t> depths;
+  // A live cluster is one environment.
+  for (const auto& [id, both] : clusters) depths[id] = options.is_offline ? telling_depth(both) : 0;
+  const auto input_for = [&](const std::string& environment) -> Input& {
+    Input* known = find_by(inputs, environment, &Input::environment);
+    return known != nullptr ? *known : inputs.emplace_back(Input{&reading, crds, environment});
+  };
+  for (const Manifest& one : all[0])
+    input_for(later_environment(one, clusters[id_of(one)], depths[id_of(one)]))
+        .base.manifests.push_back(one);
+  for (const Manifest& one : all[1])
+    input_for(environment_of(one, depths[id_of(one)])).head.manifests.push_back(one);
+  assert(sum_of(inputs, [](const Input& one) { return one.base.manifests.size(); }) ==
+         all[0].size());
+  return inputs;
+}
+
+}  // namespace ballast::kubectl

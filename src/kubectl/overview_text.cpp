@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The output for several results, and the comment on a pull request.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <tuple>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/report/formats.hpp"
+#include "ballast/report/summary.hpp"
+#include "core/terminal_layout.hpp"
+#include "kubectl/acceptance.hpp"
+#include "kubectl/overview.hpp"
+#include "report/text.hpp"
+#include "report/verdict.hpp"
+
+namespace ballast::kubectl {
+namespace {
+
+using cli::PlanFormat;
+
+constexpr std::size_t kMostEntries = 20;
+
+doc::Tree parsed(const std::string& json) {
+  auto documents = doc::parse_json(json, "");
+  return documents && documents->size() == 1 ? std::move(documents->front()) : doc::Tree();
+}
+
+bool is_for_people(const Options& options) {
+  return options.format != PlanFormat::Json && options.format != PlanFormat::Brief;
+}
+
+std::string row_verdict(const Options& options, const Row& row, bool has_reason = true) {
+  const RankWords& words = kRankWords.at(static_cast<std::size_t>(row.rank));
+  const std::string_view label = !is_for_people(options) || options.command == "analyze"
+                                     ? words.word
+                                 : has_reason ? words.label
+                                              : words.label.substr(0, words.label.find(':'));
+  return fmt::format("{}{}", label,
+                     row.accepted.empty()                    ? ""
+                     : row.accepted.back() == kSchemaFinding ? " (schema accepted)"
+                     : row.unaccepted.empty()                ? " (accepted)"
+                                                             : " (partly accepted)");
+}
+
+/// A comparison has rows only for what needs a reader, unless a program reads it.
+bool is_shown(const Options& options, const Row& row) {
+  if (!is_for_people(options) || !options.compares() || options.style.verbose) return true;
+  return row.is_cluster ? row.rank != Rank::Unchanged : row.is_touched && row.is_change;
+}
+
+/// What the reader must know besides the rows.
+Words notes_on(const Options& options, const std::vector<Row>& rows, bool has_table) {
+  Words notes;
+  Words failing;
+  Words unread;
+  for (const Row& row : rows) {
+    const auto* premise = row.plan && row.is_touched && has_table
+                              ? find_by(row.plan->assumptions, kPremise, &plan::CodedText::code)
+                              : nullptr;
+    if (premise != nullptr) append_once(notes, fmt::format("Assumed: {}.", premise->text));
+    if (!row.is_cluster && !is_shown(options, row))
+      append_once(row.cluster == "-" ? notes : unread,
+                  row.cluster == "-" ? row.summary : row.cluster);
+    if (!has_table && !row.accepted.empty())
+      notes.push_back(fmt::format("Accepted: {}.", listed(row.accepted, kMostEntries)));
+    if ((!options.compares() && options.accepted.empty()) || row.status != cli::kBlocked ||
+        row.cluster == "-")
+      continue;
+    for (const std::string& name : row.unaccepted) failing.push_back(acceptance_of(row, name));
+  }
+  if (!unread.empty()) notes.push_back(fmt::format("Not read (-v says why): {}.", listed(unread)));
+  if (!failing.empty())
+    notes.push_back(
+        fmt::format("If the change is intended, accept {}.", listed(failing, kMostEntries)));
+  if (std::string note = unused_note(options, rows); !note.empty())
+    notes.push_back(std::move(note));
+  return notes;
+}
+
+std::string headline_of(const Options& options, const std::vector<Row>& rows,
+                        const std::vector<Row>& all) {
+  const std::string nodes = options.drained_text();
+  if (rows.empty() && options.compares()) {
+    const auto is_about_all = [](const Row& row) { return !row.is_change && row.cluster == "-"; };
+    if (std::ranges::any_of(all, is_about_all)) return "No database was found.";
+    return std::ranges::all_of(all, &Row::is_cluster)
+               ? "This revision changes no database."
+               : "No change to a database was found, but some input was not read.";
+  }
+  if (rows.empty()) {
+    return fmt::format(
+        "No TiDB or FoundationDB pod {}runs on {}.",
+        options.reads_all_namespaces() ? "" : "of the namespace " + options.name_space + " ",
+        nodes);
+  }
+  std::set<std::pair<Rank, std::string>> ranked;
+  std::map<std::string, int> counts;
+  for (const Row& row : rows)
+    ++counts[ranked.emplace(row.rank, row_verdict(options, row, false)).first->second];
+  Words parts;
+  for (const auto& [rank, label] : ranked) {
+    const bool is_plural = counts[label] > 1 && label.starts_with("needs");
+    append_once(parts, fmt::format("{} {}", counts[label],
+                                   is_plural ? "need" + label.substr(label.find(' ')) : label));
+  }
+  const bool are_clusters = std::ranges::all_of(rows, &Row::is_cluster);
+  return fmt::format("{}{}: {}.", counted(rows.size(), are_clusters ? "cluster" : "result"),
+                     nodes.empty() ? "" : " on " + nodes, join(parts, ", "));
+}
+
+report::Document overview_document(const Options& options, const std::vector<Row>& rows) {
+  const bool is_json = options.format == PlanFormat::Json;
+  report::DataTable table{"clusters", {"namespace", "cluster", "verdict", "summary"}, {}};
+  if (is_json) append_all(table.columns, Words{"exit_status", "document", "touched", "accepted"});
+  for (const Row& row : rows) {
+    ValueList& cells = table.rows.emplace_back(
+        ValueList{row.name_space, row.cluster,
+                  is_json ? word_of(row.rank) : row_verdict(options, row), row.summary});
+    if (!is_json) continue;
+    cells.emplace_back(row.status);
+    cells.push_back(row.plan     ? parsed(report::plan_to_json(*row.plan)).to_value()
+                    : row.report ? parsed(report::document_to_json(*row.report)).to_value()
+                                 : Value());
+    cells.emplace_back(row.is_touched);
+    cells.push_back(value_list(row.accepted));
+  }
+  report::Document document;
+  document.tool = kTool;
+  document.options.set("subcommand", options.shows_progress ? "status" : options.command);
+  document.summary = is_json ? Value::map().set("clusters", rows.size()) : Value();
+  if (is_json || !rows.empty()) document.tables.push_back(std::move(table));
+  return document;
+}
+
+std::string table_text(const Options& options, const std::vector<Row>& rows) {
+  if (rows.empty()) return "";
+  std::vector<Words> lines{{"NAMESPACE", "CLUSTER", "VERDICT", "SUMMARY"}};
+  for (const Row& row : rows) {
+    lines.push_back({row.name_space.empty() ? "-" : visible(row.name_space), visible(row.cluster),
+                     row_verdict(options, row), visible(row.summary)});
+  }
+  return "\n" + (is_for_people(options) ? fitted_columns(lines) : aligned_columns(lines));
+}
+
+/// The plans that the table does not replace, each below a heading.
+std::string plans_text(const Options& options, const std::vector<Row>& rows) {
+  std::string text;
+  for (const Row& row : rows) {
+    if (!row.plan || (!(row.needs_attention && row.is_touched) && !options.style.verbose)) continue;
+    std::string title = visible((row.name_space.empty() ? "" : row.name_space + " ") + row.cluster);
+    std::ranges::replace(title, '`', '\'');
+    text += options.format == PlanFormat::Markdown ? fmt::format("\n## `{}`\n\n", title)
+                                                   : fmt::format("\n=== {} ===\n", title);
+    text += cli::display_plan(*row.plan, options.format, options.style);
+  }
+  return text;
+}
+
+/// The change of one cluster needs no table.
+std::string single_text(const Options& options, const Row& row, const Words& notes) {
+  const bool is_markdown = options.format == PlanFormat::Markdown;
+  const auto paragraph = [&](const std::string& text) {
+    return is_markdown ? "\n" + report::escaped(text) + "\n" : fitted(visible(text) + "\n");
+  };
+  const std::string ending = joined(notes, "", paragraph);
+  const std::string name = (row.name_space.empty() ? "" : row.name_space + "/") + row.cluster;
+  if (!row.plan) {
+    const std::string verdict = report::capitalized(row_verdict(options, row)) + ".";
+    return is_markdown ? fmt::format("### {}\n\n**{}**\n{}{}", report::escaped(name), verdict,
+                                     paragraph(row.summary), ending)
+                       : paragraph(name + ": " + row.summary) + "\n" + paragraph(verdict) + ending;
+  }
+  plan::Plan plan = *row.plan;
+  if (const std::size_t at = name.find('@'); at != std::string::npos)
+    plan.headline.insert(0, name.substr(at + 1) + ": ");
+  const std::string text = cli::display_plan(plan, options.format, options.style) + ending;
+  return is_markdown && options.style.summary ? report::fit_to_comment(text) : text;
+}
+
+}  // namespace
+
+std::string unused_note(const Options& options, const std::vector<Row>& rows) {
+  Words unused = options.accepted;
+  std::erase_if(unused, [&](const std::string& entry) {
+    const std::string name = entry.substr(entry.rfind('=') + 1);
+    return std::ranges::any_of(rows, [&](const Row& row) {
+      return entry == acceptance_of(row, name) &&
+             (contains(row.accepted, name) ||
+              (row.is_touched && row.plan && mentions_finding(*row.plan, name)));
+    });
+  });
+  for (std::string& entry : unused) entry += acceptance_hint(entry.substr(entry.rfind('=') + 1));
+  return unused.empty() ? ""
+                        : fmt::format("Accepted, but not found: {}.", listed(unused, kMostEntries));
+}
+
+std::string overview_text(const Options& options, const std::vector<Row>& all) {
+  std::vector<Row> rows = filtered(all, [&](const Row& row) { return is_shown(options, row); });
+  if (is_for_people(options) && options.compares()) {
+    // A comment can be cut, so the changed databases come first.
+    std::ranges::stable_sort(
+        rows, {}, [](const Row& row) { return std::pair(!row.is_touched, !row.is_cluster); });
+    if (rows.size() == 1 && rows.front().is_cluster && rows.front().is_touched)
+      return single_text(options, rows.front(), notes_on(options, all, false));
+  }
+  const std::string headline = headline_of(options, rows, all);
+  const Words notes = notes_on(options, all, true);
+  const std::string head = headline + "\n" + joined(notes, "", [](const std::string& note) {
+                             return visible(note) + "\n";
+                           });
+  if (options.format == PlanFormat::Brief) return head + table_text(options, rows);
+  std::string plans = options.format == PlanFormat::Json ? "" : plans_text(options, rows);
+  const std::string advice = options.command != "drain" || plans.empty()
+                                 ? ""
+                                 : "\nCordon all nodes first. Run kubectl drain only when every "
+                                   "cluster is ready for it.\n";
+  if (options.format == PlanFormat::Text)
+    return fitted(head) + table_text(options, rows) + plans + fitted(advice);
+  plans += advice;
+  const std::string text = cli::render_document(overview_document(options, rows),
+                                                {headline, join(notes, " "), {}}, options.format);
+  return options.style.summary && options.format == PlanFormat::Markdown
+             ? report::fit_to_comment(text + plans)
+             : text + plans;
+}
+
+}  // namespace ballast::kubectl

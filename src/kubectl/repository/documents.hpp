@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The objects that a revision deploys, where they come from, and how two revisions differ.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "ballast/core/remark.hpp"
+#include "kubectl/repository/cluster_kinds.hpp"
+
+namespace ballast::kubectl::repo {
+
+/// How an object gets from the repository to a Kubernetes cluster.
+struct Origin {
+  std::string root{};         ///< the directory at which its deployment starts
+  std::string destination{};  ///< the Kubernetes cluster that a deployer names; empty for its own
+  Words sources{};            ///< the files and build files on the way, from the root on
+  Words deployers{};          ///< likewise, as KIND/NAMESPACE/NAME
+  bool is_pruned = false;     ///< the last deployer deletes what it no longer has
+  bool is_given = false;      ///< it is in a file or a stream that the user has named
+  bool is_whole = false;  ///< the root deploys itself, and so describes a whole Kubernetes cluster
+  bool is_lasting = false;  ///< the root is more than loose files, and both revisions have it
+  Words sync_options{};
+  Words unfollowed{};  ///< the settings and values on the way whose effect is not known
+  Words needs{};       ///< the ConfigMaps and Secrets with values that were not found, as KIND/NAME
+  /// Inputs that cannot be read but can be compared, such as an encrypted value, by description.
+  std::map<std::string, std::string> opaque{};
+};
+
+/// The higher, the likelier both go to one Kubernetes cluster. It is negative if they do not.
+int closeness(const Origin& a, const Origin& b);
+
+struct Document {
+  doc::Tree object;
+  /// As the user wrote it. kubectl reads YAML 1.1, so a reprinted document could mean something
+  /// else.
+  std::string text{};
+  std::vector<Remark> assumptions{};
+  std::string source{};  ///< the kustomization or the template that rendered it
+  Origin origin{};
+  std::optional<Error> error{};  ///< why the text has no object
+  bool is_followed = false;      ///< it is a deployer whose source is in the checkout
+};
+using Documents = std::vector<Document>;
+
+inline bool is_database(const Document& one) { return cluster_kind(one.object) != nullptr; }
+
+/// Whether it is a HelmRelease, Flux Kustomization, Application or ApplicationSet.
+bool is_deployer(const doc::Tree& object);
+
+/// One document of a text, before it is parsed.
+struct Chunk {
+  std::string text;
+  std::string file;
+  std::string source{};
+  std::size_t lines_before = 0;
+  friend auto operator<=>(const Chunk&, const Chunk&) = default;
+};
+
+std::vector<Chunk> chunks_of(const Chunk& whole);
+/// A List gives several documents.
+Documents parse_chunk(Chunk chunk);
+
+/// Something that is deployed from outside the checkout, or by a plugin. It takes the form of an
+/// object, so that it is compared like one.
+struct Remote {
+  std::string name;  ///< KIND/NAME
+  std::string name_space;
+  std::string address;  ///< of a repository and its path, or the name of a chart
+  std::string version{};
+  doc::Tree values{};
+  doc::Tree settings{};  ///< whatever else decides what it deploys
+  bool is_chart = false;
+  bool has_database = false;  ///< it uses files of the checkout that have one
+
+  [[nodiscard]] doc::Tree to_object() const;
+  static std::optional<Remote> from_object(const doc::Tree& object);
+  [[nodiscard]] bool suggests_database() const;
+};
+
+/// A file, kustomization or chart that could not be read or rendered.
+struct Breakage {
+  Origin origin;  ///< its last source is the broken one
+  Error error;
+  std::string fingerprint;  ///< equal if the inputs are
+  Words database_files;     ///< those that it leads to
+  bool is_partial = false;  ///< its databases were rendered without the rest
+  bool is_foreign = false;  ///< it may be valid for a tool or with a download that is not used here
+  bool lacks_renderer = false;
+};
+
+struct Revision {
+  Documents documents;
+  std::vector<Breakage> breakages;
+  std::set<std::string> read;      ///< the files whose effect `documents` show
+  std::set<std::string> left_out;  ///< the files that their deployer does not include
+  Words bare_charts;               ///< the charts with a database whose deployer is not known
+};
+
+/// An object that stands for a Secret, such as a Certificate, has the identity of that Secret.
+struct Identity {
+  std::string kind;
+  std::string name;
+  std::string name_space;
+  friend auto operator<=>(const Identity&, const Identity&) = default;
+};
+
+Identity identity_of(const doc::Tree& object);
+/// A manifest without a namespace can be applied to any.
+inline bool may_be_equal(const std::string& a, const std::string& b) {
+  return a.empty() || b.empty() || a == b;
+}
+
+/// Every release of a chart changes its version labels, which nothing reads.
+doc::Tree without_chart_labels(doc::Tree object);
+
+struct ObjectChange {
+  const Document* before;  ///< null if the object is added
+  const Document* after;   ///< null if it is removed
+
+  [[nodiscard]] const Document& latest() const { return after != nullptr ? *after : *before; }
+  [[nodiscard]] std::string_view verb() const {
+    return before == nullptr ? "adds" : after == nullptr ? "removes" : "edits";
+  }
+};
+
+std::vector<ObjectChange> changed_objects(const Documents& base, const Documents& head);
+
+}  // namespace ballast::kubectl::repo

@@ -1,0 +1,330 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Flux's Kustomizations, HelmReleases and variables.
+#include <fmt/format.h>
+#include <yaml-cpp/binary.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/doc/access.hpp"
+#include "core/strings.hpp"
+#include "kubectl/repository/deployers.hpp"
+
+namespace ballast::kubectl::repo {
+namespace {
+
+using doc::Tree;
+
+/// The object that a field such as sourceRef names. A null tree if it is not rendered.
+const Tree& referenced(const Tree& deployer, const Tree& reference, const Site& site,
+                       Deployment& deployment) {
+  const Identity wanted{text_at(reference, {"kind"}), text_at(reference, {"name"}),
+                        first_of(text_at(reference, {"namespace"}), object_namespace(deployer))};
+  const Document* found = find_where(site.documents, [&](const Document& one) {
+    return object_name(one.object) == wanted.name && text_at(one.object, {"kind"}) == wanted.kind &&
+           may_be_equal(object_namespace(one.object), wanted.name_space);
+  });
+  if (found == nullptr && !wanted.name.empty()) deployment.missing.push_back(wanted);
+  return doc::or_null(found == nullptr ? nullptr : &found->object);
+}
+
+bool is_encrypted(const std::string& value) { return has_text(value, "ENC["); }
+
+/// The entries of a ConfigMap or a Secret. None if the repository lacks it.
+std::optional<std::map<std::string, std::string>> data_of(const Tree& deployer,
+                                                          const Tree& reference, const Site& site,
+                                                          Deployment& deployment) {
+  const Tree& object = referenced(deployer, reference, site, deployment);
+  if (object.is_null()) {
+    deployment.origin.needs.push_back(text_at(reference, {"kind"}) + "/" +
+                                      text_at(reference, {"name"}));
+    return std::nullopt;
+  }
+  std::map<std::string, std::string> data;
+  for (const auto& [key, value] : doc::entries_of(object.find("data"))) {
+    data[key] = value.text();
+    if (text_at(object, {"kind"}) != "Secret" || is_encrypted(value.text())) continue;
+    const auto bytes = YAML::DecodeBase64(value.text());
+    data[key].assign(bytes.begin(), bytes.end());
+  }
+  for (const auto& [key, value] : doc::entries_of(object.find("stringData")))
+    data[key] = value.text();
+  return data;
+}
+
+Variables variables_of(const Tree& object, const Site& site, Deployment& deployment) {
+  Variables variables;
+  const auto set = [&](const std::string& name, std::string value) {
+    std::erase(value, '\n');
+    variables.known.erase(name);
+    (is_encrypted(value) ? variables.encrypted : variables.known)[name] = value;
+  };
+  for (const Tree& reference : doc::items_of(object.at({"spec", "postBuild", "substituteFrom"}))) {
+    const auto data = data_of(object, reference, site, deployment);
+    variables.is_complete = variables.is_complete && data;
+    if (!data) continue;
+    for (const auto& [name, value] : *data) set(name, value);
+  }
+  for (const auto& [name, value] : doc::entries_of(object.at({"spec", "postBuild", "substitute"})))
+    set(name, value.text());
+  return variables;
+}
+
+/// The fields of a kustomization for those of a Kustomization or a post renderer.
+Tree kustomize_edits(const Tree& spec) {
+  Tree edits = only_keys(spec, "namePrefix nameSuffix images components");
+  if (const Tree* name = spec.find("targetNamespace")) edits.set("namespace", *name);
+  Objects patches = doc::items_of(spec.find("patches"));
+  for (const Tree& one : doc::items_of(spec.find("patchesStrategicMerge")))
+    patches.push_back(Tree::map({{"patch", Tree::string(doc::emit_yaml(one))}}));
+  for (const Tree& one : doc::items_of(spec.find("patchesJson6902")))
+    patches.push_back(
+        Tree::map({{"patch", Tree::string(doc::emit_json(doc::value_at(one, {"patch"})))},
+                   {"target", doc::value_at(one, {"target"})}}));
+  if (const Tree* common = spec.find("commonMetadata")) {
+    Tree metadata = only_keys(*common, "labels annotations");
+    metadata.set("name", Tree::string("any"));
+    const Tree patch = Tree::map({{"kind", Tree::string("Any")}, {"metadata", metadata}});
+    patches.push_back(Tree::map({{"patch", Tree::string(doc::emit_yaml(patch))},
+                                 {"target", Tree::map({{"name", Tree::string(".*")}})}}));
+  }
+  if (!patches.empty()) edits.set("patches", Tree::list(std::move(patches)));
+  return edits;
+}
+
+std::string revision_of(const Tree& repository) {
+  return joined(doc::entries_of(repository.at({"spec", "ref"})), " ",
+                [](const auto& one) { return one.second.text(); });
+}
+
+void note_source(const Tree& spec, const Tree& repository, Origin& origin) {
+  note_revision(revision_of(repository), origin);
+  if (const Tree filters =
+          only_keys(doc::value_at(repository, {"spec"}), "ignore include sparseCheckout");
+      !filters.entries().empty())
+    origin.opaque["the files that " + qualified_name(repository) + " includes"] =
+        doc::emit_json(filters);
+  for (const auto& entry : doc::entries_of(spec.find("kubeConfig")))
+    origin.destination = text_at(entry.second, {"name"});
+}
+
+/// What an ArtifactGenerator copies from the repository into an ExternalArtifact.
+struct ArtifactCopy {
+  std::string from;  ///< without a final /**
+  std::string to;
+  const Tree* written;
+};
+
+std::vector<ArtifactCopy> artifact_copies(const Tree& reference, const Site& site,
+                                          Deployment& deployment) {
+  if (text_at(reference, {"kind"}) != "ExternalArtifact") return {};
+  const std::string name = text_at(reference, {"name"});
+  // A path starts with the alias of its source, as in "@repository/apps/**".
+  const auto path_of = [](const std::string& text) {
+    return resolved("", trimmed(text.substr(text.find('/') + 1), "*/")).value_or("");
+  };
+  for (const Document& generator : site.documents) {
+    for (const Tree& artifact : doc::items_of(generator.object.at({"spec", "artifacts"}))) {
+      if (text_at(artifact, {"name"}) != name) continue;
+      for (const Tree& source : doc::items_of(generator.object.at({"spec", "sources"})))
+        note_revision(revision_of(referenced(generator.object, source, site, deployment)),
+                      deployment.origin);
+      return mapped(doc::items_of(artifact.find("copy")), [&](const Tree& one) {
+        return ArtifactCopy{path_of(text_at(one, {"from"})), path_of(text_at(one, {"to"})), &one};
+      });
+    }
+  }
+  deployment.origin.needs.push_back("ExternalArtifact/" + name);
+  return {};
+}
+
+/// The directory of the checkout that appears at `path` of the artifact. It is rendered in place,
+/// so what else is copied into it is only compared.
+std::optional<std::string> artifact_directory(const std::vector<ArtifactCopy>& copies,
+                                              const std::string& path, const Site& site,
+                                              Origin& origin) {
+  const std::string what = "the files that an ArtifactGenerator adds or excludes";
+  std::optional<std::string> directory;
+  for (const ArtifactCopy& one : copies) {
+    const auto found = is_within(path, one.to)
+                           ? site.local_directory("", one.from + "/" + path.substr(one.to.size()))
+                           : std::nullopt;
+    const bool is_added = found ? directory.has_value() : is_within(one.to, path);
+    if (!directory) directory = found;
+    if (!is_added && one.written->find("exclude") == nullptr) continue;
+    append_once(origin.unfollowed, what);
+    origin.opaque[what] += doc::emit_json(*one.written) + site.checkout.text(one.from);
+    for (const std::string& file : is_added ? site.checkout.below(one.from) : Words())
+      origin.opaque[what] += site.checkout.text(file);
+  }
+  return directory;
+}
+
+void add_values_from(const Tree& object, const Site& site, Deployment& deployment,
+                     HelmRelease& release) {
+  for (const Tree& reference : doc::items_of(object.at({"spec", "valuesFrom"}))) {
+    const auto data = data_of(object, reference, site, deployment);
+    const std::string text =
+        data ? lookup(*data, first_of(text_at(reference, {"valuesKey"}), "values.yaml")) : "";
+    const std::string path = text_at(reference, {"targetPath"});
+    if (!data || is_encrypted(text)) {
+      const std::string what = fmt::format("the values in {}/{}", text_at(reference, {"kind"}),
+                                           text_at(reference, {"name"}));
+      deployment.origin.unfollowed.push_back(what);
+      if (data) deployment.origin.opaque[what] += text;
+    } else if (path.empty()) {
+      release.values.push_back(text);
+    } else {
+      release.flags.push_back(fmt::format("--set={}={}", path, text));
+    }
+  }
+}
+
+/// The position of the brace that closes the one at `open`.
+std::size_t closing_brace(std::string_view text, std::size_t open) {
+  constexpr int kDeepest = 8;
+  int depth = 0;
+  for (std::size_t at = open; at < text.size() && text[at] != '\n' && depth < kDeepest; ++at) {
+    depth += text[at] == '{' ? 1 : text[at] == '}' ? -1 : 0;
+    if (depth == 0) return at;
+  }
+  return std::string_view::npos;
+}
+
+/// `expression` is the text between ${ and }.
+std::string expanded(const Variables& variables, std::string_view expression, Origin& origin) {
+  const auto is_in_name = [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
+  };
+  const std::string name(expression.begin(), std::ranges::find_if_not(expression, is_in_name));
+  const std::string_view rest = expression.substr(name.size());
+  const bool has_default =
+      rest.starts_with(":=") || rest.starts_with(":-") || rest.starts_with('=');
+  const bool is_known = variables.known.contains(name);
+  std::string value = lookup(variables.known, name);
+  std::string written = fmt::format("${{{}}}", expression);
+  const std::string what = "the value of " + written;
+  if ((!is_known && variables.encrypted.contains(name)) || !(rest.empty() || has_default)) {
+    append_once(origin.unfollowed, what);
+    origin.opaque[what] = value + lookup(variables.encrypted, name);
+    return written;
+  }
+  if (!is_known && !variables.is_complete) {
+    append_once(origin.unfollowed, what);
+    if (!has_default) return written;
+  }
+  return value.empty() && has_default
+             ? variables.substituted(rest.substr(rest.starts_with(':') ? 2 : 1), origin)
+             : value;
+}
+
+}  // namespace
+
+std::string Variables::substituted(std::string_view text, Origin& origin) const {
+  if (empty() || contains(values_of(text, "kustomize.toolkit.fluxcd.io/substitute"), "disabled"))
+    return std::string(text);
+  std::string result;
+  for (std::size_t at = text.find('$'); at != std::string_view::npos; at = text.find('$')) {
+    result += text.substr(0, at);
+    text.remove_prefix(at);
+    const std::size_t close =
+        text.starts_with("${") ? closing_brace(text, 1) : std::string_view::npos;
+    if (close == std::string_view::npos) {
+      result += '$';
+      text.remove_prefix(text.starts_with("$$") ? 2 : 1);
+    } else {
+      result += expanded(*this, text.substr(2, close - 2), origin);
+      text.remove_prefix(close + 1);
+    }
+  }
+  return result.append(text);
+}
+
+void read_flux_kustomization(const Tree& object, const Site& site, Deployment& deployment) {
+  const Tree& spec = doc::value_at(object, {"spec"});
+  const Tree& repository = referenced(object, doc::value_at(spec, {"sourceRef"}), site, deployment);
+  const std::string address = text_at(repository, {"spec", "url"});
+  const std::string path = text_at(spec, {"path"});
+  note_source(spec, repository, deployment.origin);
+  deployment.origin.is_pruned = doc::is_true(spec.find("prune"));
+  if (doc::is_true(spec.find("force")))
+    deployment.origin.unfollowed.push_back("spec.force of " + qualified_name(object));
+  const auto copies = artifact_copies(doc::value_at(spec, {"sourceRef"}), site, deployment);
+  const auto directory =
+      text_at(spec, {"sourceRef", "kind"}) == "ExternalArtifact"
+          ? artifact_directory(copies, resolved("", path).value_or(""), site, deployment.origin)
+          : site.local_directory(address, path);
+  if (!directory) {
+    return deployment.remotes.push_back({qualified_name(object),
+                                         object_namespace(object),
+                                         path_in(address, path),
+                                         revision_of(repository),
+                                         {},
+                                         spec});
+  }
+  // Flux generates a kustomization from the YAML files of a directory that has none.
+  const Words units = filtered(site.checkout.units(*directory), [](const std::string& one) {
+    return !one.ends_with(".json") && !is_chart(one);
+  });
+  deployment.sources.push_back(
+      {*directory, units, "", kustomize_edits(spec), {}, variables_of(object, site, deployment)});
+}
+
+void read_helm_release(const Tree& object, const Site& site, Deployment& deployment) {
+  const Tree& spec = doc::value_at(object, {"spec"});
+  const Tree* direct = spec.find("chartRef");
+  const Tree& named = direct == nullptr ? doc::value_at(spec, {"chart"})
+                                        : referenced(object, *direct, site, deployment);
+  const Tree& chart = doc::value_at(named, {"spec"});
+  const bool is_in_git = text_at(chart, {"sourceRef", "kind"}) == "GitRepository";
+  const Tree& repository =
+      is_in_git ? referenced(object, *chart.find("sourceRef"), site, deployment) : named;
+  const std::string target = text_at(spec, {"targetNamespace"});
+  HelmRelease release{first_of(text_at(spec, {"releaseName"}),
+                               (target.empty() ? "" : target + "-") + object_name(object)),
+                      first_of(target, object_namespace(object))};
+  add_values_from(object, site, deployment, release);
+  if (const Tree* values = spec.find("values")) release.values.push_back(doc::emit_yaml(*values));
+  note_source(spec, repository, deployment.origin);
+  // Flux uninstalls a release whose name or storage changes.
+  deployment.origin.deployers.back() +=
+      fmt::format(" (release {})", path_in(text_at(spec, {"storageNamespace"}), release.name));
+  deployment.origin.is_pruned = true;
+  const std::string address = text_at(repository, {"spec", "url"});
+  const auto copies = artifact_copies(doc::or_null(direct), site, deployment);
+  const auto directory = is_in_git
+                             ? site.local_directory(address, text_at(chart, {"chart"}))
+                             : artifact_directory(copies, copies.empty() ? "" : copies.front().to,
+                                                  site, deployment.origin);
+  if (!directory) {
+    Tree settings = only_keys(spec, "releaseName postRenderers chartRef");
+    for (const auto& [what, text] : deployment.origin.opaque)
+      settings.set(what, Tree::string(text));
+    return deployment.remotes.push_back(
+        {qualified_name(object), release.name_space,
+         first_of(path_in(address, text_at(chart, {"chart"})), text_at(spec, {"chartRef", "name"})),
+         first_of(revision_of(repository), text_at(chart, {"version"})),
+         release.merged_values(site.checkout), settings, true});
+  }
+  Objects files = doc::items_of(chart.find("valuesFiles"));
+  if (const Tree* older = chart.find("valuesFile")) files.insert(files.begin(), *older);
+  for (const Tree& file : files) {
+    const std::string path = resolved("", file.text()).value_or("");
+    if (site.checkout.find(path) != nullptr ||
+        !doc::is_true(chart.find("ignoreMissingValuesFiles")))
+      release.value_files.push_back(path);
+  }
+  release.skips_defaults = !release.value_files.empty();
+  for (const Tree& one : doc::items_of(spec.find("postRenderers")))
+    release.post_renderers.push_back(kustomize_edits(doc::value_at(one, {"kustomize"})));
+  const std::string unit = path_in(*directory, "Chart.yaml");
+  deployment.sources.push_back({*directory,
+                                site.checkout.find(unit) == nullptr ? Words() : Words{unit},
+                                release.name_space,
+                                {},
+                                release});
+}
+
+}  // namespace ballast::kubectl::repo

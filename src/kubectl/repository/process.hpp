@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Runs git, a renderer or kubectl.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/core/result.hpp"
+
+namespace ballast::kubectl {
+
+struct Process {
+  std::vector<std::string> arguments;  ///< the first is looked up in PATH
+  std::function<void(std::string_view)> on_output;
+  /// Called with the standard error so far whenever the process has been silent for a moment.
+  std::function<void(std::string_view)> on_pause{};
+  std::optional<std::chrono::seconds> time_limit{};
+};
+
+struct ProcessEnd {
+  bool succeeded = false;
+  bool has_timed_out = false;
+  std::string errors;  ///< standard error
+};
+
+/// Runs a program without a shell. It inherits standard input, so that it can ask for credentials.
+/// Fails only if the program cannot be started.
+Result<ProcessEnd> run_process(const Process& process);
+
+}  // namespace ballast::kubectl
