@@ -5,6 +5,7 @@
 Neither GitHub nor GitLab runs here. The test plays the runner, and a local server plays their APIs.
 Exit status 77 means that the tools cannot be installed.
 """
+import base64
 import hashlib
 import http.server
 import io
@@ -35,6 +36,7 @@ CART = SHOP.replace("shop", "cart")
 GROWN = SHOP.replace("tikv\n    replicas: 3", "tikv\n    replicas: 5")
 WEB = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\ndata: {color: red}\n"
 BOT = {"login": "github-actions[bot]", "type": "Bot", "id": 1}
+PASSED, DELETED = "Needs review: no danger found", "Not safe: deleted"
 
 
 class Api(http.server.BaseHTTPRequestHandler):
@@ -49,6 +51,7 @@ class Api(http.server.BaseHTTPRequestHandler):
         is_gitlab = url.path.startswith("/gitlab/")
         body = sent and (urllib.parse.parse_qs(sent)["body"][0] if is_gitlab else json.loads(sent)["body"])
         site.calls.append(self.command)
+        site.credentials.append(self.headers["Authorization"])
         status, reply = 200, {}
         if url.path == "/plugin.tar.gz":
             reply = site.download
@@ -83,7 +86,7 @@ class Repository:
         self.directory, self.origin = directory, directory / "origin"
         self.environment = environment | {"GIT_CONFIG_GLOBAL": os.devnull, "BALLAST_CONFIG": "", "HOME": str(directory)}
         self.api = http.server.HTTPServer(("127.0.0.1", 0), Api)
-        self.api.comments, self.api.calls, self.api.is_read_only = [], [], False
+        self.api.comments, self.api.calls, self.api.credentials, self.api.is_read_only = [], [], [], False
         self.address = f"http://127.0.0.1:{self.api.server_port}"
         threading.Thread(target=self.api.serve_forever, args=[0.01], daemon=True).start()
         self.origin.mkdir()
@@ -143,7 +146,9 @@ class Repository:
         return done.returncode
 
     def rows(self):
-        return [" ".join(row) for row in re.findall(r"^\| \S* \| (\S+) \| ([^|]+) \|", self.summary, re.MULTILINE)[2:]]
+        """The rows of the table, or the verdict of a comment about one cluster."""
+        table = [" ".join(row) for row in re.findall(r"^\| \S* \| (\S+) \| ([^|]+) \|", self.summary, re.MULTILINE)[2:]]
+        return table or re.findall(r"^\*\*([^.,]+)", self.summary, re.MULTILINE)[:1]
 
 
 def kustomization(**manifests):
@@ -169,14 +174,14 @@ class Action(unittest.TestCase):
     def check_pull_requests(self, layout, inputs, file):
         typo = SHOP.replace("  tidb:\n", "  tidb:\n    nodeSelecter: {pool: sql}\n")
         cases = {
-            "no database change": ({"web": WEB.replace("red", "blue")}, "", 0, ["tc/shop unchanged"], None),
-            "scale-out": ({"shop": GROWN}, "", 0, ["tc/shop no-danger"], "Add 2 pods"),
-            "upgrade": ({"shop": SHOP.replace("v8.5.2", "v8.5.3")}, "", 0, ["tc/shop no-danger"], "from v8.5.2 to v8.5.3"),
-            "new cluster": ({"cart": CART}, "", 0, ["tc/cart no-danger", "tc/shop unchanged"], "Create cart"),
-            "deletion": ({"shop": None}, "", 3, ["tc/shop deleted"], "accept db/tc/shop=deleted"),
-            "accepted deletion": ({"shop": None}, "db/tc/shop=deleted", 0, ["tc/shop deleted (accepted)"], "(accepted)"),
-            "rename": ({"shop": CART}, "db/tc/cart=deleted", 3, ["tc/shop deleted", "tc/cart no-danger"], "cannot be renamed"),
-            "misspelled field": ({"shop": typo}, "", 1, ["tc/shop error"], f"{file}:20: spec.tidb.nodeSelecter"),
+            "no database change": ({"web": WEB.replace("red", "blue")}, "", 0, [], None),
+            "scale-out": ({"shop": GROWN}, "", 0, [PASSED], "Add 2 pods"),
+            "upgrade": ({"shop": SHOP.replace("v8.5.2", "v8.5.3")}, "", 0, [PASSED], "from v8.5.2 to v8.5.3"),
+            "new cluster": ({"cart": CART}, "", 0, [PASSED], "Create cart"),
+            "deletion": ({"shop": None}, "", 3, [DELETED], "accept db/tc/shop=deleted"),
+            "accepted deletion": ({"shop": None}, "db/tc/shop=deleted", 0, [f"{DELETED} (accepted)"], "(accepted)"),
+            "rename": ({"shop": CART}, "db/tc/cart=deleted", 3, ["tc/shop not safe: deleted", f"tc/cart {PASSED.lower()}"], "cannot be renamed"),
+            "misspelled field": ({"shop": typo}, "", 1, ["Error"], f"{file}:20: spec.tidb.nodeSelecter"),
             "broken YAML": ({"shop": SHOP + "  tiflash: [\n"}, "", 1, None, "shop.yaml"),
         }
         for name, (edit, accept, status, rows, text) in cases.items():
@@ -190,7 +195,7 @@ class Action(unittest.TestCase):
                     self.assertEqual(repository.rows(), rows)
                 self.assertEqual([text in one["body"] and repository.summary in one["body"] for one in repository.api.comments],
                                  [True] if text else [], repository.summary)
-                self.assertEqual(repository.summary.count("Assumed"), int(any("no-danger" in row for row in rows or [])))
+                self.assertEqual("each cluster is healthy" in repository.summary, any("no danger" in row for row in rows or []))
                 self.assertNotIn("Not checked", repository.summary)
         with self.subTest("later pushes"):
             repository = self.repository(layout(shop=SHOP, web=WEB))
@@ -201,7 +206,25 @@ class Action(unittest.TestCase):
                 self.assertEqual((text in comment["body"], commit[:12] in comment["body"], "deleted" in comment["body"]), (True, True, status == 3))
 
     def test_kustomize(self):
-        self.check_pull_requests(kustomization, {"path": yaml.safe_load(GITHUB_JOB)["jobs"]["databases"]["steps"][1]["with"]["path"]}, "base/shop.yaml")
+        self.check_pull_requests(kustomization, {"path": "clusters/prod"}, "base/shop.yaml")
+
+    def test_whole_repository(self):
+        self.check_pull_requests(kustomization, {}, "base/shop.yaml")
+
+    def test_several_kustomizations(self):
+        repository = self.repository(kustomization(shop=SHOP) | {"clusters/qa/kustomization.yaml": "{namespace: qa, resources: [../../base]}"})
+        repository.commit(kustomization(shop=GROWN))
+        self.assertEqual((repository.run_action({"path": "clusters/prod\nclusters/qa"}), repository.rows()), (0, [f"tc/shop {PASSED.lower()}"] * 2))
+
+    def test_base_is_fetched_with_the_token(self):
+        repository = self.repository({"shop.yaml": SHOP})
+        repository.commit({"shop.yaml": GROWN})
+        clone = repository.check_out()
+        repository.git("remote", "set-url", "origin", f"{repository.address}/team/deploy", directory=clone)
+        repository.check_out = lambda _: clone
+        repository.environment |= {"GITHUB_SERVER_URL": repository.address, "GIT_TERMINAL_PROMPT": "0"}
+        repository.run_action({})
+        self.assertEqual(repository.api.credentials[0], "Basic " + base64.b64encode(b"x-access-token:secret").decode())
 
     def test_helm(self):
         self.check_pull_requests(chart, {"path": "charts/db", "values": "prod.yaml", "namespace": "db"}, "charts/db/templates/shop.yaml")
@@ -210,22 +233,23 @@ class Action(unittest.TestCase):
         template = '{{- if .Capabilities.APIVersions.Has "pingcap.com/v1alpha1/TidbCluster" }}\n' + SHOP + "\n{{- end }}\n"
         repository = self.repository({"db/Chart.yaml": "{apiVersion: v2, name: db, version: 1.0.0}", "db/templates/shop.yaml": template})
         repository.commit({"db/templates/shop.yaml": None})
-        self.assertEqual((repository.run_action({"path": "db"}), repository.rows()), (3, ["tc/shop deleted"]))
+        self.assertEqual((repository.run_action({"path": "db"}), repository.rows()), (3, [DELETED]))
 
     def test_plain_files_and_command(self):
-        for inputs in ({"path": "db"}, {"command": "cat db/*/*.yaml"}):
+        for inputs in ({}, {"path": "db"}, {"command": "cat db/*/*.yaml"}):
             repository = self.repository({"db/eu/shop.yaml": SHOP})
             repository.commit({"db/eu/shop.yaml": GROWN})
-            self.assertEqual((repository.run_action(inputs), repository.rows()), (0, ["tc/shop no-danger"]))
-        for inputs in ({"command": "false | cat"}, {"path": "typo"}, {"path": "/tmp"}, {}, {"path": "db", "fail-on": "never"}):
+            self.assertEqual((repository.run_action(inputs), repository.rows()), (0, [PASSED]))
+        for inputs in ({"command": "false | cat"}, {"path": "typo"}, {"path": "/tmp"}, {"values": "prod.yaml"}, {"path": "db", "fail-on": "never"}):
             self.assertEqual(repository.run_action(inputs), 1)
             self.assertIn("were not checked", repository.api.comments[-1]["body"])
 
     def test_directory_is_removed_or_moved(self):
         repository = self.repository({"db/shop.yaml": SHOP})
         repository.commit({"db/shop.yaml": None, "new/shop.yaml": SHOP})
-        self.assertEqual((repository.run_action({"path": "db"}), repository.rows()), (3, ["tc/shop deleted"]))
-        self.assertEqual((repository.run_action({"path": "db\nnew"}), repository.rows()), (0, ["tc/shop unchanged"]))
+        self.assertEqual((repository.run_action({"path": "db"}), repository.rows()), (3, [DELETED]))
+        self.assertEqual((repository.run_action({"path": "db\nnew"}), repository.rows()), (0, []))
+        self.assertEqual(["deleted" in one["body"] for one in repository.api.comments], [False])
 
     def test_base_branch_has_moved_on(self):
         """The cluster that was merged meanwhile is neither this pull request's creation nor its deletion."""
@@ -234,17 +258,17 @@ class Action(unittest.TestCase):
         newer = repository.commit({"db/cart.yaml": CART})
         repository.git("switch", "change")
         repository.commit({"db/shop.yaml": GROWN})
-        self.assertEqual((repository.run_action({"path": "db"}), repository.rows()), (0, ["tc/shop no-danger", "tc/cart unchanged"]))
+        self.assertEqual((repository.run_action({"path": "db"}), repository.rows()), (0, [PASSED]))
         repository.base = newer
-        self.assertEqual((repository.run_action({"path": "db"}, is_merged=False), repository.rows()), (0, ["tc/shop no-danger"]))
-        self.assertEqual((repository.run_action({"path": "db"}, event="merge_group"), repository.rows()), (0, ["tc/shop no-danger", "tc/cart unchanged"]))
+        self.assertEqual((repository.run_action({"path": "db"}, is_merged=False), repository.rows()), (0, [PASSED]))
+        self.assertEqual((repository.run_action({"path": "db"}, event="merge_group"), repository.rows()), (0, [PASSED]))
         self.assertEqual(repository.run_action({"path": "db"}, event="pull_request_target"), 1)
 
     def test_no_comment_can_be_written(self):
         repository = self.repository({"shop.yaml": SHOP})
         repository.commit({"shop.yaml": CART})
         self.assertEqual((repository.run_action({"path": "shop.yaml"}, source="other/deploy"), repository.api.calls), (3, []))
-        self.assertIn("tc/shop deleted", repository.rows())
+        self.assertIn("tc/shop not safe: deleted", repository.rows())
         repository.api.is_read_only = True
         self.assertEqual(repository.run_action({"path": "shop.yaml", "accept": "tc/shop=deleted"}), 0)
         self.assertIn("::warning::", repository.log)
@@ -263,7 +287,7 @@ class Action(unittest.TestCase):
             self.assertEqual([i for i, one in enumerate(repository.api.comments) if "Add 2 pods" in one["body"]], [150] * is_current)
 
     def test_manifest_text_stays_text(self):
-        text = "@team/all #12 <img src=x> ``` $(touch made)\n::error::forged\n##[error]forged"
+        text = "@team/all #12 https://a.example www.b.example c@d.example :tada: <img src=x> ``` $(touch made)\n::error::forged\n##[error]forged"
         annotated = SHOP.replace("  tidb:\n", f"  tidb:\n    annotations: {json.dumps({'note': text})}\n")
         repository = self.repository({"shop.yaml": SHOP})
         for manifest, inputs in ((annotated, {"path": "shop.yaml"}), (SHOP + f"  {json.dumps(text)}: 1\n", {"path": "shop.yaml"}),
@@ -272,7 +296,7 @@ class Action(unittest.TestCase):
             repository.run_action(inputs)
             self.assertIn("@team/all", repository.summary)
             prose = re.sub(r"^(`{3,})text\n.*?^\1$|(?<!\\)`[^`\n]+`", "", repository.summary, flags=re.DOTALL | re.MULTILINE)
-            self.assertNotRegex(prose, r"@team|#12|(?<!\\)<img")
+            self.assertNotRegex(prose, r"@team|#12|\.example|:tada:|(?<!\\)<img")
             self.assertNotIn("forged", re.sub(r"^::stop-commands::(\w+)$.*?^::\1::$", "", repository.log, flags=re.DOTALL | re.MULTILINE))
             self.assertEqual((list(repository.directory.rglob("made")), "secret" in repository.summary), ([], False))
 
@@ -299,14 +323,22 @@ class Action(unittest.TestCase):
 
     def test_gitlab(self):
         repository = self.repository(kustomization(shop=SHOP, web=WEB))
-        variables = {"CI_MERGE_REQUEST_DIFF_BASE_SHA": repository.base, "CI_API_V4_URL": f"{repository.address}/gitlab", "CI_PROJECT_ID": "3",
-                     "CI_MERGE_REQUEST_IID": "7", "BALLAST_TOKEN": "secret", "TMPDIR": str(repository.directory)}
-        (script,) = yaml.safe_load(GITLAB_JOB)["databases"]["script"]
-        for shop, status, text in ((SHOP, 0, None), (CART, 3, "tc/shop | deleted"), (GROWN, 0, "Add 2 pods"), (SHOP, 0, "1 unchanged")):
+        variables = {"CI_DEFAULT_BRANCH": "main", "CI_API_V4_URL": f"{repository.address}/gitlab", "CI_PROJECT_ID": "3",
+                     "CI_OPEN_MERGE_REQUESTS": "team/deploy!7", "TMPDIR": str(repository.directory)}
+        job = yaml.safe_load(GITLAB_JOB)["databases"]
+        self.assertFalse(job.keys() & {"rules", "only", "except"}, "these would create a pipeline without the project's tests")
+        repository.api.comments += [{"id": i, "body": "A remark", "author": {"id": 2}} for i in range(150)]
+        for shop, token, status, text in ((SHOP, "secret", 0, None), (GROWN, "expired", 0, None), (CART, "", 3, None),
+                                          (CART, "secret", 3, "tc/shop | not safe: deleted"),
+                                          (GROWN, "secret", 0, "Add 2 pods"), (SHOP, "secret", 0, "changes no database")):
             repository.commit(kustomization(shop=shop, web=WEB))
-            done = subprocess.run(["bash", "-eo", "pipefail", "-c", script], cwd=repository.check_out(False), env=repository.environment | variables,
+            clone = tempfile.mkdtemp(dir=repository.directory)
+            repository.git("clone", ".", clone)
+            done = subprocess.run(["bash", "-eo", "pipefail", "-c", *job["script"]], cwd=clone,
+                                  env=repository.environment | variables | {"BALLAST_TOKEN": token},
                                   capture_output=True, text=True, check=False)
-            self.assertEqual((done.returncode, [text in one["body"] for one in repository.api.comments]), (status, [True] if text else []), done.stderr)
+            self.assertEqual((done.returncode, [text in one["body"] for one in repository.api.comments[150:]]), (status, [True] if text else []), done.stderr)
+            self.assertEqual("deleted" in done.stdout, status == 3)
 
     def test_actionlint(self):
         """With a local path, actionlint also checks action.yml, and the inputs of the workflow against it."""
@@ -315,7 +347,7 @@ class Action(unittest.TestCase):
         files = {".github/workflows/gate.yml": GITHUB_JOB, ".github/workflows/local.yml": local}
         repository = self.repository(files | {str(file.relative_to(ROOT)): file.read_text() for file in (ROOT / ".github").rglob("*.yml")})
         with_cluster = "".join(local.splitlines(keepends=True)[:-2]) + re.sub(r"OWNER/ballast(\S+)@VERSION", r".\1", CLUSTER_STEPS)
-        for workflow, status in ((local, 0), (with_cluster, 0), (local.replace("path:", "paht:"), 1)):
+        for workflow, status in ((local, 0), (with_cluster, 0), (local.replace("plugin:", "plugni:"), 1)):
             repository.commit({".github/workflows/local.yml": workflow})
             done = subprocess.run([TOOLS / "actionlint"], cwd=repository.origin, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, status, done.stdout + done.stderr)

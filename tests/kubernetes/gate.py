@@ -79,7 +79,7 @@ def check_troubled_rollout(server, directory):
         assert done.returncode == 3, f"the rollout is not in trouble: {done.stdout}{done.stderr}"
         repository.commit({"db/web.yaml": WEB.replace("red", "blue")})
         result = (repository.run_action(inputs), repository.rows(), repository.api.comments)
-        assert result == (0, ["tc/shop existing-problem"], []), repository.summary
+        assert result == (0, ["tc/shop needs review: existing problem"], []), repository.summary
         repository.commit({"db/shop.yaml": SHOP.replace("v8.5.2", "v8.5.4")})
         assert repository.run_action(inputs) == 3 and "permission" not in repository.summary, repository.summary
     finally:

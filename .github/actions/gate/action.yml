@@ -8,7 +8,7 @@ inputs:
   sha256:
     description: The checksum of the download. It is required with an address.
   path:
-    description: Manifest files, directories of manifests, one kustomization or one Helm chart, one per line.
+    description: Files or directories, one per line, to which the search for databases is limited. The default is the whole repository.
   command:
     description: Instead of path, a bash command that prints the manifests. It runs in each revision.
   values:
@@ -28,7 +28,7 @@ inputs:
   args:
     description: More options for the plugin, one per line.
   token:
-    description: The token that writes the comment. If it is empty, only the job summary is written.
+    description: The token that fetches the base revision and writes the comment. If it is empty, only the job summary is written.
     default: ${{ github.token }}
 runs:
   using: composite

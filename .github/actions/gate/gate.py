@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The step of action.yml: renders two revisions, runs kubectl-ballast, and publishes its comment.
+"""The step of action.yml: finds the base revision, runs kubectl-ballast, and publishes its comment.
 
 Only the standard library is used, so that it runs on a hosted runner as it is.
 """
 from __future__ import annotations
 
+import base64
 import hashlib
 import io
 import itertools
@@ -28,7 +29,6 @@ KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 # A chart may render a cluster only if its CRD is installed, and helm template knows of no CRD.
 API_KINDS = {"apps.foundationdb.org/v1beta2": ("FoundationDBCluster",), "pingcap.com/v1alpha1": ("TidbCluster",),
              "core.pingcap.com/v1alpha1": ("Cluster", "PDGroup", "TiKVGroup", "TiDBGroup", "TiFlashGroup", "TiCDCGroup", "TiProxyGroup")}
-NO_CHANGE = "This pull request changes no database."
 
 
 class GateError(Exception):
@@ -39,9 +39,10 @@ def lines_of(text: str) -> list[str]:
     return [line.strip() for line in text.splitlines() if line.strip()]
 
 
-def run(command: list[str], directory: pathlib.Path, what: str) -> str:
+def run(command: list[str], directory: pathlib.Path, what: str, variables: Inputs | None = None) -> str:
     try:
-        done = subprocess.run(command, cwd=directory, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace", check=False)
+        done = subprocess.run(command, cwd=directory, env=os.environ | (variables or {}), stdin=subprocess.DEVNULL, capture_output=True,
+                              encoding="utf-8", errors="replace", check=False)
     except OSError as error:
         raise GateError(f"{what} failed: cannot run {command[0]}: {error.strerror}") from error
     if done.returncode != 0:
@@ -51,6 +52,15 @@ def run(command: list[str], directory: pathlib.Path, what: str) -> str:
 
 def git(*words: str) -> str:
     return run(["git", *words], pathlib.Path.cwd(), f"git {words[0]}").strip()
+
+
+def fetch(token: str, *words: str) -> None:
+    """A checkout with persist-credentials: false has no credentials of its own. The token stays out of the command line."""
+    key = f"http.{os.environ.get('GITHUB_SERVER_URL', 'https://github.com')}/.extraheader"
+    header = "Authorization: Basic " + base64.b64encode(f"x-access-token:{token}".encode()).decode()
+    needs_token = token and not git("config", "--default=", "--get", key)
+    run(["git", "fetch", "--quiet", *words], pathlib.Path.cwd(), "git fetch",
+        {"GIT_CONFIG_COUNT": "1", "GIT_CONFIG_KEY_0": key, "GIT_CONFIG_VALUE_0": header} if needs_token else None)
 
 
 def installed_plugin(inputs: Inputs, temporary: pathlib.Path) -> str:
@@ -78,7 +88,7 @@ def installed_plugin(inputs: Inputs, temporary: pathlib.Path) -> str:
     return str(program)
 
 
-def base_commit(event: dict[str, Any]) -> str:
+def base_commit(event: dict[str, Any], token: str) -> str:
     """The commit that differs from the checkout by exactly the pull request. It is fetched if the clone lacks it."""
     name = os.environ["GITHUB_EVENT_NAME"]
     if name not in ("pull_request", "merge_group"):
@@ -90,20 +100,24 @@ def base_commit(event: dict[str, Any]) -> str:
         # The branch itself is checked out, and lacks what was merged into its base since it started.
         target = event["pull_request"]["base"]["sha"]
         if git("rev-parse", "--is-shallow-repository") == "true":
-            git("fetch", "--quiet", "--unshallow", "origin", target, event["pull_request"]["head"]["sha"])
-        return git("merge-base", fetched(target), "HEAD")
+            fetch(token, "--unshallow", "origin", target, event["pull_request"]["head"]["sha"])
+        return git("merge-base", fetched(target, token), "HEAD")
     elif parents[1:] == [event["pull_request"]["head"]["sha"]]:
         # GitHub has merged the branch into the tip of its base, which can be newer than the base in the event.
         base = parents[0]
     else:
         raise GateError("The working directory is not a checkout of this pull request. Run actions/checkout first, without a ref.")
-    return fetched(base)
+    return fetched(base, token)
 
 
-def fetched(commit: str) -> str:
-    if subprocess.run(["git", "cat-file", "-e", commit], capture_output=True, check=False).returncode != 0:
+def has_object(name: str) -> bool:
+    return subprocess.run(["git", "cat-file", "-e", name], capture_output=True, check=False).returncode == 0
+
+
+def fetched(commit: str, token: str) -> str:
+    if not has_object(commit):
         is_shallow = git("rev-parse", "--is-shallow-repository") == "true"
-        git("fetch", "--quiet", *["--depth=1"] * is_shallow, "origin", commit)
+        fetch(token, *["--depth=1"] * is_shallow, "origin", commit)
     return commit
 
 
@@ -131,8 +145,6 @@ def sources_of(inputs: Inputs, root: pathlib.Path, output: pathlib.Path, title: 
 
 
 def check_paths(inputs: Inputs, base: pathlib.Path) -> None:
-    if bool(inputs["path"]) == bool(inputs["command"]):
-        raise GateError("Give either the input path or the input command.")
     for path in lines_of(inputs["path"]) + lines_of(inputs["values"]):
         # A path outside the repository would be the same file in both revisions, and so would never change.
         if os.path.isabs(path) or os.path.normpath(path).split(os.sep)[0] == "..":
@@ -141,33 +153,45 @@ def check_paths(inputs: Inputs, base: pathlib.Path) -> None:
             raise GateError(f"Neither revision has the path {path}.")
 
 
-def compare(inputs: Inputs, event: dict[str, Any], temporary: pathlib.Path) -> tuple[int, str]:
-    """The exit status and the comment of the plugin."""
-    if inputs["cluster"] not in ("true", "false"):
-        raise GateError("The input cluster must be true or false.")
-    command = [installed_plugin(inputs, temporary), "plan", "--output=markdown", "--summary", "--detailed-exit-code", "--recursive"]
-    command += [f"--fail-on={inputs['fail-on']}", "--all-namespaces" if inputs["cluster"] == "true" else "--offline"]
-    command += [f"--namespace={inputs['namespace']}"] if inputs["namespace"] else []
-    command += [f"--accept={finding}" for finding in inputs["accept"].split()] + lines_of(inputs["args"])
-    base = temporary / "base"
-    git("worktree", "add", "--quiet", "--detach", str(base), base_commit(event))
+def run_plugin(command: list[str]) -> tuple[int, str]:
+    """The exit status and the comment."""
     try:
-        if os.path.exists(".gitmodules") and any(line[0] != "-" for line in lines_of(git("submodule", "status"))):
-            git("-C", str(base), "submodule", "update", "--quiet", "--init", "--recursive")
-        check_paths(inputs, base)
-        for source in sources_of(inputs, pathlib.Path(), temporary / "pull-request.yaml", "the pull request"):
-            is_kustomization = any(os.path.isfile(os.path.join(source, name)) for name in KUSTOMIZATIONS)
-            command.append(f"--{'kustomize' if is_kustomization else 'filename'}={source}")
-        command += [f"--previous={source}" for source in sources_of(inputs, base, temporary / "base.yaml", "the base revision")]
         done = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, encoding="utf-8", errors="replace", check=False)
     except OSError as error:
         raise GateError(f"Cannot run {command[0]}: {error.strerror}. Install it, or give its address as the input plugin.") from error
-    finally:
-        git("worktree", "remove", "--force", "--force", str(base))
     if not done.stdout or done.returncode not in (UNCHANGED, FAILED, CHANGED, DANGER):
         raise GateError(f"The plugin failed with status {done.returncode}:\n{done.stderr}")
     log(done.stderr)
     return done.returncode, done.stdout
+
+
+def compare(inputs: Inputs, commit: str, temporary: pathlib.Path) -> tuple[int, str]:
+    if inputs["cluster"] not in ("true", "false"):
+        raise GateError("The input cluster must be true or false.")
+    if inputs["path"] and inputs["command"]:
+        raise GateError("Give either the input path or the input command.")
+    command = [installed_plugin(inputs, temporary), "plan", "--output=markdown", "--summary", "--detailed-exit-code", "--recursive"]
+    command += [f"--fail-on={inputs['fail-on']}", "--all-namespaces" if inputs["cluster"] == "true" else "--offline"]
+    command += [f"--namespace={inputs['namespace']}"] if inputs["namespace"] else []
+    command += [f"--accept={finding}" for finding in inputs["accept"].split()] + lines_of(inputs["args"])
+    if not inputs["path"] and not inputs["command"]:
+        if inputs["values"] or inputs["release"]:
+            raise GateError("The inputs values and release need the path of a chart.")
+        return run_plugin([*command, f"--base={commit}"])
+    # A command, and a chart or a kustomization that the workflow names, may download what they need. They run in a full copy of the base revision.
+    base = temporary / "base"
+    git("worktree", "add", "--quiet", "--detach", str(base), commit)
+    try:
+        if os.path.exists(".gitmodules") and any(line[0] != "-" for line in lines_of(git("submodule", "status"))):
+            git("-C", str(base), "submodule", "update", "--quiet", "--init", "--recursive")
+        check_paths(inputs, base)
+        sources = sources_of(inputs, pathlib.Path(), temporary / "pull-request.yaml", "the pull request")
+        earlier = sources_of(inputs, base, temporary / "base.yaml", "the base revision")
+        is_kustomization = len(sources) == len(earlier) == 1 and any(os.path.isfile(os.path.join(sources[0], name)) for name in KUSTOMIZATIONS)
+        command += [f"--{'kustomize' if is_kustomization else 'filename'}={source}" for source in sources]
+        return run_plugin(command + [f"--previous={source}" for source in earlier])
+    finally:
+        git("worktree", "remove", "--force", "--force", str(base))
 
 
 def error_comment(message: str) -> str:
@@ -224,16 +248,16 @@ class PullRequest:
             self.call("POST", f"{self.repository}/issues/{self.number}/comments", body)
 
 
-def comment_on(pull: dict[str, Any], inputs: Inputs, status: int, text: str) -> None:
+def comment_on(pull: dict[str, Any], inputs: Inputs, commit: str, status: int, text: str) -> None:
     if not inputs["token"] or (pull["head"].get("repo") or {}).get("full_name") != os.environ["GITHUB_REPOSITORY"]:
         print("::notice::There is no token that may write a comment, as is usual for a fork. The result is in the job summary.")
         return
-    # Each environment of a repository keeps a comment of its own.
-    subject = [inputs[key] for key in ("path", "command", "values", "release", "namespace", "cluster", "args")]
+    # Each step keeps a comment of its own, also when the pull request moves a directory and adds its new path to the step.
+    paths = [path for path in lines_of(inputs["path"]) if has_object(f"{commit}:{os.path.normpath(path)}")]
+    subject = ["\n".join(paths) or inputs["path"], *(inputs[key] for key in ("command", "values", "release", "namespace", "cluster", "args"))]
     marker = f"<!-- ballast-gate {hashlib.sha256(json.dumps(subject).encode()).hexdigest()[:12]} -->"
     try:
-        is_news = status != UNCHANGED
-        PullRequest(pull["number"], inputs["token"]).publish(marker, text if is_news else NO_CHANGE + "\n", pull["head"]["sha"], is_news)
+        PullRequest(pull["number"], inputs["token"]).publish(marker, text, pull["head"]["sha"], status != UNCHANGED)
     except (OSError, ValueError) as error:
         log(str(error))
         print("::warning::The comment could not be written. The job needs the permission pull-requests: write. The result is in the job summary.")
@@ -244,16 +268,18 @@ def main() -> int:
     names = [name for name in os.environ if name.startswith("INPUT_GATE_")]
     inputs = {name.removeprefix("INPUT_GATE_").lower().replace("_", "-"): os.environ.pop(name).strip() for name in names}
     event = json.loads(pathlib.Path(os.environ["GITHUB_EVENT_PATH"]).read_text(encoding="utf-8"))
+    commit = "HEAD"
     with tempfile.TemporaryDirectory(dir=os.environ.get("RUNNER_TEMP")) as temporary:
         try:
-            status, text = compare(inputs, event, pathlib.Path(temporary))
+            commit = base_commit(event, inputs["token"])
+            status, text = compare(inputs, commit, pathlib.Path(temporary))
         except GateError as error:
             status, text = FAILED, error_comment(str(error))
     log(text)
     with open(os.environ["GITHUB_STEP_SUMMARY"], "a", encoding="utf-8") as summary:
-        summary.write(f"{NO_CHANGE}\n\n{text}" if status == UNCHANGED else text)
+        summary.write(text)
     if os.environ["GITHUB_EVENT_NAME"] == "pull_request":
-        comment_on(event["pull_request"], inputs, status, text)
+        comment_on(event["pull_request"], inputs, commit, status, text)
     return UNCHANGED if status == CHANGED else status
 
 
