@@ -14,7 +14,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
-#include "kubectl/repository/cluster_kinds.hpp"
+#include "kubectl/cluster_kinds.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -273,10 +273,7 @@ Status write_capture(const Capture& capture, const std::string& directory) {
 Status write_temporary_capture(const Capture& capture, const std::string& directory) {
   // These files need neither checksums nor a flush to the disk, which cost more than the planning.
   const auto write = [&](std::string_view name, std::string_view text) {
-    std::FILE* file = std::fopen((Path(directory) / name).c_str(), "wbe");
-    if (file == nullptr) return false;
-    const bool is_whole = std::fwrite(text.data(), 1, text.size(), file) == text.size();
-    return std::fclose(file) == 0 && is_whole;
+    return write_scratch_file((Path(directory) / name).string(), text);
   };
   // An index without this key counts as one of release 0.2.0, whose invalid values are tolerated.
   doc::Tree index = doc::parse_json(saved_index(capture.index), "")->front();

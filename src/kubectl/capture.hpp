@@ -14,8 +14,8 @@
 #include "ballast/operators/input/saved_input.hpp"
 #include "kubectl/applier.hpp"
 #include "kubectl/client.hpp"
+#include "kubectl/cluster_kinds.hpp"
 #include "kubectl/manifests.hpp"
-#include "kubectl/repository/cluster_kinds.hpp"
 
 namespace ballast::kubectl {
 

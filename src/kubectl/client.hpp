@@ -17,8 +17,8 @@
 #include "ballast/cli/run_main.hpp"
 #include "ballast/core/result.hpp"
 #include "ballast/doc/tree.hpp"
-#include "kubectl/repository/cluster_kinds.hpp"
-#include "kubectl/repository/process.hpp"
+#include "kubectl/cluster_kinds.hpp"
+#include "kubectl/process.hpp"
 
 namespace ballast::kubectl {
 

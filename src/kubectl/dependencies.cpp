@@ -12,7 +12,7 @@
 #include "ballast/kube/pod_rules.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
-#include "kubectl/repository/signs.hpp"
+#include "kubectl/signs.hpp"
 #include "operators/rules/pods.hpp"
 #include "tidb/model/spec.hpp"
 

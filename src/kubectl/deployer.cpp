@@ -10,7 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
-#include "kubectl/repository/documents.hpp"
+#include "kubectl/documents.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -10,8 +10,8 @@
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "kubectl/capture.hpp"
+#include "kubectl/checkout.hpp"
 #include "kubectl/origins.hpp"
-#include "kubectl/repository/checkout.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -11,7 +11,7 @@
 #include "kubectl/client.hpp"
 #include "kubectl/deployer.hpp"
 #include "kubectl/options.hpp"
-#include "kubectl/repository/reading.hpp"
+#include "kubectl/repository.hpp"
 #include "kubectl/user_crds.hpp"
 
 namespace ballast::kubectl {

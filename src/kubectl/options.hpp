@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "ballast/cli/plan_output.hpp"
-#include "kubectl/repository/reading.hpp"
+#include "kubectl/repository.hpp"
 
 namespace ballast::kubectl {
 

@@ -7,7 +7,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/doc/access.hpp"
-#include "kubectl/repository/renderers.hpp"
+#include "kubectl/renderers.hpp"
 
 namespace ballast::kubectl::repo {
 namespace {

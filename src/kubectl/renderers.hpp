@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "kubectl/repository/checkout.hpp"
-#include "kubectl/repository/documents.hpp"
+#include "kubectl/checkout.hpp"
+#include "kubectl/documents.hpp"
 
 namespace ballast::kubectl::repo {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "kubectl/repository/checkout.hpp"
+#include "kubectl/checkout.hpp"
 
 #include <fmt/format.h>
 

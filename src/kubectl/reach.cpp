@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "kubectl/repository/reach.hpp"
+#include "kubectl/reach.hpp"
 
 #include <algorithm>
 #include <utility>
 
 #include "ballast/core/collect.hpp"
 #include "core/strings.hpp"
-#include "kubectl/repository/renderers.hpp"
+#include "kubectl/renderers.hpp"
 
 namespace ballast::kubectl::repo {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "kubectl/repository/signs.hpp"
+#include "kubectl/signs.hpp"
 
 #include <algorithm>
 #include <cassert>

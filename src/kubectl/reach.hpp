@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "kubectl/repository/checkout.hpp"
+#include "kubectl/checkout.hpp"
 
 namespace ballast::kubectl::repo {
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "ballast/core/remark.hpp"
-#include "kubectl/repository/cluster_kinds.hpp"
+#include "kubectl/cluster_kinds.hpp"
 
 namespace ballast::kubectl::repo {
 

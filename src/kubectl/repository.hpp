@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "kubectl/repository/documents.hpp"
+#include "kubectl/documents.hpp"
 
 namespace ballast::kubectl::repo {
 

@@ -10,7 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "core/strings.hpp"
-#include "kubectl/repository/deployers.hpp"
+#include "kubectl/deployment.hpp"
 
 namespace ballast::kubectl::repo {
 namespace {

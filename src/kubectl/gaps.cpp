@@ -10,8 +10,8 @@
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "core/strings.hpp"
-#include "kubectl/repository/reading.hpp"
-#include "kubectl/repository/walk.hpp"
+#include "kubectl/repository.hpp"
+#include "kubectl/walk.hpp"
 
 namespace ballast::kubectl::repo {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // From the options to two checkouts, and the rendering of what the change reaches in them.
-#include "kubectl/repository/reading.hpp"
+#include "kubectl/repository.hpp"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 #include "ballast/core/input.hpp"
 #include "ballast/doc/access.hpp"
 #include "core/strings.hpp"
-#include "kubectl/repository/walk.hpp"
+#include "kubectl/walk.hpp"
 
 namespace ballast::kubectl::repo {
 namespace {
@@ -133,7 +133,7 @@ Status read_named(const Request& options, const Kustomizer& kustomize, Named& ba
 
 /// The directory at which the paths of deployers start. That is the top of the git checkout, unless
 /// it has both revisions. Otherwise, it is where the paths of the two revisions begin to agree.
-std::string root_of(const Named& own, const Named& other) {
+std::string checkout_root(const Named& own, const Named& other) {
   if (own.locations.empty()) return "";
   std::string root = own.holder(own.locations.front());
   if (own.locations == other.locations && own.scope.paths.empty()) return root;
@@ -327,8 +327,8 @@ Status read_revisions(const Request& options, const Kustomizer& kustomize, Readi
   bool follows_pointers = true;
   if (options.base.empty()) {
     if (Status read = read_named(options, kustomize, base, head); !read) return read;
-    const std::string old_root = root_of(base, head);
-    both.root = root_of(head, base);
+    const std::string old_root = checkout_root(base, head);
+    both.root = checkout_root(head, base);
     // In a directory that both revisions share, a pointer would lead to files that never change.
     follows_pointers = !base.has_stream && !head.has_stream &&
                        (old_root != both.root || !head.scope.paths.empty());

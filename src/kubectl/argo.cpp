@@ -12,7 +12,7 @@
 #include "ballast/kube/pod_rules.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
-#include "kubectl/repository/deployers.hpp"
+#include "kubectl/deployment.hpp"
 
 namespace ballast::kubectl::repo {
 namespace {

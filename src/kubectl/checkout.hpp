@@ -10,9 +10,9 @@
 #include <string>
 #include <string_view>
 
-#include "kubectl/repository/cluster_kinds.hpp"
-#include "kubectl/repository/process.hpp"
-#include "kubectl/repository/signs.hpp"
+#include "kubectl/cluster_kinds.hpp"
+#include "kubectl/process.hpp"
+#include "kubectl/signs.hpp"
 
 namespace ballast::kubectl::repo {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The sandbox, and Helm.
-#include "kubectl/repository/renderers.hpp"
+#include "kubectl/renderers.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/sha256.hpp"
@@ -26,7 +25,7 @@ Status write_stage(const Stage& files, const std::string& root) {
     if (resolved("", path) != path) return fail(path + " is outside the checkout");
     std::error_code error;
     std::filesystem::create_directories(path_in(root, directory_of(path)), error);
-    if (!(std::ofstream(path_in(root, path), std::ios::binary) << text).flush())
+    if (!write_scratch_file(path_in(root, path), text))
       return fail("cannot write a temporary copy of " + path + "; check TMPDIR");
   }
   return {};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "kubectl/repository/walk.hpp"
+#include "kubectl/walk.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -6,8 +6,8 @@
 #include <set>
 #include <string>
 
-#include "kubectl/repository/deployers.hpp"
-#include "kubectl/repository/reach.hpp"
+#include "kubectl/deployment.hpp"
+#include "kubectl/reach.hpp"
 
 namespace ballast::kubectl::repo {
 

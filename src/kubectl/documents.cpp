@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "kubectl/repository/documents.hpp"
+#include "kubectl/documents.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -10,7 +10,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
 #include "ballast/kube/objects.hpp"
-#include "kubectl/repository/signs.hpp"
+#include "kubectl/signs.hpp"
 
 namespace ballast::kubectl::repo {
 namespace {

@@ -31,4 +31,7 @@ struct ProcessEnd {
 /// Fails only if the program cannot be started.
 Result<ProcessEnd> run_process(const Process& process);
 
+/// Writes the input of a program, without the flush to the disk that write_file() costs.
+bool write_scratch_file(const std::string& path, std::string_view text);
+
 }  // namespace ballast::kubectl

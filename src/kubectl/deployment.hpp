@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "kubectl/repository/renderers.hpp"
+#include "kubectl/renderers.hpp"
 
 namespace ballast::kubectl::repo {
 

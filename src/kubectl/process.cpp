@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "kubectl/repository/process.hpp"
+#include "kubectl/process.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -11,6 +11,7 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <cstdio>
 #include <cstring>
 
 #include "core/portable.hpp"
@@ -113,6 +114,13 @@ Result<ProcessEnd> run_process(const Process& process) {
   while (::waitpid(*child, &status, 0) < 0 && errno == EINTR) continue;
   end.succeeded = WIFEXITED(status) && WEXITSTATUS(status) == 0;
   return end;
+}
+
+bool write_scratch_file(const std::string& path, std::string_view text) {
+  std::FILE* file = std::fopen(path.c_str(), "wbe");
+  if (file == nullptr) return false;
+  const bool is_whole = std::fwrite(text.data(), 1, text.size(), file) == text.size();
+  return std::fclose(file) == 0 && is_whole;
 }
 
 }  // namespace ballast::kubectl
