@@ -409,7 +409,7 @@ class DependencyCheck {
           !concerns(reading_, change, change.before == nullptr ? after_ : before_))
         continue;
       if (tie == Tie::Needed && change.after == nullptr) {
-        append_once(removed, label_of(*change.before));
+        append_once(removed, label_of(change.latest()));
       } else {
         append_once(related_, fmt::format("{} {}", change.verb(), label_of(change.latest())));
       }
