@@ -14,11 +14,11 @@ jobs:
     steps:
       # Without git, the checkout is an archive, and the linters need the history.
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       # The Kubernetes tests install their control plane with micromamba, and skip without it.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -27,7 +27,7 @@ jobs:
     runs-on: macos-15
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: brew install ninja fmt tl-expected range-v3 nlohmann-json yaml-cpp tomlplusplus cli11 fast_float
       - run: cmake --preset release -DBALLAST_TESTS=OFF
       - run: cmake --build build/release --target kubectl-ballast hfdb htidb hplan
