@@ -3,6 +3,8 @@ name: Release
 on:
   push:
     tags: ["v[0-9]+.[0-9]+.[0-9]+"]
+  # A manual run is a rehearsal: it builds and tests the files, and publishes nothing, even if it runs on a tag.
+  workflow_dispatch:
 permissions:
   contents: read
 jobs:
@@ -24,6 +26,7 @@ jobs:
           cache: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: The tag names the version of the source
+        if: github.ref_type == 'tag'
         run: grep -F "kVersion = \"${GITHUB_REF_NAME#v}\";" include/ballast/core/version.hpp
       - run: scripts/release --output build/files --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
         env:
@@ -34,6 +37,7 @@ jobs:
           path: build/files
   # Only this job can write to the repository, and it runs none of the project's code.
   publish:
+    if: github.event_name == 'push'
     needs: build
     runs-on: ubuntu-latest
     permissions:

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""The parts of scripts/release that compile nothing: its arguments, the krew manifest and the checksums."""
+"""The parts of scripts/release that compile nothing: its arguments, the krew manifest, the checksums and its workflow."""
 import hashlib
 import os
 import pathlib
@@ -46,6 +46,16 @@ class Manifest(unittest.TestCase):
             with self.subTest(words):
                 done = self.release(*words)
                 self.assertEqual((done.returncode, text in done.stderr, list(self.output.iterdir())), (status, True, []), done.stderr)
+
+
+class Workflow(unittest.TestCase):
+    def test_a_manual_run_cannot_publish(self):
+        # BaseLoader keeps the key `on` a string.
+        workflow = yaml.load((ROOT / ".github/workflows/release.yml").read_text(), yaml.BaseLoader)
+        self.assertIn("workflow_dispatch", workflow["on"])
+        rehearsed = {name: job.get("permissions", workflow["permissions"]) for name, job in workflow["jobs"].items()
+                     if job.get("if") != "github.event_name == 'push'"}
+        self.assertEqual(rehearsed, {"build": {"contents": "read"}})
 
 
 if __name__ == "__main__":
