@@ -4,6 +4,8 @@
 
 `scripts/release test` runs it. A test skips if its file was not built, and the run fails if all tests skip.
 """
+import gzip
+import hashlib
 import json
 import os
 import pathlib
@@ -12,6 +14,7 @@ import shlex
 import shutil
 import subprocess
 import sys
+import tarfile
 import tempfile
 import unittest
 
@@ -115,6 +118,28 @@ class Krew(unittest.TestCase):
         databases.apply(server, databases.EXAMPLES / "tidb.yaml", server.namespace("db"))
         self.assertIn("tikv pods 3 -> 5", run("kubectl", "ballast", "plan", "shop", "-n", "db", "--set", "tikv.replicas=5", env=server.environment))
         self.assertEqual(run("kubectl", "__complete", "ballast", "plan", "-n", "db", "s", env=server.environment), "shop\n:4\n")
+
+
+class DockerLoad(unittest.TestCase):
+    """Checks what `docker load` requires of the archive. It starts no Docker daemon."""
+
+    def setUp(self):
+        image = release_file("*-image-amd64.oci.tar")
+        self.name = "ballast:" + image.name.removeprefix("ballast-").removesuffix("-image-amd64.oci.tar")
+        self.archive = self.enterContext(tarfile.open(image))
+
+    def document(self, path):
+        return json.load(self.archive.extractfile(path))
+
+    def test_the_classic_store_finds_the_name_and_the_layers(self):
+        (image,) = self.document("manifest.json")
+        self.assertEqual(image["RepoTags"], [self.name])
+        digests = ["sha256:" + hashlib.file_digest(gzip.open(self.archive.extractfile(layer)), "sha256").hexdigest() for layer in image["Layers"]]
+        self.assertEqual(digests, self.document(image["Config"])["rootfs"]["diff_ids"])
+
+    def test_the_containerd_store_finds_the_name(self):
+        (image,) = self.document("index.json")["manifests"]
+        self.assertEqual(image["annotations"]["io.containerd.image.name"], f"docker.io/library/{self.name}")
 
 
 class Image(action_test.Action):
