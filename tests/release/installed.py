@@ -134,7 +134,7 @@ class DockerLoad(unittest.TestCase):
     def test_the_classic_store_finds_the_name_and_the_layers(self):
         (image,) = self.document("manifest.json")
         self.assertEqual(image["RepoTags"], [self.name])
-        digests = ["sha256:" + hashlib.file_digest(gzip.open(self.archive.extractfile(layer)), "sha256").hexdigest() for layer in image["Layers"]]
+        digests = ["sha256:" + hashlib.sha256(gzip.decompress(self.archive.extractfile(layer).read())).hexdigest() for layer in image["Layers"]]
         self.assertEqual(digests, self.document(image["Config"])["rootfs"]["diff_ids"])
 
     def test_the_containerd_store_finds_the_name(self):
