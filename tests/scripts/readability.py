@@ -71,7 +71,7 @@ VERBATIM = [
     ["hplan", "check", *PLAN, "--json"],
     ["hfdb", "groups", *FDB, "--format", "html"],
     [*OFFLINE, "-o", "brief"],
-    [*OFFLINE, "-o", "markdown"],
+    [*OFFLINE, "-o", "markdown", "--", "--now=2026-03-01T12:00:00Z"],  # The two runs would otherwise print different times.
 ]
 
 
