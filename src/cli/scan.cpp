@@ -252,6 +252,7 @@ class GnuSpellings {
   /// The words after "--" go to `operands`, because CLI11 would end the subcommand there.
   std::vector<std::string> rewrite(const std::vector<std::string>& words,
                                    std::vector<std::string>& operands) {
+    words_ = words;
     for (auto word = words.begin(); word != words.end(); ++word) {
       const bool is_value = std::exchange(needs_value_, nullptr) != nullptr;
       if (is_value || !is_option(*word)) {
@@ -285,10 +286,18 @@ class GnuSpellings {
   void long_option(const std::string& word) {
     const std::size_t equals = word.find('=');
     const std::string name = word.substr(2, equals - 2);
+    // A new option of one subcommand must not make the abbreviations of the others ambiguous.
+    const auto is_in_scope = [&](const Option& option) {
+      return option.name.starts_with(name) &&
+             (option.commands.empty() || option.name == name ||
+              std::ranges::find_first_of(option.commands, words_) != option.commands.end());
+    };
+    const bool has_scope = std::ranges::any_of(table_, is_in_scope);
     std::vector<std::string> names;
     const Option* match = nullptr;
     for (const Option& option : table_) {
       if (!option.name.starts_with(name) || (match != nullptr && match->name == name)) continue;
+      if (has_scope && !is_in_scope(option)) continue;
       match = &option;
       names.push_back("--" + option.name);
     }
@@ -321,6 +330,7 @@ class GnuSpellings {
 
   const std::vector<Option>& table_;
   Scan& scan_;
+  std::vector<std::string> words_;
   std::vector<std::string> result_;
   const Option* needs_value_ = nullptr;
 };
