@@ -4,15 +4,12 @@
 #include <string>
 #include <vector>
 
+#include "ballast/doc/access.hpp"
 #include "ballast/doc/tree.hpp"
 
 namespace ballast::kube {
 
-/// The items of a list; empty if the list is absent.
-inline const std::vector<doc::Tree>& items_of(const doc::Tree* list) {
-  static const std::vector<doc::Tree> kNone;
-  return list == nullptr || !list->is_list() ? kNone : list->items();
-}
+using doc::items_of;
 
 inline std::vector<std::string> strings_of(const doc::Tree* list) {
   std::vector<std::string> strings;

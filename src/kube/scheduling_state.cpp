@@ -5,6 +5,7 @@
 
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "kube/evictions.hpp"
 #include "kube/object.hpp"
 
 namespace ballast::kube {
@@ -25,6 +26,17 @@ PodRules pod_in(const Tree& object, const Tree& holder) {
   pod.name_space = namespace_in(object);
   pod.labels = read_texts(holder.at({"metadata", "labels"}));
   pod.is_terminating = !text_at(object, {"metadata", "deletionTimestamp"}).empty();
+  pod.is_pending = text_at(object, {"status", "phase"}) == "Pending";
+  pod.is_ready = !pod.is_pending;
+  for (const Tree& condition : items_of(object.at({"status", "conditions"}))) {
+    if (text_at(condition, {"type"}) == "Ready")
+      pod.is_ready = text_at(condition, {"status"}) == "True";
+  }
+  // An export that was cut down to some fields has no UID.
+  if (object.at({"metadata", "uid"}) != nullptr) pod.controller = "";
+  for (const Tree& owner : items_of(object.at({"metadata", "ownerReferences"}))) {
+    if (text_at(owner, {"controller"}) == "true") pod.controller = text_at(owner, {"kind"});
+  }
   return pod;
 }
 
@@ -145,6 +157,8 @@ void SchedulingState::add(const Tree& object) {
     volumes.push_back(volume_in(object));
   } else if (kind == "StorageClass") {
     classes.push_back(class_in(object));
+  } else if (kind == "PodDisruptionBudget") {
+    budgets.push_back(read_disruption_budget(object));
   } else if (kind == "Namespace") {
     namespaces[text_at(object, {"metadata", "name"})] =
         read_texts(object.at({"metadata", "labels"}));
@@ -170,6 +184,7 @@ void SchedulingState::append(const SchedulingState& other) {
   extend(volumes, other.volumes);
   extend(claims, other.claims);
   extend(classes, other.classes);
+  extend(budgets, other.budgets);
   namespaces.insert(other.namespaces.begin(), other.namespaces.end());
 }
 

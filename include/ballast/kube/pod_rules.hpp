@@ -97,6 +97,10 @@ struct PodRules {
   std::string scheduler;
   std::string priority_class;
   std::vector<std::string> unchecked;  ///< rules that are not modelled, such as "resourceClaims"
+  bool is_ready = true;
+  bool is_pending = false;
+  /// The kind of its controller. Empty if it has none, and none if the input does not say.
+  std::optional<std::string> controller{};
 };
 using PodPointer = std::shared_ptr<const PodRules>;
 

@@ -40,6 +40,15 @@ struct StorageClass {
   std::string created{};  ///< of several default classes, the newest applies
 };
 
+/// A Budget with all that decides about an eviction.
+struct DisruptionBudget : Budget {
+  std::optional<Selector> selector;  ///< none: it selects no pod
+  bool evicts_unhealthy = false;     ///< its unhealthyPodEvictionPolicy is AlwaysAllow
+  // These two come from the status, unless that is missing or outdated.
+  std::optional<std::int64_t> allowed{};
+  std::optional<std::int64_t> expected_pods{};
+};
+
 struct SchedulingState {
   std::vector<Machine> nodes;
   std::vector<PodPointer> pods;         ///< those that have a node and have not finished
@@ -48,9 +57,10 @@ struct SchedulingState {
   std::vector<ExistingClaim> claims;
   std::vector<StorageClass> classes;  ///< empty: not known
   std::map<std::string, Labels> namespaces;
+  std::vector<DisruptionBudget> budgets{};
 
-  /// Adds a Node, Pod, DaemonSet, PersistentVolume, PersistentVolumeClaim, StorageClass or
-  /// Namespace. Other kinds are skipped.
+  /// Adds a Node, Pod, DaemonSet, PersistentVolume, PersistentVolumeClaim, StorageClass,
+  /// Namespace or PodDisruptionBudget. Other kinds are skipped.
   void add(const doc::Tree& object);
   void append(const SchedulingState& other);
 };

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What the eviction API lets `kubectl drain` do.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/kube/scheduling_state.hpp"
+
+namespace ballast::kube {
+
+DisruptionBudget read_disruption_budget(const doc::Tree& object);
+
+/// Reads the argument of `kubectl -l`, such as "pool=db,zone in (a,b),!spot".
+Result<Selector> parse_selector(std::string_view text);
+
+/// kubectl drain leaves the pods of DaemonSets and the static pods alone.
+bool is_drained(const PodRules& pod);
+
+/// A PodDisruptionBudget with the pods that it selects.
+struct Allowance {
+  const DisruptionBudget* budget = nullptr;
+  std::size_t listed = 0;    ///< its pods in the input
+  std::int64_t now = 0;      ///< the Ready pods that may be evicted
+  std::int64_t at_best = 0;  ///< the same if all pods are Ready
+  bool is_met = true;        ///< it has the Ready pods that it asks for
+  bool lacks_scale = false;  ///< Kubernetes cannot compute it, because no owner has a replica count
+  std::map<std::string, std::vector<PodPointer>> pods{};  ///< those that a drain evicts, by node
+  std::set<std::string> shared{};  ///< the pods that another budget selects too
+
+  /// NAMESPACE/NAME.
+  [[nodiscard]] std::string name() const;
+  /// How much of `now` the drain of the node uses.
+  [[nodiscard]] std::int64_t demand_of(const std::string& node) const;
+  [[nodiscard]] std::string fix() const;
+};
+
+struct Hang {
+  std::string node;
+  std::string text;
+  std::string fix;
+};
+
+/// The state must outlive it.
+class Evictions {
+ public:
+  explicit Evictions(const SchedulingState& state);
+
+  [[nodiscard]] const std::vector<Allowance>& allowances() const { return allowances_; }
+  [[nodiscard]] std::vector<const Allowance*> allowances_on(
+      const std::set<std::string>& nodes) const;
+  /// Why a drain of the nodes together may never end. More pods than a budget allows are no reason
+  /// if they can leave one after the other.
+  [[nodiscard]] std::vector<Hang> hangs(const std::set<std::string>& nodes) const;
+
+ private:
+  [[nodiscard]] std::int64_t count_stranded(const std::vector<PodPointer>& pods,
+                                            const std::set<std::string>& cordoned) const;
+
+  const SchedulingState& state_;
+  std::vector<Allowance> allowances_;
+  std::map<std::string, std::set<std::size_t>> by_node_;
+};
+
+}  // namespace ballast::kube
