@@ -17,6 +17,7 @@
 #include "ballast/report/summary.hpp"
 #include "cli/option_table.hpp"
 #include "report/checks.hpp"
+#include "report/pool.hpp"
 
 namespace ballast::cli {
 namespace {
@@ -62,6 +63,8 @@ std::string render_plan(const plan::Plan& plan, PlanFormat format, bool colour) 
 }
 
 std::string display_plan(const plan::Plan& plan, PlanFormat format, const PlanStyle& style) {
+  if (format == PlanFormat::Brief && plan.system == plan::System::Pool)
+    return report::wave_lines(plan);
   if (format == PlanFormat::Text || format == PlanFormat::Brief) {
     return style.verbose ? render_plan(plan, PlanFormat::Text, style.colour)
                          : report::plan_to_summary(plan, style.colour);

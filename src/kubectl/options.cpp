@@ -20,6 +20,7 @@
 #include "core/strings.hpp"
 #include "fdb/cli/settings.hpp"
 #include "kubectl/acceptance.hpp"
+#include "kubectl/roll.hpp"
 #include "tidb/cli/settings.hpp"
 
 namespace ballast::kubectl {
@@ -47,9 +48,10 @@ constexpr const char* kExamples = R"(Examples:
   # Gate a pull request without cluster access
   kubectl ballast plan --offline --base origin/main --fail-on danger
 
-  # Check the health of all clusters; plan the drain of a node
+  # Check the health of all clusters; plan the drain of a node, or the upgrade of all
   kubectl ballast status -A
   kubectl ballast drain --node worker-7
+  kubectl ballast roll -A
 
 Arguments after -- go to hfdb or htidb unchanged. Nothing is written to the cluster.
 Exit status: 0 done, 1 error, 2 wrong usage, 3 blocked. With --detailed-exit-code, 2 means that )"
@@ -245,6 +247,12 @@ void declare_commands(CLI::App& app, const PlannerTables& tables, Options& optio
   CLI::App* analyze =
       app.add_subcommand("analyze", "Show the health in detail, without the progress");
   CLI::App* drain = app.add_subcommand("drain", "Plan the drain of nodes or zones");
+  CLI::App* roll =
+      app.add_subcommand("roll", "Plan the waves in which all nodes can be upgraded or rebooted");
+  roll->add_option("--node", options.nodes, "Roll only this node; repeatable")
+      ->type_name("NAME")
+      ->group(kCommonGroup)
+      ->allow_extra_args(false);
   add_plan_options(*plan, options);
   drain->add_option("--node", options.nodes, "A node to drain; repeatable")
       ->type_name("NAME")
@@ -258,13 +266,14 @@ void declare_commands(CLI::App& app, const PlannerTables& tables, Options& optio
       ->add_flag("--temporary", options.is_temporary,
                  "The nodes will come back, so replace nothing; always assumed for TiDB")
       ->group(kCommonGroup);
-  for (CLI::App* command : {plan, status, analyze, drain}) {
+  for (CLI::App* command : {plan, status, analyze, drain, roll}) {
     // The inherited help flag is in CLI11's default group, whose name depends on its release.
     command->get_help_ptr()->group(kCommonGroup);
     add_cluster_options(*command, options);
-    add_output_options(*command, options, command == plan || command == drain);
+    add_output_options(*command, options, command != status && command != analyze);
     add_planner_options(*command, tables, options);
   }
+  roll->remove_option(roll->get_option("--no-nodes"));
 }
 
 /// What the shell should complete as the option's value.
@@ -292,7 +301,7 @@ std::string completion_list(const CLI::App& app, const std::vector<std::string>&
       if (!names.empty()) lines.insert(join(names, ",") + " " + completion_kind(*option));
     }
   }
-  return fmt::format("{}\nchoices=plan,status,analyze,drain 1 1\n", fmt::join(lines, "\n"));
+  return fmt::format("{}\nchoices=plan,status,analyze,drain,roll 1 1\n", fmt::join(lines, "\n"));
 }
 
 bool asks_for_json(const std::vector<std::string>& words) {
@@ -310,6 +319,8 @@ void read_shared_flags(const PlannerTables& tables, Options& options) {
                    has("--verbose"), has("--summary")};
   options.detailed_exit_code = has("--detailed-exit-code");
   options.quiet_if_nothing = has("--quiet-if-nothing");
+  // A roll is one plan, however many clusters it has.
+  if (options.is_roll()) return;
   for (const std::string& flag : options.planner_flags) {
     const std::string name = flag.substr(0, flag.find('='));
     if (flag.starts_with("--metrics=")) {
@@ -364,6 +375,10 @@ std::string comparison_problem(const Options& options) {
 
 /// Empty if the options make sense together.
 std::string usage_problem(const Options& options) {
+  if (options.is_roll()) {
+    const auto settings = pool_settings(options);
+    return settings ? "" : settings.error().message;
+  }
   if (std::string problem = comparison_problem(options); !problem.empty()) return problem;
   if (options.command == "plan" && options.cluster.empty() && !options.has_manifests() &&
       options.sets.empty() && options.name_space.empty() && !options.all_namespaces)
@@ -418,7 +433,7 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
     problem = error.what();
   }
   if (problem.empty() && app.get_subcommands().empty())
-    problem = "expected plan, status, analyze or drain";
+    problem = "expected plan, status, analyze, drain or roll";
   if (problem.empty()) {
     options.command = app.get_subcommands().front()->get_name();
     options.shows_progress = options.command == "status";

@@ -17,7 +17,7 @@ inline constexpr const char* kTool = "kubectl-ballast";
 inline constexpr std::string_view kSchemaFinding = "schema";
 
 struct Options : repo::Request {
-  std::string command;          ///< "plan", "analyze" or "drain"
+  std::string command;          ///< "plan", "analyze", "drain" or "roll"
   bool shows_progress = false;  ///< the user gave "status", which is otherwise "analyze"
   std::vector<std::string> sets;
   std::string applied_by;             ///< empty: detect the tool
@@ -42,17 +42,19 @@ struct Options : repo::Request {
   bool quiet_if_nothing = false;
   std::string metrics;  ///< the file of --metrics, which is also among planner_flags
 
+  [[nodiscard]] bool is_roll() const { return command == "roll"; }
   [[nodiscard]] bool wants_one_cluster() const {
     return (!cluster.empty() && !all_namespaces) || !one_cluster_option.empty();
   }
   /// Whether the clusters are chosen by the nodes that their pods run on.
   [[nodiscard]] bool selects_by_node() const {
-    return cluster.empty() && !(nodes.empty() && zones.empty());
+    return !is_roll() && cluster.empty() && !(nodes.empty() && zones.empty());
   }
   /// For example, "n1, zone a".
   [[nodiscard]] std::string drained_text() const;
   [[nodiscard]] bool reads_all_namespaces() const {
-    return all_namespaces || (selects_by_node() && name_space.empty());
+    return all_namespaces ||
+           ((selects_by_node() || (is_roll() && cluster.empty())) && name_space.empty());
   }
 };
 

@@ -20,6 +20,7 @@
 #include "ballast/report/words.hpp"
 #include "kubectl/acceptance.hpp"
 #include "kubectl/comparison.hpp"
+#include "operators/cli/budgets.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "operators/cli/planner.hpp"
 #include "report/checks.hpp"
@@ -293,6 +294,10 @@ Row analysis_row(const Options& options, const Capture& capture, const report::D
   row.rank = rank_named(report::health_word(health));
   row.summary =
       (health == report::Health::Unchecked ? "Assumed or not checked: " : "") + listed(worst, 2);
+  for (const Finding& finding : document.findings) {
+    if (finding.code == operators::kBlockingBudget || finding.code == operators::kLooseBudget)
+      row.summary += fmt::format("{} {}.", row.summary.ends_with('.') ? "" : ".", finding.text);
+  }
   if (const auto* progress = find_by(document.tables, "progress", &report::DataTable::name)) {
     for (const char* part : {"change", "done", "now"}) {
       const auto* cells = find_where(

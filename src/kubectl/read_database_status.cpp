@@ -13,6 +13,7 @@
 #include "ballast/doc/access.hpp"
 #include "kubectl/readers.hpp"
 #include "tidb/backend/readers.hpp"
+#include "tidb/model/live.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -112,10 +113,7 @@ Words pd_ctl(const Capture& capture) {
   const bool uses_tls = std::ranges::any_of(capture.current, [](const doc::Tree& object) {
     return doc::is_true(object.at({"spec", "tlsCluster", "enabled"}));
   });
-  if (!uses_tls) return {"/pd-ctl", "--pd=http://127.0.0.1:2379"};
-  // Both operator versions mount PD's own certificate here.
-  return {"/pd-ctl", "--pd=https://127.0.0.1:2379", "--cacert=/var/lib/pd-tls/ca.crt",
-          "--cert=/var/lib/pd-tls/tls.crt", "--key=/var/lib/pd-tls/tls.key"};
+  return tidb::pd_ctl_in_pod(uses_tls);
 }
 
 class StatusReader {
@@ -182,6 +180,7 @@ class StatusReader {
   }
 
   static void assume_no_status(Capture& capture, std::string_view reason) {
+    capture.status_failure = reason;
     capture.assume(
         kNoStatus,
         fmt::format("the database is as healthy as the operator last reported ({})", reason));

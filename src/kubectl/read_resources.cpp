@@ -102,6 +102,7 @@ class ResourceReader {
       if (capture.has_pod_list && !cluster.has_own_pods && !capture.current.empty())
         capture.assume("A-NO-PODS", "the cluster's pods exist, although its namespace lists none");
     }
+    if (options_.command != "plan") read_budgets();
     if (options_.no_nodes) {
       assume_all("A-NO-NODES", "new and recreated pods can be scheduled (--no-nodes was given)");
     } else {
@@ -165,10 +166,37 @@ class ResourceReader {
     return listing;
   }
 
+  /// An account that may not list budgets still gets its plans, and a quiet health report.
+  void read_budgets() {
+    std::set<std::string> namespaces;
+    for (const Cluster& cluster : clusters_) {
+      if (!cluster.capture->error) namespaces.insert(cluster.capture->index.name_space);
+    }
+    if (namespaces.empty()) return;
+    if (options_.is_roll()) namespaces.clear();
+    const Listing listing =
+        client_.list_in(namespaces, {"poddisruptionbudgets.policy"},
+                        [&](const std::string& name_space, const doc::Tree& budget) {
+                          out_.add_object(name_space, eviction_fields(budget));
+                          add_to_pool(budget);
+                        });
+    if (options_.command != "analyze" && !listing.failures.empty())
+      assume_all("A-NO-BUDGETS",
+                 "no PodDisruptionBudget holds up a drain (they could not be listed)");
+  }
+
+  void add_to_pool(const doc::Tree& object) {
+    if (!options_.is_roll()) return;
+    const doc::Tree reduced = eviction_fields(object);
+    out_.pool.add(reduced);
+    if (!options_.save.empty()) out_.pool_text.add(reduced);
+  }
+
   void add(const std::string& name_space, const doc::Tree& object, const Readers& readers) {
     const std::string kind = text_at(object, {"kind"});
     const bool is_pod = kind == "Pod";
     const std::string node = text_at(object, {"spec", "nodeName"});
+    if (is_pod || kind == "PersistentVolumeClaim") add_to_pool(object);
     if (is_pod) {
       out_.node_names.insert(node);
       if (const auto reduced = reduced_operator_pod(object))
@@ -176,7 +204,7 @@ class ResourceReader {
     }
     if (readers.all.empty()) {
       const std::string phase = text_at(object, {"status", "phase"});
-      if (is_pod && phase != "Succeeded" && phase != "Failed")
+      if (is_pod && !options_.is_roll() && phase != "Succeeded" && phase != "Failed")
         out_.add_object(name_space, kube::trimmed_object(object));
       return;
     }
@@ -223,7 +251,8 @@ class ResourceReader {
         {"pods", "--all-namespaces",
          "--field-selector=status.phase!=Succeeded,status.phase!=Failed,metadata.namespace!=" +
              joined(listed, ",metadata.namespace!=")},
-        [&](const doc::Tree& pod) { add(object_namespace(pod), pod, {}); }, kUnusedPodFields);
+        [&](const doc::Tree& pod) { add(object_namespace(pod), pod, {}); },
+        options_.is_roll() ? Keys() : kUnusedPodFields);
   }
 
   void add_node(const doc::Tree& node) {
@@ -233,6 +262,7 @@ class ResourceReader {
         (contains(options_.nodes, object_name(node)) ||
          contains(options_.zones, zone_of_node(node))))
       doc::map_at(trimmed, "spec").set("unschedulable", doc::Tree::boolean(true));
+    add_to_pool(trimmed);
     out_.add_node(std::move(trimmed));
   }
 
@@ -250,7 +280,10 @@ class ResourceReader {
                 [&](const doc::Tree& one) { out_.add_object("", kube::trimmed_object(one)); });
     if (!read_global(
             {"persistentvolumes", "A-NO-VOLUMES", "every volume can be mounted on every node"}, {},
-            [&](const doc::Tree& volume) { out_.add_volume(kube::trimmed_object(volume)); }))
+            [&](const doc::Tree& volume) {
+              out_.add_volume(kube::trimmed_object(volume));
+              add_to_pool(volume);
+            }))
       return;
     read_global({"storageclasses.storage.k8s.io", "A-NO-STORAGE-CLASSES",
                  "a StorageClass without local volumes provisions in every zone"},

@@ -24,6 +24,7 @@
 #include "kubectl/origins.hpp"
 #include "kubectl/overview.hpp"
 #include "kubectl/readers.hpp"
+#include "kubectl/roll.hpp"
 #include "operators/cli/planner.hpp"
 #include "tidb/cli/settings.hpp"
 
@@ -152,6 +153,11 @@ class PluginRun {
 
   Result<int> run() {
     if (Status read = read_clusters(); !read) return fail(read.error());
+    if (options_.is_roll()) {
+      return run_roll(
+          options_, captures_, surroundings_, [this](Capture& one) { return complete(one); },
+          temporary_, streams_);
+    }
     if (!has_table()) return present_one(captures_.front());
     // The table writes the metrics of all clusters to one file.
     if (options_.command == "analyze")

@@ -116,6 +116,7 @@ std::size_t Surroundings::add_object(const std::string& name_space, const doc::T
   Object& object =
       objects_.emplace_back(Object{name_space, object_name(reduced), doc::emit_json(reduced),
                                    text_at(reduced, {"kind"}) == "Pod"});
+  object.is_budget = text_at(reduced, {"kind"}) == "PodDisruptionBudget";
   if (!object.is_pod) {
     others_by_namespace_[text_at(reduced, {"kind"}) == "Namespace" ? object.name : name_space]
         .push_back(index);
@@ -242,7 +243,7 @@ Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
     const auto is_part = [&](const std::string& owner) {
       return object.name.find(owner) != std::string::npos;
     };
-    if (!object.name_space.empty() && !capture.own_objects.contains(i) &&
+    if (!object.name_space.empty() && !object.is_budget && !capture.own_objects.contains(i) &&
         !reach.texts.contains(object.name) && std::ranges::none_of(owners, is_part))
       continue;
     sample.objects.insert(i);
@@ -279,8 +280,19 @@ Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
   return sample;
 }
 
+Surroundings::Selection Surroundings::own_of(const Capture& capture) const {
+  Selection own{{operator_pods_.begin(), operator_pods_.end()}, {}, {}};
+  for (const auto& object : capture.own_objects) own.objects.insert(object.first);
+  for (const std::string& name : capture.nodes) {
+    if (node_indexes_.contains(name)) own.nodes.insert(node_indexes_.at(name));
+  }
+  return own;
+}
+
 void Surroundings::add_files(Capture& capture, Extent extent) const {
-  const Selection selected = extent == Extent::Sample ? sample_for(capture) : everything();
+  const Selection selected = extent == Extent::Sample ? sample_for(capture)
+                             : extent == Extent::Own  ? own_of(capture)
+                                                      : everything();
   // Without the cluster's own pods, a list of other pods would say that they are missing.
   const bool needs_pods = capture.has_pod_list && !nodes_.empty();
   const bool merges =
@@ -455,6 +467,26 @@ doc::Tree scheduling_fields(const doc::Tree& object) {
   // Without its owner, a planner would take an object with the cluster's labels for its own.
   copy_keys(doc::value_at(object, {"metadata"}), doc::map_at(kept, "metadata"),
             {"ownerReferences"});
+  return kept;
+}
+
+doc::Tree eviction_fields(const doc::Tree& object) {
+  doc::Tree kept = scheduling_fields(object);
+  const std::string kind = text_at(object, {"kind"});
+  copy_keys(doc::value_at(object, {"metadata"}), doc::map_at(kept, "metadata"),
+            {"uid", "generation"});
+  if (kind == "PodDisruptionBudget") copy_keys(object, kept, {"spec", "status"});
+  if (kind != "Pod") return kept;
+  copy_keys(doc::value_at(object, {"spec"}), doc::map_at(kept, "spec"),
+            {"affinity", "nodeSelector", "tolerations", "topologySpreadConstraints"});
+  const auto keep_items = [&](const char* parent, const char* key, auto is_needed) {
+    doc::map_at(kept, parent)
+        .set(key, doc::Tree::list(filtered(doc::items_of(object.at({parent, key})), is_needed)));
+  };
+  keep_items("spec", "volumes",
+             [](const doc::Tree& one) { return one.find("persistentVolumeClaim") != nullptr; });
+  keep_items("status", "conditions",
+             [](const doc::Tree& one) { return text_at(one, {"type"}) == "Ready"; });
   return kept;
 }
 

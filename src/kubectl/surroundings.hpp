@@ -29,10 +29,11 @@ class Surroundings {
     Merged,  ///< one pod on each node stands for those that matter only through their requests
     /// Merged, and only the cluster's nodes and the emptiest others of each type. Pods that fit
     /// there also fit on all nodes, but a failure must be confirmed with all.
-    Sample
+    Sample,
+    Own  ///< only the cluster's own objects and nodes
   };
 
-  /// Adds a reduced Pod, PVC or Namespace, and returns its key for Capture::own_objects.
+  /// Adds a reduced Pod, PVC, budget or Namespace, and returns its key for Capture::own_objects.
   std::size_t add_object(const std::string& name_space, const doc::Tree& reduced);
   /// Likewise for an object that only its own cluster needs.
   std::size_t add_private_object();
@@ -50,6 +51,8 @@ class Surroundings {
 
   std::set<std::string> node_names;                            ///< from the nodes and the pods
   std::map<std::string, std::set<std::string>> nodes_by_zone;  ///< by their topology label
+  kube::SchedulingState pool;  ///< for a roll: all objects that decide about evictions
+  ListText pool_text;          ///< the same, for --save
 
  private:
   using Indexes = std::vector<std::size_t>;
@@ -63,6 +66,7 @@ class Surroundings {
     std::string node{};
     kube::Resources requests{};
     bool is_load = false;  ///< it affects other namespaces only through its requests
+    bool is_budget = false;
   };
   struct Selection {
     std::set<std::size_t> objects, nodes, volumes;
@@ -70,6 +74,7 @@ class Surroundings {
 
   [[nodiscard]] Selection everything() const;
   [[nodiscard]] Selection sample_for(const Capture& capture) const;
+  [[nodiscard]] Selection own_of(const Capture& capture) const;
   /// The nodes of each type, the emptiest first. Those of a type have equal values for `keys`.
   [[nodiscard]] const std::vector<Indexes>& node_types(const Words& keys) const;
 
@@ -122,5 +127,7 @@ Words marks_of(const doc::Tree& object);
 
 /// The fields of a pod, a PVC or a StorageClass that decide where pods and volumes can be placed.
 doc::Tree scheduling_fields(const doc::Tree& object);
+/// Those, and the fields of a pod or a budget that decide about an eviction and the next start.
+doc::Tree eviction_fields(const doc::Tree& object);
 
 }  // namespace ballast::kubectl

@@ -23,6 +23,8 @@ std::string_view to_string(System system) {
       return "tidb";
     case System::Kubernetes:
       return "kubernetes";
+    case System::Pool:
+      return "pool";
   }
   return "";
 }

@@ -12,6 +12,7 @@
 #include "ballast/report/facts.hpp"
 #include "ballast/report/formats.hpp"
 #include "ballast/report/words.hpp"
+#include "report/pool.hpp"
 #include "report/system_table.hpp"
 #include "report/verdict.hpp"
 
@@ -29,7 +30,8 @@ plan::Subject unnamed_subject(const plan::Plan& plan, const plan::Blocked& block
       blocked.subject.kind == "cluster" && plan.cluster.find("objects") == nullptr;
   const bool is_named = blocked.subject.kind != "instance" &&
                         cause_of(blocked).find(blocked.subject.name) != std::string::npos;
-  return is_only_cluster || is_named ? plan::Subject{} : blocked.subject;
+  return is_only_cluster || is_named || plan.system == plan::System::Pool ? plan::Subject{}
+                                                                          : blocked.subject;
 }
 
 }  // namespace
@@ -48,7 +50,8 @@ void check_completion(Findings& found) {
   const plan::Subject subject = unnamed_subject(plan, first);
   const bool is_about_subject = subject.kind == "instance" || subject.kind == "process_group" ||
                                 (subject.kind == "pod" && first.required != Value(first.cause));
-  found.fail(is_unsafe_block(first) && row != nullptr && !row->clause.empty()
+  found.fail(plan.system != plan::System::Pool && is_unsafe_block(first) && row != nullptr &&
+                     !row->clause.empty()
                  ? fmt::format("with this change, {}", row->clause)
                  : (is_about_subject ? subject.name + ": " : "") + first_clause(cause_of(first)));
 }
@@ -68,7 +71,7 @@ std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocke
   if (!blocked.required.is_null() && blocked.required != Value(blocked.cause))
     lines.push_back("Required: " + value_text(blocked.required));
   if (!blocked.observed.is_null()) lines.push_back("Found: " + value_text(blocked.observed));
-  if (has_operator(plan.system) && is_unsafe_block(blocked))
+  if (!is_run_by_user(plan.system) && is_unsafe_block(blocked))
     lines.emplace_back("The operator does not check this. --allow-unsafe shows what it would do.");
   return lines;
 }
@@ -141,6 +144,8 @@ std::optional<std::string> known_statement(const plan::Weakest& margin) {
   const auto* given = margin.required.get<std::int64_t>();
   const std::int64_t required = given == nullptr ? 0 : *given;
   if (margin.what == "redundancy") return zones_statement(margin.where, *left);
+  if (margin.what == kWaveMargin)
+    return margin.where + (*left < 0 ? " is down" : " tolerates " + further_failures(*left));
   if (margin.what == "quorum") return quorum_statement(margin.where, *left, required);
   if (margin.what == "replicas") return replicas_statement(margin.where, *left, required);
   if (margin.what == "free memory" || margin.what == "free space")

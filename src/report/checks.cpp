@@ -57,7 +57,7 @@ CodeRow code_row_of(std::string_view code, plan::Severity severity, const plan::
   };
   const bool counts_always = is_failure(row.effect) || row.effect == Effect::Unchecked;
   if (counts_always && std::ranges::none_of(split(row.checks, ' '), has_check))
-    row.checks = "other";
+    row.checks = table.other_check;
   return row;
 }
 
@@ -224,14 +224,14 @@ void settle(std::vector<Judged> results, std::vector<Judged>& checks) {
 }
 
 /// Any input that another check lacks could show a reason for which the operator never finishes.
-void doubt_completion(std::vector<Judged>& checks) {
+void doubt_completion(const SystemTable& table, std::vector<Judged>& checks) {
   Judged* completion = find_by(checks, kCompletion, &Check::code);
   const Judged* open = find_where(checks, [](const Judged& check) { return !check.needs.empty(); });
   if (open == nullptr)
     open = find_where(checks, [](const Judged& one) { return one.is_denied || one.is_premised; });
   if (completion == nullptr || completion->result != CheckResult::Passed || open == nullptr) return;
-  *completion = {
-      {kCompletion, CheckResult::NotChecked, "whether the operator finishes", open->needs}};
+  *completion = {{kCompletion, CheckResult::NotChecked, std::string(table.checks.front().subject),
+                  open->needs}};
   completion->is_implied = true;
   completion->is_premised = open->is_premised;
 }
@@ -266,7 +266,7 @@ Review reviewed(const plan::Plan& plan, bool counts_cures) {
       append_all(review.side_effects, found.side_effects);
     }
   }
-  if (has_operator(plan.system)) doubt_completion(review.checks);
+  if (has_operator(plan.system)) doubt_completion(table_of(plan.system), review.checks);
   review.level = level_from(plan, review.checks);
   if (premise != nullptr && review.level == Level::Safe) review.level = Level::NoDanger;
   return review;

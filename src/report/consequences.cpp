@@ -20,6 +20,7 @@ bool applies_to(const ConsequenceRow& row, const plan::Step& step) {
 }
 
 bool is_temporary_drain(const plan::Plan& plan) {
+  if (plan.system == plan::System::Pool) return false;
   // A blocked drain has no steps. That of TiDB is always temporary.
   const auto has = [&](const char* option) { return plan.options.find(option) != nullptr; };
   if (plan.steps.empty())
@@ -154,6 +155,12 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
   if (std::string text = capacity_text(plan.totals); !text.empty())
     remarks.push_back({"Extra capacity", std::move(text)});
   return remarks;
+}
+
+std::vector<std::string> client_effects(const plan::Plan& drain) {
+  if (contains(drain.weakest, "availability", &plan::Weakest::what))
+    return {"transactions pause for a few seconds in some waves"};
+  return known_consequences(drain, {}).clients;
 }
 
 bool is_noticed(const plan::Plan& plan, const plan::Step& step) {

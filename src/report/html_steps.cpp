@@ -20,6 +20,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
 #include "report/html_page.hpp"
+#include "report/system_table.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::report {
@@ -184,7 +185,7 @@ class StepsPrinter {
     for (const plan::Command& command : step.commands) {
       if (command.use == plan::CommandUse::Check && !has_checks_) continue;
       add(command_word(plan_.system, command.use), command.text,
-          command.use == plan::CommandUse::Hand && !has_operator(plan_.system));
+          command.use == plan::CommandUse::Hand && is_run_by_user(plan_.system));
     }
     for (const plan::Gate& gate : step.done_when) {
       add("done when", names_.shorten(gate.text), false);

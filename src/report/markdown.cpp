@@ -18,6 +18,7 @@
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "report/consequences.hpp"
+#include "report/system_table.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
 
@@ -151,7 +152,7 @@ class MarkdownPrinter {
   void print_commands(const plan::Step& step) {
     std::vector<std::string> lines;
     for (const plan::Command& command : step.commands) {
-      const bool is_run = command.use == plan::CommandUse::Hand && !has_operator(plan_.system);
+      const bool is_run = command.use == plan::CommandUse::Hand && is_run_by_user(plan_.system);
       lines.push_back(
           is_run ? command.text
                  : fmt::format("# {}: {}", command_word(plan_.system, command.use), command.text));

@@ -16,6 +16,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
+#include "report/pool.hpp"
 #include "report/system_table.hpp"
 
 namespace ballast::report {
@@ -84,13 +85,19 @@ class ScriptPrinter {
       line(
           "echo 'Warning: this plan is blocked and will not reach its goal. The causes are at the "
           "end of this script.' >&2");
-    for (const PhaseRange& range : phases_of(plan_)) print_phase(range);
+    if (!is_roll()) {
+      for (const PhaseRange& range : phases_of(plan_)) print_phase(range);
+    } else if (!plan_.steps.empty()) {
+      out_ += wave_script(plan_);
+    }
     if (!is_watch_) print_rechecks();
     print_end();
     return std::move(out_);
   }
 
  private:
+  [[nodiscard]] bool is_roll() const { return plan_.system == plan::System::Pool; }
+
   void line(std::string_view text) {
     out_ += text;
     out_ += '\n';
@@ -120,6 +127,14 @@ class ScriptPrinter {
     comments("Before and after", change_lines(plan_));
     for (const Section& section : sections_of(plan_)) comments(section.title, section.lines);
     if (plan_.steps.empty()) return line("set -eu");
+    if (is_roll()) {
+      line("#");
+      comment(
+          "This script drains nodes; see its --help. Pods and leaders move meanwhile, so it plans "
+          "each wave");
+      return comment(
+          "again and runs those commands. The comments at the end show the expected ones.");
+    }
     if (is_watch_) {
       line("#");
       comment("This script changes nothing. Apply the change yourself; the operator then performs");
@@ -297,6 +312,7 @@ class ScriptPrinter {
     if (unseen != nullptr && plan_.steps.empty()) notice = unseen->text;
     if (!notice.empty()) line(fmt::format("echo {} >&2", quoted_line(notice)));
     if (!plan_.blocked.empty() || !notice.empty()) return line("exit 3");
+    if (is_roll() && !plan_.steps.empty()) return line("echo 'all waves are done'");
     line(plan_.steps.empty() ? "echo 'nothing to do'" : "echo \"all $steps steps are done\"");
   }
 

@@ -21,6 +21,7 @@
 #include "ballast/report/words.hpp"
 #include "report/checks.hpp"
 #include "report/consequences.hpp"
+#include "report/pool.hpp"
 #include "report/system_table.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
@@ -118,10 +119,12 @@ struct SharedBlock {
 
 /// One outage of FoundationDB stops several reconcilers, or the operators of several clusters.
 std::vector<SharedBlock> distinct_blocks(const plan::Plan& plan) {
-  const auto cause_of = [](const plan::Blocked& blocked) {
-    return std::tuple(blocked.cause.empty() ? blocked.text : blocked.cause,
-                      blocked.subject.kind == "cluster" ? plan::Subject{} : blocked.subject,
-                      blocked.required, blocked.observed);
+  const bool is_roll = plan.system == plan::System::Pool;
+  const auto cause_of = [&](const plan::Blocked& blocked) {
+    return std::tuple(
+        blocked.cause.empty() ? blocked.text : blocked.cause,
+        is_roll || blocked.subject.kind == "cluster" ? plan::Subject{} : blocked.subject,
+        blocked.required, blocked.observed);
   };
   std::vector<SharedBlock> distinct;
   for (const plan::Blocked& blocked : plan.blocked) {
@@ -131,7 +134,7 @@ std::vector<SharedBlock> distinct_blocks(const plan::Plan& plan) {
     SharedBlock* same = has_operator(plan.system) ? find_where(distinct, is_same) : nullptr;
     if (same == nullptr) {
       distinct.push_back({blocked, {}});
-    } else if (same->blocked.subject != blocked.subject) {
+    } else if (!is_roll && same->blocked.subject != blocked.subject) {
       append_once(same->peers, blocked.subject.name);
     }
   }
@@ -304,6 +307,9 @@ class Summariser {
   }
 
   void add_start() {
+    if (plan_.system == plan::System::Pool && !plan_.steps.empty())
+      out_.remarks.push_back(
+          {"To start", "write the script with --format shell, and see its --help."});
     if (plan_.start_commands.empty()) return;
     Remark& start = out_.start.emplace_back(Remark{"To start", "run these commands"});
     for (const std::string& command : plan_.start_commands) start.lines.push_back({command, true});
@@ -580,6 +586,7 @@ std::string OutlineItem::range() const {
 std::string Outline::label(std::size_t item) const { return items[item].range(); }
 
 Outline outline_of(const plan::Plan& plan) {
+  if (plan.system == plan::System::Pool) return wave_outline(plan, 12);
   Outline outline;
   std::vector<Entry> entries = outline_entries(plan);
   drop_minor(entries, outline);
@@ -605,6 +612,7 @@ Outline outline_of(const plan::Plan& plan) {
 }
 
 Outline short_outline_of(const plan::Plan& plan) {
+  if (plan.system == plan::System::Pool) return wave_outline(plan, 6);
   Outline outline;
   std::vector<Entry> entries = outline_entries(plan);
   drop_minor(entries, outline);

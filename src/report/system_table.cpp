@@ -33,8 +33,9 @@ constexpr auto kEffectWords = std::to_array<std::string_view>(
      "cures", "doubts", "lacks", "premise", "fails-if-danger", "outage", "qualifies"});
 
 /// In the order of plan::System.
-const std::array<SystemTable, 4>& system_tables() {
-  static const std::array tables{ganeti_table(), fdb_table(), tidb_table(), kubernetes_table()};
+const std::array<SystemTable, 5>& system_tables() {
+  static const std::array tables{ganeti_table(), fdb_table(), tidb_table(), kubernetes_table(),
+                                 pool_table()};
   return tables;
 }
 

@@ -67,13 +67,20 @@ struct SystemTable {
   /// Adds the consequences that no single step shows. May be null.
   void (*add_consequences)(const plan::Plan&, Consequences&) = nullptr;
   std::string_view survives = "survives";  ///< starts the clause about the fault tolerance
+  std::string_view other_check = "other";  ///< takes the codes whose checks the system lacks
 };
 
 SystemTable ganeti_table();
 SystemTable fdb_table();
 SystemTable tidb_table();
 SystemTable kubernetes_table();
+SystemTable pool_table();
 const SystemTable& table_of(plan::System system);
+
+/// Whether the user runs the commands of the steps, as opposed to an operator.
+inline bool is_run_by_user(plan::System system) {
+  return !has_operator(system) || system == plan::System::Pool;
+}
 
 /// Null for an action that no system has.
 const ActionRow* action_row(std::string_view action);

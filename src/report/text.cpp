@@ -378,7 +378,10 @@ class SummaryPrinter {
     constexpr std::size_t kFewChanges = 3;
     if (fits(summary_.outline, kMostChanges) || numbers_steps(plan_)) return out_;
     const Outline outline = short_outline_of(plan_);
-    for (const Outline& steps : {outline, Outline{}}) {
+    // The waves are what the reader of a roll has asked for.
+    const auto outlines = plan_.system == plan::System::Pool ? std::array{summary_.outline, outline}
+                                                             : std::array{outline, Outline{}};
+    for (const Outline& steps : outlines) {
       for (const std::string_view gap : {"\n", ""}) {
         gap_ = gap;
         for (std::size_t most = kMostChanges; most > 0; --most) {

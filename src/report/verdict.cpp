@@ -19,6 +19,7 @@
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "report/checks.hpp"
+#include "report/pool.hpp"
 #include "report/system_table.hpp"
 
 namespace ballast::report {
@@ -78,8 +79,10 @@ std::string unchecked_sentence(const Clauses& found) {
   return sentence("Not checked: ", parts, parts.size());
 }
 
-/// A user can run only the first part of a Ganeti plan, but cannot stop an operator there.
-bool is_stuck(const plan::Plan& plan) { return has_operator(plan.system) && !plan.blocked.empty(); }
+/// A user can run only a part of a Ganeti plan or of a roll, but cannot stop an operator there.
+bool is_stuck(const plan::Plan& plan) {
+  return !is_run_by_user(plan.system) && !plan.blocked.empty();
+}
 
 std::string_view kind_of_block(const plan::Plan& plan) {
   if (is_stuck(plan)) return is_unsafe_block(plan.blocked.front()) ? " as unsafe" : "";
@@ -366,6 +369,7 @@ bool has_uncounted_bytes(const plan::Plan& plan) {
 
 std::string effort_of(const plan::Plan& plan, bool finishes) {
   if (plan.steps.empty()) return "";
+  if (plan.system == plan::System::Pool) return wave_effort(plan);
   const auto& bytes = plan.totals.bytes;
   const bool is_partial = has_uncounted_bytes(plan);
   const bool has_bytes = bytes.value_or(0) > 0;

@@ -18,6 +18,7 @@
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 #include "report/check_output.hpp"
+#include "report/pool.hpp"
 #include "tools/hplan_diff.hpp"
 #include "tools/hplan_operators.hpp"
 
@@ -140,6 +141,7 @@ class Run {
   }
 
   int against_snapshot(const std::string& command, const plan::Plan& plan) {
+    if (plan.system == plan::System::Pool) return against_pool(command, plan);
     if (plan.system != plan::System::Ganeti) return against_operator(command, plan);
     if (!has_snapshot()) {
       return failure({command + " needs a snapshot: -t FILE, -L, -m or -I", {}});
@@ -215,6 +217,18 @@ class Run {
     if (!after) return stand_in_the_way(plan, scene, std::move(after.error()));
     return cli::write_output(ganeti::write_text(after->cluster, after->state), wishes_.output,
                              "hplan", streams_);
+  }
+
+  int against_pool(const std::string& command, const plan::Plan& plan) {
+    if (command != "check" || wishes_.made > 0) {
+      return failure(
+          {"only show, check and diff work with a roll, because no snapshot shows its progress. To "
+           "continue one, run its script with --resume",
+           {}});
+    }
+    const auto today = roll_today(plan, wishes_.operator_words);
+    if (!today) return failure(today.error());
+    return print_check(plan, report::check_waves(plan, *today), *today);
   }
 
   int against_operator(const std::string& command, const plan::Plan& plan) {

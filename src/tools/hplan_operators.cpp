@@ -2,6 +2,7 @@
 #include "tools/hplan_operators.hpp"
 
 #include "ballast/cli/plan_files.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/fdb/cli/run.hpp"
@@ -9,6 +10,8 @@
 #include "ballast/report/words.hpp"
 #include "ballast/tidb/cli/run.hpp"
 #include "fdb/cli/settings.hpp"
+#include "operators/cli/saved_pool.hpp"
+#include "report/pool.hpp"
 #include "tidb/cli/settings.hpp"
 
 #include <fmt/format.h>
@@ -41,9 +44,36 @@ void add_collecting(std::vector<cli::Option>& options, const cli::TableRow& row,
 Status check_recorded_options(const plan::Plan& plan) {
   fdb::Settings of_fdb;
   tidb::Settings of_tidb;
-  return cli::check_reapplied(plan.options, plan.system == plan::System::Fdb
-                                                ? fdb::option_rows(of_fdb)
-                                                : tidb::option_rows(of_tidb));
+  return cli::check_reapplied(
+      plan.options,
+      plan.system == plan::System::Fdb || (plan.system == plan::System::Pool && plan.tool == "hfdb")
+          ? fdb::option_rows(of_fdb)
+          : tidb::option_rows(of_tidb));
+}
+
+Result<operators::Pool> pool_today(const plan::Plan& plan, const std::vector<std::string>& words) {
+  constexpr std::string_view kCurrent = "--current=";
+  const auto load = [](const std::vector<std::string>& all, bool is_fdb) {
+    return (is_fdb ? fdb::pool_from_words : tidb::pool_from_words)(all, false);
+  };
+  const auto* current =
+      find_where(words, [&](const auto& one) { return one.starts_with(kCurrent); });
+  if (current != nullptr && operators::is_saved_pool(current->substr(kCurrent.size()))) {
+    return operators::read_saved_pool(
+        current->substr(kCurrent.size()), [&](const std::string& directory, bool is_fdb) {
+          std::vector<std::string> all{std::string(kCurrent) + directory};
+          if (plan.options.find("allow_unsafe") != nullptr) all.emplace_back("--allow-unsafe");
+          return load(all, is_fdb);
+        });
+  }
+  if (plan.tool != "hfdb" && plan.tool != "htidb")
+    return fail("this plan needs --current DIR; write DIR with kubectl ballast roll -A --save DIR");
+  if (current == nullptr)
+    return fail("--current is required: give the inputs as for " + plan.tool + " roll");
+  if (const Status allowed = check_recorded_options(plan); !allowed) return fail(allowed.error());
+  auto pool = load(cli::planner_words(plan, words), plan.tool == "hfdb");
+  if (!pool) return fail(join(pool.error(), "\nhplan: "));
+  return std::move(*pool);
 }
 
 }  // namespace
@@ -101,6 +131,18 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
     std::ranges::move(lost, std::back_inserter(made->notes));
   }
   return std::move(*made);
+}
+
+Result<plan::Plan> roll_today(const plan::Plan& plan, const std::vector<std::string>& words) {
+  auto pool = pool_today(plan, words);
+  if (!pool) return fail(pool.error());
+  plan::Plan today = operators::recheck_roll(std::move(*pool), plan);
+  for (const std::string& label : report::affected_databases(plan)) {
+    if (today.objects.find("database")->find(label) == nullptr)
+      return fail(
+          fmt::format("the plan has the database {}, but the input does not", visible(label)));
+  }
+  return today;
 }
 
 Status check_same_cluster(const plan::Plan& saved, const plan::Plan& today) {

@@ -26,4 +26,7 @@ bool may_lack_desired(const plan::Plan& plan, const std::vector<std::string>& wo
 /// Fails if a name or an ID that both plans state differs.
 Status check_same_cluster(const plan::Plan& saved, const plan::Plan& today);
 
+/// The waves of a saved roll, as they are judged on the inputs that `words` name.
+Result<plan::Plan> roll_today(const plan::Plan& plan, const std::vector<std::string>& words);
+
 }  // namespace ballast::tools

@@ -146,6 +146,11 @@ class Drain(PluginTest):
         self.cluster["status"] = {"tikv": {"phase": "Upgrade"}}
         self.assertIn(("W-DRAIN-IN-ROLLOUT", "danger"), [(one["code"], one["severity"]) for one in self.drain("--node", "n0")["warnings"]])
 
+    def test_saved_plan_of_a_zone_is_valid(self):
+        self.label_nodes("abca")
+        self.drain("--zone", "a", "--save-plan", self.saved, "--now", "0")
+        self.assertIn("steps are valid. The verdict is still safe", self.run_tool("hplan", "check", self.saved, *self.inputs, "--now", "0").stdout)
+
     def test_saved_plan_is_checked_again(self):
         self.drain("--node", "n0", "--save-plan", self.saved)
         self.assertEqual(self.run_tool("hplan", "check", self.saved, *self.inputs).returncode, 0)

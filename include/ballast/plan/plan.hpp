@@ -17,7 +17,8 @@
 
 namespace ballast::plan {
 
-enum class System { Ganeti, Fdb, Tidb, Kubernetes };
+/// Pool: the Kubernetes nodes below any number of databases.
+enum class System { Ganeti, Fdb, Tidb, Kubernetes, Pool };
 enum class Outcome { NoChange, Changes, Blocked, Skipped };
 enum class Severity { Note, Warning, Danger };
 

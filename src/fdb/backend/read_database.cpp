@@ -341,6 +341,7 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
        {"data_distribution_disabled", "data_distribution_disabled_for_ss_failures"}) {
     if (section.flag(key)) db.messages.insert(key);
   }
+  db.is_rebalancing_off = section.flag("data_distribution_disabled_for_rebalance");
   for (const MapReader& log : section.children("logs")) {
     if (log.flag("possibly_losing_data")) db.messages.insert("possibly_losing_data");
   }

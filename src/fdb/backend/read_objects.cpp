@@ -42,10 +42,14 @@ class ObjectReader {
     for (ProcessGroup& group : cluster_.groups)
       group.taints = lookup(cluster_.node_taints, group.pod ? group.pod->node : "", group.taints);
     mark_missing_hashes();
-    if (!cluster_.given.nodes) return;
+    const auto is_budget = [](const Tree& one) {
+      return text_at(one, {"kind"}) == "PodDisruptionBudget";
+    };
+    if (!cluster_.given.nodes && std::ranges::none_of(objects, is_budget)) return;
     auto scheduling = std::make_shared<kube::SchedulingState>();
     for (const Tree& object : objects) scheduling->add(object);
-    cluster_.scheduling = std::move(scheduling);
+    cluster_.surroundings = scheduling;
+    if (cluster_.given.nodes) cluster_.scheduling = scheduling;
   }
 
  private:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "fdb/checks/planner.hpp"
+#include "fdb/checks/outage.hpp"
 
 #include <fmt/format.h>
 
@@ -19,6 +19,7 @@
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/report/summary.hpp"
+#include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
 #include "report/system_table.hpp"
 
@@ -34,15 +35,16 @@ struct UnitRow {
 
 class OutagePlanner {
  public:
-  OutagePlanner(const Cluster& snapshot, const Outage& outage, const PlanOptions& options)
-      : snapshot_(snapshot),
+  OutagePlanner(OutageSeries& series, const Outage& outage)
+      : series_(series),
+        snapshot_(*series.start.snapshot),
         outage_(outage),
-        options_(options),
-        world_(make_world(snapshot, snapshot.spec, options)),
+        options_(series.options),
+        world_(series.world),
         redundancy_(redundancy_of(live_configuration(world_.db, world_.spec).redundancy_mode)),
-        plan_(empty_plan(snapshot, snapshot.spec, options, snapshot.generation)) {}
+        plan_(series.head) {}
 
-  plan::Plan run() {
+  operators::WavePart run() {
     const Availability now = before(world_);
     const std::string cluster = plan::cluster_label(plan_);
     for (const Worker& worker : now.workers()) {
@@ -62,14 +64,16 @@ class OutagePlanner {
     judge_inputs();
     plan_.totals.steps = plan_.totals.phases = std::ssize(plan_.steps);
     plan_.result = plan::outcome_of(plan_);
-    return std::move(plan_);
+    // The commands of a step would be shown as those that the operator runs.
+    for (plan::Step& step : plan_.steps) step.commands.clear();
+    if (moved_) series_.world = std::move(*moved_);
+    if (outage_state_ && outage_state_->displaced > 0) recruit_roles(series_.world);
+    return {std::move(plan_), wave_.procedure(), margin_,
+            margin_ > 0 ? counted(margin_.value_or(0), "more zone") : "no other zone"};
   }
 
  private:
-  [[nodiscard]] bool stops(const Worker& worker) const {
-    return outage_.nodes.contains(std::string(node_of(worker))) ||
-           outage_.groups.contains(std::string(worker.id));
-  }
+  [[nodiscard]] bool stops(const Worker& worker) const { return outage_(worker); }
 
   [[nodiscard]] std::vector<std::string> stopped_ids() const {
     std::vector<std::string> ids;
@@ -91,38 +95,30 @@ class OutagePlanner {
     return state.recovered().tolerated(FailureUnit::Zone, redundancy_.fault_tolerance);
   }
 
-  /// The world with coordinators that the operator would accept, if there are any. If it can, the
-  /// choice spares the outage, and otherwise only the processes that are failing.
-  [[nodiscard]] std::optional<World> with_other_coordinators() const {
-    const Availability now = before(world_);
-    for (const bool spares_outage : {true, false}) {
-      std::set<std::string_view> avoided;
-      for (const Worker& worker : now.workers()) {
-        if (!worker.is_up || (spares_outage && stops(worker))) avoided.insert(worker.id);
-      }
-      // The choice skips excluded processes.
-      World rest = world_;
-      for (Member& group : rest.groups) {
-        for (Process& process : group.processes) process.is_excluded |= avoided.contains(group.id);
-      }
-      for (ForeignProcess& other : rest.db.foreign)
-        other.process.is_excluded |= avoided.contains(other.group);
-      const auto choice = choose_coordinators(rest);
-      if (!choice) continue;
-      World moved = world_;
-      set_coordinators(moved, Reconciler::ChangeCoordinators, *choice, "NODE_DRAINED",
-                       "too many of the current ones would be down");
-      // The change causes a recovery, after which other pods may have the logs.
-      recruit_roles(moved);
-      return moved;
+  /// An earlier outage may have moved the coordinators, and the original ones may be better here.
+  [[nodiscard]] std::optional<World> best_other_world() const {
+    std::optional<World> best;
+    const auto offer = [&](std::optional<World> other) {
+      if (other && (!best || margin_of(during(*other)) > margin_of(during(*best))))
+        best = std::move(other);
+    };
+    offer(with_other_coordinators(series_.start, outage_));
+    if (coordinator_addresses(world_) != coordinator_addresses(series_.start)) {
+      World original = series_.start;
+      recruit_roles(original);
+      offer(std::move(original));
     }
-    return std::nullopt;
+    return best;
+  }
+
+  static std::vector<std::string> coordinator_addresses(const World& world) {
+    return mapped(world.db.coordinators, [](const auto& one) { return to_string(one.address); });
   }
 
   void plan_steps() {
     Availability down = during(world_);
     int margin = margin_of(down);
-    const auto moved = with_other_coordinators();
+    const auto moved = best_other_world();
     // A change of the coordinators causes a recovery, so it must gain something. If the database is
     // down anyway, the cause that would remain is the one to report.
     const bool moves =
@@ -131,6 +127,7 @@ class OutagePlanner {
       down = during(*moved);
       margin = margin_of(down);
     }
+    margin_ = margin;
     if (margin < 0 && !options_.allow_unsafe) {
       return block(
           "outage", "the database would not be available: " + down.loss(),
@@ -141,9 +138,21 @@ class OutagePlanner {
                             "are back, run maintenance off in fdbcli",
                             world_.db.maintenance_zone));
     }
-    cordon();
+    wave_.cordon(outage_.nodes);
+    await_processes();
     if (moves) change_coordinators(*moved);
     const bool keeps_data = prepare_storage(down) && prepare_distributor(down, moves);
+    if (std::ranges::any_of(stopped_, &Worker::holds_data)) {
+      // The data distributor notices a lost server after 60 s
+      // (DATA_DISTRIBUTION_FAILURE_REACTION_TIME).
+      wave_.complete({"wait",
+                      {{"cluster", snapshot_.name, ""}},
+                      "the database may have to copy data",
+                      {},
+                      {status_gate(fmt::format("the data of {} is healthy", snapshot_.name),
+                                   ".cluster.data.state.healthy")}},
+                     70);
+    }
     stop_pods();
     assess_outage(moves ? *moved : world_, keeps_data);
     warn_of_strain(down, margin);
@@ -165,52 +174,67 @@ class OutagePlanner {
                                  : counted(std::int64_t{margin}, "more zone failure"))});
   }
 
-  plan::Step& add_step(std::string action, const char* kind, const std::vector<std::string>& names,
-                       std::string reason, const std::string& command = "") {
-    plan::Step& step = plan_.steps.emplace_back();
-    step.n = step.phase = static_cast<int>(plan_.steps.size());
-    step.action = std::move(action);
+  [[nodiscard]] std::vector<plan::Subject> group_subjects(
+      const std::vector<std::string>& ids) const {
     GroupClasses classes(snapshot_);
-    step.targets = mapped(names, [&](const std::string& name) {
-      return plan::Subject{kind, name,
-                           kind == std::string_view("process_group") ? classes.of(name) : ""};
+    return mapped(ids, [&](const auto& id) {
+      return plan::Subject{"process_group", id, classes.of(id)};
     });
-    step.subject = step.targets.front();
-    step.targets.erase(step.targets.begin());
-    step.reason.code = "NODE_DRAINED";
-    step.reason.text = std::move(reason);
-    // The commands of a step would be shown as those that the operator runs.
-    if (!command.empty()) add_start_command(command);
-    return step;
   }
 
-  void add_start_command(const std::string& command) {
-    plan_.start_commands.push_back(command);
-    note("drain-start", std::string(report::kStartNote) + command);
+  [[nodiscard]] std::string fdbcli(const std::string& command) const {
+    if (outage_.client.empty()) return "fdbcli --exec " + shell_quoted(command);
+    return fmt::format("kubectl -n {} exec {} -c foundationdb -- fdbcli --timeout=40 --exec {}",
+                       shell_word(snapshot_.name_space), shell_word(outage_.client),
+                       shell_quoted(command));
   }
 
-  void cordon() {
-    if (outage_.nodes.empty()) return;
-    const std::string nodes = joined(outage_.nodes, " ", shell_word);
-    add_step("cordon-node", "node", {outage_.nodes.begin(), outage_.nodes.end()},
-             "no pod may be scheduled there", "kubectl cordon " + nodes)
-        .done_when = {plan::json_gate("the nodes are cordoned",
-                                      "kubectl get node " + nodes + " -o json",
-                                      "all((.items // [.])[]; .spec.unschedulable == true)")};
-    afterwards_.push_back("kubectl uncordon " + nodes);
+  /// fdbcli can print warnings before the JSON.
+  [[nodiscard]] plan::Gate status_gate(std::string text, const std::string& filter) const {
+    return plan::json_gate(
+        std::move(text),
+        fdbcli("status json") + (outage_.client.empty() ? "" : " | sed -n '/^{/,$p'"), filter);
+  }
+
+  /// Under maintenance, the status counts the replicas of a stopped server as healthy. It also
+  /// lists a dead process for some seconds, but without its locality.
+  void await_processes() {
+    const plan::Gate have_stopped =
+        plan::json_gate("no pod is still terminating",
+                        fmt::format("kubectl -n {} get pods -l {} -o json",
+                                    shell_word(snapshot_.name_space), label_selector(snapshot_)),
+                        "all(.items[]; .metadata.deletionTimestamp == null)");
+    const auto running = std::ranges::count_if(workers_of(world_), [](const Worker& one) {
+      return one.is_up && !one.is_excluded && (one.group == nullptr || !one.group->is_marked());
+    });
+    wave_.restore(
+        {"wait",
+         group_subjects(stopped_ids()),
+         "the servers must fetch the writes that they have missed",
+         {},
+         {have_stopped,
+          status_gate(
+              fmt::format("all {} processes of {} run and have caught up", running, snapshot_.name),
+              fmt::format("[.cluster.processes[] | select(.locality.zoneid and .excluded != true)] "
+                          "| length >= {} and all(.[].roles[]?; (.data_lag.seconds // 0) < 10)",
+                          running))}});
   }
 
   void change_coordinators(const World& moved) {
-    const TraceStep& change = moved.steps.back();
-    add_step("change-coordinators", "process_group",
-             mapped(moved.db.coordinators, &CoordinatorState::held_by), change.because,
-             "fdbcli --exec " + shell_quoted(change.commands.front()))
-        .done_when = {plan::json_gate(
-        "the coordinators have changed", "fdbcli --exec 'status json'",
-        fmt::format(".cluster.connection_string as $s | all({}[]; inside($s))",
-                    plan::jq_list(mapped(moved.db.coordinators, [](const auto& one) {
-                      return to_string(one.address);
-                    }))))};
+    moved_ = moved;
+    const auto addresses = coordinator_addresses(moved);
+    wave_.prepare(
+        {"change-coordinators",
+         group_subjects(mapped(moved.db.coordinators, &CoordinatorState::held_by)),
+         "too many of the current ones would be down",
+         operators::by_hand(fdbcli("coordinators " + joined(addresses, " "))),
+         {status_gate(
+             "the coordinators have changed",
+             fmt::format(".cluster.connection_string as $s | all({}[]; inside($s)){}",
+                         plan::jq_list(addresses),
+                         outage_.client.empty()
+                             ? ""
+                             : R"( and .cluster.recovery_state.name == "fully_recovered")"))}});
   }
 
   /// Maintenance mode covers one zone, and a failed storage server elsewhere ends it.
@@ -226,13 +250,24 @@ class OutagePlanner {
     const bool is_plain = zones.front().find_first_of(" ;\"\\") == std::string::npos;
     const std::string command = fmt::format(
         "maintenance on {} {}", is_plain ? zones.front() : plan::jq_text(zones.front()), kSeconds);
-    add_step("start-maintenance", "zone", zones,
-             "otherwise the database copies the data of the stopped servers after a minute",
-             "fdbcli --exec " + shell_quoted(command))
-        .done_when = {
-        plan::json_gate("the zone is under maintenance", "fdbcli --exec 'status json'",
-                        ".cluster.maintenance_zone == " + plan::jq_text(zones.front()))};
-    afterwards_.emplace_back("when all processes are back, fdbcli --exec 'maintenance off'");
+    const std::vector<plan::Subject> zone{{"zone", zones.front(), ""}};
+    const std::string name = plan::jq_text(zones.front());
+    wave_.prepare(
+        {"start-maintenance",
+         zone,
+         "otherwise the database copies the data of the stopped servers after a minute",
+         operators::by_hand(fdbcli(command)),
+         {status_gate("the zone is under maintenance", ".cluster.maintenance_zone == " + name)}});
+    // By then, the maintenance may be that of somebody else.
+    const plan::Gate ended =
+        status_gate("the maintenance has ended",
+                    ".client.database_status.available and .cluster.maintenance_zone != " + name);
+    wave_.restore({"end-maintenance",
+                   zone,
+                   "the processes are back",
+                   operators::by_hand(fdbcli("maintenance off"), ended.command),
+                   {ended}});
+    wave_.limit_time(kSeconds, "FoundationDB's maintenance mode expires");
     const Automation& automation = snapshot_.spec.automation;
     if (automation.use_maintenance_checker || automation.reset_maintenance) {
       warn("maintenance-reset",
@@ -249,8 +284,16 @@ class OutagePlanner {
     const bool restarts =
         moves_coordinators || std::ranges::any_of(stopped_, &Worker::has_transaction_role);
     if (!restarts || std::ranges::none_of(stopped_, &Worker::holds_data)) return true;
-    add_start_command("fdbcli --exec 'datadistribution disable rebalance'");
-    afterwards_.emplace_back("fdbcli --exec 'datadistribution enable rebalance'");
+    if (!world_.db.is_rebalancing_off &&
+        !world_.db.messages.contains("data_distribution_disabled")) {
+      const std::vector<plan::Subject> cluster{{"cluster", snapshot_.name, ""}};
+      wave_.prepare(
+          {"pause-rebalancing", cluster, "after a recovery, it would empty the stopped servers",
+           operators::by_hand(fdbcli("datadistribution disable rebalance"))},
+          false);
+      wave_.restore({"resume-rebalancing", cluster, "the processes are back",
+                     operators::by_hand(fdbcli("datadistribution enable rebalance"))});
+    }
     return !reacts_to_failures(world_.db) ||
            std::ranges::none_of(down.workers(), [&](const Worker& one) {
              return one.process == nullptr && one.process_class == ProcessClass::Storage &&
@@ -286,6 +329,11 @@ class OutagePlanner {
       add_known(plan_.totals.bytes, worker.process->stored_bytes);
     const std::vector<std::string> zones = during(world).degraded_zones();
     if (zones.size() < 2) return;
+    if (!outage_.client.empty()) {
+      return warn(
+          "outage-copies",
+          "some waves stop storage servers of several zones, so the database copies their data");
+    }
     warn("outage-copies",
          fmt::format("Storage servers of {} would be down ({}), but maintenance mode covers only "
                      "one. After a minute, the database copies their data to the other servers.",
@@ -353,7 +401,7 @@ class OutagePlanner {
   void stop_pods() {
     const operators::KubeGates kube(snapshot_.name_space);
     plan::Step& step =
-        add_step("stop-processes", "process_group", stopped_ids(), "their nodes go down");
+        wave_.add({"stop-processes", group_subjects(stopped_ids()), "their nodes go down"});
     for (const Worker& worker : stopped_) {
       if (!worker.owns_disk || worker.group == nullptr || host_of(*worker.group).empty()) continue;
       const Pod& pod = *worker.group->pod;
@@ -363,21 +411,17 @@ class OutagePlanner {
     }
     plan_.totals.restarted = std::ssize(step.targets) + 1;
     plan_.totals.bytes = 0;
-    if (!outage_.nodes.empty()) {
-      // The operator gives every pod emptyDir volumes for its binaries and trace logs.
-      note("N-DRAIN",
-           fmt::format("then run: kubectl drain {} --ignore-daemonsets --delete-emptydir-data. "
-                       "This also deletes the emptyDir volumes of other applications",
-                       joined(outage_.nodes, " ", shell_word)));
-    }
-    afterwards_.emplace_back("wait until hfdb status reports a healthy cluster");
+    for (const std::string& command : plan_.start_commands)
+      note("drain-start", std::string(report::kStartNote) + command);
     const Replacements& replacements = snapshot_.spec.automation.replacements;
-    note("N-AFTER-DRAIN",
-         "afterwards: " + joined(afterwards_, "; ") +
-             (replacements.enabled
-                  ? fmt::format(". The operator replaces process groups that are down for {} min",
-                                replacements.failure_seconds / 60)
-                  : ""));
+    // The operator gives every pod emptyDir volumes for its binaries and trace logs.
+    wave_.end_with_notes(
+        "then", true,
+        "wait until hfdb status reports a healthy cluster" +
+            (replacements.enabled
+                 ? fmt::format(". The operator replaces process groups that are down for {} min",
+                               replacements.failure_seconds / 60)
+                 : ""));
   }
 
   /// The units that this database can lose as a whole.
@@ -415,7 +459,7 @@ class OutagePlanner {
 
   /// The checks of the inputs and the states are those of any plan that stops pods.
   void judge_inputs() {
-    Simulation simulation{world_, Ending::Reconciled, {}, {}, {}, 0};
+    Simulation simulation{series_.start, Ending::Reconciled, {}, {}, {}, 0};
     for (const plan::Step& step : plan_.steps) simulation.steps.emplace_back().serial = step.n;
     for (const plan::Blocked& one : plan_.blocked)
       simulation.steps.push_back(final_block(world_, one.code, one.text));
@@ -441,7 +485,8 @@ class OutagePlanner {
     const auto stops_processes = [&](const TraceStep& step) {
       return step.action == Action::KillProcesses || step.action == Action::DeletePod;
     };
-    const Simulation pending = simulate(snapshot_, snapshot_.spec, options_);
+    if (!series_.pending) series_.pending = simulate(snapshot_, snapshot_.spec, options_);
+    const Simulation& pending = *series_.pending;
     const auto peak = peak_fill_percent(pending);
     if (peak > plan_.totals.fullest_disk_percent && peak > std::lround(100 * kDangerousShare)) {
       warn("replicas-do-not-fit",
@@ -464,28 +509,60 @@ class OutagePlanner {
   }
 
   void block(const char* code, std::string text, std::string remedy) {
-    plan::Blocked& blocked = plan_.blocked.emplace_back();
-    blocked.code = code;
-    blocked.text = std::move(text);
-    blocked.subject = {"cluster", snapshot_.name, ""};
-    blocked.remedies.push_back({std::move(remedy), {}, {}});
+    plan_.blocked.push_back(operators::block_with_fix(code, std::move(text), std::move(remedy)));
+    plan_.blocked.back().subject = {"cluster", snapshot_.name, ""};
   }
 
+  OutageSeries& series_;
   const Cluster& snapshot_;
   const Outage& outage_;
   const PlanOptions& options_;
-  const World world_;
+  const World& world_;
   const Redundancy redundancy_;
   plan::Plan plan_;
   std::shared_ptr<const Assessment> outage_state_;  ///< null if no process stops
   Workers stopped_;
-  std::vector<std::string> afterwards_;  ///< what ends the maintenance
+  operators::WaveWriter wave_{plan_};
+  std::optional<World> moved_;  ///< if the coordinators change
+  std::optional<std::int64_t> margin_;
 };
 
 }  // namespace
 
-plan::Plan plan_outage(const Cluster& snapshot, const Outage& outage, const PlanOptions& options) {
-  return OutagePlanner(snapshot, outage, options).run();
+std::optional<World> with_other_coordinators(const World& world, const Outage& outage) {
+  const Availability now(world, workers_of(world));
+  for (const bool spares_outage : {true, false}) {
+    std::set<std::string_view> avoided;
+    for (const Worker& worker : now.workers()) {
+      if (!worker.is_up || (spares_outage && outage(worker))) avoided.insert(worker.id);
+    }
+    // The choice skips excluded processes.
+    World rest = world;
+    for (Member& group : rest.groups) {
+      for (Process& process : group.processes) process.is_excluded |= avoided.contains(group.id);
+    }
+    for (ForeignProcess& other : rest.db.foreign)
+      other.process.is_excluded |= avoided.contains(other.group);
+    const auto choice = choose_coordinators(rest);
+    if (!choice) continue;
+    World moved = world;
+    set_coordinators(moved, Reconciler::ChangeCoordinators, *choice, "NODE_DRAINED",
+                     "too many of the current ones would be down");
+    // The change causes a recovery, after which other pods may have the logs.
+    recruit_roles(moved);
+    return moved;
+  }
+  return std::nullopt;
+}
+
+OutageSeries::OutageSeries(const Cluster& snapshot, const PlanOptions& given)
+    : options(given),
+      start(make_world(snapshot, snapshot.spec, given)),
+      world(start),
+      head(empty_plan(snapshot, snapshot.spec, given, snapshot.generation)) {}
+
+operators::WavePart OutageSeries::next(const Outage& outage) {
+  return OutagePlanner(*this, outage).run();
 }
 
 }  // namespace ballast::fdb

@@ -17,9 +17,11 @@
 #include "ballast/plan/gate.hpp"
 #include "ballast/report/summary.hpp"
 #include "core/terminal_layout.hpp"
+#include "fdb/checks/outage.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/model/spec.hpp"
+#include "operators/cli/budgets.hpp"
 #include "operators/cli/planner.hpp"
 
 namespace ballast::fdb {
@@ -243,17 +245,17 @@ std::set<std::string> nodes_of(const DrainPart& part, const Cluster& snapshot) {
   return nodes;
 }
 
-}  // namespace
-
-tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& loaded,
-                                                                  const Settings& settings) {
+/// An error if the inputs cannot show what an outage does. `path` is where the error is reported.
+tl::expected<void, std::vector<Diagnostic>> check_outage_inputs(const Loaded& loaded,
+                                                                const Settings& settings,
+                                                                const char* path) {
   if (const auto usable = check_drain_inputs(loaded, settings); !usable)
     return tl::unexpected(usable.error());
   const Cluster& snapshot = loaded.snapshot;
   const Database& db = snapshot.database;
   if (!db.is_given || (db.is_available && (!db.lists_processes || db.coordinators.empty()))) {
     return refuse(
-        "F017", "--temporary",
+        "F017", path,
         fmt::format("the processes and coordinators of the database are unknown; {}",
                     settings.is_plugin ? "this check must run fdbcli in a pod, which needs the "
                                          "permission to exec and is turned off by --no-exec"
@@ -261,8 +263,46 @@ tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& 
   }
   if (const std::string& mode = live_configuration(db, snapshot.spec).redundancy_mode;
       !is_known_redundancy_mode(mode))
-    return refuse("F017", "--temporary",
-                  "the redundancy mode " + quoted(mode) + " is not modelled");
+    return refuse("F017", path, "the redundancy mode " + quoted(mode) + " is not modelled");
+  return {};
+}
+
+void note_budgets(const Cluster& cluster, const PlanOptions& options,
+                  operators::HealthReport& health) {
+  if (!cluster.surroundings || cluster.surroundings->budgets.empty()) return;
+  operators::NameSet pods;
+  for (const ProcessGroup& group : cluster.groups) {
+    if (group.pod) pods.insert(group.pod->name);
+  }
+  const World world = make_world(cluster, cluster.spec, options);
+  const Availability now(world, workers_of(world));
+  const auto survives = [&](const operators::NameSet& down) {
+    const auto stops = [&](const Worker& one) {
+      return one.group != nullptr && one.group->pod && down.contains(one.group->pod->name);
+    };
+    return now.without(stops).loss().empty();
+  };
+  operators::note_budgets(*cluster.surroundings, pods, survives, health);
+}
+
+}  // namespace
+
+tl::expected<operators::Pool, std::vector<Diagnostic>> pool_of(const Loaded& loaded,
+                                                               const Settings& settings) {
+  if (const auto usable = check_outage_inputs(loaded, settings, "-"); !usable)
+    return tl::unexpected(usable.error());
+  if (!loaded.snapshot.given.pods) return refuse_no_pods(settings, "-", "nodes");
+  PlanOptions options = settings.plan;
+  options.drained_nodes.clear();
+  return operators::pool_of(pool_database(loaded.snapshot, options),
+                            loaded.snapshot.surroundings.get());
+}
+
+tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& loaded,
+                                                                  const Settings& settings) {
+  if (const auto usable = check_outage_inputs(loaded, settings, "--temporary"); !usable)
+    return tl::unexpected(usable.error());
+  const Cluster& snapshot = loaded.snapshot;
   const std::vector<DrainPart> parts = select_groups(snapshot, settings.drain, settings.plan);
   Outage outage{selection_text(parts), {}, {}};
   for (const DrainPart& part : parts) {
@@ -273,7 +313,9 @@ tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& 
     outage.nodes.merge(nodes);
     outage.groups.merge(groups);
   }
-  return plan_outage(snapshot, outage, settings.plan);
+  plan::Plan plan = OutageSeries(snapshot, settings.plan).next(outage).drain;
+  if (snapshot.surroundings) operators::warn_of_budgets(*snapshot.surroundings, outage.nodes, plan);
+  return plan;
 }
 
 Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
@@ -338,6 +380,7 @@ Answer present_health(const Loaded& loaded, const Settings& settings, std::strin
         rest->plan, activity_of(analysis, now, rest->plan), health.document);
     health.text = status_to_text(analysis, cluster, progress, settings.verbosity > 0);
   }
+  note_budgets(cluster, settings.plan, health);
   return operators::present_health(kProgram, settings, std::move(health), streams);
 }
 

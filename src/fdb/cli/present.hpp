@@ -16,6 +16,7 @@
 #include "ballast/plan/plan.hpp"
 #include "ballast/report/document.hpp"
 #include "operators/cli/progress.hpp"
+#include "operators/cli/roll.hpp"
 
 namespace ballast::fdb {
 
@@ -49,6 +50,8 @@ Answer present_without_trace(plan::Plan& plan, const Settings& settings, cli::St
 /// The plan of `drain --temporary`.
 tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& loaded,
                                                                   const Settings& settings);
+tl::expected<operators::Pool, std::vector<Diagnostic>> pool_of(const Loaded& loaded,
+                                                               const Settings& settings);
 /// The object of --current and then its peers; each with its own wish.
 std::vector<LoadRequest> requests_of(const Settings& settings);
 /// One plan for all of them.

@@ -58,9 +58,16 @@ Answer plan_as_wished(const Loaded& loaded, const Settings& settings, cli::Strea
       loaded, loaded.desired, settings, [&](const Simulation&, bool) { return opening; }, streams);
 }
 
+Answer present_roll(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
+  auto pool = pool_of(loaded, settings);
+  if (!pool) return tl::unexpected(pool.error());
+  return operators::present_roll(kProgram, std::move(*pool), settings.drain.nodes, settings,
+                                 shaping_options(settings), streams);
+}
+
 /// Like settle(), but --current may be a directory without an index.
-tl::expected<void, std::vector<Diagnostic>> settle_files(Settings& settings) {
-  const auto found = operators::expand_directory(settings, settings.drain.is_empty());
+tl::expected<void, std::vector<Diagnostic>> settle_files(Settings& settings, bool is_roll = false) {
+  const auto found = operators::expand_directory(settings, settings.drain.is_empty() && !is_roll);
   if (!found) return operators::refusal({"F001", "", found.error().message, found.error().place});
   for (const auto* files : {&found->current, &found->desired, &found->status}) {
     if (files->size() > 1)
@@ -80,13 +87,14 @@ bool prints_notes(std::string_view command, const Settings& settings) {
          settings.output.empty() && !settings.files.quiet_if_nothing;
 }
 
-constexpr std::array<std::pair<std::string_view, Presenter>, 7> kAnswers{
+constexpr std::array<std::pair<std::string_view, Presenter>, 8> kAnswers{
     {{"plan", plan_as_wished},
      {"status", present_status},
      {"groups", present_groups},
      {"analyze", present_analysis},
      {"spread", present_spread},
      {"drain", present_drain},
+     {"roll", present_roll},
      {"fix-addresses", present_fixed_addresses}}};
 
 void note_old_input(std::string_view command, const Settings& settings, Loaded& loaded) {
@@ -94,7 +102,7 @@ void note_old_input(std::string_view command, const Settings& settings, Loaded& 
     if (const auto warning =
             operators::old_input_warning(settings, loaded.collected, loaded.snapshot.given.status))
       loaded.snapshot.disagreements.push_back(*warning);
-  } else if (command == "plan" || command == "drain") {
+  } else if (operators::is_plan_command(command)) {
     if (const auto assumption = operators::old_input_assumption(settings, loaded.collected))
       loaded.snapshot.assumptions.push_back(*assumption);
   }
@@ -114,7 +122,8 @@ Answer plan_objects(const Settings& settings, cli::Streams& streams) {
 }
 
 Answer answer_to(const std::string& command, Settings& settings, cli::Streams& streams) {
-  if (const auto settled = settle_files(settings); !settled) return tl::unexpected(settled.error());
+  if (const auto settled = settle_files(settings, command == "roll"); !settled)
+    return tl::unexpected(settled.error());
   if (settings.load.current.empty())
     return operators::wrong_usage(
         {"F017", "--current",
@@ -125,6 +134,9 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   if (command == "drain" && settings.drain.is_empty())
     return operators::wrong_usage(
         {"F018", "-", "expected --node, --zone, --class, --condition or --node-label"});
+  if (command == "roll" && !(settings.desired.empty() && settings.sets.empty()))
+    return operators::wrong_usage(
+        {"F018", "-", "roll checks the running cluster, so it takes no --desired or --set"});
   if (!settings.peers.empty() && !settings.write_state.empty())
     return operators::wrong_usage(
         {"F018", "--write-state",
@@ -138,7 +150,7 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   Answer answer = found->second(*loaded, settings, streams);
   // A plan lists its assumptions itself, and a health report may have to stay quiet.
   if (answer && !operators::is_health_command(command) && !prints_notes(command, settings))
-    streams.err(input_remarks(loaded->snapshot, command != "plan" && command != "drain"));
+    streams.err(input_remarks(loaded->snapshot, !operators::is_plan_command(command)));
   return answer;
 }
 
@@ -157,6 +169,18 @@ operators::Results run_for_results(const cli::Invocation& invocation, cli::Strea
 
 OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool is_way_back) {
   return operators::plan_from_words(kSystem, words, is_way_back);
+}
+
+OrLines<operators::Pool> pool_from_words(const std::vector<std::string>& words, bool is_plugin) {
+  Settings settings;
+  settings.is_plugin = is_plugin;
+  const auto read =
+      operators::read_words({kProgram, usage(), option_table(settings), &settings, {}}, words);
+  if (!read) return tl::unexpected(read.error());
+  return settle_files(settings, true)
+      .and_then([&] { return load(settings.load); })
+      .and_then([&](const Loaded& loaded) { return pool_of(loaded, settings); })
+      .map_error(operators::lines_of);
 }
 
 Result<plan::Plan> plan_change(const ChangeRequest& request) {

@@ -140,8 +140,8 @@ cli::OptionTable subcommand_rows(Settings& s) {
        "write cluster.yaml, kube.json and status.json as they are after the plan"},
       TableRow{"stop-after", "plan (hplan)", kSubcommandHeading, InPlan::No, cli::field::integer(s.stop_after, "N", {1, kMany}),
        "with --write-state: write the state after step N"}.needing("write-state"),
-      selector("node", "drain", cli::common(kSubcommandHeading), cli::field::texts(s.drain.nodes, "NAME", "none").as_list(cli::ListKind::Names),
-               "drain this node; repeatable"),
+      selector("node", "drain roll", cli::common(kSubcommandHeading), cli::field::texts(s.drain.nodes, "NAME", "none").as_list(cli::ListKind::Names),
+               "drain or roll this node; repeatable"),
       selector("zone", "drain kubectl", cli::common(kSubcommandHeading),
                cli::field::texts(s.drain.zones, "NAME", "none").as_list(cli::ListKind::Names),
                "drain this fault domain, data hall, data center or Kubernetes zone; repeatable"),
@@ -200,24 +200,27 @@ cli::Usage usage() {
        {"analyze", "like status -v, without the progress"},
        {"spread", "show how the process groups would spread over logical fault domains"},
        {"drain", "plan moving the processes off nodes or zones, or taking these down for a while"},
+       {"roll", "plan the waves in which all nodes can be upgraded or rebooted"},
        {"fix-addresses",
         "print the commands that repair the connection string after the pods' addresses have "
         "changed"}}};
 }
 
 cli::OptionTable option_rows(Settings& s) {
-  const operators::SubcommandRoles roles{"plan spread drain status analyze", "plan spread drain",
-                                         "status analyze"};
+  const operators::SubcommandRoles roles{"plan spread drain status analyze",
+                                         "plan spread drain roll", "status analyze"};
   const operators::InputHelp help{
       "the current FoundationDBCluster with its status, or a directory of inputs",
       "the desired FoundationDBCluster, its spec, or a patch", "pods,pvc,svc"};
-  cli::OptionTable times = operators::time_rows(s, roles);
+  const std::string simulating = "plan spread drain";
+  cli::OptionTable times = operators::time_rows(s, {.planning = simulating});
   // Every released plan of hfdb has the key "parallel".
   times.back().is_always_recorded = true;
   return cli::joined_tables({operators::input_rows(s, help, roles), database_rows(s),
-                             operators::selection_rows(s), operator_rows(s, roles.planning), times,
-                             placement_rows(s, roles.planning), operators::rule_rows(s, roles),
-                             subcommand_rows(s), operators::output_rows(s, roles)});
+                             operators::selection_rows(s), operator_rows(s, simulating), times,
+                             placement_rows(s, simulating), operators::rule_rows(s, roles),
+                             operators::roll_rows(s), subcommand_rows(s),
+                             operators::output_rows(s, roles)});
 }
 
 std::vector<cli::Option> option_table(Settings& settings) {

@@ -456,6 +456,10 @@ bool is_health_command(std::string_view command) {
   return command == "status" || command == "analyze" || command == "show";
 }
 
+bool is_plan_command(std::string_view command) {
+  return command == "plan" || command == "drain" || command == "roll";
+}
+
 bool health_fails(report::Health health, cli::FailOn level) {
   if (level == cli::FailOn::Nothing) return false;
   return health >=

@@ -49,6 +49,7 @@ std::optional<Remark> old_input_warning(const CommonSettings& settings,
                                         std::optional<std::int64_t> collected, bool has_status);
 
 bool is_health_command(std::string_view command);
+bool is_plan_command(std::string_view command);
 
 struct HealthReport {
   std::string name_space;

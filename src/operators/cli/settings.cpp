@@ -17,6 +17,7 @@
 #include "ballast/kube/objects.hpp"
 #include "ballast/operators/cli/settings.hpp"
 #include "ballast/operators/plan/journal.hpp"
+#include "kube/evictions.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -34,6 +35,13 @@ Status read_time(std::optional<std::int64_t>& into, cli::OptionValue value) {
   into = seconds ? std::optional(*seconds) : kube::parse_time(given);
   if (into) return {};
   return fail(fmt::format("{}: expected RFC 3339 or Unix seconds", quoted(given)));
+}
+
+/// An empty variable in a script must not select all nodes.
+Status read_node_selector(std::string& into, cli::OptionValue value) {
+  into = value.value_or("");
+  if (into.empty()) return fail("expected a label selector, such as pool=db");
+  return kube::parse_selector(into).map([](const kube::Selector&) {});
 }
 
 /// The command line may repeat it, but a variable or a key of the configuration file is one name.
@@ -95,6 +103,15 @@ cli::OptionTable rule_rows(CommonSettings& s, const SubcommandRoles& roles) {
        "treat blocks that may clear by themselves as waits"},
       {"allow-unsafe", roles.planning + " (all) hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::flag(s.allow_unsafe),
        "turn the planner's own safety checks into warnings"},
+  };
+}
+
+cli::OptionTable roll_rows(CommonSettings& s) {
+  return {
+      {"l,selector", "roll kubectl", cli::common(kRulesHeading), InPlan::Reapplied, cli::field::parsed(s.selector, "LABELS", "none", read_node_selector),
+       "roll only the nodes with these labels, such as pool=db"},
+      {"max-nodes", "roll kubectl", cli::common(kRulesHeading), InPlan::Reapplied, cli::field::integer(s.max_nodes, "N", {1, kMost}),
+       "take at most N nodes down in a wave"},
   };
 }
 

@@ -25,6 +25,9 @@ struct SubcommandRoles {
 /// names others. Returns all that it found, so that the planner can take the database's own output.
 Result<SavedInput> expand_directory(CommonSettings& settings, bool takes_desired);
 
+/// --selector and --max-nodes.
+cli::OptionTable roll_rows(CommonSettings& settings);
+
 // Each returns the rows of the function with the suffix _options in the released settings.hpp.
 cli::OptionTable input_rows(CommonSettings& settings, const InputHelp& help,
                             const SubcommandRoles& roles);

@@ -14,16 +14,16 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
+#include "operators/cli/budgets.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/cli/settings.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
+#include "tidb/simulation/review.hpp"
 #include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
-namespace {
 
-/// A mistyped node must not look like an empty one.
 Status check_drained_nodes(const Live& live, const Settings& settings) {
   std::vector<std::string> known;
   for (const LiveSet& set : all_sets(live)) append_all(known, mapped(set.pods, &LivePod::node));
@@ -34,6 +34,7 @@ Status check_drained_nodes(const Live& live, const Settings& settings) {
         settings.is_plugin ? "check that you may list pods" : "give the pods with --kube"));
   }
   append_all(known, mapped(live.nodes, &Machine::name));
+  // A mistyped node must not look like an empty one.
   for (const std::string& node : settings.drained_nodes) {
     if (!contains(known, node))
       return fail(fmt::format("the input has no node {}, and no pod on it", quoted(node)));
@@ -41,11 +42,12 @@ Status check_drained_nodes(const Live& live, const Settings& settings) {
   return {};
 }
 
-/// One argument of kubectl cordon, drain and uncordon.
+namespace {
+
+/// A node, or a zone that kubectl selects by a label.
 struct DrainTarget {
-  plan::Subject subject;
-  std::string word;  ///< a node's name, or a selector
-  bool is_selector = false;
+  std::string name;
+  std::string selector{};
 };
 
 /// The nodes that go down together.
@@ -55,9 +57,11 @@ struct DrainScope {
   std::set<std::string> nodes;
   std::vector<DrainTarget> targets;
   std::set<std::string> zoned_nodes;  ///< all nodes whose zone is known
+  /// In a roll, the pods count as down until their nodes are back, and pd-ctl runs in a pod.
+  bool is_wave = false;
 
   void add_node(const std::string& node) {
-    if (nodes.insert(node).second) targets.push_back({{"node", node, ""}, shell_word(node)});
+    if (nodes.insert(node).second) targets.push_back({node});
   }
 };
 
@@ -97,8 +101,7 @@ Result<DrainScope> drain_scope(const Live& live, const Settings& settings) {
       for (const Machine& node : live.nodes) {
         if (lookup(node.labels, key) == zone) scope.nodes.insert(node.name);
       }
-      if (scope.nodes.size() > before)
-        scope.targets.push_back({{"zone", zone, ""}, "-l " + shell_word(key + "=" + zone), true});
+      if (scope.nodes.size() > before) scope.targets.push_back({zone, key + "=" + zone});
     }
     for (const std::string& node : nodes_by_zone[zone]) scope.add_node(node);
   }
@@ -148,19 +151,36 @@ class DrainPlanner {
         fmt::format("Drain {} temporarily for {}: stop {}.", listed(scope_.names, 3), cluster,
                     listed(mapped(pods_, [](const DrainedPod& one) { return one.pod->name; })));
     cordon();
+    await_pods();
     transfer_pd_leader();
     for (const DrainedPod& one : pods_) {
       if (row_of(one.set->component).holds_regions()) evict_region_leaders(one);
     }
-    evict_pods();
-    check_drain_margins(input_, pods_, scope_.zones, plan_);
+    if (scope_.is_wave) {
+      stop_pods();
+    } else {
+      evict_pods();
+    }
+    state_ = check_drain_margins(input_, pods_, scope_.zones, plan_);
+    if (scope_.is_wave) verify_isolation();
     if (plan_.blocked.empty()) {
       add_instructions();
     } else {
       withdraw_steps();
     }
+    for (plan::Step& step : plan_.steps) step.cost.bytes = 0;
     plan_.totals.steps = std::ssize(plan_.steps);
     plan_.totals.phases = plan_.steps.empty() ? 0 : plan_.steps.back().phase;
+  }
+
+  [[nodiscard]] const std::string& new_leader() const { return new_leader_; }
+
+  [[nodiscard]] operators::WavePart part() const {
+    return {
+        plan_, wave_.procedure(),
+        pods_.empty() ? std::nullopt
+                      : std::optional(std::min(state_.pd.spare(), state_.regions.spare())),
+        spare_text(state_.pd, "PD member") + " and of " + spare_text(state_.regions, "TiKV store")};
   }
 
  private:
@@ -168,26 +188,21 @@ class DrainPlanner {
     plan_.assumptions.push_back({std::move(code), std::move(text)});
   }
 
-  /// `command` is what the user runs before kubectl drain; it may be empty.
-  void add_step(std::string action, plan::Subject subject, std::string reason, plan::Gate done,
-                const std::string& command = "") {
-    plan::Step step;
-    step.n = static_cast<int>(plan_.steps.size()) + 1;
-    // One kubectl drain evicts all pods at the same time.
-    const bool is_concurrent = command.empty() && is_evicting_;
-    is_evicting_ = command.empty();
-    step.phase = (plan_.steps.empty() ? 0 : plan_.steps.back().phase) + (is_concurrent ? 0 : 1);
-    step.action = std::move(action);
-    step.subject = std::move(subject);
-    step.reason.code = "NODE_DRAINED";
-    step.reason.text = std::move(reason);
-    step.cost.bytes = 0;
-    step.done_when = {std::move(done)};
-    if (!command.empty()) {
-      step.commands.push_back({plan::CommandUse::Hand, command});
-      plan_.start_commands.push_back(command);
-    }
-    plan_.steps.push_back(std::move(step));
+  /// A pod of PD has pd-ctl and the certificates. It should be one that stays up.
+  [[nodiscard]] std::string pd_ctl(const std::string& words) const {
+    const auto pods = all_pods(live_, Component::Pd);
+    if (!scope_.is_wave || pods.empty() || !input_.options.pd_url.empty())
+      return pdctl(input_, words);
+    const LivePod& pod =
+        std::ranges::min(pods, {}, [&](const LivePod& one) { return stops(one.name); });
+    return kubectl(input_, fmt::format("exec {} -c pd -- {} {}", shell_word(pod.name),
+                                       join(pd_ctl_in_pod(input_.desired.tls), " "), words));
+  }
+
+  /// pd-ctl reports a failure with the exit status 0, which a script must not take for a success.
+  [[nodiscard]] std::string pd_change(const std::string& words) const {
+    return pd_ctl(words) +
+           (scope_.is_wave ? " | awk '{ print } /Success/ { ok = 1 } END { exit !ok }'" : "");
   }
 
   static plan::Subject subject_of(const DrainedPod& one) {
@@ -200,13 +215,75 @@ class DrainPlanner {
 
   void cordon() {
     for (const DrainTarget& target : scope_.targets) {
-      add_step("cordon-node", target.subject, "no pod may be scheduled on it",
-               plan::json_gate(target.subject.name + " is cordoned",
-                               fmt::format("kubectl get node {} -o json", target.word),
-                               target.is_selector ? "all(.items[]; .spec.unschedulable == true)"
-                                                  : ".spec.unschedulable == true"),
-               "kubectl cordon " + target.word);
+      if (target.selector.empty()) {
+        wave_.cordon({target.name});
+      } else {
+        wave_.cordon_zone(target.name, target.selector);
+      }
     }
+  }
+
+  /// A jq condition for a peer on one of the stopped stores. Empty if there is none.
+  [[nodiscard]] std::string is_on_stopped_store() const {
+    const auto ids = filtered(
+        live_.stores, [&](const Store& one) { return one.id != 0 && stops(one.pod); }, &Store::id);
+    return ids.empty() ? "" : fmt::format(".store_id | IN({})", joined(ids, ", "));
+  }
+
+  void await_pods() {
+    if (!scope_.is_wave) return;
+    const operators::KubeGates kube(namespace_of(input_));
+    // After an interrupted drain, an evicted pod can still be Ready.
+    const auto is_back = [&](const DrainedPod& one) {
+      return plan::json_gate(
+          one.pod->name + " is Ready", kube.get("pod", one.pod->name),
+          fmt::format(".metadata.deletionTimestamp == null and {}", operators::kPodIsReady));
+    };
+    wave_.restore({"wait",
+                   mapped(pods_, subject_of),
+                   "they must serve again",
+                   {},
+                   filtered(
+                       pods_, [](const DrainedPod& one) { return one.pod->ready; }, is_back)});
+    const auto stores = filtered(
+        pods_, [](const DrainedPod& one) { return row_of(one.set->component).is_store(); },
+        subject_of);
+    if (stores.empty()) return;
+    operators::Task wait{"wait", stores, "their replicas must catch up"};
+    for (const std::string kind : {"pending", "down"}) {
+      if (is_on_stopped_store().empty()) break;
+      wait.done_when.push_back(plan::json_gate(
+          fmt::format("the stores have no {} peer", kind),
+          pd_ctl(fmt::format("region check {}-peer", kind)),
+          fmt::format(".count >= 0 and all(.regions[]?.{}_peers[]? | .peer // .; {} | not)", kind,
+                      is_on_stopped_store())));
+    }
+    // PD shows a store as Up for 20 s after it has stopped.
+    wave_.complete(std::move(wait), 30);
+  }
+
+  /// No input lists the Regions, so the script asks PD before several stores stop together.
+  void verify_isolation() {
+    const auto stores = filtered(
+        pods_, [](const DrainedPod& one) { return row_of(one.set->component).holds_regions(); },
+        subject_of);
+    if (!state_.regions.needs_isolation || is_on_stopped_store().empty() || stores.empty()) return;
+    wave_.prepare(
+        {"wait",
+         stores,
+         "PD may not have isolated every Region",
+         {},
+         {plan::json_gate(
+             "every Region has a majority of its voters on other stores", pd_ctl("region"),
+             fmt::format(".count > 0 and all(.regions[] | [.peers[] | select(.role_name != "
+                         "\"Learner\")]; 2 * (map(select({})) | length) < length)",
+                         is_on_stopped_store()))}},
+        false);
+    std::ranges::replace(
+        plan_.assumptions, assumed_isolation(),
+        plan::CodedText{
+            assumed_isolation().code,
+            "PD has spread every Region as its location labels ask; the script checks that"});
   }
 
   void transfer_pd_leader() {
@@ -222,12 +299,14 @@ class DrainPlanner {
     }
     if (leader == nullptr || target == nullptr) return;
     const std::string name = member_name(input_, target->name);
-    add_step("transfer-leader", subject_of(*leader),
-             live_.leader.empty() ? "it may be the PD leader" : "it is the PD leader",
-             plan::json_gate(name + " is the PD leader", pdctl(input_, "member"),
-                             ".leader.name == " + plan::jq_text(name)),
-             lower_priorities(leader_priority(live_, *target)) +
-                 pdctl(input_, "member leader transfer " + shell_word(name)));
+    new_leader_ = target->name;
+    wave_.prepare({"transfer-leader",
+                   {subject_of(*leader)},
+                   live_.leader.empty() ? "it may be the PD leader" : "it is the PD leader",
+                   operators::by_hand(lower_priorities(leader_priority(live_, *target)) +
+                                      pd_change("member leader transfer " + shell_word(name))),
+                   {plan::json_gate(name + " is the PD leader", pd_ctl("member"),
+                                    ".leader.name == " + plan::jq_text(name))}});
   }
 
   /// PD would move the leadership back to a member with a higher priority. Each command that this
@@ -238,11 +317,14 @@ class DrainPlanner {
       const std::int64_t priority = leader_priority(live_, member);
       if (!stops(member.name) || priority <= highest) continue;
       const auto set_to = [&](std::int64_t value) {
-        return pdctl(input_, fmt::format("member leader_priority {}{} {}", value < 0 ? "-- " : "",
-                                         shell_word(member_name(input_, member.name)), value));
+        return pd_change(fmt::format("member leader_priority {}{} {}", value < 0 ? "-- " : "",
+                                     shell_word(member_name(input_, member.name)), value));
       };
       commands += set_to(highest) + " && ";
-      afterwards_.push_back(set_to(priority));
+      wave_.restore({"restore-priority",
+                     {{"pod", member.name, ""}},
+                     "it may lead PD again",
+                     operators::by_hand(set_to(priority))});
     }
     return commands;
   }
@@ -255,15 +337,37 @@ class DrainPlanner {
       return;
     const std::string select = fmt::format(".stores[] | select(.store.address | startswith({}))",
                                            plan::jq_text(one.pod->name + "."));
-    const std::string stores = pdctl(input_, "store");
+    const std::string stores = pd_ctl("store");
     const std::string id = store->id != 0 ? std::to_string(store->id)
                                           : fmt::format("\"$({} | jq {})\"", stores,
                                                         shell_quoted(select + " | .store.id"));
-    add_step("evict-leaders", subject_of(one), "its Regions would have to elect new leaders",
-             plan::json_gate(one.pod->name + " leads no Region", stores,
-                             fmt::format("[{} | .status.leader_count // 0] | add == 0", select)),
-             pdctl(input_, "scheduler add evict-leader-scheduler " + id));
-    afterwards_.push_back(pdctl(input_, "scheduler remove evict-leader-scheduler-" + id));
+    wave_.prepare(
+        {"evict-leaders",
+         {subject_of(one)},
+         "its Regions would have to elect new leaders",
+         operators::by_hand(pd_change("scheduler add evict-leader-scheduler " + id)),
+         {plan::json_gate(one.pod->name + " leads no Region", stores,
+                          fmt::format("[{} | .status.leader_count // 0] | add == 0", select))}});
+    if (is_evicted(live_, *store)) return;
+    // The scheduler ends with its last store.
+    const plan::Gate ended{
+        one.pod->name + " may lead Regions again",
+        fmt::format(
+            "{} || {} | jq -en --arg id {} 'input | .[\"store-id-ranges\"] | keys | all(. != $id)'",
+            plan::json_gate("", pd_ctl("scheduler show"),
+                            "all(.[]; startswith(\"evict-leader\") | not)")
+                .command,
+            pd_ctl("scheduler config evict-leader-scheduler"), id)};
+    wave_.complete({"return-leaders",
+                    {subject_of(one)},
+                    "the store is back",
+                    operators::by_hand(pd_change("scheduler remove evict-leader-scheduler-" + id),
+                                       ended.command),
+                    {ended}});
+  }
+
+  [[nodiscard]] bool may_fail_over(const ComponentRow& row) const {
+    return row.is_member() && input_.options.profile != Profile::V2 && input_.options.auto_failover;
   }
 
   void warn_of_pending(const DrainedPod& one, const std::string& cause) {
@@ -275,8 +379,7 @@ class DrainPlanner {
           ". After max-store-down-time (30 min by default), PD gives the store up. For a longer "
           "maintenance, first run: " +
           pdctl(input_, "config set max-store-down-time DURATION");
-    } else if (row.is_member() && input_.options.profile != Profile::V2 &&
-               input_.options.auto_failover) {
+    } else if (may_fail_over(row)) {
       text += fmt::format(". After {} s, the operator's failover can delete the member and its PVC",
                           input_.options.failover_period_s[index_of(Component::Pd)]);
     }
@@ -328,6 +431,17 @@ class DrainPlanner {
     return refusal ? refusal->text : "";
   }
 
+  void stop_pods() {
+    for (const DrainedPod& one : pods_) {
+      const ComponentRow& row = row_of(one.set->component);
+      wave_.add({"stop-pod", {subject_of(one)}, "its node goes down"});
+      if (row.is_store()) wave_.limit_time(1800, "PD by default gives up a store");
+      if (may_fail_over(row))
+        wave_.limit_time(input_.options.failover_period_s[index_of(Component::Pd)],
+                         "the operator can replace a PD member");
+    }
+  }
+
   void evict_pods() {
     Input cordoned = input_;
     for (Machine& node : cordoned.live.nodes)
@@ -336,16 +450,22 @@ class DrainPlanner {
     const Volumes volumes(live_);
     const operators::KubeGates kube(namespace_of(input_));
     bool moves_volume = false;
+    // One kubectl drain evicts all pods at the same time.
+    const int phase = plan_.steps.back().phase + 1;
     plan_.totals.restarted = std::ssize(pods_);
     plan_.totals.bytes = 0;
     for (const DrainedPod& one : pods_) {
       const std::string& name = one.pod->name;
       const std::string cause = obstacle(one, volumes, capacity);
-      add_step(
-          cause.empty() ? "move-pod" : "stop-pod", subject_of(one),
-          "kubectl drain evicts it from " + one.pod->node,
-          plan::json_gate(fmt::format("{} has left {}", name, one.pod->node), kube.get("pod", name),
-                          ".spec.nodeName != " + plan::jq_text(one.pod->node)));
+      wave_
+          .add({cause.empty() ? "move-pod" : "stop-pod",
+                {subject_of(one)},
+                "kubectl drain evicts it from " + one.pod->node,
+                {},
+                {plan::json_gate(fmt::format("{} has left {}", name, one.pod->node),
+                                 kube.get("pod", name),
+                                 ".spec.nodeName != " + plan::jq_text(one.pod->node))}})
+          .phase = phase;
       if (cause.empty()) {
         plan_.steps.back().done_when.push_back(kube.pod_is_ready(name));
         moves_volume = moves_volume || !one.set->spec.claim_templates.empty();
@@ -368,14 +488,6 @@ class DrainPlanner {
   }
 
   void add_instructions() {
-    // kubectl takes either names or one selector.
-    auto selections = filtered(scope_.targets, &DrainTarget::is_selector, &DrainTarget::word);
-    const auto names =
-        filtered(scope_.targets, std::not_fn(&DrainTarget::is_selector), &DrainTarget::word);
-    if (!names.empty()) selections.push_back(joined(names, " "));
-    afterwards_.insert(afterwards_.begin(), joined(selections, "; ", [](const std::string& words) {
-                         return "kubectl uncordon " + words;
-                       }));
     // The operator keeps TiDB's slow log in an emptyDir, and v2 also the pre-stop tools.
     const bool has_empty_dir = std::ranges::any_of(pods_, [&](const DrainedPod& one) {
       const Component c = one.set->component;
@@ -383,18 +495,9 @@ class DrainPlanner {
                                       (c == Component::Tikv || c == Component::Ticdc));
     });
     append_all(plan_.notes, removals_);
-    const auto drain = [&](const std::string& words) {
-      return fmt::format("kubectl drain {} --ignore-daemonsets{}", words,
-                         has_empty_dir ? " --delete-emptydir-data" : "");
-    };
-    plan_.notes.push_back(
-        {"N-DRAIN",
-         fmt::format("when the leaders have moved, run: {}{}", joined(selections, "; ", drain),
-                     has_empty_dir
-                         ? ". This also deletes the emptyDir volumes of other applications"
-                         : "")});
-    plan_.notes.push_back(
-        {"N-AFTER-DRAIN", "after the maintenance, run: " + joined(afterwards_, "; ")});
+    wave_.end_with_notes(
+        wave_.procedure().preparations.empty() ? "then" : "when the leaders have moved,",
+        has_empty_dir, "");
   }
 
   /// No operator stops halfway here, so a blocked drain has no steps to take.
@@ -414,21 +517,36 @@ class DrainPlanner {
   plan::Plan& plan_;
   std::vector<DrainedPod> pods_;
   std::vector<std::string> unplaced_;      ///< the pods whose node or zone is not known
-  std::vector<std::string> afterwards_;    ///< the commands that end the maintenance
   std::vector<plan::CodedText> removals_;  ///< what to do instead if a node does not return
-  bool is_evicting_ = false;
+  operators::WaveWriter wave_{plan_};
+  Assessment state_;  ///< while the pods are down
+  std::string new_leader_ = live_.leader;
 };
 
 }  // namespace
+
+plan::Plan drain_head(const Input& input, const Settings& settings) {
+  plan::Plan plan = plan_head(input, shaping_options(settings));
+  plan.assumptions = settings.assumptions;
+  add_input_remarks(input.live, plan);
+  return plan;
+}
+
+operators::WavePart plan_wave(Input& input, plan::Plan head, const operators::NameSet& nodes) {
+  const DrainScope scope{{"the nodes"}, {}, nodes, {}, {}, true};
+  DrainPlanner planner(input, scope, head);
+  planner.run();
+  input.live.leader = planner.new_leader();
+  return planner.part();
+}
 
 Result<plan::Plan> plan_drain(const Input& input, const Settings& settings) {
   if (Status known = check_drained_nodes(input.live, settings); !known) return fail(known.error());
   const Result<DrainScope> scope = drain_scope(input.live, settings);
   if (!scope) return fail(scope.error());
-  plan::Plan plan = plan_head(input, shaping_options(settings));
-  plan.assumptions = settings.assumptions;
-  add_input_remarks(input.live, plan);
+  plan::Plan plan = drain_head(input, settings);
   DrainPlanner(input, *scope, plan).run();
+  operators::warn_of_budgets(surroundings_of(input.live), scope->nodes, plan);
   return plan;
 }
 

@@ -36,7 +36,7 @@ class DrainMargins {
     state_ = assess(live_, stores_, stopped_);
   }
 
-  void check() {
+  Assessment check() {
     for (const ComponentRow& row : kComponentTable) {
       const auto is_of_row = [&](const DrainedPod& one) {
         return one.set->component == row.component;
@@ -59,13 +59,10 @@ class DrainMargins {
           {"N-DRAIN-TOLERANCE", "during the drain, the database tolerates the failure of " +
                                     joined(tolerated_, " and of ")});
     }
+    return state_;
   }
 
  private:
-  void tolerate(std::int64_t count, const std::string& what) {
-    tolerated_.push_back(count > 0 ? counted(count, "more " + what) : "no other " + what);
-  }
-
   void add_margin(const char* what, Component component, std::int64_t left, std::int64_t required) {
     plan_.weakest.push_back({static_cast<int>(plan_.steps.size()), what,
                              std::string(name_of(component)), left, required});
@@ -78,10 +75,7 @@ class DrainMargins {
   void block(const char* code, std::string text, std::string remedy) {
     is_down_ = true;
     if (input_.options.allow_unsafe) return warn(code, plan::Severity::Danger, std::move(text));
-    plan::Blocked& blocked = plan_.blocked.emplace_back();
-    blocked.code = code;
-    blocked.text = std::move(text);
-    blocked.remedies.push_back({std::move(remedy), {}, {}});
+    plan_.blocked.push_back(operators::block_with_fix(code, std::move(text), std::move(remedy)));
   }
 
   /// The members and stores of other TidbClusters may run on the drained nodes too.
@@ -103,10 +97,8 @@ class DrainMargins {
     assume_elsewhere(Component::Pd, pd.up);
     if (!live_.members_known)
       plan_.assumptions.push_back({"A-MEMBERS", "all PD members are healthy"});
-    if (pd.holds()) return tolerate(pd.spare(), "PD member");
-    block("U-PD-QUORUM",
-          fmt::format("{} of {} PD members would be down ({}), but a quorum needs {}", pd.lost,
-                      pd.voters, listed(pd.down), pd.voters / 2 + 1),
+    if (pd.holds()) return tolerated_.push_back(spare_text(pd, "PD member"));
+    block("U-PD-QUORUM", lost_quorum_text(pd),
           unstarted_members(live_).empty()
               ? "first repair the unhealthy members, add members, or move one PD pod at a time"
               : "first start the member that never started, or remove it with pd-ctl member delete "
@@ -125,12 +117,8 @@ class DrainMargins {
     if (regions.needs_isolation) plan_.assumptions.push_back(assumed_isolation());
     if (std::string text = leader_obstacle(input_, stopped_); !text.empty())
       warn("W-EVICTION-STOPPED", plan::Severity::Warning, std::move(text));
-    if (regions.holds()) return tolerate(regions.spare(), "TiKV store");
-    block("U-REGION-MAJORITY",
-          fmt::format("{} would be down ({}), so a Region{} can lose {} of its {}",
-                      counted(regions.down.size(), "TiKV store"), listed(regions.down),
-                      regions.rule.empty() ? "" : " of rule " + regions.rule, regions.lost,
-                      counted(regions.voters, "replica")),
+    if (regions.holds()) return tolerated_.push_back(spare_text(regions, "TiKV store"));
+    block("U-REGION-MAJORITY", lost_majority_text(regions),
           regions.down.size() == 1 ? "first give these Regions at least 3 voters"
           : zones_.empty()
               ? "first repair the failed stores, add stores, or move one TiKV pod at a time"
@@ -200,9 +188,25 @@ class DrainMargins {
 
 }  // namespace
 
-void check_drain_margins(const Input& input, const std::vector<DrainedPod>& pods,
-                         const std::vector<std::string>& zones, plan::Plan& plan) {
-  DrainMargins(input, pods, zones, plan).check();
+std::string lost_quorum_text(const Quorum& pd) {
+  return fmt::format("{} of {} PD members would be down ({}), but a quorum needs {}", pd.lost,
+                     pd.voters, listed(pd.down), pd.voters / 2 + 1);
+}
+
+std::string lost_majority_text(const Quorum& regions) {
+  return fmt::format("{} would be down ({}), so a Region{} can lose {} of its {}",
+                     counted(regions.down.size(), "TiKV store"), listed(regions.down),
+                     regions.rule.empty() ? "" : " of rule " + regions.rule, regions.lost,
+                     counted(regions.voters, "replica"));
+}
+
+std::string spare_text(const Quorum& quorum, const std::string& noun) {
+  return quorum.spare() > 0 ? counted(quorum.spare(), "more " + noun) : "no other " + noun;
+}
+
+Assessment check_drain_margins(const Input& input, const std::vector<DrainedPod>& pods,
+                               const std::vector<std::string>& zones, plan::Plan& plan) {
+  return DrainMargins(input, pods, zones, plan).check();
 }
 
 }  // namespace ballast::tidb

@@ -155,7 +155,7 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
   edit_added_objects(settings.load);
   const auto loaded = load_files(settings, is_rollback);
   if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
-  if (!settings.drained_nodes.empty()) {
+  if (!settings.drained_nodes.empty() || !settings.drained_zones.empty()) {
     auto drain = is_rollback ? fail(
                                    "to end a drain, uncordon the nodes and remove the "
                                    "evict-leader schedulers")
@@ -188,6 +188,13 @@ Answer answer_drain(const Settings& settings, const Loaded& loaded, cli::Streams
   return operators::present(kProgram, settings, *plan, own, streams);
 }
 
+Answer answer_roll(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
+  auto pool = pool_of(input_of(loaded, settings), settings);
+  if (!pool) return refuse(pool.error());
+  return operators::present_roll(kProgram, std::move(*pool), settings.drained_nodes, settings,
+                                 shaping_options(settings), streams);
+}
+
 Answer answer_show(const Settings& settings, const Loaded& loaded, bool has_progress,
                    std::string remarks, cli::Streams& streams) {
   Input input = input_of(loaded, settings);
@@ -217,6 +224,7 @@ Answer answer_show(const Settings& settings, const Loaded& loaded, bool has_prog
     health.document.findings.push_back(
         {ballast::Severity::Note, "A-NO-DATABASE-STATUS", fmt::format("no input has {}", kText)});
   }
+  note_budgets(input, health);
   return operators::present_health(kProgram, settings, std::move(health), streams);
 }
 
@@ -233,16 +241,19 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
     return wrong_usage("convert needs --to clusters, --to groups or --to list");
   if (command == "drain" && settings.drained_nodes.empty() && settings.drained_zones.empty())
     return wrong_usage("drain needs --node NAME or --zone NAME");
-  if (command == "drain" && (!settings.desired.empty() || !settings.sets.empty()))
-    return wrong_usage("drain checks the running cluster, so it takes no --desired or --set");
+  settings.is_roll = command == "roll";
+  if ((command == "drain" || settings.is_roll) &&
+      (!settings.desired.empty() || !settings.sets.empty()))
+    return wrong_usage(command + " checks the running cluster, so it takes no --desired or --set");
   if (const auto error = read_files(settings)) return refuse(*error);
   const auto loaded = load_files(settings, false);
   if (!loaded) return tl::unexpected(loaded.error());
   if (const auto old = operators::old_input_assumption(settings, loaded->collected);
-      old && (command == "plan" || command == "drain"))
+      old && operators::is_plan_command(command))
     settings.assumptions.push_back({old->code, old->text});
   if (command == "plan") return answer_plan(settings, *loaded, streams);
   if (command == "drain") return answer_drain(settings, *loaded, streams);
+  if (settings.is_roll) return answer_roll(settings, *loaded, streams);
   std::string remarks;
   for (const plan::CodedText& assumption : settings.assumptions)
     remarks += fmt::format("htidb: assumed: {}\n", visible(assumption.text));
@@ -267,6 +278,20 @@ operators::Results run_for_results(const cli::Invocation& invocation, cli::Strea
 
 OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool is_way_back) {
   return operators::plan_from_words(kSystem, words, is_way_back);
+}
+
+OrLines<operators::Pool> pool_from_words(const std::vector<std::string>& words, bool is_plugin) {
+  Settings settings;
+  settings.is_plugin = is_plugin;
+  settings.is_roll = true;
+  const auto read =
+      operators::read_words({kProgram, usage(), option_table(settings), &settings, {}}, words);
+  if (!read) return tl::unexpected(read.error());
+  const auto as_lines = [](const Error& error) { return std::vector{to_string(error)}; };
+  if (const auto error = read_files(settings)) return tl::unexpected(as_lines(*error));
+  const auto loaded = load_files(settings, false);
+  if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
+  return pool_of(input_of(*loaded, settings), settings).map_error(as_lines);
 }
 
 Result<plan::Plan> plan_change(const ChangeRequest& request) {
@@ -395,8 +420,9 @@ std::optional<Error> expand_saved_input(Settings& settings) {
 
 std::optional<Error> read_files(Settings& settings) {
   const std::vector<std::string> own_sets = settings.sets;
-  const auto found = operators::expand_directory(
-      settings, settings.drained_nodes.empty() && settings.drained_zones.empty());
+  const auto found =
+      operators::expand_directory(settings, !settings.is_roll && settings.drained_nodes.empty() &&
+                                                settings.drained_zones.empty());
   if (!found) return found.error();
   if (settings.pd.empty()) settings.pd = found->pd;
   if (auto error = expand_saved_input(settings)) return error;

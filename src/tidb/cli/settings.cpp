@@ -91,9 +91,9 @@ cli::OptionTable database_rows(Settings& s) {
        "output of pd-ctl, such as store, store limit, member or config show; repeatable"},
       {"cluster", "all hplan", kStateHeading, InPlan::Reapplied, cli::field::text(s.load.cluster, "NAME", "none"),
        "cluster name for values files without clusterName"},
-      TableRow{"node", "drain", cli::common(kStateHeading), InPlan::Reapplied,
+      TableRow{"node", "drain roll", cli::common(kStateHeading), InPlan::Reapplied,
        cli::field::texts(s.drained_nodes, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
-       "drain this node; repeatable"}.for_one_cluster(),
+       "drain or roll this node; repeatable"}.for_one_cluster(),
       TableRow{"zone", "drain", cli::common(kStateHeading), InPlan::Reapplied,
        cli::field::texts(s.drained_zones, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
        "drain all nodes of this zone together; repeatable"}.for_one_cluster(),
@@ -184,18 +184,21 @@ cli::Usage usage() {
       {{"plan", "list the operator's steps, with their reasons and waits"},
        {"status", "show the health of the cluster, and the progress of a change"},
        {"drain", "check whether nodes or a zone can be drained, and list what to do first"},
+       {"roll", "plan the waves in which all nodes can be upgraded or rebooted"},
        {"show", "list the sets, pods, members and stores, and any inconsistencies"},
        {"convert", "print the desired state in another format"}}};
 }
 
 cli::OptionTable option_rows(Settings& s) {
-  const operators::SubcommandRoles roles{"plan status show convert", "plan drain", "status show"};
+  const operators::SubcommandRoles roles{"plan status show convert", "plan drain roll",
+                                         "status show"};
   const operators::InputHelp help{"the live objects, a values file, or a directory of inputs",
                                   "the new manifests, or a patch (default: the same as --current)",
                                   "statefulsets,pods,pvc", ", or the short form"};
   return cli::joined_tables(
       {operators::input_rows(s, help, roles), database_rows(s), operators::selection_rows(s),
-       operator_rows(s), operators::rule_rows(s, roles), operators::time_rows(s, roles),
+       operator_rows(s), operators::rule_rows(s, roles),
+       operators::time_rows(s, {.planning = "plan drain"}), operators::roll_rows(s),
        operators::output_rows(s, roles,
                               "print every step in detail, and the free capacity of the nodes"),
        file_rows(s)});

@@ -4,6 +4,7 @@
 #include "ballast/tidb/cli/settings.hpp"
 #include "cli/option_table.hpp"
 #include "operators/cli/planner.hpp"
+#include "operators/cli/roll.hpp"
 
 namespace ballast::tidb {
 
@@ -17,5 +18,9 @@ inline Value shaping_options(const Settings& settings) {
 
 /// Runs htidb for the kubectl plugin.
 operators::Results run_for_results(const cli::Invocation& invocation, cli::Streams& streams);
+
+/// Loads the database that the options name, for a roll that another program plans.
+operators::OrLines<operators::Pool> pool_from_words(const std::vector<std::string>& words,
+                                                    bool is_plugin);
 
 }  // namespace ballast::tidb

@@ -95,6 +95,8 @@ void add_assessment(const Input& input, report::Document& document) {
   const auto warn = [&](const std::string& code, std::string text) {
     document.findings.push_back({ballast::Severity::Warning, code, std::move(text)});
   };
+  if (live.members_known && live.stores_known)
+    document.summary.set("is_fully_replicated", missing_voters(state).empty());
   std::vector<std::string> facts;
   if (live.members_known && state.pd.voters > 0 &&
       !contains(live.assumptions, "A-MEMBER-HEALTH", &Remark::code)) {

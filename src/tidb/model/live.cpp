@@ -269,6 +269,13 @@ std::vector<const RangedRule*> applied(const std::vector<const GroupedRule*>& ru
 
 }  // namespace
 
+std::vector<std::string> pd_ctl_in_pod(bool uses_tls) {
+  if (!uses_tls) return {"/pd-ctl", "--pd=http://127.0.0.1:2379"};
+  // Both operator versions mount PD's own certificate here.
+  return {"/pd-ctl", "--pd=https://127.0.0.1:2379", "--cacert=/var/lib/pd-tls/ca.crt",
+          "--cert=/var/lib/pd-tls/tls.crt", "--key=/var/lib/pd-tls/tls.key"};
+}
+
 const PdScheduling& pd_scheduling_of(const Live& live) {
   static const PdScheduling kUnknown;
   return live.pd_scheduling ? *live.pd_scheduling : kUnknown;

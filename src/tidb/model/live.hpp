@@ -80,6 +80,9 @@ inline bool has_failed(StoreState state) {
   return state == StoreState::Down || state == StoreState::Disconnected;
 }
 
+/// The start of a command that runs pd-ctl inside a pod of PD.
+std::vector<std::string> pd_ctl_in_pod(bool uses_tls);
+
 /// Empty values if no output of pd-ctl was given.
 const PdScheduling& pd_scheduling_of(const Live& live);
 

@@ -273,6 +273,7 @@ struct Database {
   std::string tenant_mode{};    ///< empty: not reported
   std::int64_t moving_bytes{};  ///< of the shards that are being moved or are queued
   bool is_wiggling{};           ///< the storage wiggle has chosen a server to empty
+  bool is_rebalancing_off{};
 };
 
 // The snapshot that is planned on.
@@ -349,6 +350,8 @@ struct Cluster {
   /// All other paths in either spec that the CRD does not have.
   std::vector<std::string> dropped_fields{};
   std::optional<OperatorProcess> operator_process{};  ///< nothing if it was not given
+  /// Like `scheduling`, but also set if budgets were given without nodes.
+  std::shared_ptr<const kube::SchedulingState> surroundings{};
 
   [[nodiscard]] const ProcessGroup* find(std::string_view id) const;
   /// The name that the headless service gives to a pod.

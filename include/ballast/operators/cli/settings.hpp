@@ -51,7 +51,9 @@ struct CommonSettings {
   std::vector<std::string> saved_sets{};
   /// The brief format prints its verdict and warnings even if standard error is not a terminal.
   bool brief_verdict = false;
-  Results* results = nullptr;  ///< set by a program that needs the results as values
+  Results* results = nullptr;               ///< set by a program that needs the results as values
+  std::string selector{};                   ///< roll: the labels of the nodes
+  std::optional<std::int64_t> max_nodes{};  ///< roll: in one wave
 
   [[nodiscard]] bool is_json() const { return format == cli::PlanFormat::Json; }
 };

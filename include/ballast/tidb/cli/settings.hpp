@@ -24,6 +24,7 @@ struct Settings : operators::CommonSettings {
   std::vector<plan::CodedText> assumptions;  ///< from a directory that kubectl ballast saved
   std::vector<std::string> drained_nodes{};
   std::vector<std::string> drained_zones{};
+  bool is_roll = false;
 };
 
 inline constexpr operators::Program kProgram{"htidb", "E020", "E015"};

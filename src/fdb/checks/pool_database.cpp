@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// A FoundationDB cluster as the planner of a roll sees it.
+#include <algorithm>
+
+#include "ballast/core/terminal_text.hpp"
+#include "fdb/checks/outage.hpp"
+#include "fdb/simulation/assessment.hpp"
+#include "fdb/simulation/space.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+/// An earlier wave can cause a recovery, so the logs may be where they are or on any fit process.
+Workers with_possible_logs(const World& world) {
+  World recovered = world;
+  recruit_roles(recovered);
+  const Workers later = workers_of(recovered);
+  Workers workers = workers_of(world);
+  for (std::size_t i = 0; i < workers.size(); ++i) workers[i].holds_log |= later.at(i).holds_log;
+  return workers;
+}
+
+std::string lack_of_strength(const World& world) {
+  const Assessment state = assess(world, workers_of(world));
+  if (!state.outage.empty()) return state.outage;
+  if (!state.lack.empty()) return state.lack;
+  // A pod that has moved can share its zone with another replica, which no count of replicas shows.
+  if (!world.db.data_is_healthy) return "the status does not report the data as healthy";
+  if (!world.db.maintenance_zone.empty())
+    return fmt::format("zone {} is under maintenance", world.db.maintenance_zone);
+  if (!state.down.empty())
+    return fmt::format("the replicas on {} are down", joined(state.down, ", "));
+  const int reachable = Availability(world, workers_of(world)).reachable_coordinators();
+  return reachable < std::ssize(world.db.coordinators) ? "a coordinator is not reachable" : "";
+}
+
+class FdbInPool : public operators::PoolDatabase {
+ public:
+  FdbInPool(Cluster snapshot, PlanOptions options)
+      : snapshot_(std::move(snapshot)), options_(std::move(options)) {
+    facts_ = {snapshot_.name_space, "fdb/" + snapshot_.name, "", series_.head.fingerprint,
+              series_.head.now};
+    if (!snapshot_.database.foreign.empty())
+      facts_.identity = joined(snapshot_.database.coordinators, ",",
+                               [](const auto& one) { return to_string(one.address); });
+    facts_.knows_siblings = true;
+    facts_.lack = lack_of_strength(series_.start);
+    facts_.is_in_maintenance = !snapshot_.database.maintenance_zone.empty();
+    if (snapshot_.spec.skip) facts_.pause = "spec.skip";
+    for (const Worker& worker : workers_of(series_.start)) {
+      if (!node_of(worker).empty()) facts_.nodes.emplace(node_of(worker));
+      if (worker.group == nullptr) continue;
+      const std::optional<Pod>& pod = worker.group->pod;
+      if (!worker.is_excluded && !(worker.is_up && pod && pod->is_ready))
+        facts_.down.emplace(worker.id);
+      if (pod && !host_of(*worker.group).empty()) facts_.pods[pod->name] = pod->node;
+    }
+  }
+
+  [[nodiscard]] const operators::DatabaseFacts& facts() const override { return facts_; }
+
+  [[nodiscard]] std::optional<plan::Blocked> obstacle(
+      const operators::NameSet& nodes) const override {
+    const Outage outage{"", nodes, {}};
+    const Availability down = any_roles_.without(std::cref(outage));
+    if (const std::string loss = loss_after_preparation(down, outage); !loss.empty()) {
+      const World& world = series_.start;
+      const bool is_single =
+          redundancy_of(live_configuration(world.db, world.spec).redundancy_mode).fault_tolerance ==
+          0;
+      return operators::block_with_fix(
+          "outage", loss,
+          is_single ? "set redundancy_mode to double, or accept the outage with --allow-unsafe"
+                    : "add pods in more zones, or move these away with drain --node");
+    }
+    // Maintenance mode covers one zone. With more, the database copies their data to the rest.
+    if (nodes.size() == 1 || down.degraded_zones().size() < 2) return std::nullopt;
+    const Forecast forecast = forecast_of(series_.start, down.workers());
+    if (forecast.fullest() <= kTargetShare && forecast.unknown.empty()) return std::nullopt;
+    return operators::block_with_fix(
+        "tight-space", "the other disks may lack the space for the data of the stopped servers",
+        "add storage pods");
+  }
+
+  operators::WavePart next_wave(const operators::NameSet& nodes) override {
+    Outage outage{"the nodes", nodes, {}};
+    // A pod has the cluster file and the certificates. It should be one that stays up.
+    for (const Worker& worker : any_roles_.workers()) {
+      if (worker.group == nullptr || !worker.group->pod || facts_.down.contains(worker.group->id) ||
+          worker.is_excluded)
+        continue;
+      outage.client = worker.group->pod->name;
+      if (!outage(worker)) break;
+    }
+    operators::WavePart part = series_.next(outage);
+    for (const Worker& worker : any_roles_.workers()) {
+      if (snapshot_.given.volumes && outage(worker) && worker.group != nullptr &&
+          !worker.group->volume && (worker.holds_data || worker.holds_log))
+        part.drain.warnings.push_back(
+            {"outage-no-volume",
+             plan::Severity::Warning,
+             fmt::format("{} has no PVC, so its eviction can delete its data", worker.id),
+             {},
+             {}});
+    }
+    return part;
+  }
+
+ private:
+  [[nodiscard]] std::string loss_after_preparation(const Availability& down,
+                                                   const Outage& outage) const {
+    const World& world = series_.start;
+    const bool has_quorum = down.reachable_coordinators() > std::ssize(world.db.coordinators) / 2;
+    if (has_quorum || !down.has_all_data()) return down.loss();
+    const auto moved = with_other_coordinators(world, outage);
+    return moved ? Availability(*moved, workers_of(*moved)).without(std::cref(outage)).loss()
+                 : down.loss();
+  }
+
+  const Cluster snapshot_;
+  const PlanOptions options_;
+  OutageSeries series_{snapshot_, options_};
+  const Availability any_roles_{series_.start, with_possible_logs(series_.start)};
+  operators::DatabaseFacts facts_;
+};
+
+}  // namespace
+
+std::unique_ptr<operators::PoolDatabase> pool_database(Cluster snapshot, PlanOptions options) {
+  return std::make_unique<FdbInPool>(std::move(snapshot), std::move(options));
+}
+
+}  // namespace ballast::fdb

@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// `kubectl ballast roll`: one plan for all clusters.
+#include "kubectl/roll.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/file.hpp"
+#include "ballast/core/find.hpp"
+#include "fdb/cli/settings.hpp"
+#include "kubectl/origins.hpp"
+#include "operators/cli/saved_pool.hpp"
+#include "operators/cli/settings.hpp"
+#include "tidb/cli/settings.hpp"
+
+namespace ballast::kubectl {
+namespace {
+
+constexpr operators::Program kRollProgram{kTool, "E020", "E015"};
+
+cli::OptionTable pool_rows(operators::CommonSettings& s) {
+  return cli::joined_tables(
+      {operators::roll_rows(s), operators::rule_rows(s, {}), operators::output_rows(s, {})});
+}
+
+const cli::TableRow* row_for_flag(const cli::OptionTable& table, const std::string& flag) {
+  return find_by(table, flag.substr(0, flag.find('=')),
+                 [](const cli::TableRow& row) { return "--" + row.option.name; });
+}
+
+/// Each planner gets all flags except those that only the other one has.
+operators::OrLines<operators::Pool> load_database(const Options& options,
+                                                  const std::string& directory, bool is_fdb) {
+  fdb::Settings of_fdb;
+  tidb::Settings of_tidb;
+  const std::array tables{tidb::option_rows(of_tidb), fdb::option_rows(of_fdb)};
+  Words words{"roll", "--current=" + directory};
+  bool is_kept = true;
+  for (const std::string& word : options.planner_flags) {
+    if (word.starts_with('-'))
+      is_kept = row_for_flag(tables.at(is_fdb ? 1 : 0), word) != nullptr ||
+                row_for_flag(tables.at(is_fdb ? 0 : 1), word) == nullptr;
+    if (is_kept) words.push_back(word);
+  }
+  return (is_fdb ? fdb::pool_from_words : tidb::pool_from_words)(words, true);
+}
+
+/// A save that fails halfway then leaves no index, instead of one for a mix of two states.
+Status clear_saved_pool(const std::string& directory) {
+  std::error_code error;
+  if (::mkdir(directory.c_str(), S_IRWXU) != 0 && !operators::is_saved_pool(directory) &&
+      !std::filesystem::is_empty(directory, error))
+    return fail("expected a new or empty directory, or one that roll --save has written",
+                {directory});
+  const std::string file = directory + operators::kPoolFile;
+  const std::string_view unfinished = R"({"format":"ballast-pool"})";
+  if (!write_scratch_file(file, unfinished)) return fail("cannot write the file", {file});
+  return {};
+}
+
+/// What a cluster lacks only for its scheduling concerns the whole pool, or does not matter here.
+void take_pool_assumptions(Capture& capture, operators::Pool& pool) {
+  std::erase_if(capture.index.assumptions, [&](const Remark& one) {
+    if (one.code == "A-NO-BUDGETS") append_once(pool.assumptions, {one.code, one.text});
+    if (one.code == "A-NO-OTHER-PODS")
+      append_once(pool.assumptions,
+                  {"A-NO-BUDGETS",
+                   "the pods of other namespaces can be evicted (listing them was denied)"});
+    return contains(
+        std::to_array<std::string_view>({"A-NO-BUDGETS", "A-NO-OTHER-PODS", "A-NO-VOLUMES",
+                                         "A-NO-STORAGE-CLASSES", "A-CONTEXT"}),
+        one.code);
+  });
+}
+
+Value recorded_options(const Options& options, const operators::CommonSettings& settings) {
+  Value recorded =
+      cli::with_recorded(Value::map(), pool_rows, settings, cli::KeyStyle::Underscores);
+  operators::record(recorded, "node", options.nodes);
+  // The script must reach the same cluster, but a plan must not hold a secret.
+  operators::record(recorded, "connection",
+                    filtered(options.connection_flags,
+                             [](const auto& flag) { return !flag.starts_with("--token="); }));
+  return recorded;
+}
+
+}  // namespace
+
+Result<operators::CommonSettings> pool_settings(const Options& options) {
+  operators::CommonSettings settings;
+  const cli::OptionTable rows = pool_rows(settings);
+  for (const std::string& flag : options.planner_flags) {
+    const cli::TableRow* row = row_for_flag(rows, flag);
+    if (row == nullptr) continue;
+    const std::size_t equals = flag.find('=');
+    const Status applied = row->option.apply(
+        equals == std::string::npos ? "" : std::string_view(flag).substr(equals + 1));
+    if (!applied) return fail(fmt::format("--{}: {}", row->option.name, applied.error().message));
+  }
+  settings.format = options.format;
+  settings.fail_on = options.fail_on;
+  return settings;
+}
+
+Result<int> run_roll(const Options& options, std::vector<Capture>& captures,
+                     const Surroundings& surroundings,
+                     const std::function<Status(Capture&)>& complete, const std::string& temporary,
+                     cli::Streams& streams) {
+  const auto settings = pool_settings(options);
+  if (!settings) return fail(settings.error());
+  if (!surroundings.has_nodes())
+    return fail(
+        captures.front().error.value_or(Error{"found no nodes; check that you may list them", {}}));
+  const bool saves = !options.save.empty();
+  if (Status cleared = saves ? clear_saved_pool(options.save) : Status(); !cleared)
+    return fail(cleared.error());
+  operators::Pool pool{{}, {}, surroundings.pool, {}};
+  for (Capture& listed : captures) {
+    Capture capture = std::move(listed);
+    operators::UnreadDatabase unread{
+        capture.index.name_space + "/" + capture.label(), "",
+        capture.has_pod_list && !capture.error ? std::optional(capture.nodes) : std::nullopt};
+    const Status ready = capture.unplanned ? fail(capture.unplanned->summary) : complete(capture);
+    if (!ready) {
+      pool.unread.emplace_back(unread).reason = to_string(ready.error());
+      continue;
+    }
+    take_pool_assumptions(capture, pool);
+    // A wave counts its pods as down until the nodes are back, so the other nodes do not matter.
+    surroundings.add_files(capture, Surroundings::Extent::Own);
+    const std::string directory =
+        saves ? options.save + "/" + operators::saved_name(unread.label) : temporary;
+    if (Status written = (saves ? write_capture : write_temporary_capture)(capture, directory);
+        !written)
+      return fail(written.error());
+    if (auto one = load_database(options, directory, capture.kind->owner == Operator::Fdb)) {
+      pool.databases.push_back(std::move(one->databases.front()));
+    } else {
+      const bool lacks_status =
+          !capture.status_failure.empty() && capture.kind->owner == Operator::Fdb;
+      pool.unread.emplace_back(unread).reason =
+          lacks_status ? capture.status_failure
+                       : with_user_places(options, capture, directory, join(one.error(), " "));
+    }
+  }
+  const std::string file = options.save + operators::kPoolFile;
+  if (saves &&
+      !write_scratch_file(file, operators::saved_pool_text(pool, surroundings.pool_text.text())))
+    return fail("cannot write the file", {file});
+  const auto answer =
+      operators::present_roll(kRollProgram, std::move(pool), options.nodes, *settings,
+                              recorded_options(options, *settings), streams);
+  if (!answer) return fail(answer.error().front().message, answer.error().front().place);
+  return *answer;
+}
+
+}  // namespace ballast::kubectl

@@ -1,0 +1,232 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Merges the findings of all databases and waves into the plan of a roll.
+#include "operators/cli/roll_findings.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/kube/volume_binder.hpp"
+#include "ballast/operators/plan/journal.hpp"
+#include "kube/evictions.hpp"
+#include "report/checks.hpp"
+
+namespace ballast::operators {
+namespace {
+
+/// These end by themselves, so the script never starts a wave with one, whatever was reviewed.
+constexpr auto kPassingCauses = std::to_array<std::string_view>(
+    {"outage-lag", "outage-overlap", "W-DRAIN-IN-ROLLOUT", "A-QUERY-FAILED"});
+
+bool is_database_pod(const kube::PodRules& pod) {
+  constexpr auto kComponents = std::to_array<std::string_view>({"pd", "tikv", "tidb", "tiflash"});
+  const bool is_v1 = lookup(pod.labels, "app.kubernetes.io/managed-by") == "tidb-operator";
+  return pod.labels.contains("foundationdb.org/fdb-process-group-id") ||
+         contains(kComponents, lookup(pod.labels, is_v1 ? "app.kubernetes.io/component"
+                                                        : "pingcap.com/component"));
+}
+
+std::string qualified_pod(const kube::PodRules& pod) { return pod.name_space + "/" + pod.name; }
+
+/// By NAMESPACE/NAME.
+std::map<std::string, const DatabaseFacts*> owners_of_pods(const Pool& pool) {
+  std::map<std::string, const DatabaseFacts*> owners;
+  for (const auto& database : pool.databases) {
+    const DatabaseFacts& facts = database->facts();
+    for (const auto& pod : facts.pods) owners[facts.name_space + "/" + pod.first] = &facts;
+  }
+  return owners;
+}
+
+}  // namespace
+
+Value& RollFindings::record(const std::string& database, const std::string& key,
+                            const std::string& text, bool is_acceptable) {
+  return recorded_
+      .try_emplace(
+          database.empty() ? key : database + " " + key,
+          ValueMap{{"database", database}, {"text", text}, {"is_acceptable", is_acceptable}})
+      .first->second;
+}
+
+void RollFindings::warn(const std::string& database, plan::Warning warning, int step) {
+  const auto [known, is_new] =
+      warnings_.try_emplace({database, warning.code, warning.severity}, plan_.warnings.size());
+  // A warning without steps is about the database as it is.
+  const bool has_steps = !std::exchange(warning.steps, {}).empty();
+  if (!warning.subject.name.empty()) warning.text.insert(0, warning.subject.name + ": ");
+  warning.subject = {"cluster", database, ""};
+  if (is_new) plan_.warnings.push_back(warning);
+  plan::Warning& first = plan_.warnings[known->second];
+  if (has_steps && step > 0) append_once(first.steps, step);
+  if (first.text != warning.text) other_texts_[known->second].insert(warning.text);
+}
+
+void RollFindings::add_drain(const std::string& database, const plan::Plan& drain, int step) {
+  for (const plan::Warning& warning : drain.warnings) warn(database, warning, step);
+  for (const plan::CodedText& one : drain.assumptions)
+    assumptions_[{one.code, one.text}].insert(database);
+  for (const plan::CodedText& note : drain.notes) {
+    if (report::has_effect(note.code, report::Effect::Unchecked)) append_once(plan_.notes, note);
+  }
+  for (const report::Judged& check : report::review_of(drain).by_cause) {
+    if (check.result == report::CheckResult::Passed || check.code == report::kCompletion) continue;
+    const bool has_failed = check.result == report::CheckResult::Failed;
+    const std::string text = check.moment.empty() ? check.text : check.moment;
+    record(database,
+           fmt::format("{}{}", check.cause.empty() ? check.code : check.cause,
+                       check.is_danger ? " danger" : ""),
+           has_failed ? text : "not checked: " + text,
+           (allows_unsafe_ || !check.is_danger) && !check.is_denied &&
+               !contains(kPassingCauses, check.cause));
+    // Only the steps and margins of the drain show these. A danger of this kind is an outage, which
+    // the margin of the wave reports.
+    if (check.cause.empty() && !check.is_danger) {
+      warn(database,
+           {has_failed ? "W-WAVE" : "W-WAVE-UNCHECKED",
+            plan::Severity::Warning,
+            (has_failed ? "during a wave, " : "not checked: ") + text,
+            {step},
+            {}},
+           step);
+    }
+  }
+}
+
+void RollFindings::add_other_pods(const Pool& pool, const NameSet& nodes) {
+  const auto owners = owners_of_pods(pool);
+  std::vector<std::string> strangers;
+  std::vector<std::string> bare;
+  for (const kube::PodPointer& pod : pool.objects.pods) {
+    const std::string name = qualified_pod(*pod);
+    if (!nodes.contains(pod->node) || !kube::is_drained(*pod) || owners.contains(name)) continue;
+    if (is_database_pod(*pod)) {
+      record("", "stranger " + strangers.emplace_back(name),
+             name + " belongs to a database that was not read");
+    } else if (pod->controller == "") {
+      record("", "bare " + bare.emplace_back(name), name + " has no controller");
+    }
+  }
+  if (!strangers.empty()) {
+    plan_.assumptions.push_back(
+        {"A-OTHER-DATABASES",
+         fmt::format(
+             "the databases of {} survive these waves; kubectl ballast roll -A plans all together",
+             listed(strangers, 2))});
+  }
+  if (!bare.empty()) {
+    plan_.warnings.push_back(
+        {"W-BARE-POD",
+         plan::Severity::Warning,
+         fmt::format("kubectl drain stops at a pod without a controller. First delete {}",
+                     listed(bare, 3)),
+         {},
+         {}});
+  }
+}
+
+void RollFindings::add_local_volumes(const Pool& pool, const NameSet& nodes) {
+  const auto owners = owners_of_pods(pool);
+  const kube::VolumeBinder volumes(std::make_shared<const kube::SchedulingState>(pool.objects));
+  NameSet listed_claims;
+  for (const kube::PersistentVolume& volume : pool.objects.volumes)
+    listed_claims.insert(volume.claim_namespace + "/" + volume.claim);
+  NameSet local;
+  bool has_claims = false;
+  bool is_known = !pool.objects.nodes.empty();
+  for (const kube::PodPointer& pod : pool.objects.pods) {
+    if (!owners.contains(qualified_pod(*pod))) continue;
+    has_claims = has_claims || !pod->claims.empty();
+    if (!nodes.contains(pod->node)) continue;
+    if (volumes.bound_node(*pod)) local.insert(pod->node);
+    for (const kube::ClaimRequest& claim : pod->claims)
+      is_known = is_known && listed_claims.contains(pod->name_space + "/" + claim.name);
+  }
+  is_known = is_known && has_claims;
+  const auto matters = [&](const auto& pod) {
+    return (is_known ? local : nodes).contains(pod.second);
+  };
+  if (std::ranges::none_of(pool.databases, [&](const auto& one) {
+        return std::ranges::any_of(one->facts().pods, matters);
+      }))
+    return;
+  plan_.notes.insert(
+      plan_.notes.begin(),
+      {"N-LOCAL-VOLUMES", fmt::format("{} with local volumes must come back with {} disks. To "
+                                      "replace one, first move its data as drain --node shows",
+                                      is_known ? counted(local.size(), "node") : "any nodes",
+                                      is_known && local.size() == 1 ? "its" : "their")});
+}
+
+void RollFindings::add_inventory(const Pool& pool, const NameSet& affected) {
+  Fingerprint print;
+  ValueMap databases;
+  ValueMap pods;
+  const auto add = [&](const std::string& label) {
+    databases.emplace_back(label, ValueMap{{"is_affected", affected.contains(label)}});
+  };
+  // The script looks for these again after the preparation.
+  const auto add_failure = [&](const std::string& label, const std::string& key,
+                               const std::string& text) {
+    record(label, key, text).set("is_failure", true);
+  };
+  const NameSet unready = unready_nodes(pool);
+  for (const UnreadDatabase& one : pool.unread) {
+    add(one.label);
+    add_failure(one.label, "unread", one.reason);
+  }
+  for (const auto& database : pool.databases) {
+    const DatabaseFacts& facts = database->facts();
+    add(facts.label());
+    print.line(facts.fingerprint);
+    plan_.now = std::max(plan_.now, facts.now);
+    if (!facts.lack.empty())
+      record(facts.label(), "degraded", facts.lack).set("is_failure", !facts.is_in_maintenance);
+    for (const std::string& node : facts.nodes) {
+      if (unready.contains(node))
+        add_failure(facts.label(), "node " + node, node + " is not Ready");
+    }
+    for (const std::string& pod : facts.down)
+      add_failure(facts.label(), "down " + pod, pod + " is down");
+    for (const auto& [pod, node] : facts.pods)
+      pods.emplace_back(facts.name_space + "/" + pod, ValueMap{{"node", node}});
+    print.put_all("pod", facts.pods);
+  }
+  for (const kube::Machine& node : pool.objects.nodes)
+    print.put(node.name, fmt::format("{} {}", node.ready, node.unschedulable));
+  const kube::Evictions evictions(pool.objects);
+  for (const kube::Allowance& one : evictions.allowances()) {
+    for (const auto& node : one.pods)
+      print.put(one.name(), fmt::format("{} {} {}", one.now, node.first, node.second.size()));
+  }
+  plan_.fingerprint = print.hex();
+  plan_.objects = ValueMap{{"database", std::move(databases)},
+                           {"pod", std::move(pods)},
+                           {"finding", ValueMap(recorded_.begin(), recorded_.end())}};
+}
+
+void RollFindings::finish(const Pool& pool, const NameSet& nodes, const NameSet& affected) {
+  for (const auto& [index, texts] : other_texts_)
+    plan_.warnings[index].text +=
+        fmt::format(" ({})", counted(texts.size(), "similar warning") + " omitted");
+  // The summary shows neighbouring warnings with the same text as one.
+  std::ranges::stable_sort(plan_.warnings, {}, [](const auto& one) {
+    return std::tie(one.code, one.text, one.subject.name);
+  });
+  for (const plan::CodedText& one : pool.assumptions) {
+    assumptions_[{one.code, one.text}] = affected;
+    if (report::has_effect(one.code, report::Effect::Denied))
+      record("", one.code, "assumed: " + one.text);
+  }
+  for (const auto& [one, databases] : assumptions_) {
+    const bool is_common = databases.size() >= affected.size();
+    plan_.assumptions.push_back(
+        {one.first, is_common ? one.second
+                              : listed(mapped(databases, std::identity()), 2) + ": " + one.second});
+  }
+  add_other_pods(pool, nodes);
+  add_local_volumes(pool, nodes);
+  add_inventory(pool, affected);
+}
+
+}  // namespace ballast::operators

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Merges the findings of all databases and waves into the plan of a roll.
+#pragma once
+
+#include <map>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "operators/cli/roll.hpp"
+
+namespace ballast::operators {
+
+class RollFindings {
+ public:
+  RollFindings(plan::Plan& plan, bool allows_unsafe) : plan_(plan), allows_unsafe_(allows_unsafe) {}
+
+  /// Takes the findings of one database's drain. `step` is the drain of the roll; 0 if it has none.
+  void add_drain(const std::string& database, const plan::Plan& drain, int step);
+  /// Adds what concerns all waves. `nodes` are those that go down, and `affected` has the labels of
+  /// the databases on them. Call it last.
+  void finish(const Pool& pool, const NameSet& nodes, const NameSet& affected);
+
+ private:
+  Value& record(const std::string& database, const std::string& key, const std::string& text,
+                bool is_acceptable = true);
+  void warn(const std::string& database, plan::Warning warning, int step);
+  void add_other_pods(const Pool& pool, const NameSet& nodes);
+  void add_local_volumes(const Pool& pool, const NameSet& nodes);
+  void add_inventory(const Pool& pool, const NameSet& affected);
+
+  plan::Plan& plan_;
+  bool allows_unsafe_;
+  /// The script stops at a finding that the reviewed plan does not have, so each has a stable key.
+  std::map<std::string, Value> recorded_;
+  std::map<std::tuple<std::string, std::string, plan::Severity>, std::size_t> warnings_;
+  std::map<std::size_t, NameSet> other_texts_;  ///< of the warnings that one stands for
+  std::map<std::pair<std::string, std::string>, NameSet> assumptions_;  ///< with their databases
+};
+
+}  // namespace ballast::operators

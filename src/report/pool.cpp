@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The checks, the outline and the script of a roll.
+#include "report/pool.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/plan/gate.hpp"
+#include "ballast/plan/match.hpp"
+#include "ballast/report/verdict.hpp"
+#include "ballast/report/words.hpp"
+#include "report/system_table.hpp"
+
+namespace ballast::report {
+namespace {
+
+constexpr std::string_view kRollFunctions =
+#include "roll.sh.inc"
+    ;
+
+/// The names of the plan's objects of this kind that have the flag.
+std::vector<std::string> flagged_objects(const plan::Plan& plan, std::string_view kind,
+                                         std::string_view flag) {
+  const Value* objects = plan.objects.find(kind);
+  const ValueMap* map = objects == nullptr ? nullptr : objects->get<ValueMap>();
+  if (map == nullptr) return {};
+  const auto has_flag = [&](const auto& one) {
+    const Value* value = one.second.find(flag);
+    return value != nullptr && *value == Value(true);
+  };
+  return filtered(*map, has_flag, &ValueMap::value_type::first);
+}
+
+void check_availability(Findings& found) {
+  if (found.plan.weakest.empty()) {
+    found.pass("no database pod stops");
+    return;
+  }
+  const plan::Weakest least = listed_margins(found.plan).front();
+  if (number_in(least.left) < 0) {
+    found.fail_at(least, least.where + " is not available", least.where).is_danger = true;
+    return;
+  }
+  const std::size_t count = affected_databases(found.plan).size();
+  found.pass(fmt::format("{} available in every wave",
+                         count == 1   ? "the database stays"
+                         : count == 2 ? "both databases stay"
+                                      : fmt::format("all {} databases stay", count)));
+}
+
+void check_evictions(Findings& found) {
+  if (!contains(found.plan.assumptions, "A-BUDGETS", &plan::CodedText::code))
+    found.pass("no budget holds up a drain");
+}
+
+constexpr auto kPoolChecks = std::to_array<CheckRow>({
+    {kCompletion, "whether all nodes can go down", check_completion},
+    {"availability", "whether the databases stay available", check_availability},
+    {"evictions", "the PodDisruptionBudgets", check_evictions},
+});
+
+constexpr auto kPoolActions = std::to_array<ActionRow>({
+    {"pause-rebalancing"},
+    {"drain-node", ActionKind::Disruptive},
+    {"maintain-node"},
+    {"uncordon-node"},
+    {"end-maintenance"},
+    {"resume-rebalancing"},
+    {"restore-priority"},
+    {"return-leaders"},
+});
+
+void add_pool_consequences(const plan::Plan& plan, Consequences& found) {
+  for (const plan::CodedText& note : plan.notes) {
+    if (note.code == kClientEffect) found.clients.push_back(note.text);
+  }
+}
+
+/// The function through which the script calls kubectl with the options of the plugin.
+std::string kubectl_function(const plan::Plan& plan) {
+  std::string flags;
+  const Value* given = plan.options.find("connection");
+  if (const ValueList* list = given == nullptr ? nullptr : given->get<ValueList>()) {
+    for (const Value& flag : *list) flags += " " + shell_quoted(one_line(value_text(flag)));
+  }
+  return fmt::format(R"(kubectl() {{
+  if [ "$1" = ballast ]; then
+    command kubectl "$@" ${{context:+"--context=$context"}}{0}
+  else
+    command kubectl ${{context:+"--context=$context"}}{0} "$@"
+  fi
+}}
+)",
+                     flags);
+}
+
+}  // namespace
+
+SystemTable pool_table() {
+  return {.checks = kPoolChecks,
+          .actions = kPoolActions,
+          .phase_word = "wave",
+          .code_format = "{1} [{0}]",
+          .command_word = "run",
+          .add_consequences = add_pool_consequences,
+          .other_check = "availability"};
+}
+
+std::vector<PlannedWave> waves_in(const plan::Plan& plan) {
+  std::map<int, std::optional<std::int64_t>> margins;
+  for (const plan::Weakest& one : plan.weakest) {
+    auto& margin = margins[one.step.value_or(0)];
+    margin = std::min(margin.value_or(number_in(one.left)), number_in(one.left));
+  }
+  std::vector<PlannedWave> waves;
+  for (const plan::Step& step : plan.steps) {
+    if (step.action != "drain-node") continue;
+    waves.push_back({&step, {step.subject.name}, margins[step.n]});
+    append_all(waves.back().nodes, mapped(step.targets, &plan::Subject::name));
+  }
+  return waves;
+}
+
+std::vector<plan::Weakest> listed_margins(const plan::Plan& plan) {
+  if (plan.system != plan::System::Pool || plan.weakest.empty()) return plan.weakest;
+  return {std::ranges::min(plan.weakest, {}, [](const auto& one) { return number_in(one.left); })};
+}
+
+std::vector<std::string> affected_databases(const plan::Plan& plan) {
+  return flagged_objects(plan, "database", "is_affected");
+}
+
+std::string further_failures(std::int64_t margin) {
+  return margin == 0 ? "no further failure" : counted(margin, "more failure");
+}
+
+Outline wave_outline(const plan::Plan& plan, std::size_t most) {
+  Outline outline;
+  for (const PlannedWave& wave : waves_in(plan)) {
+    const std::string margin = !wave.margin       ? "no database pod"
+                               : *wave.margin < 0 ? "a database is down"
+                                                  : "tolerates " + further_failures(*wave.margin);
+    outline.items.push_back(
+        {wave.drain->n, wave.drain->n,
+         fmt::format("Wave {}: {} ({}).", wave.drain->phase,
+                     listed(wave.nodes, wave.nodes.size() == 5 ? 5 : 4), margin)});
+  }
+  if (const std::size_t all = outline.items.size(); all > most) {
+    outline.items.resize(most);
+    outline.items.back().text = fmt::format("... and {} more waves.", all - most + 1);
+  }
+  return outline;
+}
+
+std::string wave_effort(const plan::Plan& plan) {
+  std::size_t largest = 0;
+  for (const PlannedWave& wave : waves_in(plan)) largest = std::max(largest, wave.nodes.size());
+  return fmt::format("{} to restart, {}{} down at a time.",
+                     counted(plan.totals.restarted.value_or(0), "database pod"),
+                     largest > 1 ? "up to " : "", counted(largest, "node"));
+}
+
+std::string wave_lines(const plan::Plan& plan) {
+  return joined(waves_in(plan), "", [](const PlannedWave& wave) {
+    return fmt::format("{}\t{}\t{}\n", wave.drain->phase,
+                       wave.margin ? std::to_string(*wave.margin) : "-",
+                       one_line(join(wave.nodes, ",")));
+  });
+}
+
+PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today) {
+  PlanCheck check = check_against(saved, today);
+  check.made.clear();
+  // Leaders move, and the script follows them. So other preparations do not make a wave invalid.
+  if (!plan::is_of_one_snapshot(saved, today)) check.problems.clear();
+  const auto waves = waves_in(saved);
+  for (const plan::Blocked& blocked : today.blocked) {
+    for (const PlannedWave& wave : waves) {
+      const bool is_hit = blocked.subject.kind == "node"
+                              ? blocked.step && contains(wave.nodes, blocked.subject.name)
+                              : &wave == waves.data();
+      if (is_hit)
+        check.problems.push_back({wave.drain->n, {plan::ProblemKind::OtherState, blocked.text}});
+    }
+  }
+  return check;
+}
+
+std::string wave_script(const plan::Plan& plan) {
+  const auto waves = waves_in(plan);
+  const std::string reviewed =
+      fmt::format(R"({{"databases": {}, "findings": {}}})", plan::jq_list(affected_databases(plan)),
+                  plan::jq_list(flagged_objects(plan, "finding", "is_acceptable")));
+  std::string text = fmt::format(
+      "\nset -eu\n\nwaves={}\nreviewed={}\nallow_unsafe={}\n{}{}\n", waves.size(),
+      shell_quoted(reviewed), plan.options.find("allow_unsafe") == nullptr ? "" : "--allow-unsafe",
+      kubectl_function(plan), kRollFunctions.substr(kRollFunctions.find("\n\n") + 1));
+  text += fmt::format("say {}\n\n", shell_quoted(one_line(verdict_of(plan).assessment)));
+  for (const PlannedWave& wave : waves) {
+    for (const plan::Step& step : plan.steps) {
+      if (step.phase != wave.drain->phase) continue;
+      for (const plan::Command& command : step.commands)
+        text += fmt::format("# {}\n", one_line(command.text));
+      if (!step.commands.empty()) continue;
+      if (step.action == "maintain-node") text += "# COMMAND ARG... NODE\n";
+      for (const plan::Gate& gate : step.done_when)
+        text += fmt::format("# Wait until {}.\n", one_line(gate.text));
+    }
+    text += fmt::format("wave {} {}\n\n", wave.drain->phase, joined(wave.nodes, " ", shell_word));
+  }
+  return text + "rm -r \"$state\"\n";
+}
+
+}  // namespace ballast::report

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The plan of a roll, as the reports see it.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/report/formats.hpp"
+#include "ballast/report/summary.hpp"
+#include "report/consequences.hpp"
+
+namespace ballast::report {
+
+/// The Weakest::what of the further failures that one database survives in one wave.
+inline constexpr std::string_view kWaveMargin = "failures";
+/// The code of a note that says what clients notice.
+inline constexpr std::string_view kClientEffect = "N-CLIENTS";
+
+struct PlannedWave {
+  const plan::Step* drain = nullptr;
+  std::vector<std::string> nodes;
+  std::optional<std::int64_t> margin;  ///< the lowest of its databases
+};
+
+std::vector<PlannedWave> waves_in(const plan::Plan& plan);
+/// Those of Plan::weakest that a report lists. The steps of a roll state all of its margins, so
+/// only the lowest is left.
+std::vector<plan::Weakest> listed_margins(const plan::Plan& plan);
+/// The labels of the databases that have pods on the nodes.
+std::vector<std::string> affected_databases(const plan::Plan& plan);
+
+/// "no further failure", or "1 more failure".
+std::string further_failures(std::int64_t margin);
+/// One item for each wave, up to `most` items.
+Outline wave_outline(const plan::Plan& plan, std::size_t most);
+std::string wave_effort(const plan::Plan& plan);
+/// The brief format: the number, the margin and the nodes of each wave, separated by tabs.
+std::string wave_lines(const plan::Plan& plan);
+
+/// `today` has the same waves, judged on the current state.
+PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today);
+
+/// The part of the script that performs the waves. The plan must have steps.
+std::string wave_script(const plan::Plan& plan);
+
+}  // namespace ballast::report
