@@ -103,15 +103,19 @@ def prepare(folder, edit, nodes, pods, cores=32):
     (folder / "kubectl").chmod(0o755)
 
 
+def run_on_first_core(folder, words, count, limit):
+    os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+    command = ["env", "-C", folder, f"FILES={folder}", f"PATH={folder}{os.pathsep}{os.environ['PATH']}", *words]
+    return [measured.run_once(command, limit, (0,)) for _ in range(count)]
+
+
 def growth(program, limit):
     """One run for 200 clusters shares a core with ten for 20, so that other load slows both sizes alike."""
     commands = {"plan -A": ["plan", "-A", "-f", "desired", "--no-exec"], "analyze -A": ["analyze", "-A", "--no-exec"],
                 "plan --offline": ["plan", "-f", "desired", "--previous", "tidbclusters.pingcap.com", "--offline"]}
 
     def mean_seconds(folder, words, count):
-        os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
-        command = ["env", "-C", folder, f"FILES={folder}", f"PATH={folder}{os.pathsep}{os.environ['PATH']}", program, *words]
-        runs = [measured.run_once(command, limit, (0,)) for _ in range(count)]
+        runs = run_on_first_core(folder, [program, *words], count, limit)
         return all(runs) and sum(run.cpu for run in runs) / count
 
     print("\n| command | 20 clusters, CPU s | 200 clusters, CPU s | ratio |\n|---|---|---|---|")

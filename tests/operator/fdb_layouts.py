@@ -35,7 +35,7 @@ class Pod:
 
     @property
     def ip(self):
-        return f"10.{int(self.is_own)}.{('storage', 'log', 'stateless').index(self.kind)}.{self.number}"
+        return f"10.{int(self.is_own)}.{('storage', 'log', 'stateless').index(self.kind) + 3 * (self.number // 256)}.{self.number % 256}"
 
 
 @dataclasses.dataclass
