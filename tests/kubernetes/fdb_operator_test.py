@@ -23,7 +23,8 @@ import threading
 
 from fdb_rollouts.installation import Installation, Missing
 from fdb_rollouts.kubelet import Kubelet
-from fdb_rollouts.manifests import EDITS
+from fdb_rollouts.manifests import EDITS, prepare_roll
+from fdb_rollouts.roll import run_roll
 from operator_test import abort, control_plane
 from rollouts import sandbox
 from server import Server
@@ -42,7 +43,13 @@ def run_edits(options, installation, directory):
     kubelet = Kubelet(server, installation.images(), dns_records, directory)
     kubelet.start()
     trial = Trial(server, installation, kubelet.containers, directory)
+    if options.roll:
+        prepare_roll(trial.manifest["spec"], options.roll)
     trial.install(options.release)
+    if options.roll:
+        lines, faults = run_roll(trial)
+        print(f"{'FAILED' if faults else 'passed'}: roll with {options.roll} redundancy", *lines, *faults, sep="\n  ", flush=True)
+        return 1 if faults else 0
     names, matches = dict.fromkeys(options.edit or EDITS), 0
     for name in names:
         lines, differences = trial.run_edit(name)
@@ -62,6 +69,7 @@ def install_control_plane(directory):
 def parse_options():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--edit", action="append", choices=EDITS, help="make only this edit; repeatable")
+    parser.add_argument("--roll", choices=["double", "triple"], help="instead of the edits, roll all nodes of a database with this redundancy")
     parser.add_argument("--release", default="2.33.0", help="the operator's release, which the plugin reads from the image tag (default: %(default)s)")
     parser.add_argument("--keep", action="store_true", help="keep the logs, the plans and their inputs")
     parser.add_argument("--inside", type=pathlib.Path, help=argparse.SUPPRESS)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """A stand-in for the kubelets of all nodes. Each pod gets a loopback address and its DNS name. Probes and resource limits are ignored."""
+import collections
 import ipaddress
 import threading
 import time
@@ -39,6 +40,7 @@ class Kubelet:
         self.server, self.images, self.dns_records, self.directory = server, images, dns_records, directory
         self.volumes = Volumes(server, directory / "disks")
         self.containers = {}  # The running containers, by the names of the pod and the container.
+        self.turns = collections.defaultdict(threading.Lock)
 
     def start(self):
         add_storage_class(self.server)
@@ -58,7 +60,7 @@ class Kubelet:
                 continue
             if uid not in deletions:
                 deletions[uid] = threading.Event()
-                in_background(self.run_pod, pod, str(next(addresses)), deletions[uid])
+                in_background(self.run_in_turn, pod, str(next(addresses)), deletions[uid])
             if change == "DELETED" or "deletionTimestamp" in pod["metadata"]:
                 deletions[uid].set()
 
@@ -68,6 +70,11 @@ class Kubelet:
         files = {f"{ACCOUNT_DIRECTORY}/token": self.server.token, f"{ACCOUNT_DIRECTORY}/ca.crt": (self.server.directory / "server.crt").read_text()}
         environment = {"KUBERNETES_SERVICE_HOST": api.hostname, "KUBERNETES_SERVICE_PORT": str(api.port), "LISTEN_ADDRESS": f"{address}:8081"}
         return Image(image.entrypoint, image.files | files, image.environment | environment)
+
+    def run_in_turn(self, pod, address, deletion):
+        """The pods of the operator listen on the same port, so an evicted one must stop before its successor starts."""
+        with self.turns[pod["metadata"].get("generateName") or pod["metadata"]["name"]]:
+            self.run_pod(pod, address, deletion)
 
     def run_pod(self, pod, address, deletion):
         spec, name, namespace = pod["spec"], pod["metadata"]["name"], pod["metadata"]["namespace"]

@@ -5,6 +5,7 @@ from server import resource
 from .installation import OPERATOR_IMAGE
 
 NAME, NAMESPACE = "shop", "db"
+LOCAL_CLASS = "local"
 REMOVAL_INTERVAL_SECONDS = 8
 WAIT_FLAGS = [
     "minimum-recovery-time-for-exclusion=10",
@@ -36,6 +37,14 @@ def cluster(version):
         "automationOptions": {"waitBetweenRemovalsSeconds": REMOVAL_INTERVAL_SECONDS},
         "processes": {"general": {"customParameters": [f"knob_{knob}" for knob in KNOBS],
                                   "volumeClaimTemplate": {"spec": {"resources": {"requests": {"storage": "2Gi"}}}}}}})
+
+
+def prepare_roll(spec, mode):
+    """With local volumes, a pod stays down for as long as its node does."""
+    spec["processes"]["general"]["volumeClaimTemplate"]["spec"]["storageClassName"] = LOCAL_CLASS
+    if mode == "triple":
+        spec["databaseConfiguration"] |= {"redundancy_mode": mode, "logs": 3}
+        spec["processCounts"] |= {"storage": 5, "log": 5}
 
 
 def change_knob(spec, _groups):

@@ -6,6 +6,15 @@ from rollouts.kubelet import changes, provision
 from server import resource
 
 from .container import mount
+from .manifests import LOCAL_CLASS
+
+
+def local_volume(claim, node):
+    reference = {key: claim["metadata"][key] for key in ("name", "namespace", "uid")}
+    term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [node]}]}
+    return resource("PersistentVolume", f"pvc-{reference['uid']}", spec={
+        "capacity": claim["spec"]["resources"]["requests"], "accessModes": ["ReadWriteOnce"], "storageClassName": LOCAL_CLASS, "claimRef": reference,
+        "local": {"path": "/mnt/disk"}, "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}})
 
 
 def project(config_map, source, directory):
@@ -24,12 +33,20 @@ class Volumes:
         self.lock = threading.Lock()
 
     def provision_claims(self):
+        self.server.create(resource("StorageClass", LOCAL_CLASS, version="storage.k8s.io/v1", provisioner="ballast.test/stand-in",
+                                    volumeBindingMode="WaitForFirstConsumer"))
+        pinned = set()
         for change, claim in changes(self.server, "PersistentVolumeClaim"):
             if change == "ADDED":
                 disk = self.directory / claim["metadata"]["uid"]
                 disk.mkdir(parents=True)
                 mount("-t", "tmpfs", "-o", f"size={claim['spec']['resources']['requests']['storage'].removesuffix('i')}", "tmpfs", disk)
-                provision(self.server, claim)
+                if claim["spec"]["storageClassName"] != LOCAL_CLASS:
+                    provision(self.server, claim)
+            node = claim["metadata"].get("annotations", {}).get("volume.kubernetes.io/selected-node")
+            if node and claim["metadata"]["uid"] not in pinned:
+                pinned.add(claim["metadata"]["uid"])
+                self.server.create(local_volume(claim, node))
 
     def follow_config_maps(self):
         for _, config_map in changes(self.server, "ConfigMap"):
