@@ -121,7 +121,8 @@ perform() {
       (.done_when[]? | @sh "await \(.text) \(.command)")' "$state/wave.json")
   eval "$lines"
 }
-maintain_node() { eval "$maintain \"\$1\"" && : >"$state/done/$1"; }
+# The user's program may have the name of one of these functions.
+maintain_node() { eval "command $maintain \"\$1\"" && : >"$state/done/$1"; }
 end_wave() {
   if [ -e "$state/drained" ]; then
     set --
