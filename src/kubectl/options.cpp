@@ -48,7 +48,7 @@ constexpr const char* kExamples = R"(Examples:
   # Gate a pull request without cluster access
   kubectl ballast plan --offline --base origin/main --fail-on danger
 
-  # Check the health of all clusters; plan the drain of a node, or the upgrade of all
+  # Check the health of all clusters; plan a drain, or the upgrade of all nodes
   kubectl ballast status -A
   kubectl ballast drain --node worker-7
   kubectl ballast roll -A

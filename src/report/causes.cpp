@@ -30,8 +30,7 @@ plan::Subject unnamed_subject(const plan::Plan& plan, const plan::Blocked& block
       blocked.subject.kind == "cluster" && plan.cluster.find("objects") == nullptr;
   const bool is_named = blocked.subject.kind != "instance" &&
                         cause_of(blocked).find(blocked.subject.name) != std::string::npos;
-  return is_only_cluster || is_named || plan.system == plan::System::Pool ? plan::Subject{}
-                                                                          : blocked.subject;
+  return is_only_cluster || is_named ? plan::Subject{} : blocked.subject;
 }
 
 }  // namespace

@@ -17,7 +17,6 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/words.hpp"
 #include "report/checks.hpp"
-#include "report/pool.hpp"
 #include "report/system_table.hpp"
 #include "report/verdict.hpp"
 
@@ -163,7 +162,7 @@ std::vector<std::string> figure_lines(const plan::Plan& plan) {
     lines.push_back(fmt::format("Score: {} -> {}", score_text(plan.score->before),
                                 score_text(plan.score->after)));
   }
-  for (const plan::Weakest& weakest : listed_margins(plan))
+  for (const plan::Weakest& weakest : plan.weakest)
     lines.push_back("Lowest margin " + weakest_text(weakest));
   if (plan.totals.peak) {
     const std::string peak = peak_text(*plan.totals.peak);

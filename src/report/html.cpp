@@ -23,7 +23,6 @@
 #include "report/html_charts.hpp"
 #include "report/html_page.hpp"
 #include "report/html_steps.hpp"
-#include "report/pool.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
 
@@ -126,9 +125,9 @@ class HtmlPrinter {
   void print_moments() {
     if (plan_.weakest.empty() && !plan_.totals.peak) return;
     out_ += "<dl class=\"moments\">\n";
-    if (const auto margins = listed_margins(plan_); !margins.empty()) {
-      out_ += of_count(margins.size(), "<dt>Lowest margin</dt>", "<dt>Lowest margins</dt>");
-      for (const plan::Weakest& weakest : margins) {
+    if (!plan_.weakest.empty()) {
+      out_ += of_count(plan_.weakest.size(), "<dt>Lowest margin</dt>", "<dt>Lowest margins</dt>");
+      for (const plan::Weakest& weakest : plan_.weakest) {
         const auto* left = weakest.left.get<std::int64_t>();
         out_ += fmt::format("<dd{}>{}</dd>", left != nullptr && *left < 0 ? " class=\"alarm\"" : "",
                             html_text(page_.names.shorten(weakest_text(weakest))));

@@ -41,7 +41,8 @@ void check_availability(Findings& found) {
     found.pass("no database pod stops");
     return;
   }
-  const plan::Weakest least = listed_margins(found.plan).front();
+  const plan::Weakest least =
+      std::ranges::min(found.plan.weakest, {}, [](const auto& one) { return number_in(one.left); });
   if (number_in(least.left) < 0) {
     found.fail_at(least, least.where + " is not available", least.where).is_danger = true;
     return;
@@ -126,11 +127,6 @@ std::vector<PlannedWave> waves_in(const plan::Plan& plan) {
   return waves;
 }
 
-std::vector<plan::Weakest> listed_margins(const plan::Plan& plan) {
-  if (plan.system != plan::System::Pool || plan.weakest.empty()) return plan.weakest;
-  return {std::ranges::min(plan.weakest, {}, [](const auto& one) { return number_in(one.left); })};
-}
-
 std::vector<std::string> affected_databases(const plan::Plan& plan) {
   return flagged_objects(plan, "database", "is_affected");
 }
@@ -191,7 +187,7 @@ PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today) {
   return check;
 }
 
-std::string wave_script(const plan::Plan& plan) {
+std::string wave_functions(const plan::Plan& plan) {
   const auto waves = waves_in(plan);
   const std::string reviewed =
       fmt::format(R"({{"databases": {}, "findings": {}}})", plan::jq_list(affected_databases(plan)),
@@ -200,20 +196,8 @@ std::string wave_script(const plan::Plan& plan) {
       "\nset -eu\n\nwaves={}\nreviewed={}\nallow_unsafe={}\n{}{}\n", waves.size(),
       shell_quoted(reviewed), plan.options.find("allow_unsafe") == nullptr ? "" : "--allow-unsafe",
       kubectl_function(plan), kRollFunctions.substr(kRollFunctions.find("\n\n") + 1));
-  text += fmt::format("say {}\n\n", shell_quoted(one_line(verdict_of(plan).assessment)));
-  for (const PlannedWave& wave : waves) {
-    for (const plan::Step& step : plan.steps) {
-      if (step.phase != wave.drain->phase) continue;
-      for (const plan::Command& command : step.commands)
-        text += fmt::format("# {}\n", one_line(command.text));
-      if (!step.commands.empty()) continue;
-      if (step.action == "maintain-node") text += "# COMMAND ARG... NODE\n";
-      for (const plan::Gate& gate : step.done_when)
-        text += fmt::format("# Wait until {}.\n", one_line(gate.text));
-    }
-    text += fmt::format("wave {} {}\n\n", wave.drain->phase, joined(wave.nodes, " ", shell_word));
-  }
-  return text + "rm -r \"$state\"\n";
+  text += fmt::format("say {}\n", shell_quoted(one_line(verdict_of(plan).assessment)));
+  return text;
 }
 
 }  // namespace ballast::report

@@ -25,9 +25,6 @@ struct PlannedWave {
 };
 
 std::vector<PlannedWave> waves_in(const plan::Plan& plan);
-/// Those of Plan::weakest that a report lists. The steps of a roll state all of its margins, so
-/// only the lowest is left.
-std::vector<plan::Weakest> listed_margins(const plan::Plan& plan);
 /// The labels of the databases that have pods on the nodes.
 std::vector<std::string> affected_databases(const plan::Plan& plan);
 
@@ -42,7 +39,7 @@ std::string wave_lines(const plan::Plan& plan);
 /// `today` has the same waves, judged on the current state.
 PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today);
 
-/// The part of the script that performs the waves. The plan must have steps.
-std::string wave_script(const plan::Plan& plan);
+/// The options and functions of the script, of which `wave NUMBER NODE...` performs one wave.
+std::string wave_functions(const plan::Plan& plan);
 
 }  // namespace ballast::report

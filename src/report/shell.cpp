@@ -8,6 +8,7 @@
 #include <map>
 #include <string>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/plan/changes.hpp"
@@ -88,7 +89,7 @@ class ScriptPrinter {
     if (!is_roll()) {
       for (const PhaseRange& range : phases_of(plan_)) print_phase(range);
     } else if (!plan_.steps.empty()) {
-      out_ += wave_script(plan_);
+      print_waves();
     }
     if (!is_watch_) print_rechecks();
     print_end();
@@ -203,8 +204,19 @@ class ScriptPrinter {
     }
   }
 
-  void print_step(const plan::Step& step) {
-    const std::string title = fmt::format("{} {}", step.action, subject_text(step.subject));
+  void print_waves() {
+    out_ += wave_functions(plan_);
+    for (const PlannedWave& wave : waves_in(plan_))
+      line(fmt::format(
+          "wave {} {}", wave.drain->phase,
+          joined(wave.nodes, " ", [](const auto& node) { return shell_word(one_line(node)); })));
+    line("rm -r \"$state\"");
+    for (const plan::Step& step : plan_.steps) describe_step(step);
+  }
+
+  /// Prints the comments of a step, and returns its title.
+  std::string describe_step(const plan::Step& step) {
+    std::string title = fmt::format("{} {}", step.action, subject_text(step.subject));
     const std::string placement = placement_text(step);
     line("");
     comment(fmt::format("step {} of {}: {}{}", step.n, plan_.steps.size(), title,
@@ -219,6 +231,11 @@ class ScriptPrinter {
       if (!is_run)
         comment(fmt::format("{}: {}", command_word(plan_.system, command.use), command.text));
     }
+    return title;
+  }
+
+  void print_step(const plan::Step& step) {
+    const std::string title = describe_step(step);
     line(fmt::format("if begin {} {}; then", step.n, quoted_line(title)));
     add_estimate(step);
     if (!is_watch_ && copies_to_mirror(step)) {

@@ -69,10 +69,10 @@ OPERATOR_EXAMPLES = {
 }
 SUBCOMMANDS = {
     **{tool: [] for tool in ("hail", "hbal", "hcheck", "hinfo", "hroller", "hscan", "hspace", "hsqueeze")},
-    "hfdb": ["plan", "groups", "analyze", "spread", "drain", "fix-addresses"],
-    "htidb": ["plan", "drain", "show", "convert"],
+    "hfdb": ["plan", "groups", "analyze", "spread", "drain", "roll", "fix-addresses"],
+    "htidb": ["plan", "drain", "roll", "show", "convert"],
     "hplan": ["show", "check", "resume", "undo", "after", "diff"],
-    "kubectl-ballast": ["plan", "analyze", "drain"],
+    "kubectl-ballast": ["plan", "analyze", "drain", "roll"],
 }
 TWO_SCREENS = 48
 ENTRY = re.compile(r"^  (?:-\w, |    )--([\w-]+)(\S*)", re.MULTILINE)
