@@ -122,11 +122,11 @@ class RollPlanner {
 
   plan::Plan follow(const std::vector<report::PlannedWave>& waves,
                     const std::vector<plan::Blocked>& blocked) {
+    if (is_halted_) return finish();
     for (const report::PlannedWave& wave : waves) {
       const NameSet nodes = common_nodes({wave.nodes.begin(), wave.nodes.end()}, nodes_);
-      if (!is_halted_ && !nodes.empty()) add_wave(nodes);
+      if (!nodes.empty()) add_wave(nodes);
     }
-    if (is_halted_) return finish();
     // The saved plan does not reach the nodes that it has left out, even if they could go down now.
     append_all(plan_.blocked, blocked);
     return finish();
@@ -234,10 +234,9 @@ class RollPlanner {
   /// A taint, a label or a cordon may have been added since a pod started.
   void add_stranded_pods() {
     const std::vector<kube::Machine>& nodes = pool_.objects.nodes;
-    const kube::VolumeBinder volumes(std::make_shared<const kube::SchedulingState>(pool_.objects));
     for (const kube::PodPointer& pod : pool_.objects.pods) {
       if (nodes.empty() || pod->claims.empty() || !kube::is_drained(*pod)) continue;
-      const auto bound = volumes.bound_node(*pod);
+      const auto bound = volumes_.bound_node(*pod);
       const auto takes_it = [&](const kube::Machine& node) {
         return kube::node_mismatch(node, *pod).empty();
       };
@@ -422,8 +421,9 @@ class RollPlanner {
   bool allows_unsafe_;
   const NameSet unready_ = unready_nodes(pool_);
   kube::Evictions evictions_{pool_.objects};
+  kube::VolumeBinder volumes_{std::make_shared<const kube::SchedulingState>(pool_.objects)};
   plan::Plan plan_;
-  RollFindings findings_{plan_, allows_unsafe_};
+  RollFindings findings_{plan_, evictions_, volumes_, allows_unsafe_};
   std::vector<PoolDatabase*> databases_;  ///< those on the nodes
   NameSet affected_;                      ///< their labels, and those of the unread ones
   NameSet prepared_elsewhere_;            ///< another cluster object prepares the same database

@@ -28,14 +28,14 @@ bool is_database_pod(const kube::PodRules& pod) {
 
 std::string qualified_pod(const kube::PodRules& pod) { return pod.name_space + "/" + pod.name; }
 
-/// By NAMESPACE/NAME.
-std::map<std::string, const DatabaseFacts*> owners_of_pods(const Pool& pool) {
-  std::map<std::string, const DatabaseFacts*> owners;
+/// As NAMESPACE/NAME.
+NameSet pods_of_databases(const Pool& pool) {
+  NameSet owned;
   for (const auto& database : pool.databases) {
     const DatabaseFacts& facts = database->facts();
-    for (const auto& pod : facts.pods) owners[facts.name_space + "/" + pod.first] = &facts;
+    for (const auto& pod : facts.pods) owned.insert(facts.name_space + "/" + pod.first);
   }
-  return owners;
+  return owned;
 }
 
 }  // namespace
@@ -94,12 +94,12 @@ void RollFindings::add_drain(const std::string& database, const plan::Plan& drai
 }
 
 void RollFindings::add_other_pods(const Pool& pool, const NameSet& nodes) {
-  const auto owners = owners_of_pods(pool);
+  const auto owned = pods_of_databases(pool);
   std::vector<std::string> strangers;
   std::vector<std::string> bare;
   for (const kube::PodPointer& pod : pool.objects.pods) {
     const std::string name = qualified_pod(*pod);
-    if (!nodes.contains(pod->node) || !kube::is_drained(*pod) || owners.contains(name)) continue;
+    if (!nodes.contains(pod->node) || !kube::is_drained(*pod) || owned.contains(name)) continue;
     if (is_database_pod(*pod)) {
       record("", "stranger " + strangers.emplace_back(name),
              name + " belongs to a database that was not read");
@@ -126,8 +126,7 @@ void RollFindings::add_other_pods(const Pool& pool, const NameSet& nodes) {
 }
 
 void RollFindings::add_local_volumes(const Pool& pool, const NameSet& nodes) {
-  const auto owners = owners_of_pods(pool);
-  const kube::VolumeBinder volumes(std::make_shared<const kube::SchedulingState>(pool.objects));
+  const auto owned = pods_of_databases(pool);
   NameSet listed_claims;
   for (const kube::PersistentVolume& volume : pool.objects.volumes)
     listed_claims.insert(volume.claim_namespace + "/" + volume.claim);
@@ -135,10 +134,10 @@ void RollFindings::add_local_volumes(const Pool& pool, const NameSet& nodes) {
   bool has_claims = false;
   bool is_known = !pool.objects.nodes.empty();
   for (const kube::PodPointer& pod : pool.objects.pods) {
-    if (!owners.contains(qualified_pod(*pod))) continue;
+    if (!owned.contains(qualified_pod(*pod))) continue;
     has_claims = has_claims || !pod->claims.empty();
     if (!nodes.contains(pod->node)) continue;
-    if (volumes.bound_node(*pod)) local.insert(pod->node);
+    if (volumes_.bound_node(*pod)) local.insert(pod->node);
     for (const kube::ClaimRequest& claim : pod->claims)
       is_known = is_known && listed_claims.contains(pod->name_space + "/" + claim.name);
   }
@@ -194,8 +193,7 @@ void RollFindings::add_inventory(const Pool& pool, const NameSet& affected) {
   }
   for (const kube::Machine& node : pool.objects.nodes)
     print.put(node.name, fmt::format("{} {}", node.ready, node.unschedulable));
-  const kube::Evictions evictions(pool.objects);
-  for (const kube::Allowance& one : evictions.allowances()) {
+  for (const kube::Allowance& one : evictions_.allowances()) {
     for (const auto& node : one.pods)
       print.put(one.name(), fmt::format("{} {} {}", one.now, node.first, node.second.size()));
   }

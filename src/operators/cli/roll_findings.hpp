@@ -7,13 +7,18 @@
 #include <tuple>
 #include <vector>
 
+#include "ballast/kube/volume_binder.hpp"
+#include "kube/evictions.hpp"
 #include "operators/cli/roll.hpp"
 
 namespace ballast::operators {
 
 class RollFindings {
  public:
-  RollFindings(plan::Plan& plan, bool allows_unsafe) : plan_(plan), allows_unsafe_(allows_unsafe) {}
+  /// The arguments must outlive it.
+  RollFindings(plan::Plan& plan, const kube::Evictions& evictions,
+               const kube::VolumeBinder& volumes, bool allows_unsafe)
+      : plan_(plan), evictions_(evictions), volumes_(volumes), allows_unsafe_(allows_unsafe) {}
 
   /// Takes the findings of one database's drain. `step` is the drain of the roll; 0 if it has none.
   void add_drain(const std::string& database, const plan::Plan& drain, int step);
@@ -30,6 +35,8 @@ class RollFindings {
   void add_inventory(const Pool& pool, const NameSet& affected);
 
   plan::Plan& plan_;
+  const kube::Evictions& evictions_;
+  const kube::VolumeBinder& volumes_;
   bool allows_unsafe_;
   /// The script stops at a finding that the reviewed plan does not have, so each has a stable key.
   std::map<std::string, Value> recorded_;
