@@ -6,6 +6,7 @@ Run it once after each release, with a checkout and a build of that release. It 
 and the control plane of tests/kubernetes. Afterwards, add a program.cpp that uses the release's libraries.
 """
 import argparse
+import importlib
 import json
 import os
 import pathlib
@@ -14,6 +15,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import unittest
 
 import commands
 import freeze_api
@@ -39,9 +41,24 @@ def freeze_saved_directories(stored, programs, source):
             shutil.copytree(next(pathlib.Path(scratch).glob(f"*/plugin/{test}/saved")), stored / name)
 
 
+def freeze_saved_pool(stored, programs, source):
+    """Saves a roll of the node pool that the roll's test sets up on a real control plane. Returns the plan's entry for plans.json."""
+    sys.path.insert(0, str(source / "tests/kubernetes"))
+    test = importlib.import_module("roll_test")
+    test.harness.OPTIONS.bin = programs
+    try:
+        test.setUpModule()
+        test.pool.reset()
+        test.server.run(*test.ROLL, "--save", "saved-pool", "--save-plan", "pool.json", directory=stored).check_returncode()
+    finally:
+        unittest.doModuleCleanups()
+    return {"pool": "--current stored/saved-pool"}
+
+
 def freeze_programs(release, programs, source):
     (release / "stored").mkdir()
     freeze_saved_directories(release / "stored", programs, source)
+    plans = {name: inputs for name, (_, inputs) in commands.PLANS.items()} | freeze_saved_pool(release / "stored", programs, source)
     with observe.workspace(programs, release / "stored") as (run, directory):
         for command in [f"{command} --json > stored/{name}.json" for name, (command, _) in commands.PLANS.items()] + commands.WRITERS:
             if (done := run(command)).returncode != 0:
@@ -52,7 +69,7 @@ def freeze_programs(release, programs, source):
     facts |= observe.source_facts(source)
     facts["names in the source"] = codes_among(facts["names in the source"], source)
     (release / "facts.json").write_text(json.dumps({subject: sorted(found) for subject, found in facts.items()}, indent=1) + "\n")
-    (release / "plans.json").write_text(json.dumps({name: inputs for name, (_, inputs) in commands.PLANS.items()}, indent=1) + "\n")
+    (release / "plans.json").write_text(json.dumps(plans, indent=1) + "\n")
 
 
 def main():

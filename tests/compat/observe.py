@@ -14,8 +14,9 @@ HERE = pathlib.Path(__file__).resolve().parent
 RELEASES = sorted((HERE / "releases").iterdir())
 # The values of these keys are identifiers that programs compare.
 CODE_KEYS = {"code", "action", "result", "gate", "rule", "kind", "format", "version", "severity", "system"}
-SUBCOMMANDS = {"hfdb": ["plan", "groups", "spread", "analyze", "drain", "fix-addresses"], "htidb": ["plan", "drain", "show", "convert"],
-               "hplan": ["show", "check", "resume", "undo", "after", "diff"], "kubectl-ballast": ["plan", "analyze", "drain"]}
+SUBCOMMANDS = {"hfdb": ["plan", "groups", "spread", "analyze", "drain", "fix-addresses", "status", "roll"],
+               "htidb": ["plan", "drain", "show", "convert", "status", "roll"],
+               "hplan": ["show", "check", "resume", "undo", "after", "diff"], "kubectl-ballast": ["plan", "analyze", "drain", "status", "roll"]}
 GANETI_TOOLS = ["hail", "hbal", "hcheck", "hinfo", "hroller", "hscan", "hspace", "hsqueeze"]
 
 
