@@ -195,10 +195,14 @@ std::vector<Drift> find_drift(const Value& planned, const Value& found) {
 
 namespace {
 
-bool is_respelled_integer(const Value& integer, const Value& real) {
+/// JSON has no types for a whole real number, or for a text that spells an integer beyond 2^53,
+/// such as PD's cluster ID. A stored plan returns both as integers.
+bool is_respelled_integer(const Value& integer, const Value& other) {
+  constexpr std::int64_t kExact = std::int64_t{1} << 53U;
   const auto* whole = integer.get<std::int64_t>();
-  const auto* number = real.get<double>();
-  return whole != nullptr && number != nullptr && static_cast<double>(*whole) == *number;
+  if (whole == nullptr) return false;
+  if (const auto* number = other.get<double>()) return static_cast<double>(*whole) == *number;
+  return (*whole > kExact || *whole < -kExact) && other == Value(std::to_string(*whole));
 }
 
 bool same_content(const Value& a, const Value& b, bool allows_new_keys) {

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/plan/match.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/plan/changes.hpp"
 #include "plan/diff.hpp"
 
 #include <fmt/format.h>
@@ -169,6 +171,32 @@ bool has_new_block(const Plan& planned, const Plan& today) {
   });
 }
 
+/// Rules compare two specs. Once the edit is applied, only the saved plan has their findings,
+/// although the remaining steps still carry that edit to the pods.
+void keep_rule_findings(const Plan& planned, const Match& match, Plan& today) {
+  if (match.left.empty() || is_of_one_snapshot(planned, today)) return;
+  const std::vector<Change> edit = changed_fields(planned);
+  const auto is_of_edit = [&](const Change& one) {
+    return contains(edit, one.path, &Change::path);
+  };
+  const bool is_applied =
+      !match.made.empty() || std::ranges::none_of(changed_fields(today), is_of_edit);
+  if (edit.empty() || !is_applied) return;
+  const auto is_ahead = [&](int step) { return step >= match.left.front(); };
+  const auto is_lost = [&](const Warning& one) {
+    return !one.rule.empty() && one.severity != Severity::Note &&
+           !contains(today.warnings, one.rule, &Warning::rule) &&
+           (one.steps.empty() || std::ranges::any_of(one.steps, is_ahead));
+  };
+  for (Warning& warning : filtered(planned.warnings, is_lost)) {
+    warning.text.insert(0, "From the saved plan: ");
+    warning.steps = filtered(
+        match.pairs, [&](const Match::Pair& one) { return contains(warning.steps, one.planned); },
+        &Match::Pair::today);
+    today.warnings.push_back(std::move(warning));
+  }
+}
+
 /// Steps of a plan that nothing was matched with yet.
 class OpenSteps {
  public:
@@ -283,6 +311,7 @@ std::vector<StepProblem> mismatches(const Plan& planned, const Plan& today, cons
 
 Plan rest_of(const Plan& planned, Plan today) {
   const Match match = match_plans(planned, today);
+  keep_rule_findings(planned, match, today);
   today.notes.push_back(
       {"RESUMED", match.made.empty()
                       ? "no step has run yet"

@@ -117,6 +117,11 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
   check.drifts = plan::find_drift(planned.before, today.before);
   check.objects = plan::find_object_drift(planned.objects, today.objects);
   check.end_drifts = plan::find_drift(planned.after, today.after);
+  // The address of a pod that did not exist yet is a placeholder in angle brackets.
+  std::erase_if(check.end_drifts, [&](const plan::Drift& one) {
+    return one.name == "coordinators" && contains(value_text(one.planned), '<') &&
+           !plan::is_of_one_snapshot(planned, today);
+  });
   plan::Match match = plan::match_plans(planned, today);
   check.problems = plan::mismatches(planned, today, match);
   // On the snapshot that the plan was made from nothing is made yet: it is among the problems.
@@ -283,7 +288,8 @@ std::string diff_to_text(const plan::Diff& diff, const plan::Plan& first,
 
 std::string diff_summary(const plan::Diff& diff) {
   if (diff.is_empty())
-    return diff.is_of_plans ? "The plans are equivalent" : "The snapshots are the same";
+    return diff.is_of_plans ? "The plans are equivalent"
+                            : "The snapshots have the same objects, placements and sizes";
   if (!diff.is_of_plans) return "The snapshots differ";
   return fmt::format("The plans differ: {} in both, {} only in the first, {} only in the second",
                      counted(diff.common, "step"), diff.gone.size(), diff.added.size());
@@ -409,9 +415,9 @@ std::string Recheck::text() const {
   text += check_details(saved_, steps_);
   if (!changes_.empty()) text += "\nChecks that have changed\n";
   for (const ChangedCheck& change : changes_) {
-    text += fmt::format("  {}: {} -> {}: {}\n", change.code, verdict_word(change.before),
-                        verdict_word(change.now),
-                        change.text.empty() ? "it no longer applies" : one_line(change.text));
+    text += fmt::format(
+        "  {}: {} -> {}: {}\n", change.code, verdict_word(change.before), verdict_word(change.now),
+        change.text.empty() ? "it does not apply to the remaining steps" : one_line(change.text));
   }
   if (!warnings_.empty())
     text += "\nDangers and new warnings, with the step numbers of hplan resume\n";

@@ -139,7 +139,8 @@ void check_n_plus_one(Findings& found) {
     if (!contains(before, node)) lasting.insert(node);
   }
   if (!temporary.empty()) found.fail(nodes_fail(temporary.size(), "temporarily ") + " N+1");
-  if (!lasting.empty()) found.fail(nodes_fail(lasting.size(), "") + " N+1 after the plan");
+  if (!lasting.empty())
+    found.fail(nodes_fail(lasting.size(), known > 0 ? "newly " : "") + " N+1 after the plan");
   // A plan without steps has a verdict only if its tool warns of these nodes.
   if (known > 0 &&
       (!plan.steps.empty() || contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code)))

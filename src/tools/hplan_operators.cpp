@@ -11,6 +11,7 @@
 #include "ballast/tidb/cli/run.hpp"
 #include "fdb/cli/settings.hpp"
 #include "operators/cli/saved_pool.hpp"
+#include "plan/diff.hpp"
 #include "report/pool.hpp"
 #include "tidb/cli/settings.hpp"
 
@@ -149,7 +150,7 @@ Status check_same_cluster(const plan::Plan& saved, const plan::Plan& today) {
   for (const char* key : {"name", "namespace", "uid", "cluster_id"}) {
     const Value* planned = saved.cluster.find(key);
     const Value* found = today.cluster.find(key);
-    if (planned == nullptr || found == nullptr || *planned == *found) continue;
+    if (planned == nullptr || found == nullptr || plan::equivalent(*planned, *found)) continue;
     const std::string label = plan::cluster_label(saved);
     if (label != plan::cluster_label(today)) {
       return fail(fmt::format("the plan is for {}, but the input describes {}", visible(label),

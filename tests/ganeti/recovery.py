@@ -2,10 +2,12 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """hbal --recover, the N+1 verdict and --minimize=cost, against the model of support/crash_model.py. Usage: recovery.py --bin DIR [TEST...]"""
 import collections
+import json
 import os
 import pathlib
 import random
 import sys
+import tempfile
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
@@ -143,6 +145,19 @@ class Takeover(unittest.TestCase):
             plan = plan_of(cluster, *words)
             passes, states = judge_verdict(cluster.without(), plan)
             self.assertEqual((passes, all(states), bool(plan["steps"])), (bool(words), bool(words), True))
+
+
+class SavedPlans(unittest.TestCase):
+    def check(self, plan, snapshot, status):
+        with tempfile.NamedTemporaryFile("w") as file:
+            print(snapshot, end="", file=file, flush=True)
+            return harness.plan("hplan", "check", "-t", file.name, "-", input=json.dumps(plan), status=status)
+
+    def test_drain_cannot_migrate_from_a_node_that_has_crashed_since(self):
+        cluster = cluster_of("abx", vm=guest(2, "x", "a"))
+        plan = plan_of(cluster.without(), "-E", "-O", "x")
+        self.check(plan, cluster.without().text(), status=0)
+        self.assertIn("--recover", self.check(plan, cluster.text(), status=3)["problems"][0]["text"])
 
 
 class Cost(unittest.TestCase):

@@ -255,6 +255,16 @@ class IntermediateStates(unittest.TestCase):
         self.assertEqual(judgement(tool.plan(*written(tool, files, 1), "--desired=after-1/desired.yaml")), "open")
 
 
+class SavedPlans(unittest.TestCase):
+    def test_cluster_id_beyond_the_exact_integers_of_json(self):
+        samples = harness.ROOT / "data/tidb"
+        files = ("--current", samples / "figures/values-fig1.yaml", "--pd", samples / "state/fig1-healthy/pd-member.json")
+        saved = harness.plan("htidb", "plan", *files, "--set=tikv.replicas=4")
+        harness.run("hplan", "check", *files, "-", input=json.dumps(saved), status=0)
+        saved["cluster"]["cluster_id"] = str(int(saved["cluster"]["cluster_id"]) + 1)
+        self.assertIn("another cluster", harness.run("hplan", "check", *files, "-", input=json.dumps(saved), status=1).stderr)
+
+
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)

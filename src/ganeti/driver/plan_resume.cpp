@@ -242,16 +242,17 @@ void tell_left_out(const plan::Plan& plan, const std::vector<plan::StepProblem>&
   }
 }
 
-/// Is what is left still worth its cost? `promised`: the score that the plan led to.
-void tell_worth(std::optional<double> promised, plan::Plan& rest) {
+/// Is what is left still worth its cost?
+void tell_worth(const plan::Plan& saved, plan::Plan& rest) {
   if (!rest.score || rest.steps.empty()) return;
   const double before = rest.score->before;
   const double after = rest.score->after;
   std::string text = fmt::format("the score is {} now and {} after the remaining steps",
                                  fixed(before, 8), fixed(after, 8));
-  if (promised) text += fmt::format(" ({} when planned)", fixed(*promised, 8));
+  if (saved.score) text += fmt::format(" ({} when planned)", fixed(saved.score->after, 8));
   rest.notes.push_back({"WORTH", std::move(text)});
-  if (after < before) return;
+  // Some plans have another goal, such as that of hsqueeze.
+  if (after < before || (saved.score && saved.score->after >= saved.score->before)) return;
   rest.warnings.push_back(
       {"NOT_WORTH_IT",
        plan::Severity::Warning,
@@ -343,7 +344,7 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
   std::ranges::stable_sort(left_out, {}, &plan::StepProblem::step);
   tell_left_out(plan, left_out, rest.plan);
   if (rest.plan.score) {
-    tell_worth(plan.score ? std::optional(plan.score->after) : std::nullopt, rest.plan);
+    tell_worth(plan, rest.plan);
     Worth(scene, rest.plan);
   }
   renew_health_warning(plan, rest.plan);

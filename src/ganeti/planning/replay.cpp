@@ -52,6 +52,19 @@ std::optional<Problem> changed_migration(const Instance& instance, const plan::S
                   instance.migration == Migration::Restart ? "restart" : "pause", instance.name)};
 }
 
+bool is_positive(const Value* number) {
+  return number != nullptr && number->get<std::int64_t>() != nullptr &&
+         *number->get<std::int64_t>() > 0;
+}
+
+/// `then` is the offline node in the saved plan. A drain marks a running node as offline too, so
+/// only its memory shows whether it has stopped since.
+bool has_stopped_since(const Value& then, const Node& node) {
+  const Value* memory = then.find("memory_bytes");
+  return then.find("offline") == nullptr ||
+         (is_down(node) && memory != nullptr && is_positive(memory->find("total")));
+}
+
 void keep_least(std::optional<plan::Margin>& least, plan::Margin margin) {
   if (!least || margin.left - margin.required < least->left - least->required)
     least = std::move(margin);
@@ -164,7 +177,7 @@ PlanState::PlanState(Cluster cluster, State start, std::vector<NodeId> nodes, bo
   for (const Node& node : cluster_.nodes) is_on_.push_back(!node.is_offline);
   for (const NodeId id : nodes_) {
     const Value* then = cluster_[id].is_offline ? plan.before.find(cluster_[id].name) : nullptr;
-    if (then != nullptr && then->find("offline") == nullptr && !cluster_[id].is_drained &&
+    if (then != nullptr && has_stopped_since(*then, cluster_[id]) && !cluster_[id].is_drained &&
         cluster_[id].is_vm_capable)
       lost_.insert(id);
   }
@@ -195,6 +208,14 @@ std::optional<Problem> PlanState::apply(const plan::Step& step) {
   if (resolved->instance.is_none()) return stop_or_start(step, resolved->stays);
   if (auto changed = changed_migration(cluster_[resolved->instance], step, *resolved))
     return changed;
+  const NodeId source = state_[resolved->instance].primary;
+  if (lost_.contains(source) && is_down(cluster_[source]) &&
+      is_positive(step.system.find("migrated_bytes"))) {
+    return Problem{
+        ProblemKind::BrokenRule,
+        fmt::format("is rejected: it would migrate from {}, which is down; use hbal --recover",
+                    cluster_[source].name)};
+  }
   return apply_move(step.subject.name, *resolved);
 }
 

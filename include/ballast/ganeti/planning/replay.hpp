@@ -131,7 +131,7 @@ class PlanState final : public plan::ReplayState {
   std::vector<NodeId> nodes_;
   bool force_;
   std::vector<bool> is_on_;  ///< by NodeId
-  std::set<NodeId> lost_;    ///< online when the plan was made, and offline at the start
+  std::set<NodeId> lost_;    ///< running when the plan was made, and offline at the start
   int reboot_phase_ = 0;
   std::vector<NodeId> rebooting_;         ///< in that phase
   std::set<InstanceId> stopped_;          ///< by steps
