@@ -13,6 +13,7 @@
 #include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "kubectl/signs.hpp"
+#include "operators/input/operator_scope.hpp"
 #include "operators/rules/pods.hpp"
 #include "tidb/model/spec.hpp"
 
@@ -30,23 +31,15 @@ struct Installation {
   const Document* document;
   bool is_for_fdb;
   std::string version;
-  std::string name_space{};  ///< the only one that it watches; empty for all
-  std::string selector{};    ///< for the labels of the clusters, as in "a=b,c!=d"
+  operators::OperatorScope scope{};
   bool is_stopped = false;
 
   [[nodiscard]] bool watches(const Manifest& database) const {
     const Operator owner = cluster_kind(database.object)->owner;
     const auto release = tidb::parse_release(version.substr(0, version.find('-')));
-    const auto holds = [&](std::string_view term) {
-      const std::string value =
-          object_label(database.object, trimmed(term.substr(0, term.find_first_of("!="))));
-      return !has_text(term, "=") ||
-             (value == trimmed(term.substr(term.rfind('=') + 1))) != has_text(term, "!=");
-    };
     return is_for_fdb == (owner == Operator::Fdb) &&
            (is_for_fdb || !release || (release->front() >= 2) == (owner == Operator::TidbV2)) &&
-           may_be_equal(name_space, database.name_space) &&
-           std::ranges::all_of(split(selector, ','), holds);
+           may_be_equal(scope.name_space, database.name_space) && scope.selects(database.object);
   }
 };
 
@@ -54,42 +47,20 @@ std::string tag_of(const std::string& image) {
   return std::string(split_image_name(image).tag.value_or(""));
 }
 
-std::string flag_value(const Words& arguments, const std::string& name) {
-  for (std::size_t i = 0; i < arguments.size(); ++i) {
-    const std::string_view word = trimmed(arguments[i], "-");
-    if (word.starts_with(name + "=")) return std::string(word.substr(name.size() + 1));
-    if (word == name && i + 1 < arguments.size()) return arguments[i + 1];
-  }
-  return "";
-}
-
 std::optional<Installation> deployed_operator(const Document& document) {
   const doc::Tree& object = document.object;
   for (const doc::Tree& container :
        doc::items_of(object.at({"spec", "template", "spec", "containers"}))) {
     const std::string image = text_at(container, {"image"});
-    Words arguments = mapped(doc::items_of(container.find("command")), &doc::Tree::text);
+    const Words arguments = mapped(doc::items_of(container.find("command")), &doc::Tree::text);
     // The image of TiDB Operator has other programs too.
     if (!repo::names_operator(image) ||
         (!arguments.empty() &&
          has_any(arguments.front(), "tidb-scheduler tidb-discovery admission-webhook")))
       continue;
-    append_all(arguments, mapped(doc::items_of(container.find("args")), &doc::Tree::text));
-    const bool is_for_fdb = !has_text(image, "tidb-operator");
-    Installation found{&document,
-                       is_for_fdb,
-                       tag_of(image),
-                       flag_value(arguments, "watch-namespace"),
-                       flag_value(arguments, is_for_fdb ? "label-selector" : "selector"),
-                       doc::value_at(object, {"spec", "replicas"}).as_int() == 0};
-    if (flag_value(arguments, "cluster-scoped") == "false")
-      found.name_space = object_namespace(object);
-    for (const doc::Tree& variable : doc::items_of(container.find("env"))) {
-      if (text_at(variable, {"name"}) == "WATCH_NAMESPACE" && found.name_space.empty())
-        found.name_space = variable.find("valueFrom") != nullptr ? object_namespace(object)
-                                                                 : text_at(variable, {"value"});
-    }
-    return found;
+    return Installation{&document, !has_text(image, "tidb-operator"), tag_of(image),
+                        operators::read_operator_scope(container, object_namespace(object)),
+                        doc::value_at(object, {"spec", "replicas"}).as_int() == 0};
   }
   return std::nullopt;
 }
@@ -111,10 +82,10 @@ std::optional<Installation> installation_in(const Document& document) {
   if (remote->is_chart &&
       (found.is_for_fdb ? !doc::is_true(values.at({"globalMode", "enabled"}))
                         : doc::value_at(values, {"clusterScoped"}).as_bool() == false))
-    found.name_space = remote->name_space;
+    found.scope.name_space = remote->name_space;
   const doc::Tree& manager =
       found.is_for_fdb ? values : doc::value_at(values, {"controllerManager"});
-  found.selector = joined(doc::items_of(manager.find("selector")), ",", &doc::Tree::text);
+  found.scope.selector = joined(doc::items_of(manager.find("selector")), ",", &doc::Tree::text);
   found.is_stopped = doc::value_at(manager, {"replicas"}).as_int() == 0 ||
                      doc::value_at(manager, {"create"}).as_bool() == false;
   return found;

@@ -49,18 +49,26 @@ bool has_tidb_service(const Capture& capture) {
   });
 }
 
-/// The scheduling fields of a pod of the FoundationDB operator, and the image and arguments from
-/// which hfdb reads the operator's release and flags. None for other pods.
+/// Variables can hold secrets, so only those that name a namespace keep their values.
+doc::Tree reduced_variable(const doc::Tree& entry) {
+  const std::string name = text_at(entry, {"name"});
+  return name.ends_with("NAMESPACE") ? entry : doc::Tree::map({{"name", doc::Tree::string(name)}});
+}
+
+/// The eviction fields of a pod of the FoundationDB operator, and those from which hfdb reads the
+/// operator's release and settings. None for other pods.
 std::optional<doc::Tree> reduced_operator_pod(const doc::Tree& pod) {
   for (const doc::Tree& container : doc::items_of(pod.at({"spec", "containers"}))) {
     const std::string image = text_at(container, {"image"});
     if (image.find("fdb-kubernetes-operator") == std::string::npos) continue;
-    doc::Tree kept = scheduling_fields(pod);
+    doc::Tree kept = eviction_fields(pod);
     doc::Tree* containers = doc::map_at(kept, "spec").find("containers");
     containers->items().push_back(doc::Tree::map({{"image", doc::Tree::string(image)}}));
-    for (const char* key : {"command", "args"}) {
+    for (const char* key : {"command", "args", "envFrom"}) {
       if (const doc::Tree* words = container.find(key)) containers->items().back().set(key, *words);
     }
+    containers->items().back().set(
+        "env", doc::Tree::list(mapped(doc::items_of(container.find("env")), reduced_variable)));
     return kept;
   }
   return std::nullopt;

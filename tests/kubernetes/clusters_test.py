@@ -296,6 +296,32 @@ class Clusters(ReadOnlyTest):
         done = self.plugin("plan", "fdb/orders", "-n", "db", "--json", "--set", "processes.general.podTemplate.spec.hostNetwork=true")
         self.assertIn("operator-forbids", done.stdout, done.stderr)
 
+    def test_scope_of_the_foundationdb_operator(self):
+        def watching(**source):
+            return {"env": [{"name": "WATCH_NAMESPACE", **source}]}
+
+        (orders,) = example("fdb.yaml")
+        orders["metadata"]["labels"] = {"team": "a"}
+        own_namespace = watching(valueFrom={"fieldRef": {"fieldPath": "metadata.namespace"}})
+        for settings, is_watched in (({}, True), (own_namespace, True), (watching(value="qa"), False), ({"args": ["--watch-namespace", "qa"]}, False),
+                                     (watching(value="qa") | {"args": ["--watch-namespace=db"]}, True), ({"args": ["--label-selector=team=b"]}, False),
+                                     ({"args": ["--label-selector", "team in (a,b)"]}, True), ({"args": ["--label-selector=!team"]}, False),
+                                     (own_namespace | {"args": ["--watch-namespace=$(WATCH_NAMESPACE)"]}, True)):
+            operator = pod("operator", {})
+            operator["spec"]["containers"][0] |= {"image": "foundationdb/fdb-kubernetes-operator:v2.33.0"} | settings
+            self.serve(foundationdbclusters=[orders], pods=[operator])
+            plan = json.loads(self.plugin("plan", "fdb/orders", "-n", "db", "--json").stdout)
+            self.assertEqual(all(one["code"] != "operator-inactive" for one in plan["warnings"]), is_watched, settings)
+
+    def test_certificate_of_the_foundationdb_operator(self):
+        for name, is_missing in (("FDB_TLS_CERTIFICATE_FILE", False), ("FDB_TLS_PASSWORD", True)):
+            operator = pod("operator", {})
+            operator["spec"]["containers"][0] |= {"image": "foundationdb/fdb-kubernetes-operator:v2.33.0", "env": [{"name": name, "value": "private"}]}
+            self.serve(foundationdbclusters=example("fdb.yaml"), pods=[operator])
+            done = self.plugin("plan", "fdb/orders", "-n", "db", "--json", "--set", "mainContainer.enableTls=true", "--save", self.directory / name)
+            self.assertEqual("does not set FDB_TLS_CERTIFICATE_FILE" in done.stdout, is_missing, done.stderr)
+            self.assertNotIn("private", (self.directory / name / "kube.json").read_text())
+
     def test_foundationdb_cluster_without_pods(self):
         (orders,) = example("fdb.yaml")
         orders["status"] = {"configured": True, "processGroups": [{"processGroupID": "storage-1", "processClass": "storage"}]}

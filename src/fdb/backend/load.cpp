@@ -163,7 +163,7 @@ class Loader {
     assume_absent(cluster);
     if (!request_.has_peers) note_foreign(cluster, {});
     check_commands();
-    read_operator_process(objects, cluster);
+    read_operator_process(applied_ ? *applied_ : *object, objects, cluster);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     append_all(cluster.assumptions, stored_.assumptions());
     result_.objects = std::move(objects);
@@ -702,6 +702,7 @@ class Loader {
         store_split_image(*object->find("spec"));
       if (const auto generation = value_at(*object, {"metadata", "generation"}).as_int())
         result_.desired_generation = *generation;
+      applied_ = object;
       return *object->find("spec");
     }
     if (objects.size() != 1 || !objects.front().is_map()) {
@@ -765,8 +766,9 @@ class Loader {
   ReadContext context_;
   Loaded result_;
   std::string own_name_;
-  std::string own_name_space_;  ///< empty if neither the object nor --namespace names one
-  Tree live_;                   ///< metadata and spec of --current, before aliases are resolved
+  std::string own_name_space_;   ///< empty if neither the object nor --namespace names one
+  std::optional<Tree> applied_;  ///< the object after the manifest of --desired, if there is one
+  Tree live_;                    ///< metadata and spec of --current, before aliases are resolved
   bool has_desired_manifest_ = false;
   operators::Crds crds_;
   Tree type_;  ///< the apiVersion and kind of the desired object

@@ -54,7 +54,9 @@ OperatorVersions find_operator_versions(const LoadRequest& request, const doc::T
                                         const std::vector<doc::Tree>& objects, Cluster& cluster);
 
 /// Sets Cluster::operator_process from the operator's Deployment, or else from its pods.
-void read_operator_process(const std::vector<doc::Tree>& objects, Cluster& cluster);
+/// `object` has the metadata of the FoundationDBCluster after the edit.
+void read_operator_process(const doc::Tree& object, const std::vector<doc::Tree>& objects,
+                           Cluster& cluster);
 
 // Parts of read_spec, each for one mapping of the spec. A mapping that is absent leaves the
 // defaults.

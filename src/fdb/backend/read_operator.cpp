@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Finds the cluster's operator among the objects, and reads its release and its settings.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <functional>
+#include <set>
+#include <utility>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/fdb/backend/load.hpp"
+#include "ballast/fdb/model/names.hpp"
+#include "ballast/kube/objects.hpp"
+#include "core/notations.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/model/spec.hpp"
+#include "operators/input/operator_scope.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+/// The tag of the container's image, without a "v" or a digest. Empty if there is none.
+std::string image_tag(const doc::Tree& container) {
+  const std::string image = text_at(container, {"image"});
+  const std::string_view tag = split_image_name(image).tag.value_or("");
+  return std::string(tag.substr(tag.starts_with('v') ? 1 : 0));
+}
+
+struct OperatorPod {
+  const doc::Tree* object;
+  const doc::Tree* spec;
+  const doc::Tree* container;
+
+  [[nodiscard]] bool is_deployment() const { return text_at(*object, {"kind"}) == "Deployment"; }
+  [[nodiscard]] bool is_stopped() const {
+    return value_at(*object, {"spec", "replicas"}).as_int() == 0;
+  }
+  [[nodiscard]] bool is_failing() const {
+    return !is_stopped() &&
+           std::ranges::any_of(kube::read_conditions(object->at({"status", "conditions"})),
+                               [](const kube::Condition& one) {
+                                 return !one.holds &&
+                                        (one.type == "Available" || one.type == "Ready");
+                               });
+  }
+  [[nodiscard]] const doc::Tree* variable(std::string_view name) const {
+    return find_where(items_of(container->find("env")),
+                      [&](const doc::Tree& entry) { return text_at(entry, {"name"}) == name; });
+  }
+  [[nodiscard]] std::string name_space() const {
+    return text_at(*object, {"metadata", "namespace"});
+  }
+  /// Why it does not reconcile the cluster; empty if it may.
+  [[nodiscard]] std::string exclusion_of(const doc::Tree& cluster) const {
+    const auto scope = operators::read_operator_scope(*container, name_space());
+    const std::string wanted = text_at(cluster, {"metadata", "namespace"});
+    if (!scope.name_space.empty() && !wanted.empty() && scope.name_space != wanted)
+      return "watches only the namespace " + scope.name_space;
+    return scope.selects(cluster) ? "" : "watches only clusters with the labels " + scope.selector;
+  }
+};
+
+void prefer_pods(std::vector<OperatorPod>& pods,
+                 const std::function<bool(const OperatorPod&)>& is_better) {
+  if (std::ranges::any_of(pods, is_better)) std::erase_if(pods, std::not_fn(is_better));
+}
+
+/// The likeliest operators of the cluster: those that watch it, and among them those in its
+/// namespace.
+std::vector<OperatorPod> operator_pods(const std::vector<doc::Tree>& objects,
+                                       const doc::Tree& cluster, const std::string& name_space) {
+  std::vector<OperatorPod> pods;
+  for (const doc::Tree& object : objects) {
+    const std::string kind = text_at(object, {"kind"});
+    if (kind != "Pod" && kind != "Deployment") continue;
+    const doc::Tree& spec =
+        kind == "Pod" ? value_at(object, {"spec"}) : value_at(object, {"spec", "template", "spec"});
+    for (const doc::Tree& container : items_of(spec.find("containers"))) {
+      if (text_at(container, {"image"}).find("fdb-kubernetes-operator") == std::string::npos)
+        continue;
+      pods.push_back({&object, &spec, &container});
+    }
+  }
+  prefer_pods(pods, [&](const OperatorPod& pod) { return pod.exclusion_of(cluster).empty(); });
+  prefer_pods(pods, [&](const OperatorPod& pod) { return pod.name_space() == name_space; });
+  return pods;
+}
+
+OperatorProcess process_of(const OperatorPod& pod) {
+  OperatorProcess process{.arguments = operators::command_line(*pod.container), .binaries = {}};
+  for (const doc::Tree& init : items_of(pod.spec->find("initContainers"))) {
+    const std::string tag = image_tag(init);
+    const std::size_t dot = tag.find('.');
+    if (dot != std::string::npos) process.binaries.push_back(tag.substr(0, tag.find('.', dot + 1)));
+  }
+  process.is_stopped = pod.is_stopped();
+  process.lacks_certificate = pod.variable("FDB_TLS_CERTIFICATE_FILE") == nullptr &&
+                              items_of(pod.container->find("envFrom")).empty();
+  return process;
+}
+
+/// Since release 2.0, the operator needs FoundationDB 7.1, and it does not call a cluster
+/// reconciled while the coordinators have IP addresses, unless the spec turns DNS names off.
+bool is_run_by_operator_1(const doc::Tree& object) {
+  const auto reconciled = value_at(object, {"status", "generations", "reconciled"}).as_int();
+  if (!reconciled || reconciled != value_at(object, {"metadata", "generation"}).as_int())
+    return false;
+  const auto version = parse_version(text_at(object, {"spec", "version"}));
+  const auto connection = parse_connection_string(text_at(object, {"status", "connectionString"}));
+  return (version && *version < Version{7, 1, 0}) ||
+         (value_at(object, {"spec", "routing", "useDNSInClusterFile"}).is_null() && connection &&
+          std::ranges::any_of(connection->coordinators, is_ip, &Address::host));
+}
+
+void doubt_operator(Cluster& cluster, std::string text) {
+  cluster.disagreements.push_back({"operator-version", std::move(text)});
+}
+
+Version running_operator(const LoadRequest& request, const doc::Tree& object,
+                         const std::vector<doc::Tree>& objects, Cluster& cluster) {
+  if (request.running_operator.is_known()) return request.running_operator;
+  std::set<std::string> tags;
+  for (const OperatorPod& pod : operator_pods(objects, object, cluster.name_space))
+    tags.insert(image_tag(*pod.container));
+  if (tags.size() == 1) {
+    if (const auto version = parse_version(*tags.begin())) {
+      if (*version >= since::kModelled && *version < since::kNewest &&
+          !request.operator_version.is_known()) {
+        cluster.assumptions.push_back(
+            {"operator-detected",
+             fmt::format("operator v{} carries out the edit, as the tag of its image says",
+                         to_string(*version))});
+      }
+      return *version;
+    }
+  }
+  const Version& given = request.operator_version;
+  if (!cluster.is_v1beta1 && is_run_by_operator_1(object) && given.major != 1) {
+    doubt_operator(cluster,
+                   fmt::format("Only operator 1.x leaves a reconciled cluster in this state. The "
+                               "plan assumes {}; give the release as --operator-version {}.",
+                               release_name(since::kLastOfFirstMajor),
+                               given.is_known() ? "RUNNING:" + to_string(given) : "RELEASE"));
+    return since::kLastOfFirstMajor;
+  }
+  if (given.is_known()) {
+    cluster.assumptions.push_back(
+        {"operator-assumed", fmt::format("operator {0} already runs the cluster; to plan an "
+                                         "upgrade to it, give --operator-version RUNNING:{0}",
+                                         to_string(given))});
+  } else if (!tags.empty()) {
+    doubt_operator(cluster, "The operator's image tags do not name one release. The plan assumes " +
+                                release_name(since::kNewest) + "; give --operator-version.");
+  }
+  return given;
+}
+
+}  // namespace
+
+OperatorVersions find_operator_versions(const LoadRequest& request, const doc::Tree& object,
+                                        const std::vector<doc::Tree>& objects, Cluster& cluster) {
+  const Version running = running_operator(request, object, objects, cluster);
+  const Version planned = request.operator_version.is_known() ? request.operator_version : running;
+  for (const Version& version : std::set{running, planned}) {
+    if (!version.is_known() || (version >= since::kModelled && version < since::kUnknown)) continue;
+    // A newer operator is no problem of the cluster. warn_of_snapshot qualifies its steps.
+    if (version < since::kModelled || planned != running)
+      doubt_operator(cluster, unmodelled_release(version));
+  }
+  if (planned < running) doubt_operator(cluster, "A downgrade of the operator is not modelled.");
+  return {running, planned};
+}
+
+void read_operator_process(const doc::Tree& object, const std::vector<doc::Tree>& objects,
+                           Cluster& cluster) {
+  std::vector<OperatorPod> pods = operator_pods(objects, object, cluster.name_space);
+  // A Deployment replaces its pods, and one that runs does the work of one that is stopped.
+  prefer_pods(pods, &OperatorPod::is_deployment);
+  prefer_pods(pods, std::not_fn(&OperatorPod::is_stopped));
+  if (pods.empty()) return;
+  // The inputs may lack the cluster's own operator, and a failure may pass, so neither is a block.
+  const auto doubt_activity = [&](const std::string& reason) {
+    cluster.disagreements.push_back(
+        {"operator-inactive",
+         fmt::format("The operator {} {}. Without an operator, nothing applies this cluster's spec "
+                     "or recreates its pods.",
+                     text_at(*pods.front().object, {"metadata", "name"}), reason)});
+  };
+  if (const std::string reason = pods.front().exclusion_of(object); !reason.empty())
+    return doubt_activity(reason);
+  if (std::ranges::all_of(pods, &OperatorPod::is_failing)) doubt_activity("is not ready");
+  const OperatorProcess first = process_of(pods.front());
+  if (std::ranges::all_of(pods, [&](const OperatorPod& pod) { return process_of(pod) == first; })) {
+    cluster.operator_process = first;
+  } else {
+    doubt_operator(cluster,
+                   "Several operators with different settings may manage the cluster. The plan "
+                   "assumes the default settings; give only its own operator in --kube.");
+  }
+}
+
+}  // namespace ballast::fdb
