@@ -124,6 +124,20 @@ bool is_drained(const PodRules& pod) {
   return !pod.is_terminating && pod.controller != "DaemonSet" && pod.controller != "Node";
 }
 
+std::optional<Hang> stranding_of(const PodRules& pod, const SchedulingState& state,
+                                 const VolumeBinder& volumes) {
+  const std::vector<Machine>& nodes = state.nodes;
+  if (nodes.empty() || pod.claims.empty() || !is_drained(pod)) return std::nullopt;
+  const auto bound = volumes.bound_node(pod);
+  const auto takes_it = [&](const Machine& node) { return node_mismatch(node, pod).empty(); };
+  if (bound ? takes_it(nodes[*bound]) : std::ranges::any_of(nodes, takes_it)) return std::nullopt;
+  return Hang{pod.node,
+              fmt::format("{}/{} would not start again ({})", pod.name_space, pod.name,
+                          bound ? "local volume, " + node_mismatch(nodes[*bound], pod)
+                                : "no node accepts it"),
+              "remove the cordon or the taint, or restore the labels that the pod selects"};
+}
+
 std::string Allowance::name() const { return budget->meta.name_space + "/" + budget->meta.name; }
 
 std::int64_t Allowance::demand_of(const std::string& node) const {

@@ -2,16 +2,24 @@
 // What the eviction API lets `kubectl drain` do.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "ballast/kube/scheduling_state.hpp"
+#include "ballast/kube/volume_binder.hpp"
 
 namespace ballast::kube {
+
+/// Kubernetes sets these taints on a node while it is cordoned or down.
+inline constexpr auto kOutageTaints = std::to_array<std::string_view>(
+    {"node.kubernetes.io/unschedulable", "node.kubernetes.io/unreachable",
+     "node.kubernetes.io/not-ready"});
 
 DisruptionBudget read_disruption_budget(const doc::Tree& object);
 
@@ -44,6 +52,11 @@ struct Hang {
   std::string text;
   std::string fix;
 };
+
+/// Set if the pod has a volume and would not start again after its eviction. A taint, a label or a
+/// cordon may have been added since it started. `volumes` must be those of `state`.
+std::optional<Hang> stranding_of(const PodRules& pod, const SchedulingState& state,
+                                 const VolumeBinder& volumes);
 
 /// The state must outlive it.
 class Evictions {

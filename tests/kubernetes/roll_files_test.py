@@ -48,6 +48,9 @@ class Sample(unittest.TestCase):
     def budget(self, labels, **spec):
         self.write("budgets", [resource("PodDisruptionBudget", "b", self.namespace, "policy/v1", spec=spec | {"selector": {"matchLabels": labels}})])
 
+    def drain_warnings(self, node):
+        return codes(self.ask("drain", "--temporary", "--node", node)["warnings"])
+
     def budget_notes(self):
         return {code for code in codes(self.ask("status")["findings"]) if code.startswith("N-BUDGET")}
 
@@ -97,11 +100,32 @@ class FoundationDb(Sample):
         self.assertEqual([(one["code"], one["subject"]["name"]) for one in plan["blocked"]], [("B-NODE", "node-8")])
         self.assertEqual([names(step) for step in steps(plan, "uncordon-node")], [["node-10"], ["node-11"], ["node-12"]])
 
+    def test_replica_on_an_unready_node_is_missing(self):
+        self.nodes[2]["status"]["conditions"] = [{"type": "Ready", "status": "Unknown"}]
+        self.write("nodes", self.nodes)
+        self.assertFalse(self.ask("status")["summary"]["is_fully_replicated"])
+        self.assertIn("degraded", codes(self.ask("plan", "--set", "processes.general.customParameters=[cache_memory=3GiB]")["warnings"]))
+
     def test_skipped_cluster_gets_no_new_pods(self):
         (cluster,) = documents((self.inputs / "cluster.yaml").read_text())
         cluster["spec"]["skip"] = True
         (self.inputs / "cluster.yaml").write_text(json.dumps(cluster, default=str))
         self.assertEqual(codes(self.ask("roll")["blocked"]), {"B-NOT-RECONCILED"})
+        self.assertEqual(self.ask("drain", "--temporary", "--node", "node-2")["verdict"], "unsafe")
+
+    def test_idle_operator_recreates_no_pods(self):
+        for replicas, flags, is_idle in ((1, [], False), (0, [], True), (1, ["--allow-automount-service-account-token=false"], True)):
+            container = {"name": "manager", "image": "foundationdb/fdb-kubernetes-operator:v2.33.0", "args": flags}
+            spec = {"replicas": replicas, "template": {"spec": {"containers": [container]}}}
+            self.write("operator", [resource("Deployment", "operator", "fdb", "apps/v1", spec=spec)])
+            self.assertEqual(("B-NOT-RECONCILED" in codes(self.ask("roll")["blocked"]), "W-NO-RETURN" in self.drain_warnings("node-2")), (is_idle, is_idle))
+
+    def test_operator_that_is_not_available(self):
+        spec = {"template": {"spec": {"containers": [{"name": "manager", "image": "foundationdb/fdb-kubernetes-operator:v2.33.0"}]}}}
+        for available, verdict in (("True", "safe"), ("False", "unchecked")):
+            status = {"conditions": [{"type": "Available", "status": available}]}
+            self.write("operator", [resource("Deployment", "operator", "fdb", "apps/v1", spec=spec, status=status)])
+            self.assertEqual(self.ask("drain", "--temporary", "--node", "node-2")["verdict"], verdict)
 
     def test_pod_must_be_able_to_return_to_its_volume(self):
         term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["node-9"]}]}
@@ -113,10 +137,24 @@ class FoundationDb(Sample):
             self.write("nodes", self.nodes)
             self.assertEqual([one["subject"]["name"] for one in self.ask("roll")["blocked"]], ["node-9"] * bool(spec))
 
+    def test_drain_lifts_the_cordon_but_no_other_taint(self):
+        items = json.loads((self.inputs / "pods.json").read_text())["items"]
+        (pod,) = (one for one in items if one["metadata"]["name"] == "sample-cluster-storage-2")
+        pod["spec"]["volumes"] = [{"name": "data", "persistentVolumeClaim": {"claimName": "sample-cluster-storage-2-data"}}]
+        term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["node-2"]}]}
+        self.write("pods", [*items, resource("PersistentVolume", "v", spec={"claimRef": {"namespace": "fdb", "name": "sample-cluster-storage-2-data"},
+                                                                            "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}})])
+        for key, is_stranded in (("node.kubernetes.io/unschedulable", False), ("node.kubernetes.io/disk-pressure", True), ("old", True)):
+            self.nodes[1]["spec"] = {"unschedulable": True, "taints": [{"key": key, "effect": "NoSchedule"}]}
+            self.write("nodes", self.nodes)
+            self.assertEqual("W-NO-RETURN" in self.drain_warnings("node-2"), is_stranded)
+            self.assertNotIn("W-NO-RETURN", self.drain_warnings("node-3"))
+
     def test_data_without_a_volume(self):
         items = json.loads((self.inputs / "pods.json").read_text())["items"]
         self.write("pods", [one for one in items if one["metadata"]["name"] != "sample-cluster-storage-2-data"])
         self.assertIn("outage-no-volume", codes(self.ask("roll")["warnings"]))
+        self.assertIn("outage-no-volume", self.drain_warnings("node-2"))
 
     def test_healing_blocks_even_with_all_replicas(self):
         """A pod that has moved to another node can share its zone with the other replica of its data."""
@@ -189,6 +227,8 @@ class Tidb(Sample):
         self.write("nodes", [resource("Node", f"node-{i}", status={"conditions": [{"type": "Ready", "status": "Unknown" if i == 1 else "True"}]})
                              for i in range(6)])
         self.assertEqual(codes(self.ask("roll", "--node", "node-2")["blocked"]), {"B-DEGRADED"})
+        self.assertEqual([self.ask("drain", "--node", node)["verdict"] == "blocked" for node in ("node-1", "node-2")], [False, True])
+        self.assertIn("pod-not-ready", codes(self.ask("status")["findings"]))
 
     def test_empty_list_of_stores(self):
         (self.inputs / "pd.json").write_text('{"count": 0, "stores": []}')

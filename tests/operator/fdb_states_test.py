@@ -164,9 +164,48 @@ class Drains(unittest.TestCase):
         files["current"]["spec"]["databaseConfiguration"]["perpetual_storage_wiggle"] = 1
         self.assertIn("replicas-do-not-fit", texts(drain(files, 5), "danger"))
 
+    def test_a_disk_with_errors_is_no_reserve(self):
+        files = state("wiggle-fills-the-disks/control")
+        next(one for one in files["status"]["cluster"]["processes"].values() if one["machine_id"] == "node-1")["messages"] = [{"name": "io_error"}]
+        self.assertEqual(["failing-disk" in texts(drain(files, node), "danger") for node in (1, 2, 5)], [False, True, False])
+        self.assertEqual(run(files, "roll")["verdict"], "unsafe")
+
+    def test_a_drain_worsens_an_unexplained_lack_of_tolerance(self):
+        tolerance = {"max_zone_failures_without_losing_availability": 0, "max_zone_failures_without_losing_data": 0}
+        self.assertEqual(drain(state("wiggle-fills-the-disks/control", fault_tolerance=tolerance), 1)["verdict"], "caution")
+
     def test_no_maintenance_while_failures_are_ignored(self):
         files = state("wiggle-fills-the-disks/control", data_distribution_disabled_for_ss_failures=True)
         self.assertEqual(drain(files, 1)["start_commands"], ["kubectl cordon node-1"])
+
+
+class Samples(unittest.TestCase):
+    density = ("--current", harness.ROOT / "data/fdb/density")
+    halls = harness.ROOT / "data/fdb/halls"
+    hall = ("--current", halls / "hall-a.yaml", "--status", halls / "status.json")
+
+    def check_after(self, step, edit):
+        with tempfile.TemporaryDirectory() as directory:
+            saved = harness.plan("hfdb", "plan", *self.density, "--set", edit, f"--stop-after={step}", "--write-state", directory)
+            return harness.plan("hplan", "check", "--current", directory, "-", input=json.dumps(saved), status=0)
+
+    def test_findings_about_an_edit_last_while_it_rolls_out(self):
+        self.assertEqual([self.check_after(step, "storageServersPerPod=4")["verdict"] for step in (1, 10, 21)], ["caution", "caution", "unchanged"])
+
+    def test_new_coordinators_may_get_any_address(self):
+        self.assertEqual(self.check_after(29, "version=7.4.5")["verdict"], "unchanged")
+
+    def test_spread_has_the_verdict_of_its_plan(self):
+        self.assertEqual(harness.plan("hfdb", "spread", *self.density, "--domains=2")["summary"]["verdict"], "caution")
+        # A released ballast.toml can set fail-on for all of hfdb.
+        harness.run("hfdb", "spread", *self.density, "--domains=2", "--fail-on=unchecked", status=0)
+
+    def test_headline_names_the_objects_that_are_edited(self):
+        peers = [f"--peer={self.halls}/hall-{one}.yaml" for one in "bc"]
+        self.assertIn("only fdb/sample-a of", harness.plan("hfdb", "plan", *self.hall, *peers, "--set=version=7.3.70")["headline"])
+
+    def test_drain_without_pods_says_what_the_status_shows(self):
+        self.assertIn("the database stays available", harness.plan("hfdb", "drain", "--temporary", *self.hall, "--zone=az1")["assessment"])
 
 
 if __name__ == "__main__":

@@ -21,6 +21,7 @@
 #include "ballast/report/summary.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
+#include "kube/evictions.hpp"
 #include "report/system_table.hpp"
 
 namespace ballast::fdb {
@@ -157,6 +158,7 @@ class OutagePlanner {
     assess_outage(moves ? *moved : world_, keeps_data);
     warn_of_strain(down, margin);
     warn_of_taints();
+    warn_of_missing_volumes();
     const int step = plan_.steps.back().n;
     const std::int64_t all = std::ssize((moves ? *moved : world_).db.coordinators);
     plan_.weakest = {
@@ -166,6 +168,9 @@ class OutagePlanner {
       plan_.weakest.push_back({step, "availability", "a recovery", "a pause of a few seconds", {}});
     if (margin < 0) return warn("outage", "The database is not available: " + down.loss() + ".");
     plan_.after = ValueMap{{"tolerance", tolerance_of(down.recovered())}};
+    if (!snapshot_.given.pods)
+      note("outage-by-status",
+           "If the pods are as healthy as the status says, the database stays available.");
     plan_.notes.insert(
         plan_.notes.begin(),
         {"outage-margin",
@@ -380,12 +385,10 @@ class OutagePlanner {
     }
   }
 
-  /// Kubernetes taints a node that is cordoned, and one that is down.
   void warn_of_taints() {
     const Replacements& rules = snapshot_.spec.automation.replacements;
     std::optional<std::int64_t> soonest;
-    for (const char* key : {"node.kubernetes.io/unschedulable", "node.kubernetes.io/unreachable",
-                            "node.kubernetes.io/not-ready"}) {
+    for (const std::string_view key : kube::kOutageTaints) {
       const TaintOption* rule = find_by(rules.taints, key, &TaintOption::key);
       if (rule == nullptr) rule = find_by(rules.taints, "*", &TaintOption::key);
       if (rule != nullptr && rule->seconds < rules.failure_seconds - rules.taint_seconds)
@@ -396,6 +399,16 @@ class OutagePlanner {
          fmt::format("Under taintReplacementOptions, the operator replaces the process groups of a "
                      "cordoned or failed node after {}.",
                      duration_text(*soonest + rules.taint_seconds)));
+  }
+
+  void warn_of_missing_volumes() {
+    if (!snapshot_.given.volumes) return;
+    for (const Worker& worker : stopped_) {
+      if (worker.owns_disk && worker.group != nullptr && !worker.group->volume &&
+          (worker.holds_data || worker.holds_log || is_log_class(worker.process_class)))
+        warn("outage-no-volume",
+             fmt::format("{} has no PVC, so its eviction can delete its data", worker.id));
+    }
   }
 
   void stop_pods() {

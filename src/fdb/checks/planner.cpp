@@ -287,6 +287,9 @@ class Merger {
       : joint_(joint), plans_(std::move(plans)), numbers_(plans_.size()) {
     for (const ObjectWish& wish : wishes)
       names_.push_back(wish.snapshot->name_space + "/" + wish.snapshot->name);
+    for (std::size_t i = 0; i < plans_.size(); ++i) {
+      if (!plan::changed_fields(plans_[i]).empty()) edited_.push_back(names_[i]);
+    }
   }
 
   plan::Plan run(const std::vector<Place>& places) {
@@ -315,7 +318,9 @@ class Merger {
     if (merged_.steps.empty() && merged_.blocked.empty())
       return fmt::format("nothing to do: the {} of the database match their specs.", objects);
     const std::string changes = plan::changes_in_short(plan::changed_fields(merged_));
-    return fmt::format("Change the {} of one database{}.", objects,
+    const bool is_partial = !edited_.empty() && edited_ != names_;
+    return fmt::format("Change {}the {} of one database{}.",
+                       is_partial ? "only " + listed(edited_, 3) + " of " : "", objects,
                        changes.empty() ? "" : ": " + changes);
   }
 
@@ -448,6 +453,7 @@ class Merger {
   std::vector<plan::Plan> plans_;
   std::vector<std::map<int, int>> numbers_;  ///< of each plan: old number -> new number
   std::vector<std::string> names_;
+  std::vector<std::string> edited_;  ///< those whose spec changes
   std::vector<plan::Difference> differences_;
   plan::Plan merged_;
 };

@@ -5,6 +5,7 @@
 #include "ballast/core/terminal_text.hpp"
 #include "fdb/checks/outage.hpp"
 #include "fdb/simulation/assessment.hpp"
+#include "fdb/simulation/operator_faults.hpp"
 #include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
@@ -46,7 +47,7 @@ class FdbInPool : public operators::PoolDatabase {
     facts_.knows_siblings = true;
     facts_.lack = lack_of_strength(series_.start);
     facts_.is_in_maintenance = !snapshot_.database.maintenance_zone.empty();
-    if (snapshot_.spec.skip) facts_.pause = "spec.skip";
+    facts_.operator_fix = idle_operator_fix(series_.start);
     for (const Worker& worker : workers_of(series_.start)) {
       if (!node_of(worker).empty()) facts_.nodes.emplace(node_of(worker));
       if (worker.group == nullptr) continue;
@@ -92,18 +93,7 @@ class FdbInPool : public operators::PoolDatabase {
       outage.client = worker.group->pod->name;
       if (!outage(worker)) break;
     }
-    operators::WavePart part = series_.next(outage);
-    for (const Worker& worker : any_roles_.workers()) {
-      if (snapshot_.given.volumes && outage(worker) && worker.group != nullptr &&
-          !worker.group->volume && (worker.holds_data || worker.holds_log))
-        part.drain.warnings.push_back(
-            {"outage-no-volume",
-             plan::Severity::Warning,
-             fmt::format("{} has no PVC, so its eviction can delete its data", worker.id),
-             {},
-             {}});
-    }
-    return part;
+    return series_.next(outage);
   }
 
  private:

@@ -108,9 +108,8 @@ void warn_of_peak(WarningList& list, const std::vector<PlanState>& states) {
            forecast_text(forecast, has_begun), steps_from(*onset));
 }
 
-/// The steps of this kind that stop running processes while the snapshot's lack persists.
-std::vector<int> early_restarts(const WarningList& list, const std::vector<PlanState>& states,
-                                Action action) {
+/// The steps that restart running processes while the snapshot's lack persists.
+std::vector<int> early_restarts(const WarningList& list, const std::vector<PlanState>& states) {
   const PlanState* repaired =
       find_where(states, [](const PlanState& state) { return state.assessment->lack.empty(); });
   const auto runs = [&](const std::string& id) {
@@ -118,7 +117,7 @@ std::vector<int> early_restarts(const WarningList& list, const std::vector<PlanS
     return group == nullptr || !group->processes.empty();
   };
   return list.steps_with([&](const TraceStep& step) {
-    return step.action == action && std::ranges::any_of(step.targets, runs) &&
+    return step.action == Action::KillProcesses && std::ranges::any_of(step.targets, runs) &&
            (repaired == nullptr || list.number_of(step) <= repaired->step);
   });
 }
@@ -236,26 +235,41 @@ void warn_of_health(WarningList& list) {
     list.add("unavailable", plan::Severity::Danger,
              fmt::format("Before the plan starts, {}. Repair that first.", start.outage));
   }
+  const PlanState* exposed = find_where(states, [&](const PlanState& one) {
+    return !one.assessment->failing_disks.empty() && one.assessment->down != start.down;
+  });
+  if (exposed != nullptr) {
+    list.warn("failing-disk",
+              fmt::format("While other pods are down, the database depends on a disk with I/O "
+                          "errors. Replace {} first.",
+                          listed(exposed->assessment->failing_disks, 3)),
+              steps_from(*exposed));
+  }
   if (db.is_locked && !list.simulation.steps.empty())
     list.warn("locked", "The database is locked, so only lock-aware clients can use it.");
   if (!db.is_available || start.lack.empty() ||
       (list.simulation.steps.empty() && start.is_readable))
     return;
   // The operator restarts processes without checking the replicas.
-  const auto warn_of_restarts = [&](Action action, plan::Severity severity) {
-    list.add_for(early_restarts(list, states, action), "restart-while-degraded", severity,
+  const auto warn_of_restarts = [&](const std::vector<int>& steps, plan::Severity severity) {
+    list.add_for(steps, "restart-while-degraded", severity,
                  "Processes restart before the database has regained its fault tolerance. Wait "
                  "until it has, and make the change then.");
   };
   const bool is_reported = !db.is_given || lacks_fault_tolerance(list.start());
-  if (is_reported) warn_of_restarts(Action::KillProcesses, plan::Severity::Danger);
+  if (is_reported) warn_of_restarts(early_restarts(list, states), plan::Severity::Danger);
   if (!db.is_given || is_blocked_by("fault-tolerance")) return;
   list.add(
       "degraded", start.zone_failures < 0 ? plan::Severity::Danger : plan::Severity::Warning,
       fmt::format("The database lacks fault tolerance before the plan starts: {}.", start.lack));
   // Without any margin, the restart of one zone can stop the database.
+  const auto has_more_down = [&](const PlanState& one) {
+    return !one.assessment->lack.empty() &&
+           !std::ranges::all_of(one.assessment->down,
+                                [&](const auto& id) { return contains(start.down, id); });
+  };
   if (!is_reported && db.zone_failures.value_or(1) <= 0)
-    warn_of_restarts(Action::DeletePod, plan::Severity::Warning);
+    warn_of_restarts(filtered(states, has_more_down, &PlanState::step), plan::Severity::Warning);
 }
 
 void warn_of_data_movement(WarningList& list) {

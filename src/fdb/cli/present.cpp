@@ -23,6 +23,7 @@
 #include "fdb/model/spec.hpp"
 #include "operators/cli/budgets.hpp"
 #include "operators/cli/planner.hpp"
+#include "report/checks.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -136,17 +137,22 @@ Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Strea
   if (settings.format != Format::Text && !settings.is_json())
     return present_plan(loaded, desired, settings, {}, streams);
   const Spread spread = plan_spread(loaded.snapshot, desired, options);
-  const Simulation simulation = simulate(loaded.snapshot, desired, settings.plan);
+  const Planned planned =
+      make_plan(loaded.snapshot, desired, settings.plan, loaded.desired_generation);
+  const Simulation& simulation = planned.simulation;
   const bool is_blocked = simulation.ending == Ending::Blocked;
   if (settings.is_json()) {
     report::Document document =
         with_remarks(spread_document(spread, loaded.snapshot), loaded.snapshot);
     document.findings.push_back({Severity::Warning, "proposal", spread_proposal()});
-    document.summary.set("operator_steps", simulation.steps.size()).set("is_blocked", is_blocked);
+    document.summary.set("operator_steps", simulation.steps.size())
+        .set("is_blocked", is_blocked)
+        .set("verdict", report::verdict_word(report::review_of(planned.plan).level));
     streams.out(report::document_to_json(document));
   } else {
+    const std::string verdict = report::verdict_of(planned.plan).assessment;
     streams.out(fitted(spread_proposal() + "\n\n" + spread_to_text(spread, loaded.snapshot) +
-                       operator_text(simulation)));
+                       operator_text(simulation) + (verdict.empty() ? "" : verdict + "\n")));
   }
   if (is_blocked) return cli::kBlocked;
   return settings.detailed_exit_code && !simulation.steps.empty() ? cli::kHasChanges : cli::kDone;
@@ -314,7 +320,9 @@ tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& 
     outage.groups.merge(groups);
   }
   plan::Plan plan = OutageSeries(snapshot, settings.plan).next(outage).drain;
-  if (snapshot.surroundings) operators::warn_of_budgets(*snapshot.surroundings, outage.nodes, plan);
+  operators::judge_drain(
+      operators::pool_of(pool_database(snapshot, settings.plan), snapshot.surroundings.get()),
+      outage.nodes, plan);
   return plan;
 }
 

@@ -55,7 +55,8 @@ std::string reconciled_text(const Analysis& analysis) {
 }
 
 std::string_view health_text(const Analysis& analysis, const Cluster& cluster) {
-  if (!analysis.is_available) return "the database is unavailable";
+  if (!analysis.is_available || (analysis.is_known && !(analysis.commits && analysis.is_readable)))
+    return "the database is unavailable";
   if (!analysis.is_well() || !cluster.disagreements.empty()) return "needs attention";
   if (!analysis.is_known) return "reconciled, but the database was not checked";
   if (!cluster.database.coordinators_given)

@@ -73,8 +73,11 @@ tl::expected<void, std::vector<Diagnostic>> settle_files(Settings& settings, boo
     if (files->size() > 1)
       return operators::refusal(
           {"F001", "--current",
-           fmt::format("{} are inputs of the same kind; keep one in the directory",
-                       ballast::listed(*files))});
+           fmt::format(
+               "{} are inputs of the same kind; {}", ballast::listed(*files),
+               files == &found->current
+                   ? "give one file as --current, and the other inputs with --status and --kube"
+                   : "keep one in the directory")});
   }
   if (!settings.load.status && !found->status.empty()) settings.load.status = found->status.front();
   settle(settings);

@@ -53,6 +53,10 @@ std::string missing_replicas(const World& world, const Workers& workers) {
   if (!stranded.empty())
     return fmt::format("the replicas on {} are down, and have not been restored elsewhere",
                        listed(stranded, 3));
+  for (const Worker& one : workers) {
+    if (one.has_unready_node && (one.holds_data || one.holds_log))
+      return fmt::format("{} runs on {}, which is not Ready", one.id, node_of(one));
+  }
   if (world.lacks_foreign_replica)
     return "the stored bytes show that a storage server of another cluster object is down";
   if (db.messages.contains("possibly_losing_data")) return "the logs report possibly_losing_data";
@@ -94,6 +98,17 @@ void add_present_fill(const World& world, const Workers& workers, int promised, 
   state.commits = false;
   state.outage = fmt::format("{} disks are over {:.0f} % full, which stops writes",
                              state.full_logs.empty() ? "storage" : "log", 100 * kFullShare);
+}
+
+/// The status keeps the last error of a process, so such a disk may still work, but is no reserve.
+void add_failing_disks(const Availability& availability, Assessment& state) {
+  for (const Worker& one : availability.workers()) {
+    if (one.is_up && one.process->has_io_error && (one.holds_data || one.holds_log))
+      append_once(state.failing_disks, std::string(one.id));
+  }
+  const auto is_failing = [&](const Worker& one) { return contains(state.failing_disks, one.id); };
+  if (!state.failing_disks.empty() && availability.without(is_failing).loss().empty())
+    state.failing_disks.clear();
 }
 
 /// A checksum of all that a simulation changes and assess() reads. Most steps change none of it,
@@ -160,6 +175,7 @@ Assessment assess(const World& world, const Workers& workers) {
     const int most = availability.is_complete() ? promised : promised - state.down_zones;
     state.zone_failures = availability.tolerated(
         FailureUnit::Zone, std::max(0, std::min(most, world.db.zone_failures.value_or(most))));
+    add_failing_disks(availability, state);
   }
   add_present_fill(world, workers, promised, state);
   add_reported_outage(world.db, state);

@@ -25,6 +25,8 @@ struct Assessment {
   int down_zones = 0;
   std::optional<double> fullest;       ///< the share in use of the fullest store with replicas
   std::vector<std::string> full_logs;  ///< the groups that have or may get a log, and no space
+  /// The groups that report I/O errors, if the database could not do without them.
+  std::vector<std::string> failing_disks;
   Forecast forecast;
 };
 

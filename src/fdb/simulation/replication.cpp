@@ -210,7 +210,11 @@ Workers workers_of(const World& world) {
   if (!world.snapshot->scheduling) return workers;
   for (const kube::Machine& node : world.snapshot->scheduling->nodes) {
     if (node.ready) continue;
-    for (Worker& worker : workers) worker.is_up = worker.is_up && node_of(worker) != node.name;
+    for (Worker& worker : workers) {
+      if (node_of(worker) != node.name) continue;
+      worker.is_up = false;
+      worker.has_unready_node = true;
+    }
   }
   return workers;
 }

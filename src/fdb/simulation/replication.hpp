@@ -34,7 +34,8 @@ struct Worker {
   bool holds_data = false;
   bool holds_log = false;
   bool has_transaction_role = false;
-  int coordinators = 0;  ///< reachable ones; only Availability counts them
+  int coordinators = 0;           ///< reachable ones; only Availability counts them
+  bool has_unready_node = false;  ///< then it is not up, whatever the status says
 };
 using Workers = std::vector<Worker>;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What health reports and drains say about PodDisruptionBudgets.
+// What health reports say about PodDisruptionBudgets.
 #include "operators/cli/budgets.hpp"
 
 #include <algorithm>
@@ -70,17 +70,6 @@ void note_budgets(const kube::SchedulingState& state, const NameSet& pods, const
       note(kLooseBudget, fmt::format("allows {}, but the database does not survive that of {}",
                                      counted(allowance.now, "eviction"), joined(fatal, " and ")));
     }
-  }
-}
-
-void warn_of_budgets(const kube::SchedulingState& state, const NameSet& nodes, plan::Plan& drain) {
-  if (drain.steps.empty()) return;
-  for (const kube::Hang& hang : kube::Evictions(state).hangs(nodes)) {
-    drain.warnings.push_back({"W-BUDGET",
-                              plan::Severity::Warning,
-                              hang.text + "; " + hang.fix,
-                              {drain.steps.back().n},
-                              {}});
   }
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What health reports and drains say about PodDisruptionBudgets.
+// What health reports say about PodDisruptionBudgets.
 #pragma once
 
 #include <functional>
@@ -21,7 +21,5 @@ using Survives = std::function<bool(const NameSet& pods)>;
 /// Notes the budgets of the database's `pods` that allow no eviction, or too many.
 void note_budgets(const kube::SchedulingState& state, const NameSet& pods, const Survives& survives,
                   HealthReport& health);
-
-void warn_of_budgets(const kube::SchedulingState& state, const NameSet& nodes, plan::Plan& drain);
 
 }  // namespace ballast::operators

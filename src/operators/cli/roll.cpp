@@ -17,11 +17,14 @@
 #include "operators/cli/roll_findings.hpp"
 #include "operators/plan/grouping.hpp"
 #include "report/pool.hpp"
+#include "report/system_table.hpp"
 
 namespace ballast::operators {
 namespace {
 
 using Obstacle = std::optional<plan::Blocked>;
+
+constexpr const char* kNotRecreated = "the operator would not recreate the evicted pods";
 
 /// What keeps some nodes from going down together.
 struct WaveRule {
@@ -65,6 +68,19 @@ Result<NameSet> selected_nodes(const Pool& pool, const std::vector<std::string>&
     return fail(labels.empty() ? "found no nodes"
                                : "no node matches the selector " + quoted(labels));
   return nodes;
+}
+
+/// The objects when the nodes are back and uncordoned.
+std::shared_ptr<const kube::SchedulingState> after_return(kube::SchedulingState state,
+                                                          const NameSet& nodes) {
+  for (kube::Machine& node : state.nodes) {
+    if (!nodes.contains(node.name)) continue;
+    node.ready = true;
+    node.unschedulable = false;
+    std::erase_if(node.taints,
+                  [](const kube::Taint& one) { return contains(kube::kOutageTaints, one.key); });
+  }
+  return std::make_shared<const kube::SchedulingState>(std::move(state));
 }
 
 class RollPlanner {
@@ -149,10 +165,8 @@ class RollPlanner {
     const DatabaseFacts& facts = database.facts();
     if (common_nodes(facts.nodes, nodes_).empty()) return;
     affected_.insert(facts.label());
-    if (!facts.pause.empty())
-      block_database(facts.label(), "B-NOT-RECONCILED",
-                     "the operator would not recreate the evicted pods",
-                     fmt::format("set {} to false", facts.pause));
+    if (!facts.operator_fix.empty())
+      block_database(facts.label(), "B-NOT-RECONCILED", kNotRecreated, facts.operator_fix);
     // Such a pod may still be Ready, because no kubelet updates its status.
     for (const std::string& node : common_nodes(facts.nodes, unready_))
       block_database(facts.label(), "B-DEGRADED", fmt::format("its node {} is not Ready", node),
@@ -231,22 +245,11 @@ class RollPlanner {
     limit(unready_, 0, "a node that is not Ready cannot be drained", "repair or delete the node");
   }
 
-  /// A taint, a label or a cordon may have been added since a pod started.
   void add_stranded_pods() {
-    const std::vector<kube::Machine>& nodes = pool_.objects.nodes;
     for (const kube::PodPointer& pod : pool_.objects.pods) {
-      if (nodes.empty() || pod->claims.empty() || !kube::is_drained(*pod)) continue;
-      const auto bound = volumes_.bound_node(*pod);
-      const auto takes_it = [&](const kube::Machine& node) {
-        return kube::node_mismatch(node, *pod).empty();
-      };
-      if (bound ? takes_it(nodes[*bound]) : std::ranges::any_of(nodes, takes_it)) continue;
-      const plan::Blocked block = block_with_fix(
-          "B-NODE",
-          fmt::format("{}/{} would not start again ({})", pod->name_space, pod->name,
-                      bound ? "local volume, " + kube::node_mismatch(nodes[*bound], *pod)
-                            : "no node accepts it"),
-          "remove the cordon or the taint, or restore the labels that the pod selects");
+      const auto found = kube::stranding_of(*pod, pool_.objects, volumes_);
+      if (!found) continue;
+      const plan::Blocked block = block_with_fix("B-NODE", found->text, found->fix);
       add_rule({{pod->node}, [block](const NameSet&) { return Obstacle(block); }});
     }
   }
@@ -462,6 +465,28 @@ Pool pool_of(std::unique_ptr<PoolDatabase> database, const kube::SchedulingState
     pool.assumptions.push_back(
         {"A-POOL", "only the nodes of these pods go down (give --nodes for all)"});
   return pool;
+}
+
+void judge_drain(const Pool& pool, const NameSet& nodes, plan::Plan& drain) {
+  assert(pool.databases.size() == 1);
+  if (drain.steps.empty()) return;
+  const auto warn = [&](const char* code, const std::string& text, const std::string& fix) {
+    drain.warnings.push_back(
+        {code, report::severity_in_table(code), text + "; " + fix, {drain.steps.back().n}, {}});
+  };
+  for (const kube::Hang& hang : kube::Evictions(pool.objects).hangs(nodes))
+    warn("W-BUDGET", hang.text, hang.fix);
+
+  const PoolDatabase& database = *pool.databases.front();
+  const DatabaseFacts& facts = database.facts();
+  if (!facts.operator_fix.empty()) warn("W-NO-RETURN", kNotRecreated, facts.operator_fix);
+  const auto later = after_return(pool.objects, nodes);
+  const kube::VolumeBinder volumes(later);
+  for (const kube::PodPointer& pod : later->pods) {
+    if (!nodes.contains(pod->node) || lookup(facts.pods, pod->name) != pod->node) continue;
+    if (const auto found = kube::stranding_of(*pod, *later, volumes))
+      warn("W-NO-RETURN", found->text, found->fix);
+  }
 }
 
 Result<plan::Plan> plan_roll(Pool pool, const std::vector<std::string>& names,

@@ -32,6 +32,10 @@ NameSet unready_nodes(const Pool& pool);
 /// The pool of the one database that hfdb or htidb has read from files. `objects` may be null.
 Pool pool_of(std::unique_ptr<PoolDatabase> database, const kube::SchedulingState* objects);
 
+/// Applies the rules of a wave that concern Kubernetes and the operator to the temporary drain of
+/// the pool's only database.
+void judge_drain(const Pool& pool, const NameSet& nodes, plan::Plan& drain);
+
 /// Plans the nodes that `names` and the selector leave. Fails if that is none, or if a name is not
 /// known. The caller sets the tool and the options of the plan.
 Result<plan::Plan> plan_roll(Pool pool, const std::vector<std::string>& names,

@@ -92,7 +92,7 @@ struct DatabaseFacts {
   NameSet down{};                             ///< the pods or process groups that do not serve
   std::string lack{};                         ///< why it is not fully replicated; empty if it is
   bool is_in_maintenance = false;             ///< which is a lack, but no failure
-  std::string pause{};          ///< the field that keeps its operator from recreating pods, if any
+  std::string operator_fix{};   ///< what makes its operator recreate pods; empty if it does
   bool knows_siblings = false;  ///< it also judges the pods of its other cluster objects on `nodes`
 
   [[nodiscard]] std::string label() const { return name_space + "/" + resource; }

@@ -37,6 +37,7 @@ class Builder {
       stores();
       members();
       match_to_pods(*from_.current, live_);
+      follow_unready_nodes();
       for (const ComponentRow& row : kComponentTable) {
         if (row.reports_health) pod_health(row.component);
         if ((row.is_member() && has_pd_members()) || (row.is_store() && from_.pd.has_stores))
@@ -55,6 +56,18 @@ class Builder {
  private:
   bool here(const std::string& ns) const {
     return live_.ns.empty() || ns.empty() || ns == live_.ns;
+  }
+
+  /// No kubelet updates the pods of such a node, so they can still claim to be Ready.
+  void follow_unready_nodes() {
+    const auto unready = filtered(live_.nodes, std::not_fn(&Machine::ready), &Machine::name);
+    for (LiveSet& set : all_sets(live_)) {
+      for (LivePod& pod : set.pods) {
+        if (!contains(unready, pod.node)) continue;
+        pod.ready = false;
+        pod.ready_known = true;
+      }
+    }
   }
 
   bool is_specified(Component c, const std::string& statefulset) const {

@@ -14,7 +14,6 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
-#include "operators/cli/budgets.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/cli/settings.hpp"
 #include "tidb/model/live.hpp"
@@ -541,12 +540,13 @@ operators::WavePart plan_wave(Input& input, plan::Plan head, const operators::Na
 }
 
 Result<plan::Plan> plan_drain(const Input& input, const Settings& settings) {
-  if (Status known = check_drained_nodes(input.live, settings); !known) return fail(known.error());
+  const auto pool = pool_of(input, settings);
+  if (!pool) return fail(pool.error());
   const Result<DrainScope> scope = drain_scope(input.live, settings);
   if (!scope) return fail(scope.error());
   plan::Plan plan = drain_head(input, settings);
   DrainPlanner(input, *scope, plan).run();
-  operators::warn_of_budgets(surroundings_of(input.live), scope->nodes, plan);
+  operators::judge_drain(*pool, scope->nodes, plan);
   return plan;
 }
 

@@ -32,7 +32,6 @@ plan::Plan drain_head(const Input& input, const Settings& settings);
 operators::WavePart plan_wave(Input& input, plan::Plan head, const operators::NameSet& nodes);
 
 Result<operators::Pool> pool_of(Input input, const Settings& settings);
-kube::SchedulingState surroundings_of(const Live& live);
 void note_budgets(const Input& input, operators::HealthReport& health);
 
 std::string lost_quorum_text(const Quorum& pd);

@@ -81,7 +81,7 @@ class TidbInPool : public operators::PoolDatabase {
     if (live.stores_known && live.up_stores() == 0) facts_.lack = "no TiKV store is Up";
     // With operator v1, the StatefulSets recreate the pods.
     if (input_.options.profile == Profile::V2 && input_.desired.paused)
-      facts_.pause = "spec.paused";
+      facts_.operator_fix = "set spec.paused to false";
     for (const LiveSet& set : all_sets(live)) {
       for (const LivePod& pod : set.pods) {
         if (!is_serving_pod(pod)) facts_.down.insert(pod.name);
@@ -140,14 +140,10 @@ class TidbInPool : public operators::PoolDatabase {
 
 Result<operators::Pool> pool_of(Input input, const Settings& settings) {
   if (Status known = check_drained_nodes(input.live, settings); !known) return fail(known.error());
-  const kube::SchedulingState objects = surroundings_of(input.live);
-  return operators::pool_of(std::make_unique<TidbInPool>(std::move(input), settings), &objects);
-}
-
-kube::SchedulingState surroundings_of(const Live& live) {
+  const Live& live = input.live;
   kube::SchedulingState objects = live.scheduling ? *live.scheduling : kube::SchedulingState();
   if (live.nodes_known) objects.nodes = live.nodes;
-  return objects;
+  return operators::pool_of(std::make_unique<TidbInPool>(std::move(input), settings), &objects);
 }
 
 void note_budgets(const Input& input, operators::HealthReport& health) {
