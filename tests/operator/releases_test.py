@@ -167,6 +167,25 @@ class NewerOperator(Case):
         self.assertEqual((newer.returncode, newer.stdout, newer.stderr), (0, known.stdout, known.stderr))
 
 
+class SeveralOperators(Case):
+    def test_the_namespace_option_selects_the_operator_and_its_flags(self):
+        def operator(namespace, release, *flags):
+            container = {"name": "manager", "image": f"foundationdb/fdb-kubernetes-operator:{release}", "args": [f"--watch-namespace={namespace}", *flags]}
+            return {"kind": "Deployment", "metadata": {"name": namespace, "namespace": "operators"},
+                    "spec": {"template": {"spec": {"containers": [container], "initContainers": [{"name": "copy", "image": "monitor:7.3.69"}]}}}}
+
+        (cluster,) = FDB.objects()
+        cluster["metadata"].pop("namespace", None)
+        operators = [operator("prod", "v2.33.0", "--allow-host-network=false"), operator("qa", "v2.10.0")]
+        inputs = ("--current", self.write("cluster.yaml", [cluster]), "--kube", self.write("operators.yaml", operators))
+        for words, expected in ((["-n", "prod"], {"operator-forbids"}), (["-n", "qa"], {"operator-detected"}),
+                                (["-n", "dev"], {"operator-inactive", "operator-version"}), ([], {"operator-version"})):
+            with self.subTest(words):
+                plan = harness.plan("hfdb", "plan", *inputs, *words, "--set", "processes.general.podTemplate.spec.hostNetwork=true")
+                codes = {one["code"] for one in plan["blocked"] + plan["warnings"] + plan["assumptions"]}
+                self.assertEqual({code for code in codes if code.startswith("operator-")}, expected)
+
+
 class SchemaFiles(Case):
     def derive(self, path):
         return subprocess.check_output([sys.executable, harness.ROOT / "scripts/support/derive_schema.py", path], text=True)

@@ -163,7 +163,7 @@ class Loader {
     assume_absent(cluster);
     if (!request_.has_peers) note_foreign(cluster, {});
     check_commands();
-    read_operator_process(applied_ ? *applied_ : *object, objects, cluster);
+    read_operator_process(request_, applied_ ? *applied_ : *object, objects, cluster);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     append_all(cluster.assumptions, stored_.assumptions());
     result_.objects = std::move(objects);
@@ -386,8 +386,7 @@ class Loader {
     cluster.name = text_at(object, {"metadata", "name"});
     if (cluster.name.empty())
       errors_.add("F004", "metadata.name", "missing: expected the cluster's name", object.place());
-    own_name_space_ = text_at(object, {"metadata", "namespace"});
-    if (own_name_space_.empty()) own_name_space_ = request_.name_space;
+    own_name_space_ = name_space_of(object, request_);
     if (!own_name_space_.empty()) cluster.name_space = own_name_space_;
     live_ =
         Tree::map({{"metadata", value_at(object, {"metadata"})}, {"spec", *object.find("spec")}});
@@ -779,6 +778,11 @@ class Loader {
 };
 
 }  // namespace
+
+std::string name_space_of(const Tree& object, const LoadRequest& request) {
+  const std::string own = text_at(object, {"metadata", "namespace"});
+  return own.empty() ? request.name_space : own;
+}
 
 tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
   if (!operators::is_saved_input(request.current)) return Loader(request).run();

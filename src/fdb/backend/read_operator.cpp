@@ -53,9 +53,10 @@ struct OperatorPod {
     return text_at(*object, {"metadata", "namespace"});
   }
   /// Why it does not reconcile the cluster; empty if it may.
-  [[nodiscard]] std::string exclusion_of(const doc::Tree& cluster) const {
+  [[nodiscard]] std::string exclusion_of(const doc::Tree& cluster,
+                                         const LoadRequest& request) const {
     const auto scope = operators::read_operator_scope(*container, name_space());
-    const std::string wanted = text_at(cluster, {"metadata", "namespace"});
+    const std::string wanted = name_space_of(cluster, request);
     if (!scope.name_space.empty() && !wanted.empty() && scope.name_space != wanted)
       return "watches only the namespace " + scope.name_space;
     return scope.selects(cluster) ? "" : "watches only clusters with the labels " + scope.selector;
@@ -69,7 +70,8 @@ void prefer_pods(std::vector<OperatorPod>& pods,
 
 /// The likeliest operators of the cluster: those that watch it, and among them those in its
 /// namespace.
-std::vector<OperatorPod> operator_pods(const std::vector<doc::Tree>& objects,
+std::vector<OperatorPod> operator_pods(const LoadRequest& request,
+                                       const std::vector<doc::Tree>& objects,
                                        const doc::Tree& cluster, const std::string& name_space) {
   std::vector<OperatorPod> pods;
   for (const doc::Tree& object : objects) {
@@ -83,7 +85,8 @@ std::vector<OperatorPod> operator_pods(const std::vector<doc::Tree>& objects,
       pods.push_back({&object, &spec, &container});
     }
   }
-  prefer_pods(pods, [&](const OperatorPod& pod) { return pod.exclusion_of(cluster).empty(); });
+  prefer_pods(pods,
+              [&](const OperatorPod& pod) { return pod.exclusion_of(cluster, request).empty(); });
   prefer_pods(pods, [&](const OperatorPod& pod) { return pod.name_space() == name_space; });
   return pods;
 }
@@ -122,7 +125,7 @@ Version running_operator(const LoadRequest& request, const doc::Tree& object,
                          const std::vector<doc::Tree>& objects, Cluster& cluster) {
   if (request.running_operator.is_known()) return request.running_operator;
   std::set<std::string> tags;
-  for (const OperatorPod& pod : operator_pods(objects, object, cluster.name_space))
+  for (const OperatorPod& pod : operator_pods(request, objects, object, cluster.name_space))
     tags.insert(image_tag(*pod.container));
   if (tags.size() == 1) {
     if (const auto version = parse_version(*tags.begin())) {
@@ -173,9 +176,9 @@ OperatorVersions find_operator_versions(const LoadRequest& request, const doc::T
   return {running, planned};
 }
 
-void read_operator_process(const doc::Tree& object, const std::vector<doc::Tree>& objects,
-                           Cluster& cluster) {
-  std::vector<OperatorPod> pods = operator_pods(objects, object, cluster.name_space);
+void read_operator_process(const LoadRequest& request, const doc::Tree& object,
+                           const std::vector<doc::Tree>& objects, Cluster& cluster) {
+  std::vector<OperatorPod> pods = operator_pods(request, objects, object, cluster.name_space);
   // A Deployment replaces its pods, and one that runs does the work of one that is stopped.
   prefer_pods(pods, &OperatorPod::is_deployment);
   prefer_pods(pods, std::not_fn(&OperatorPod::is_stopped));
@@ -188,7 +191,7 @@ void read_operator_process(const doc::Tree& object, const std::vector<doc::Tree>
                      "or recreates its pods.",
                      text_at(*pods.front().object, {"metadata", "name"}), reason)});
   };
-  if (const std::string reason = pods.front().exclusion_of(object); !reason.empty())
+  if (const std::string reason = pods.front().exclusion_of(object, request); !reason.empty())
     return doubt_activity(reason);
   if (std::ranges::all_of(pods, &OperatorPod::is_failing)) doubt_activity("is not ready");
   const OperatorProcess first = process_of(pods.front());

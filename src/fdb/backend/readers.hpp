@@ -49,14 +49,17 @@ struct OperatorVersions {
   Version planned;
 };
 
+/// The namespace of the FoundationDBCluster. Empty if neither it nor --namespace names one.
+std::string name_space_of(const doc::Tree& object, const LoadRequest& request);
+
 /// `object` is the FoundationDBCluster. Adds to `cluster` what is assumed or not modelled.
 OperatorVersions find_operator_versions(const LoadRequest& request, const doc::Tree& object,
                                         const std::vector<doc::Tree>& objects, Cluster& cluster);
 
 /// Sets Cluster::operator_process from the operator's Deployment, or else from its pods.
 /// `object` has the metadata of the FoundationDBCluster after the edit.
-void read_operator_process(const doc::Tree& object, const std::vector<doc::Tree>& objects,
-                           Cluster& cluster);
+void read_operator_process(const LoadRequest& request, const doc::Tree& object,
+                           const std::vector<doc::Tree>& objects, Cluster& cluster);
 
 // Parts of read_spec, each for one mapping of the spec. A mapping that is absent leaves the
 // defaults.
