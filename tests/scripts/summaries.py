@@ -221,6 +221,15 @@ class Status(WithScratch):
                 self.assertIn("from v8.5.5 to v8.5.6 (tikv, tidb)", progress(report)["change"])
                 self.assertIn("ledger-tikv: 3 pods left", progress(report)["now"])
 
+    def test_a_store_that_rejects_writes_is_unhealthy(self):
+        stores, _ = json.JSONDecoder().raw_decode((LEDGER / "pd.json").read_text())
+        path = self.scratch / "stores.json"
+        for capacity, available, status in (("500GiB", "0B", 3), ("500GiB", "24GiB", 3), ("500GiB", "26GiB", 0), ("0B", "0B", 0)):
+            stores["stores"][0]["status"].update(capacity=capacity, available=available)
+            path.write_text(json.dumps(stores))
+            report = harness.plan("htidb", "status", "--current", LEDGER, "--pd", path, *NOW, "--fail-on=danger", status=status)
+            self.assertEqual(status == 3, any(finding["code"] == "store-unhealthy" for finding in report["findings"]))
+
     def test_halfway_through_a_store_removal(self):
         harness.run("htidb", "plan", "--current", LEDGER, "--set", "tikv.replicas=5", "--write-state", self.scratch, "--stop-after", 0)
         path = self.scratch / "pd-store.json"

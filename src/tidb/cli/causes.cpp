@@ -115,6 +115,12 @@ std::string unready_cause(const Input& input, const LiveSet& set, const LivePod&
                             : membership_cause(input, set, pod);
 }
 
+/// TiKV reserves at least 5 % of its disk, unless storage.reserve-space is 0.
+bool is_within_reserve(const Store& store) {
+  return !store.tiflash && store.state == StoreState::Up && store.available_bytes &&
+         *store.available_bytes < store.capacity_bytes.value_or(0) / 20;
+}
+
 void add_store_causes(const Input& input, std::vector<Remark>& causes) {
   const Live& live = input.live;
   for (const Store& store : live.stores) {
@@ -308,6 +314,11 @@ class Finder {
     for (const Store& store : input_.live.stores) {
       if (has_failed(store.state))
         say("store-unhealthy", "store {} ({}) is {}", store.id, store.pod, name_of(store.state));
+      if (is_within_reserve(store))
+        say("store-unhealthy",
+            "store {} ({}) has less than 5 % of its disk free. By default, TiKV then rejects "
+            "writes",
+            store.id, store.pod);
     }
     for (const Member& member : input_.live.members) {
       if (!member.healthy) say("member-unhealthy", "PD member {} is unhealthy", member.name);
