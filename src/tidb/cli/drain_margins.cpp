@@ -100,7 +100,7 @@ class DrainMargins {
     if (pd.holds()) return tolerated_.push_back(spare_text(pd, "PD member"));
     block("U-PD-QUORUM", lost_quorum_text(pd),
           unstarted_members(live_).empty()
-              ? "first repair the unhealthy members, add members, or move one PD pod at a time"
+              ? "move one PD pod at a time, add members, or first repair any unhealthy members"
               : "first start the member that never started, or remove it with pd-ctl member delete "
                 "id");
   }
@@ -121,8 +121,8 @@ class DrainMargins {
     block("U-REGION-MAJORITY", lost_majority_text(regions),
           regions.down.size() == 1 ? "first give these Regions at least 3 voters"
           : zones_.empty()
-              ? "first repair the failed stores, add stores, or move one TiKV pod at a time"
-              : "first repair the failed stores and spread the replicas over three zones with PD's "
+              ? "move one TiKV pod at a time, add stores, or first repair any failed stores"
+              : "first repair any failed stores and spread the replicas over three zones with PD's "
                 "location-labels, or drain one node at a time");
   }
 
