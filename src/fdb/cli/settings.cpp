@@ -133,7 +133,7 @@ cli::OptionTable subcommand_rows(Settings& s) {
   };
   return {
       {"domains", "spread", cli::common(kSubcommandHeading), InPlan::No, cli::field::integer(s.domains, "N", {0, kMany}),
-       "the number of fault domains"},
+       "the number of fault domains per class"},
       {"write-status", "groups", kSubcommandHeading, InPlan::No, cli::field::text(s.write_status, "FILE", "file"),
        "write the FoundationDBCluster with a status that lists these process groups"},
       {"write-state", "plan (hplan)", kSubcommandHeading, InPlan::No, cli::field::text(s.write_state, "DIR", "file"),
