@@ -37,6 +37,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
             words = body.decode().split()
             namespace = next(word for word in words if word.startswith("--namespace=")).partition("=")[2]
             _exec, pod, _program, *query = (word for word in words if not word.startswith("-"))
+            if " ".join(query) not in PD_CTL:
+                return 404, "the stand-in for PD lacks this query"
             site = self.server.sites[namespace]
             with site.changed:
                 return site.database_of(split_pod_name(pod)[0]).ask_pd("GET", f"v1/{PD_CTL[' '.join(query)]}")
