@@ -58,6 +58,9 @@ class Site:
         if kind == "Pod" and item["metadata"]["labels"]["app.kubernetes.io/component"] == "discovery":
             return self.run_discovery(change, item)
         with self.changed:
+            if kind == "Pod":
+                # Each kind has its own watch, so a pod can arrive before the TidbCluster that says which PD it joins.
+                self.changed.wait_for(lambda: split_pod_name(name)[0] in self.joined)
             before = self.objects[kind].pop(name, None)
             if change != "DELETED":
                 self.objects[kind][name] = item

@@ -47,9 +47,13 @@ class Trial:
         self.deployer.render(self.history.manifests())
         self.deploy()
         self.site.wait(lambda: self.site.objects["TidbCluster"].keys() == self.history.clusters.keys())
+        count = sum(block["replicas"] for one in self.history.manifests() for block in one["spec"].values() if "replicas" in str(block))
+        # A TidbCluster without PD backs off while PD starts, so the operator can look idle before it has created all pods.
+        while len(self.site.objects["Pod"]) < count:
+            self.site.wait(lambda: self.site.work)
+            self.site.advance()
         while self.site.has_work():
             self.site.advance()
-        count = sum(block["replicas"] for one in self.history.manifests() for block in one["spec"].values() if "replicas" in str(block))
         assert len(self.site.objects["Pod"]) == count, f"{self.site.namespace}: the operator created {sorted(self.site.objects['Pod'])}"
 
     def clean_up_after(self, cluster):
