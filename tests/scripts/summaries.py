@@ -230,6 +230,17 @@ class Status(WithScratch):
             report = harness.plan("htidb", "status", "--current", LEDGER, "--pd", path, *NOW, "--fail-on=danger", status=status)
             self.assertEqual(status == 3, any(finding["code"] == "store-unhealthy" for finding in report["findings"]))
 
+    def test_a_problem_that_the_plan_reports_needs_attention(self):
+        stores, _ = json.JSONDecoder().raw_decode((LEDGER / "pd.json").read_text())
+        for store in stores["stores"]:
+            store["status"].update(capacity="2000GiB", available="1750GiB")
+        inputs = ("--current", LEDGER, "--pd", self.scratch / "stores.json", *NOW)
+        for state, verdict in (("Up", "unchecked"), ("Offline", "caution")):
+            stores["stores"][5]["store"]["state_name"] = state
+            (self.scratch / "stores.json").write_text(json.dumps(stores))
+            self.assertEqual(verdict, harness.plan("htidb", "status", *inputs)["summary"]["verdict"])
+        self.assertRegex(harness.run("htidb", "status", *inputs, "--quiet-if-nothing").stdout, "problem .*Offline.*ledger-tikv-5")
+
     def test_halfway_through_a_store_removal(self):
         harness.run("htidb", "plan", "--current", LEDGER, "--set", "tikv.replicas=5", "--write-state", self.scratch, "--stop-after", 0)
         path = self.scratch / "pd-store.json"

@@ -249,16 +249,26 @@ std::string status_text(const Input& input, const Outcome& outcome, const plan::
   // The progress says the same as these findings.
   constexpr auto kOfChange = std::to_array<std::string_view>(
       {"template-differs", "replicas-differ", "set-not-running", "status-outdated"});
+  const auto is_progress = [&](const Finding& finding) {
+    return !rest.steps.empty() && contains(kOfChange, finding.code);
+  };
+  const auto is_problem = [&](const Finding& finding) {
+    return finding.severity != ballast::Severity::Note && !is_progress(finding);
+  };
   add_outlook(rest, document);
+  // Only the plan knows which leftovers the operator never clears. Its summary of the problems
+  // would repeat the other findings.
+  if (const auto* ailments = find_by(rest.warnings, "W-UNHEALTHY", &plan::Warning::code);
+      ailments != nullptr && std::ranges::none_of(document.findings, is_problem))
+    document.findings.push_back({ballast::Severity::Warning, ailments->code, ailments->text});
   std::string lines;
   report::Health health = report::Health::Healthy;
   for (const Finding& finding : document.findings) {
-    if (!rest.steps.empty() && contains(kOfChange, finding.code)) continue;
+    if (is_progress(finding)) continue;
     health = std::max(health, report::health_of(finding));
     if (finding.code == "N-STATE")
       lines.insert(0, operators::status_line("state", finding.text + "."));
-    if (finding.severity != ballast::Severity::Note)
-      lines += operators::status_line("problem", finding.text);
+    if (is_problem(finding)) lines += operators::status_line("problem", finding.text);
   }
   const std::string tables = has_tables ? tables_text(document) : "";
   operators::Activity activity = activity_of(input);
