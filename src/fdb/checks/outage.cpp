@@ -168,15 +168,13 @@ class OutagePlanner {
       plan_.weakest.push_back({step, "availability", "a recovery", "a pause of a few seconds", {}});
     if (margin < 0) return warn("outage", "The database is not available: " + down.loss() + ".");
     plan_.after = ValueMap{{"tolerance", tolerance_of(down.recovered())}};
+    const std::string result =
+        fmt::format("the database stays available, and then tolerates {}",
+                    margin == 0 ? "no further zone failure"
+                                : counted(std::int64_t{margin}, "more zone failure"));
     if (!snapshot_.given.pods)
-      note("outage-by-status",
-           "If the pods are as healthy as the status says, the database stays available.");
-    plan_.notes.insert(
-        plan_.notes.begin(),
-        {"outage-margin",
-         fmt::format("the database stays available, and then tolerates {}",
-                     margin == 0 ? "no further zone failure"
-                                 : counted(std::int64_t{margin}, "more zone failure"))});
+      note("outage-by-status", "If the pods are as healthy as the status says, " + result + ".");
+    plan_.notes.insert(plan_.notes.begin(), {"outage-margin", result});
   }
 
   [[nodiscard]] std::vector<plan::Subject> group_subjects(

@@ -150,9 +150,12 @@ Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Strea
         .set("verdict", report::verdict_word(report::review_of(planned.plan).level));
     streams.out(report::document_to_json(document));
   } else {
-    const std::string verdict = report::verdict_of(planned.plan).assessment;
-    streams.out(fitted(spread_proposal() + "\n\n" + spread_to_text(spread, loaded.snapshot) +
-                       operator_text(simulation) + (verdict.empty() ? "" : verdict + "\n")));
+    const report::Verdict verdict = report::verdict_of(planned.plan);
+    std::string text = spread_proposal() + "\n\n" + spread_to_text(spread, loaded.snapshot) +
+                       operator_text(simulation);
+    for (const std::string& detail : verdict.details) text += detail + "\n";
+    if (!verdict.assessment.empty()) text += verdict.assessment + "\n";
+    streams.out(fitted(text));
   }
   if (is_blocked) return cli::kBlocked;
   return settings.detailed_exit_code && !simulation.steps.empty() ? cli::kHasChanges : cli::kDone;

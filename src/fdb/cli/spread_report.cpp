@@ -302,11 +302,11 @@ class ClassBlock {
 };
 
 std::string header(const Spread& spread, const Cluster& cluster) {
-  std::string text =
-      fmt::format("Spread of {}/{} over {} fault domains, anti-affinity {}, scope {}, at {}\n",
-                  cluster.name_space, cluster.name, spread.options.domains,
-                  spread.options.is_required ? "required" : "preferred",
-                  spread.options.by_class ? "class" : "cluster", kube::format_time(cluster.now));
+  std::string text = fmt::format(
+      "Spread of {}/{} over {} fault domains per class, anti-affinity {}, scope {}, at {}\n",
+      cluster.name_space, cluster.name, spread.options.domains,
+      spread.options.is_required ? "required" : "preferred",
+      spread.options.by_class ? "class" : "cluster", kube::format_time(cluster.now));
   const std::int64_t replacements = spread.replacements();
   if (replacements == 0) return text + "nothing to replace\n";
   const auto bytes = spread.bytes();
