@@ -11,7 +11,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGE = ROOT / "man/ballast-codes.7"
 SECTIONS = {"GANETI": "ganeti", "HPLAN": "hplan", "KUBERNETES": "kubernetes", "FOUNDATIONDB": "fdb", "TIDB": "tidb"}
 EFFECTS = {
-    "": "", "routine": "", "outage": "", "qualifies": "",
+    "": "", "routine": "", "outage": "", "qualifies": "", "unmet": "",
     "confirms": "Passes the check", "fails": "Fails the check", "existing": "An existing problem for the check",
     "fails-if-danger": "As a danger, it fails the check", "worsens": "Worsens an existing problem for the check", "cures": "The plan cures",
     "unchecked": "Not checked:", "assumes": "Not checked:", "denied": "Not checked:",

@@ -162,7 +162,7 @@ int write_output(std::string_view text, const PlanOutput& output, std::string_vi
 int status_of(const plan::Plan& plan, const PlanOutput& output) {
   if (fails(plan, output.fail_on)) return kBlocked;
   if (!output.detailed_exit_code) return kDone;
-  if (plan.result == plan::Outcome::Blocked) return kBlocked;
+  if (report::review_of(plan).level == report::Level::Blocked) return kBlocked;
   return plan.steps.empty() && plan::unplanned_names(plan).empty() ? kDone : kHasChanges;
 }
 

@@ -20,7 +20,6 @@
 #include "ballast/report/words.hpp"
 #include "kubectl/acceptance.hpp"
 #include "kubectl/comparison.hpp"
-#include "operators/cli/budgets.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "operators/cli/planner.hpp"
 #include "report/checks.hpp"
@@ -280,24 +279,12 @@ Row plan_row(const Options& options, const Capture& capture, plan::Plan plan,
   return row;
 }
 
-Row analysis_row(const Options& options, const Capture& capture, const report::Document& document) {
-  Row row{capture.index.name_space, capture.label()};
-  row.needs_attention = false;
-  std::map<report::Health, Words> texts;
-  for (const Finding& finding : document.findings) {
-    const report::Health health = report::health_of(finding);
-    texts[health].push_back(finding.text);
-    row.needs_attention = row.needs_attention || report::needs_attention(finding);
-  }
-  texts[report::Health::Healthy] = {"No problems were found."};
-  const auto& [health, worst] = *texts.rbegin();
-  row.rank = rank_named(report::health_word(health));
-  row.summary =
-      (health == report::Health::Unchecked ? "Assumed or not checked: " : "") + listed(worst, 2);
-  for (const Finding& finding : document.findings) {
-    if (finding.code == operators::kBlockingBudget || finding.code == operators::kLooseBudget)
-      row.summary += fmt::format("{} {}.", row.summary.ends_with('.') ? "" : ".", finding.text);
-  }
+Row analysis_row(const Options& options, const Capture& capture,
+                 const operators::HealthResult& health) {
+  const report::Document& document = health.document;
+  Row row{capture.index.name_space, capture.label(),
+          rank_named(report::health_word(health.verdict.health())), health.summary};
+  row.needs_attention = health.verdict.needs_attention();
   if (const auto* progress = find_by(document.tables, "progress", &report::DataTable::name)) {
     for (const char* part : {"change", "done", "now"}) {
       const auto* cells = find_where(
@@ -312,10 +299,9 @@ Row analysis_row(const Options& options, const Capture& capture, const report::D
   return row;
 }
 
-bool may_lack_nodes(const Capture& capture, const Row& row) {
+bool may_lack_nodes(const Row& row) {
   if (row.rank == Rank::Error) return true;
-  // Of the two health reports, only that of hfdb simulates the operator.
-  if (!row.plan) return capture.kind->owner == Operator::Fdb && row.rank == Rank::Unhealthy;
+  if (!row.plan) return row.rank == Rank::Unhealthy;
   const auto is_doubt = [](const plan::CodedText& one) { return one.code == "A-SCHEDULER-CHOICE"; };
   return std::ranges::any_of(row.plan->assumptions, is_doubt) ||
          contains(row.plan->warnings, "zones-unchecked", &plan::Warning::code) ||

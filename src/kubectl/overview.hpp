@@ -72,10 +72,11 @@ Row no_database_row(const Options& options);
 
 Row plan_row(const Options& options, const Capture& capture, plan::Plan plan,
              const operators::Results& results);
-Row analysis_row(const Options& options, const Capture& capture, const report::Document& document);
+Row analysis_row(const Options& options, const Capture& capture,
+                 const operators::HealthResult& health);
 
 /// Whether a result that was made on a sample of the nodes could be better on all of them.
-bool may_lack_nodes(const Capture& capture, const Row& row);
+bool may_lack_nodes(const Row& row);
 
 /// The assumption that the overview states once for all plans.
 inline constexpr const char* kPremise = "A-HEALTHY";

@@ -404,8 +404,7 @@ class PluginRun {
         captures_.size() > 1 && options_.zones.empty() && surroundings_.can_sample(capture);
     Row row = planned_row(capture,
                           is_sampled ? Surroundings::Extent::Sample : Surroundings::Extent::Merged);
-    if (is_sampled && may_lack_nodes(capture, row))
-      row = planned_row(capture, Surroundings::Extent::Merged);
+    if (is_sampled && may_lack_nodes(row)) row = planned_row(capture, Surroundings::Extent::Merged);
     if (row.plan && !row.plan->blocked.empty() && !options_.accepted.empty())
       look_past_block(capture, *row.plan);
     capture.files.clear();

@@ -291,6 +291,37 @@ Review review_of(const plan::Plan& plan) {
   return review;
 }
 
+bool stops_early(const plan::Plan& plan) {
+  return std::ranges::any_of(plan.blocked, [](const auto& one) { return one.gate != kGoalGate; });
+}
+
+bool is_optional(const Judged& check) {
+  return check.result == CheckResult::NotChecked &&
+         severity_in_table(check.cause) == plan::Severity::Note;
+}
+
+bool needs_attention(const plan::Plan& plan, const Review& review) {
+  const auto is_finding = [](const Judged& check) {
+    return check_level(check) > Level::NoDanger && !is_optional(check);
+  };
+  // With one of these, "nothing to do" is not what the edit was meant to do.
+  const auto is_unmet = [](const plan::Warning& one) {
+    return has_effect(one.code, Effect::Unmet) || has_effect(one.code, Effect::FailsIfDanger);
+  };
+  // Without steps, no check needs the status of the database, but its absence can hide work.
+  const auto hides_work = [](const plan::CodedText& one) {
+    const CodeRow* row = code_row(one.code);
+    return row != nullptr && row->effect == Effect::Denied && row->checks == "database" &&
+           row->severity != plan::Severity::Note;
+  };
+  return plan.result != plan::Outcome::NoChange || !plan.steps.empty() ||
+         std::ranges::any_of(review.checks, is_finding) ||
+         std::ranges::any_of(plan.warnings, is_unmet) ||
+         std::ranges::any_of(plan.assumptions, hides_work) ||
+         (plan.differences &&
+          contains(*plan.differences, plan::Coverage::Reported, &plan::Difference::coverage));
+}
+
 std::vector<Check> checks_of(const plan::Plan& plan) {
   const Review review = review_of(plan);
   return {review.checks.begin(), review.checks.end()};

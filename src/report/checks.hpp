@@ -49,6 +49,16 @@ struct Review {
 
 Review review_of(const plan::Plan& plan);
 
+/// The gate of a block that stops no step: all steps can run, but they do not reach the goal.
+inline constexpr std::string_view kGoalGate = "goal";
+/// Whether any other block stops the plan.
+bool stops_early(const plan::Plan& plan);
+
+/// Whether the check was not made for lack of something that a read-only account may never have.
+bool is_optional(const Judged& check);
+/// Whether cron sends a mail for the plan: it has work to do, a finding, or a doubt.
+bool needs_attention(const plan::Plan& plan, const Review& review);
+
 /// Appends the inputs that are not asked for yet. "all pods in --kube" also asks for "--kube".
 void merge_inputs(std::vector<std::string_view>& inputs, std::span<const std::string_view> more);
 

@@ -9,6 +9,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
+#include "report/checks.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::report {
@@ -79,13 +80,13 @@ std::optional<Remark> undo_remark(const plan::Plan& plan, const Review& review,
   if (is_temporary_drain(plan))
     return Remark{"Can be undone", "nothing is replaced if the nodes come back in time."};
   if (is_complete)
-    return Remark{"Can be undone", plan.blocked.empty()
-                                       ? "no step is irreversible."
-                                       : "nothing irreversible happens before the block."};
+    return Remark{"Can be undone", stops_early(plan)
+                                       ? "nothing irreversible happens before the block."
+                                       : "no step is irreversible."};
   if (!has_danger(plan, review)) return std::nullopt;
   return Remark{"If reverted",
-                plan.blocked.empty() ? "no step is irreversible, but the harm may remain."
-                                     : "the harm may remain.",
+                stops_early(plan) ? "the harm may remain."
+                                  : "no step is irreversible, but the harm may remain.",
                 {},
                 Safety::Caution};
 }
@@ -130,7 +131,7 @@ std::string capacity_text(const plan::Totals& totals) {
 std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review) {
   Consequences found = known_consequences(plan, review);
   const bool has_effects =
-      !table_of(plan.system).consequences.empty() && !(plan.steps.empty() && plan.blocked.empty());
+      !table_of(plan.system).consequences.empty() && (!plan.steps.empty() || stops_early(plan));
   const bool is_complete = has_effects && is_understood(plan, review);
   const bool is_harmful = has_effects && has_danger(plan, review);
   // Only the database's own status shows whether a pod that stops has a role that clients need.
@@ -148,9 +149,9 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
   } else if (is_harmful) {
     remarks.push_back({"Clients", "an outage cannot be ruled out.", {}, Safety::Caution});
   } else if (is_complete && knows_roles && std::ranges::none_of(review.checks, has_failed)) {
-    remarks.push_back({"Clients", plan.blocked.empty()
-                                      ? "no interruption is expected."
-                                      : "no interruption is expected before the block."});
+    remarks.push_back({"Clients", stops_early(plan)
+                                      ? "no interruption is expected before the block."
+                                      : "no interruption is expected."});
   }
   if (std::string text = capacity_text(plan.totals); !text.empty())
     remarks.push_back({"Extra capacity", std::move(text)});

@@ -12,6 +12,7 @@
 #include <numeric>
 #include <string_view>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/json_writer.hpp"
 #include "ballast/core/terminal_text.hpp"
@@ -287,9 +288,9 @@ std::string document_to_json(const Document& document) {
   value.set("tool", document.tool).set("tool_version", kVersion).set("options", document.options);
   if (!document.fingerprint.empty()) value.set("fingerprint", document.fingerprint);
   value.set("summary", document.summary);
-  Value findings = Value::list();
-  for (const Finding& finding : document.findings) findings.push(finding_value(finding));
-  value.set("findings", std::move(findings));
+  value.set("findings", value_list(document.findings, finding_value));
+  if (!document.assumptions.empty())
+    value.set("assumptions", value_list(document.assumptions, finding_value));
   Value tables = Value::map();
   for (const DataTable& table : document.tables) tables.set(table.name, rows_of(table));
   value.set("tables", std::move(tables));

@@ -17,6 +17,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
+#include "report/checks.hpp"
 #include "report/pool.hpp"
 #include "report/system_table.hpp"
 
@@ -327,8 +328,11 @@ class ScriptPrinter {
     // If a resumed plan has steps, the first one waits for the copies of the finished steps.
     const auto* unseen = find_by(plan_.warnings, "SYNC_UNKNOWN", &plan::Warning::code);
     if (unseen != nullptr && plan_.steps.empty()) notice = unseen->text;
+    // Earlier releases stored some blocks only as warnings.
+    const bool is_blocked = review_of(plan_).level == Level::Blocked;
+    if (is_blocked && plan_.blocked.empty()) notice = verdict_of(plan_).assessment;
     if (!notice.empty()) line(fmt::format("echo {} >&2", quoted_line(notice)));
-    if (!plan_.blocked.empty() || !notice.empty()) return line("exit 3");
+    if (is_blocked || !notice.empty()) return line("exit 3");
     if (is_roll() && !plan_.steps.empty()) return line("echo 'all waves are done'");
     line(plan_.steps.empty() ? "echo 'nothing to do'" : "echo \"all $steps steps are done\"");
   }

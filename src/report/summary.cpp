@@ -48,7 +48,7 @@ std::string with_code(const plan::Plan& plan, const std::string& text, const std
 std::vector<plan::Difference> pod_count_changes(const plan::Plan& plan) {
   std::vector<plan::Difference> changes;
   const auto* before = plan.before.get<ValueMap>();
-  if (plan.differences || before == nullptr || !plan.blocked.empty()) return changes;
+  if (plan.differences || before == nullptr || stops_early(plan)) return changes;
   const std::string_view key = table_of(plan.system).count_key;
   for (const auto& [set, values] : *before) {
     const Value* after = plan.after.find(set);
@@ -63,12 +63,18 @@ std::vector<plan::Difference> pod_count_changes(const plan::Plan& plan) {
 /// Whether the summary says the same in its headline, as a cause, or in its list of the instances
 /// that are shut down.
 bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
-  const bool follows_from_block = warning.code == "left-unhealthy" && !plan.blocked.empty();
+  const bool follows_from_block = warning.code == "left-unhealthy" && stops_early(plan);
   const bool repeats_block = std::ranges::any_of(plan.blocked, [&](const plan::Blocked& blocked) {
-    return blocked.code == warning.code && blocked.text == warning.text;
+    return (blocked.code == warning.code || !warning.rule.empty()) && !blocked.text.empty() &&
+           warning.text.starts_with(blocked.text);
   });
-  return follows_from_block || warning.code == "STOPPED" || warning.code == "W-UNHEALTHY" ||
-         repeats_block;
+  // If steps make a condition of the cluster matter, a second warning repeats it and says so.
+  const bool has_twin =
+      !warning.rule.empty() && std::ranges::any_of(plan.warnings, [&](const auto& one) {
+        return &one < &warning && one.rule == warning.rule && one.subject == warning.subject &&
+               one.code != warning.code && one.text.starts_with(warning.text);
+      });
+  return follows_from_block || warning.code == "STOPPED" || repeats_block || has_twin;
 }
 
 /// Whether other facts of the plan say what this code says. The plans of earlier releases lack

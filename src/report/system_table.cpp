@@ -30,7 +30,7 @@ constexpr std::string_view kEvidenceRows =
 /// In the order of Effect.
 constexpr auto kEffectWords = std::to_array<std::string_view>(
     {"", "routine", "fails", "existing", "unchecked", "assumes", "denied", "confirms", "worsens",
-     "cures", "doubts", "lacks", "premise", "fails-if-danger", "outage", "qualifies"});
+     "cures", "doubts", "lacks", "premise", "fails-if-danger", "outage", "qualifies", "unmet"});
 
 /// In the order of plan::System.
 const std::array<SystemTable, 5>& system_tables() {
@@ -120,6 +120,12 @@ bool is_routine(std::string_view code) {
 bool has_effect(std::string_view code, Effect effect) {
   const CodeRow* row = code_row(code);
   return row != nullptr && row->effect == effect;
+}
+
+bool fails_completion(std::string_view code) {
+  const CodeRow* row = code_row(code);
+  return row != nullptr && (row->effect == Effect::Fails || row->effect == Effect::Existing) &&
+         contains(split(row->checks, ' '), kCompletion);
 }
 
 // The checks and actions that all operators share.

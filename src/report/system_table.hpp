@@ -104,8 +104,15 @@ enum class Effect : std::uint8_t {
   Premise,
   FailsIfDanger,
   Outage,
-  Qualifies
+  Qualifies,
+  Unmet
 };
+
+/// Whether a code with this effect says that something was not checked.
+inline bool leaves_open(Effect effect) {
+  return effect == Effect::Unchecked || effect == Effect::Assumes || effect == Effect::Denied ||
+         effect == Effect::Lacks;
+}
 
 struct CodeRow {
   Effect effect = Effect::None;
@@ -125,6 +132,8 @@ bool affects(const CodeRow& row, plan::System system, std::string_view check);
 /// Whether a summary leaves this code out.
 bool is_routine(std::string_view code);
 bool has_effect(std::string_view code, Effect effect);
+/// Whether a warning with this code says that the change never finishes.
+bool fails_completion(std::string_view code);
 
 // Collects the results of one check.
 

@@ -80,9 +80,7 @@ std::string unchecked_sentence(const Clauses& found) {
 }
 
 /// A user can run only a part of a Ganeti plan or of a roll, but cannot stop an operator there.
-bool is_stuck(const plan::Plan& plan) {
-  return !is_run_by_user(plan.system) && !plan.blocked.empty();
-}
+bool is_stuck(const plan::Plan& plan) { return !is_run_by_user(plan.system) && stops_early(plan); }
 
 std::string_view kind_of_block(const plan::Plan& plan) {
   if (is_stuck(plan)) return is_unsafe_block(plan.blocked.front()) ? " as unsafe" : "";
@@ -93,7 +91,7 @@ std::string advice_on_block(const plan::Plan& plan) {
   const auto is_minor = [](const plan::Step& step) {
     return step.action == "wait" || is_bookkeeping(step.action);
   };
-  return std::ranges::all_of(plan.steps, is_minor)
+  return std::ranges::all_of(plan.steps, is_minor) || plan.blocked.front().step == 1
              ? "Do not go ahead until that is resolved."
              : "Do not go ahead: the operator would leave the change half done.";
 }
@@ -274,34 +272,6 @@ std::string_view health_word(Health health) {
       .at(static_cast<std::size_t>(health));
 }
 
-Health health_of(const Finding& finding) {
-  constexpr auto kFailures =
-      std::to_array<std::string_view>({"unhealthy", "store-unhealthy", "member-unhealthy",
-                                       "pod-not-ready", "no-pd-quorum", "no-region-majority"});
-  if (finding.severity == Severity::Error || contains(kFailures, finding.code))
-    return Health::Unhealthy;
-  if (finding.severity == Severity::Warning) return Health::Caution;
-  // The other checks are about a change, and say nothing about the running cluster.
-  constexpr auto kHealthChecks = std::to_array<std::string_view>(
-      {"fault-tolerance", "quorum", "replicas", "service", "input"});
-  const CodeRow* row = code_row(finding.code);
-  const bool is_open =
-      row != nullptr &&
-      (row->effect == Effect::Unchecked || row->effect == Effect::Assumes ||
-       row->effect == Effect::Denied || row->effect == Effect::Lacks) &&
-      std::ranges::any_of(kHealthChecks, [&](std::string_view check) {
-        return affects(*row, plan::System::Fdb, check) || affects(*row, plan::System::Tidb, check);
-      });
-  return is_open ? Health::Unchecked : Health::Healthy;
-}
-
-bool needs_attention(const Finding& finding) {
-  // The operator's status stands in for these inputs, which a read-only account may never have.
-  constexpr auto kOptional = std::to_array<std::string_view>(
-      {"A-NO-DATABASE-STATUS", "A-PODS", "database-assumed", "pods-assumed"});
-  return health_of(finding) != Health::Healthy && !contains(kOptional, finding.code);
-}
-
 namespace {
 
 std::vector<std::string> work_counts(const plan::Plan& plan) {
@@ -318,7 +288,7 @@ std::vector<std::string> work_counts(const plan::Plan& plan) {
                         counted(phases_of(plan).size(), phase_word(plan.system)))};
   }
   // hfdb counts a process group as replaced once it is marked, which a block may prevent.
-  if (totals.replaced && !plan.blocked.empty())
+  if (totals.replaced && stops_early(plan))
     return {counted(plan.steps.size(), "operator action") + " before the block"};
   // A replacement counts as added and as removed too.
   const std::int64_t replaced = std::max<std::int64_t>(0, totals.replaced.value_or(0));

@@ -21,12 +21,6 @@ enum class Health : std::uint8_t { Healthy, Unchecked, Caution, Unhealthy };
 
 std::string_view health_word(Health health);
 
-/// The verdict of a report that has only this finding.
-Health health_of(const Finding& finding);
-
-/// Whether cron should send a mail for this finding.
-bool needs_attention(const Finding& finding);
-
 /// Whether the total time of a Ganeti plan is an estimate of all its work, and not a lower bound.
 bool is_estimated_in_full(const plan::Plan& plan);
 

@@ -265,7 +265,7 @@ class Run {
     if (command == "check")
       return print_check(plan, report::check_against(plan, *today), plan::rest_of(plan, *today));
     plan::Plan printed = is_way_back ? std::move(*today) : plan::rest_of(plan, std::move(*today));
-    const bool is_blocked = printed.result == plan::Outcome::Blocked;
+    const bool is_blocked = report::review_of(printed).level == report::Level::Blocked;
     const int status = cli::print_plan(std::move(printed), wishes_.output, "hplan", streams_);
     return is_blocked && status != cli::kFailed ? cli::kBlocked : status;
   }

@@ -28,6 +28,7 @@ struct Document {
   Value summary = Value::map();  ///< headline figures by name
   std::vector<Finding> findings;
   std::vector<DataTable> tables;
+  std::vector<Finding> assumptions{};  ///< what was not checked, and changes no verdict
 };
 
 /// The document as JSON, indented by two blanks, with a final newline; keys in the order above,

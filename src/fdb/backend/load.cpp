@@ -163,7 +163,8 @@ class Loader {
     assume_absent(cluster);
     if (!request_.has_peers) note_foreign(cluster, {});
     check_commands();
-    read_operator_process(request_, applied_ ? *applied_ : *object, objects, cluster);
+    read_operator_process(request_, applied_ ? *applied_ : *object, objects, was_looked_up_,
+                          cluster);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     append_all(cluster.assumptions, stored_.assumptions());
     result_.objects = std::move(objects);

@@ -16,6 +16,7 @@
 #include "core/notations.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/spec.hpp"
+#include "operators/input/object_health.hpp"
 #include "operators/input/operator_scope.hpp"
 
 namespace ballast::fdb {
@@ -28,67 +29,10 @@ std::string image_tag(const doc::Tree& container) {
   return std::string(tag.substr(tag.starts_with('v') ? 1 : 0));
 }
 
-struct OperatorPod {
-  const doc::Tree* object;
-  const doc::Tree* spec;
-  const doc::Tree* container;
+using operators::OperatorPod;
 
-  [[nodiscard]] bool is_deployment() const { return text_at(*object, {"kind"}) == "Deployment"; }
-  [[nodiscard]] bool is_stopped() const {
-    return value_at(*object, {"spec", "replicas"}).as_int() == 0;
-  }
-  [[nodiscard]] bool is_failing() const {
-    return !is_stopped() &&
-           std::ranges::any_of(kube::read_conditions(object->at({"status", "conditions"})),
-                               [](const kube::Condition& one) {
-                                 return !one.holds &&
-                                        (one.type == "Available" || one.type == "Ready");
-                               });
-  }
-  [[nodiscard]] const doc::Tree* variable(std::string_view name) const {
-    return find_where(items_of(container->find("env")),
-                      [&](const doc::Tree& entry) { return text_at(entry, {"name"}) == name; });
-  }
-  [[nodiscard]] std::string name_space() const {
-    return text_at(*object, {"metadata", "namespace"});
-  }
-  /// Why it does not reconcile the cluster; empty if it may.
-  [[nodiscard]] std::string exclusion_of(const doc::Tree& cluster,
-                                         const LoadRequest& request) const {
-    const auto scope = operators::read_operator_scope(*container, name_space());
-    const std::string wanted = name_space_of(cluster, request);
-    if (!scope.name_space.empty() && !wanted.empty() && scope.name_space != wanted)
-      return "watches only the namespace " + scope.name_space;
-    return scope.selects(cluster) ? "" : "watches only clusters with the labels " + scope.selector;
-  }
-};
-
-void prefer_pods(std::vector<OperatorPod>& pods,
-                 const std::function<bool(const OperatorPod&)>& is_better) {
-  if (std::ranges::any_of(pods, is_better)) std::erase_if(pods, std::not_fn(is_better));
-}
-
-/// The likeliest operators of the cluster: those that watch it, and among them those in its
-/// namespace.
-std::vector<OperatorPod> operator_pods(const LoadRequest& request,
-                                       const std::vector<doc::Tree>& objects,
-                                       const doc::Tree& cluster, const std::string& name_space) {
-  std::vector<OperatorPod> pods;
-  for (const doc::Tree& object : objects) {
-    const std::string kind = text_at(object, {"kind"});
-    if (kind != "Pod" && kind != "Deployment") continue;
-    const doc::Tree& spec =
-        kind == "Pod" ? value_at(object, {"spec"}) : value_at(object, {"spec", "template", "spec"});
-    for (const doc::Tree& container : items_of(spec.find("containers"))) {
-      if (text_at(container, {"image"}).find("fdb-kubernetes-operator") == std::string::npos)
-        continue;
-      pods.push_back({&object, &spec, &container});
-    }
-  }
-  prefer_pods(pods,
-              [&](const OperatorPod& pod) { return pod.exclusion_of(cluster, request).empty(); });
-  prefer_pods(pods, [&](const OperatorPod& pod) { return pod.name_space() == name_space; });
-  return pods;
+operators::WatchedCluster watched(const LoadRequest& request, const doc::Tree& object) {
+  return {object, name_space_of(object, request), operators::OperatorProduct::Fdb};
 }
 
 OperatorProcess process_of(const OperatorPod& pod) {
@@ -99,8 +43,10 @@ OperatorProcess process_of(const OperatorPod& pod) {
     if (dot != std::string::npos) process.binaries.push_back(tag.substr(0, tag.find('.', dot + 1)));
   }
   process.is_stopped = pod.is_stopped();
-  process.lacks_certificate = pod.variable("FDB_TLS_CERTIFICATE_FILE") == nullptr &&
-                              items_of(pod.container->find("envFrom")).empty();
+  process.lacks_certificate =
+      !contains(items_of(pod.container->find("env")), "FDB_TLS_CERTIFICATE_FILE",
+                [](const doc::Tree& entry) { return text_at(entry, {"name"}); }) &&
+      items_of(pod.container->find("envFrom")).empty();
   return process;
 }
 
@@ -125,7 +71,7 @@ Version running_operator(const LoadRequest& request, const doc::Tree& object,
                          const std::vector<doc::Tree>& objects, Cluster& cluster) {
   if (request.running_operator.is_known()) return request.running_operator;
   std::set<std::string> tags;
-  for (const OperatorPod& pod : operator_pods(request, objects, object, cluster.name_space))
+  for (const OperatorPod& pod : operator_pods(objects, watched(request, object)))
     tags.insert(image_tag(*pod.container));
   if (tags.size() == 1) {
     if (const auto version = parse_version(*tags.begin())) {
@@ -177,23 +123,16 @@ OperatorVersions find_operator_versions(const LoadRequest& request, const doc::T
 }
 
 void read_operator_process(const LoadRequest& request, const doc::Tree& object,
-                           const std::vector<doc::Tree>& objects, Cluster& cluster) {
-  std::vector<OperatorPod> pods = operator_pods(request, objects, object, cluster.name_space);
+                           const std::vector<doc::Tree>& objects, bool was_looked_up,
+                           Cluster& cluster) {
+  const operators::WatchedCluster own = watched(request, object);
+  cluster.object_health = std::make_shared<const operators::ObjectHealth>(
+      read_object_health(objects, own, was_looked_up));
+  std::vector<OperatorPod> pods = operator_pods(objects, own);
   // A Deployment replaces its pods, and one that runs does the work of one that is stopped.
   prefer_pods(pods, &OperatorPod::is_deployment);
   prefer_pods(pods, std::not_fn(&OperatorPod::is_stopped));
-  if (pods.empty()) return;
-  // The inputs may lack the cluster's own operator, and a failure may pass, so neither is a block.
-  const auto doubt_activity = [&](const std::string& reason) {
-    cluster.disagreements.push_back(
-        {"operator-inactive",
-         fmt::format("The operator {} {}. Without an operator, nothing applies this cluster's spec "
-                     "or recreates its pods.",
-                     text_at(*pods.front().object, {"metadata", "name"}), reason)});
-  };
-  if (const std::string reason = pods.front().exclusion_of(object, request); !reason.empty())
-    return doubt_activity(reason);
-  if (std::ranges::all_of(pods, &OperatorPod::is_failing)) doubt_activity("is not ready");
+  if (pods.empty() || !pods.front().exclusion_of(own).empty()) return;
   const OperatorProcess first = process_of(pods.front());
   if (std::ranges::all_of(pods, [&](const OperatorPod& pod) { return process_of(pod) == first; })) {
     cluster.operator_process = first;

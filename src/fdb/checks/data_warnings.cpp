@@ -336,24 +336,9 @@ void warn_of_removals(WarningList& list) {
   shrink_silent(list);
 }
 
-// Room on disks: refused, tight, uneven, or scarce already.
+// Room on disks: refused, tight or uneven.
 
 namespace {
-
-/// Servers that are nearly full before anything moves, and what the database says of it.
-void warn_of_scarcity(WarningList& list) {
-  const std::vector<std::string> scarce = nearly_full_groups(list.snapshot);
-  if (!scarce.empty()) {
-    list.add("tight-space", plan::Severity::Warning,
-             fmt::format("these processes already have less than 10 % of free space: {}",
-                         fmt::join(scarce, ", ")));
-  }
-  const std::string& limit = list.snapshot.database.limited_by;
-  if (limit.find("min_free_space") != std::string::npos) {
-    list.add("tight-space", plan::Severity::Danger,
-             "the database is throttled because it is low on space: " + limit);
-  }
-}
 
 /// Logs hold no lasting data, so their present use says little. Ratekeeper lets each queue grow to
 /// TARGET_BYTES_PER_TLOG.
@@ -397,7 +382,6 @@ void warn_of_space(WarningList& list) {
   }
   warn_of_small_log_volumes(list);
   note_less_capacity(list);
-  warn_of_scarcity(list);
 }
 
 }  // namespace ballast::fdb

@@ -70,7 +70,7 @@ class OutagePlanner {
     if (moved_) series_.world = std::move(*moved_);
     if (outage_state_ && outage_state_->displaced > 0) recruit_roles(series_.world);
     return {std::move(plan_), wave_.procedure(), margin_,
-            margin_ > 0 ? counted(margin_.value_or(0), "more zone") : "no other zone"};
+            margin_ > 0 ? counted(margin_.value_or(0), "more zone") : "no other zone", fails_over_};
   }
 
  private:
@@ -156,9 +156,8 @@ class OutagePlanner {
     }
     stop_pods();
     assess_outage(moves ? *moved : world_, keeps_data);
-    warn_of_strain(down, margin);
+    fails_over_ = margin >= 0 && down.recovered().primary_region() != down.primary_region();
     warn_of_taints();
-    warn_of_missing_volumes();
     const int step = plan_.steps.back().n;
     const std::int64_t all = std::ssize((moves ? *moved : world_).db.coordinators);
     plan_.weakest = {
@@ -343,46 +342,6 @@ class OutagePlanner {
                      counted(zones.size(), "zone"), listed(zones, 3)));
   }
 
-  /// While storage servers are down, the others must serve their reads, and the logs keep their
-  /// writes.
-  void warn_of_strain(const Availability& down, int margin) {
-    constexpr double kMostLag = 60;
-    const auto add = [&](const char* code, bool is_danger, std::string text) {
-      plan_.warnings.push_back({code,
-                                is_danger ? plan::Severity::Danger : plan::Severity::Warning,
-                                std::move(text),
-                                {plan_.steps.back().n},
-                                {}});
-    };
-    if (const double lag = world_.db.datacenter_lag_seconds;
-        lag > kMostLag && margin >= 0 &&
-        down.recovered().primary_region() != down.primary_region()) {
-      add("outage-lag", true,
-          fmt::format(
-              "The other region must take over, but lags by {:.0f} s. Wait until it has caught up.",
-              lag));
-    }
-    if (std::ranges::none_of(stopped_, &Worker::holds_data)) return;
-    if (const double lag = world_.db.data_lag_seconds.value_or(0); lag > kMostLag) {
-      add("outage-lag", margin <= 0,
-          fmt::format("A storage server lags by {:.0f} s, so it cannot serve reads for the stopped "
-                      "ones. Wait until it has caught up.",
-                      lag));
-    }
-    const auto is_full_log = [&](const Worker& worker) {
-      return worker.process != nullptr && !stops(worker) && is_log_class(worker.process_class) &&
-             free_share(*worker.process).value_or(1) < 1 - kDangerousShare;
-    };
-    const auto full = filtered(down.workers(), is_full_log,
-                               [](const Worker& one) { return std::string(one.id); });
-    if (!full.empty()) {
-      add("tight-space", true,
-          fmt::format("The disks of {} are over {:.0f} % full, and must keep all writes for the "
-                      "stopped storage servers.",
-                      listed(full), 100 * kDangerousShare));
-    }
-  }
-
   void warn_of_taints() {
     const Replacements& rules = snapshot_.spec.automation.replacements;
     std::optional<std::int64_t> soonest;
@@ -397,16 +356,6 @@ class OutagePlanner {
          fmt::format("Under taintReplacementOptions, the operator replaces the process groups of a "
                      "cordoned or failed node after {}.",
                      duration_text(*soonest + rules.taint_seconds)));
-  }
-
-  void warn_of_missing_volumes() {
-    if (!snapshot_.given.volumes) return;
-    for (const Worker& worker : stopped_) {
-      if (worker.owns_disk && worker.group != nullptr && !worker.group->volume &&
-          (worker.holds_data || worker.holds_log || is_log_class(worker.process_class)))
-        warn("outage-no-volume",
-             fmt::format("{} has no PVC, so its eviction can delete its data", worker.id));
-    }
   }
 
   void stop_pods() {
@@ -492,25 +441,6 @@ class OutagePlanner {
     plan_.assumptions = list_assumptions(snapshot_, options_, simulation);
     std::erase_if(plan_.assumptions,
                   [](const auto& one) { return one.code == "optimistic-world"; });
-    if (plan_.steps.empty()) return;
-    const auto stops_processes = [&](const TraceStep& step) {
-      return step.action == Action::KillProcesses || step.action == Action::DeletePod;
-    };
-    if (!series_.pending) series_.pending = simulate(snapshot_, snapshot_.spec, options_);
-    const Simulation& pending = *series_.pending;
-    const auto peak = peak_fill_percent(pending);
-    if (peak > plan_.totals.fullest_disk_percent && peak > std::lround(100 * kDangerousShare)) {
-      warn("replicas-do-not-fit",
-           fmt::format(
-               "The operator has work left that fills a disk to {} %. Run hfdb plan to see it.",
-               *peak));
-      plan_.warnings.back().severity = plan::Severity::Danger;
-    }
-    if (std::ranges::any_of(pending.steps, stops_processes)) {
-      warn("outage-overlap",
-           "The operator has yet to restart processes or recreate pods, which would add to the "
-           "outage. Run hfdb plan to see its steps, and wait until it has finished.");
-    }
   }
 
   void note(const char* code, std::string text) { plan_.notes.push_back({code, std::move(text)}); }
@@ -536,6 +466,7 @@ class OutagePlanner {
   operators::WaveWriter wave_{plan_};
   std::optional<World> moved_;  ///< if the coordinators change
   std::optional<std::int64_t> margin_;
+  bool fails_over_ = false;
 };
 
 }  // namespace

@@ -9,7 +9,7 @@
 
 #include "ballast/fdb/simulation/simulate.hpp"
 #include "fdb/simulation/replication.hpp"
-#include "operators/plan/wave.hpp"
+#include "operators/judge/waves.hpp"
 
 namespace ballast::fdb {
 
@@ -41,7 +41,6 @@ struct OutageSeries {
   const World start;
   World world;
   const plan::Plan head;
-  std::optional<Simulation> pending;  ///< the work that the operator has left, once it is needed
 };
 
 /// The same requirements apply to the snapshot.

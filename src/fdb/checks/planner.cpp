@@ -23,6 +23,7 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/estimate.hpp"
+#include "fdb/checks/conditions.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/checks/warnings.hpp"
 #include "operators/rules/diff.hpp"
@@ -132,11 +133,6 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   }
   WarningList list(snapshot, desired, options, simulation);
   plan.warnings = all_warnings(list);
-  if (restores_tolerance(snapshot, simulation, plan)) {
-    plan.notes.push_back({"tolerance-restored",
-                          "the failed process groups are removed or replaced, which restores the "
-                          "fault tolerance"});
-  }
   plan.totals = totals_of(snapshot, desired, simulation);
   plan.totals.fullest_disk_percent = peak_fill_percent(simulation);
   if (options.rate_mib)
@@ -161,6 +157,12 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
       simulation.ending == Ending::Skipped ? plan::Outcome::Skipped : plan::outcome_of(plan);
   review_differences(snapshot, desired, plan);
   set_headline(snapshot, desired, simulation, "", plan);
+  judge::judge_edit(diagnose(list.start(), {}), plan);
+  if (restores_tolerance(snapshot, simulation, plan)) {
+    plan.notes.push_back({"tolerance-restored",
+                          "the failed process groups are removed or replaced, which restores the "
+                          "fault tolerance"});
+  }
   return plan;
 }
 

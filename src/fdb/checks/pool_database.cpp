@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "ballast/core/terminal_text.hpp"
+#include "fdb/checks/conditions.hpp"
 #include "fdb/checks/outage.hpp"
 #include "fdb/simulation/assessment.hpp"
-#include "fdb/simulation/operator_faults.hpp"
 #include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
@@ -21,20 +21,6 @@ Workers with_possible_logs(const World& world) {
   return workers;
 }
 
-std::string lack_of_strength(const World& world) {
-  const Assessment state = assess(world, workers_of(world));
-  if (!state.outage.empty()) return state.outage;
-  if (!state.lack.empty()) return state.lack;
-  // A pod that has moved can share its zone with another replica, which no count of replicas shows.
-  if (!world.db.data_is_healthy) return "the status does not report the data as healthy";
-  if (!world.db.maintenance_zone.empty())
-    return fmt::format("zone {} is under maintenance", world.db.maintenance_zone);
-  if (!state.down.empty())
-    return fmt::format("the replicas on {} are down", joined(state.down, ", "));
-  const int reachable = Availability(world, workers_of(world)).reachable_coordinators();
-  return reachable < std::ssize(world.db.coordinators) ? "a coordinator is not reachable" : "";
-}
-
 class FdbInPool : public operators::PoolDatabase {
  public:
   FdbInPool(Cluster snapshot, PlanOptions options)
@@ -45,15 +31,11 @@ class FdbInPool : public operators::PoolDatabase {
       facts_.identity = joined(snapshot_.database.coordinators, ",",
                                [](const auto& one) { return to_string(one.address); });
     facts_.knows_siblings = true;
-    facts_.lack = lack_of_strength(series_.start);
-    facts_.is_in_maintenance = !snapshot_.database.maintenance_zone.empty();
-    facts_.operator_fix = idle_operator_fix(series_.start);
+    facts_.diagnosis = diagnose_for_drain(series_.start, {});
     for (const Worker& worker : workers_of(series_.start)) {
       if (!node_of(worker).empty()) facts_.nodes.emplace(node_of(worker));
       if (worker.group == nullptr) continue;
       const std::optional<Pod>& pod = worker.group->pod;
-      if (!worker.is_excluded && !(worker.is_up && pod && pod->is_ready))
-        facts_.down.emplace(worker.id);
       if (pod && !host_of(*worker.group).empty()) facts_.pods[pod->name] = pod->node;
     }
   }
@@ -87,8 +69,8 @@ class FdbInPool : public operators::PoolDatabase {
     Outage outage{"the nodes", nodes, {}};
     // A pod has the cluster file and the certificates. It should be one that stays up.
     for (const Worker& worker : any_roles_.workers()) {
-      if (worker.group == nullptr || !worker.group->pod || facts_.down.contains(worker.group->id) ||
-          worker.is_excluded)
+      if (worker.group == nullptr || !worker.group->pod || !worker.group->pod->is_ready ||
+          !worker.is_up || worker.is_excluded)
         continue;
       outage.client = worker.group->pod->name;
       if (!outage(worker)) break;

@@ -22,6 +22,7 @@
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
+#include "fdb/checks/conditions.hpp"
 #include "fdb/checks/states.hpp"
 
 namespace ballast::fdb {
@@ -83,137 +84,64 @@ std::vector<TerminatingResource> terminating_of(const World& world) {
   return list;
 }
 
-void add_backup_problems(const Backups& backups, std::vector<Remark>& found) {
-  // The agents save the mutation log about every 20 s.
-  constexpr std::int64_t kMostBackupLag = 600;
-  for (const BackupTag& tag : backups.tags) {
-    const bool lags = tag.seconds_behind.value_or(0) > kMostBackupLag;
-    if (!tag.has_failed && !(tag.is_running && (lags || backups.is_paused))) continue;
-    std::string text = fmt::format("the backup {} {}", tag.name,
-                                   tag.has_failed      ? "has failed"
-                                   : backups.is_paused ? "is paused"
-                                                       : "lags");
-    if (lags)
-      text += fmt::format("; its last restorable version is {} old",
-                          duration_text(*tag.seconds_behind));
-    found.push_back({"backup-lag", std::move(text)});
-  }
-}
-
-std::vector<Remark> problems_of(const Cluster& cluster) {
-  constexpr double kMostLag = 60;  // seconds; above it, the operator does not configure
-  const Database& db = cluster.database;
-  std::vector<Remark> found;
-  if (const auto full = nearly_full_groups(cluster); !full.empty())
-    found.push_back({"low-space", "less than 10 % of the space is free on " + listed(full)});
-  if (!db.limited_by.empty() && db.limited_by != "workload")
-    found.push_back({"throttled", "the transaction rate is limited by " + db.limited_by});
-  const double lag =
-      std::max(db.data_lag_seconds.value_or(0), db.durability_lag_seconds.value_or(0));
-  if (lag > kMostLag)
-    found.push_back({"lag", fmt::format("a storage server lags by {:.0f} s", lag)});
-  if (db.datacenter_lag_seconds > kMostLag)
-    found.push_back(
-        {"lag", fmt::format("the remote region lags by {:.0f} s", db.datacenter_lag_seconds)});
-  if (db.is_available && !db.recovery_state.empty() && db.recovery_state != "fully_recovered")
-    found.push_back({"recovery-state", "the recovery state is " + db.recovery_state});
-  if (db.degraded_processes > 0)
-    found.push_back(
-        {"status-message",
-         fmt::format("processes that are degraded or report errors: {}", db.degraded_processes)});
-  if (contains(cluster.disagreements, "no-pods-listed", &Remark::code))
-    found.push_back({"no-pods-listed", "the given Kubernetes objects include no pods"});
-  for (const Remark& doubt : cluster.disagreements) {
-    if (doubt.code == "W-INPUT-OUTDATED") found.push_back(doubt);
-  }
-  if (std::string low = low_zone_tolerance(cluster); !low.empty())
-    found.push_back({"degraded", std::move(low)});
-  add_backup_problems(db.backups, found);
-  if (db.is_locked) found.push_back({"locked", "the database is locked"});
-  if (!db.data_is_healthy) found.push_back({"data-unhealthy", "data distribution is not healthy"});
-  if (!db.messages.empty())
-    found.push_back({"status-message", "the status reports " + joined(db.messages, ", ")});
-  return found;
-}
-
-std::vector<Remark> stalled_conversion(const World& world) {
-  const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
-  const int left = unconverted_servers(live, workers_of(world));
-  if (left == 0 || migration_type(live, live) == "aggressive") return {};
-  const std::string obstacle = has_wiggle(live) ? wiggle_obstacle(world) : "it is turned off";
-  if (obstacle.empty()) return {};
-  return {{"wiggle-paused",
-           fmt::format("the storage wiggle has {} left to convert to {}, and does not run: {}",
-                       counted(std::int64_t{left}, "server"), final_engine(live), obstacle)}};
-}
-
-/// Adds the state of the snapshot, and what a plan would say about the moves that lie ahead.
-void add_assessment(WarningList& list, Analysis& result) {
-  const Assessment& now = *list.simulation.world.states.front().assessment;
-  result.commits = now.commits;
-  result.is_readable = now.is_readable;
-  result.zone_failures = now.is_readable ? std::max(0, now.zone_failures) : 0;
-  result.replication = now.missing;
-  if (now.missing.empty() && list.snapshot.database.replicas_remaining == std::vector<int>())
-    result.replication = "not known, because the data distributor is starting";
-  if (now.fullest)
-    result.fullest_disk_percent = std::llround(100 * std::clamp(*now.fullest, 0.0, 1.0));
-  if (now.fullest > kDangerousShare + 1e-6 &&
-      !contains(result.problems, "low-space", &Remark::code))
-    result.problems.push_back(
-        {"low-space", "the fullest disk has too little space to take over from a failed one"});
-  result.peak_disk_percent = peak_fill_percent(list.simulation);
-  if (result.is_known && result.is_available && !(now.commits && now.is_readable)) {
-    result.dangers.push_back({"unavailable", now.outage.empty()
-                                                 ? "more zones are down than the database tolerates"
-                                                 : now.outage});
-  }
-  warn_of_data_movement(list);
-  for (plan::Warning& one : list.take()) {
-    (one.severity == plan::Severity::Danger ? result.dangers : result.problems)
-        .push_back({std::move(one.code), std::move(one.text)});
-  }
-}
-
 }  // namespace
 
-Analysis analyse(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options) {
-  World world = make_world(snapshot, desired, options);
-  update_status(world);
+Analysis analysis_of(const World& now, const Simulation& rest,
+                     const judge::Conditions& conditions) {
+  const Database& db = now.snapshot->database;
+  const Assessment& state = *rest.world.states.front().assessment;
   Analysis result;
-  result.is_known = snapshot.database.is_given;
-  result.is_available = snapshot.database.is_available;
-  result.primary = snapshot.database.active_primary;
-  result.coordinators_total = static_cast<int>(snapshot.database.coordinators.size());
-  result.coordinators_reachable = static_cast<int>(
-      std::ranges::count(snapshot.database.coordinators, true, &CoordinatorState::is_reachable));
-  if (snapshot.database.coordinators_given) result.coordinators = check_coordinators(world).problem;
-  for (const Member& group : world.groups) {
+  result.is_known = db.is_given;
+  result.is_available = db.is_available;
+  result.primary = db.active_primary;
+  result.coordinators_total = static_cast<int>(db.coordinators.size());
+  result.coordinators_reachable =
+      static_cast<int>(std::ranges::count(db.coordinators, true, &CoordinatorState::is_reachable));
+  if (db.coordinators_given) result.coordinators = check_coordinators(now).problem;
+  for (const Member& group : now.groups) {
     if (!group.is_marked() && group.conditions.any())
       result.unhealthy.push_back(
           group.id + ": " +
           joined(group.conditions.list(), ", ", [](Condition c) { return name(c); }));
   }
-  result.problems = problems_of(snapshot);
-  append_all(result.problems, stalled_conversion(world));
-  result.classes = classes_of(world);
-  result.exclusions = exclusions_of(world);
-  result.terminating = terminating_of(world);
-  result.maintenance_zone = snapshot.database.maintenance_zone;
-  result.left = remaining_differences(world);
-  const Simulation simulation = simulate(snapshot, desired, options);
-  WarningList outlook(snapshot, desired, options, simulation);
-  add_assessment(outlook, result);
+  result.classes = classes_of(now);
+  result.exclusions = exclusions_of(now);
+  result.terminating = terminating_of(now);
+  result.maintenance_zone = db.maintenance_zone;
+  result.left = remaining_differences(now);
+  result.commits = state.commits;
+  result.is_readable = state.is_readable;
+  result.zone_failures = state.is_readable ? std::max(0, state.zone_failures) : 0;
+  result.replication = state.missing;
+  if (state.missing.empty() && db.replicas_remaining == std::vector<int>())
+    result.replication = "not known, because the data distributor is starting";
+  if (state.fullest)
+    result.fullest_disk_percent = std::llround(100 * std::clamp(*state.fullest, 0.0, 1.0));
+  result.peak_disk_percent = peak_fill_percent(rest);
   result.unconverted_servers =
-      unconverted_servers(live_configuration(world.db, world.spec), workers_of(world));
-  for (const TraceStep& step : simulation.steps) {
+      unconverted_servers(live_configuration(now.db, now.spec), workers_of(now));
+  for (const TraceStep& step : rest.steps) {
     if (step.action == Action::Blocked) {
       result.blocked.push_back(step.gate + (step.observed.empty() ? "" : ": " + step.observed));
     } else {
       ++result.steps;
     }
   }
+  for (const judge::Condition& one : conditions) {
+    using judge::Kind;
+    if (grade_of(one.kind) < judge::Grade::Progress) continue;
+    const bool is_danger = one.kind == Kind::DangerAhead || one.kind == Kind::Unavailable;
+    (is_danger ? result.dangers : result.problems).push_back({one.codes.report, one.clause()});
+  }
   return result;
+}
+
+Analysis analyse(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options) {
+  const Planned rest = make_plan(snapshot, desired, options, snapshot.generation);
+  World now = make_world(snapshot, desired, options);
+  const judge::Diagnosis diagnosis = diagnose(now, {judge::Purpose::Health}, &rest);
+  update_status(now);
+  return analysis_of(now, rest.simulation, diagnosis.conditions);
 }
 
 namespace {

@@ -105,7 +105,7 @@ void warn_of_snapshot(WarningList& list) {
   tell_leftovers(list);
   tell_frozen_and_tainted(list);
   warn_of_age(list);
-  warn_of_health(list);
+  warn_of_early_restarts(list);
   for (const Remark& remark : list.snapshot.disagreements)
     list.add(remark.code, plan::Severity::Warning, remark.text);
   const Version& release = list.desired.operator_version;

@@ -219,22 +219,11 @@ void add_layout(const Cluster& snapshot, const Simulation& simulation, plan::Pla
                             listed(mapped(domains, with_size), 30)});
 }
 
-void warn_of_health(WarningList& list) {
+void warn_of_early_restarts(WarningList& list) {
   const std::vector<PlanState> states = states_of(list.simulation);
   if (states.empty() || list.options.assume_healthy) return;
   const Assessment& start = *states.front().assessment;
   const Database& db = list.snapshot.database;
-  const auto is_blocked_by = [&](std::string_view gate) {
-    return std::ranges::any_of(list.simulation.steps,
-                               [&](const TraceStep& step) { return is_block(step, gate); });
-  };
-  // An outage that lasts to the end blocks the plan, and needs no second report.
-  const bool blocks = is_blocked_by("unavailable") || (list.simulation.ending == Ending::Blocked &&
-                                                       !list.simulation.world.db.is_available);
-  if (!start.outage.empty() && db.is_given && !blocks) {
-    list.add("unavailable", plan::Severity::Danger,
-             fmt::format("Before the plan starts, {}. Repair that first.", start.outage));
-  }
   const PlanState* exposed = find_where(states, [&](const PlanState& one) {
     return !one.assessment->failing_disks.empty() && one.assessment->down != start.down;
   });
@@ -245,11 +234,7 @@ void warn_of_health(WarningList& list) {
                           listed(exposed->assessment->failing_disks, 3)),
               steps_from(*exposed));
   }
-  if (db.is_locked && !list.simulation.steps.empty())
-    list.warn("locked", "The database is locked, so only lock-aware clients can use it.");
-  if (!db.is_available || start.lack.empty() ||
-      (list.simulation.steps.empty() && start.is_readable))
-    return;
+  if (!db.is_available || start.lack.empty()) return;
   // The operator restarts processes without checking the replicas.
   const auto warn_of_restarts = [&](const std::vector<int>& steps, plan::Severity severity) {
     list.add_for(steps, "restart-while-degraded", severity,
@@ -258,10 +243,6 @@ void warn_of_health(WarningList& list) {
   };
   const bool is_reported = !db.is_given || lacks_fault_tolerance(list.start());
   if (is_reported) warn_of_restarts(early_restarts(list, states), plan::Severity::Danger);
-  if (!db.is_given || is_blocked_by("fault-tolerance")) return;
-  list.add(
-      "degraded", start.zone_failures < 0 ? plan::Severity::Danger : plan::Severity::Warning,
-      fmt::format("The database lacks fault tolerance before the plan starts: {}.", start.lack));
   // Without any margin, the restart of one zone can stop the database.
   const auto has_more_down = [&](const PlanState& one) {
     return !one.assessment->lack.empty() &&

@@ -27,8 +27,8 @@ std::vector<WeakMoment> degraded_moments(const Simulation& simulation);
 /// The highest fill of any store with replicas, if the sizes are known.
 std::optional<std::int64_t> peak_fill_percent(const Simulation& simulation);
 
-/// An outage or a lack of fault tolerance in the snapshot, and the restarts that add to it.
-void warn_of_health(WarningList& list);
+/// The restarts that happen before a lack of fault tolerance has ended.
+void warn_of_early_restarts(WarningList& list);
 
 /// Full disks, data on log pods, and data that cannot move.
 void warn_of_data_movement(WarningList& list);

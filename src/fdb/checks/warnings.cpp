@@ -12,6 +12,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/fdb/checks/warnings.hpp"
 #include "ballast/fdb/simulation/simulate.hpp"
+#include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/model/spec.hpp"
 #include "report/system_table.hpp"
@@ -56,8 +57,7 @@ operators::Registry own_rules() {
 
 std::vector<plan::Warning> find_warnings(const Cluster& snapshot, const ClusterSpec& desired,
                                          const PlanOptions& options, const Simulation& simulation) {
-  WarningList list(snapshot, desired, options, simulation);
-  return all_warnings(list);
+  return plan_of(snapshot, desired, options, snapshot.generation, simulation).warnings;
 }
 
 std::vector<plan::Warning> all_warnings(WarningList& list) {

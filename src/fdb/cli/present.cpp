@@ -17,11 +17,11 @@
 #include "ballast/plan/gate.hpp"
 #include "ballast/report/summary.hpp"
 #include "core/terminal_layout.hpp"
+#include "fdb/checks/conditions.hpp"
 #include "fdb/checks/outage.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/model/spec.hpp"
-#include "operators/cli/budgets.hpp"
 #include "operators/cli/planner.hpp"
 #include "report/checks.hpp"
 
@@ -140,14 +140,15 @@ Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Strea
   const Planned planned =
       make_plan(loaded.snapshot, desired, settings.plan, loaded.desired_generation);
   const Simulation& simulation = planned.simulation;
-  const bool is_blocked = simulation.ending == Ending::Blocked;
+  const report::Level level = report::review_of(planned.plan).level;
+  const bool is_blocked = level == report::Level::Blocked;
   if (settings.is_json()) {
     report::Document document =
         with_remarks(spread_document(spread, loaded.snapshot), loaded.snapshot);
     document.findings.push_back({Severity::Warning, "proposal", spread_proposal()});
     document.summary.set("operator_steps", simulation.steps.size())
         .set("is_blocked", is_blocked)
-        .set("verdict", report::verdict_word(report::review_of(planned.plan).level));
+        .set("verdict", report::verdict_word(level));
     streams.out(report::document_to_json(document));
   } else {
     const report::Verdict verdict = report::verdict_of(planned.plan);
@@ -157,7 +158,7 @@ Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Strea
     if (!verdict.assessment.empty()) text += verdict.assessment + "\n";
     streams.out(fitted(text));
   }
-  if (is_blocked) return cli::kBlocked;
+  if (is_blocked || cli::fails(planned.plan, settings.fail_on)) return cli::kBlocked;
   return settings.detailed_exit_code && !simulation.steps.empty() ? cli::kHasChanges : cli::kDone;
 }
 
@@ -276,24 +277,6 @@ tl::expected<void, std::vector<Diagnostic>> check_outage_inputs(const Loaded& lo
   return {};
 }
 
-void note_budgets(const Cluster& cluster, const PlanOptions& options,
-                  operators::HealthReport& health) {
-  if (!cluster.surroundings || cluster.surroundings->budgets.empty()) return;
-  operators::NameSet pods;
-  for (const ProcessGroup& group : cluster.groups) {
-    if (group.pod) pods.insert(group.pod->name);
-  }
-  const World world = make_world(cluster, cluster.spec, options);
-  const Availability now(world, workers_of(world));
-  const auto survives = [&](const operators::NameSet& down) {
-    const auto stops = [&](const Worker& one) {
-      return one.group != nullptr && one.group->pod && down.contains(one.group->pod->name);
-    };
-    return now.without(stops).loss().empty();
-  };
-  operators::note_budgets(*cluster.surroundings, pods, survives, health);
-}
-
 }  // namespace
 
 tl::expected<operators::Pool, std::vector<Diagnostic>> pool_of(const Loaded& loaded,
@@ -322,11 +305,11 @@ tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& 
     outage.nodes.merge(nodes);
     outage.groups.merge(groups);
   }
-  plan::Plan plan = OutageSeries(snapshot, settings.plan).next(outage).drain;
-  operators::judge_drain(
-      operators::pool_of(pool_database(snapshot, settings.plan), snapshot.surroundings.get()),
-      outage.nodes, plan);
-  return plan;
+  OutageSeries series(snapshot, settings.plan);
+  operators::WavePart part = series.next(outage);
+  judge::judge_wave(diagnose_for_drain(series.start, outage.nodes),
+                    {outage.nodes, part.fails_over, settings.allow_unsafe}, part.drain);
+  return std::move(part.drain);
 }
 
 Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
@@ -373,25 +356,26 @@ Answer present_health(const Loaded& loaded, const Settings& settings, std::strin
   if (settings.format == Format::Shell) return operators::no_shell_form(kProgram, command);
   if (loaded.snapshot.groups.empty()) return refuse_no_groups(settings);
   const Cluster& cluster = loaded.snapshot;
-  const Analysis analysis = analyse(cluster, loaded.desired, settings.plan);
-  operators::HealthReport health{cluster.name_space,
-                                 cluster.name,
-                                 with_remarks(analysis_document(analysis, cluster), cluster),
-                                 analysis_to_text(analysis, cluster),
-                                 input_remarks(cluster, true),
-                                 !analysis.is_well()};
-  if (command == "status") {
-    const auto rest =
-        checked_plan(cluster, loaded.desired, settings.plan, loaded.desired_generation);
-    if (!rest) return operators::refuse_broken(kProgram, settings, rest.error(), streams);
-    World now = make_world(cluster, loaded.desired, settings.plan);
-    update_status(now);
-    health.document.options.set("subcommand", command);
-    const std::string progress = operators::add_progress(
-        rest->plan, activity_of(analysis, now, rest->plan), health.document);
-    health.text = status_to_text(analysis, cluster, progress, settings.verbosity > 0);
-  }
-  note_budgets(cluster, settings.plan, health);
+  // The script of a roll runs analyze in any state, and only status prints steps.
+  const bool is_status = command == "status";
+  const auto& [plan, generation] = std::tie(settings.plan, loaded.desired_generation);
+  const OrLines<Planned> rest = is_status ? checked_plan(cluster, loaded.desired, plan, generation)
+                                          : make_plan(cluster, loaded.desired, plan, generation);
+  if (!rest) return operators::refuse_broken(kProgram, settings, rest.error(), streams);
+  World now = make_world(cluster, loaded.desired, plan);
+  judge::Conditions conditions = diagnose(now, {judge::Purpose::Health}, &*rest).conditions;
+  update_status(now);
+  const Analysis analysis = analysis_of(now, rest->simulation, conditions);
+  operators::HealthReport health{cluster.name_space, cluster.name, cluster.now,
+                                 std::move(conditions),
+                                 with_remarks(analysis_document(analysis, cluster), cluster)};
+  health.document.options.set("subcommand", command);
+  health.facts = fact_lines(analysis);
+  if (is_status)
+    health.progress = operators::add_progress(rest->plan, activity_of(analysis, now, rest->plan),
+                                              health.document);
+  if (!is_status || settings.verbosity > 0) health.tables = "\n" + class_table(analysis);
+  health.remarks = input_remarks(cluster, true);
   return operators::present_health(kProgram, settings, std::move(health), streams);
 }
 

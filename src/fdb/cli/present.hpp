@@ -72,14 +72,12 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
 
 // The answers of `hfdb analyze` and `hfdb fix-addresses`, for people and for machines.
 
-/// One screen; ends in a newline.
-std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster);
-/// The same with the lines of `progress`, and without the lines that report nothing.
-std::string status_to_text(const Analysis& analysis, const Cluster& cluster,
-                           const std::string& progress, bool has_table);
+/// The lines about availability, replication and space.
+std::string fact_lines(const Analysis& analysis);
+std::string class_table(const Analysis& analysis);
 /// What the operator and the database are doing. `rest` is the plan from the present state.
 operators::Activity activity_of(const Analysis& analysis, const World& now, const plan::Plan& rest);
-/// Tables of classes, exclusions and terminating resources; what is not well as findings.
+/// Tables of classes, exclusions and terminating resources.
 report::Document analysis_document(const Analysis& analysis, const Cluster& cluster);
 
 /// Both connection strings, where each coordinator is now, and the steps.

@@ -18,53 +18,9 @@
 #include "fdb/cli/present.hpp"
 
 namespace ballast::fdb {
-namespace {
 
-constexpr std::size_t kTold = 8;  ///< of a list, to stay on one screen; --json has all
-
-using operators::status_line;
-
-std::string listed(const std::vector<std::string>& texts) {
-  if (texts.empty()) return "none";
-  const std::string text = joined(std::span(texts).first(std::min(kTold, texts.size())), "; ");
-  return texts.size() > kTold ? fmt::format("{} and {} more", text, texts.size() - kTold) : text;
-}
-
-std::string exclusion_text(const RunningExclusion& exclusion) {
-  std::string text = exclusion.id + ": ";
-  const std::string left =
-      exclusion.bytes_left ? size_text(*exclusion.bytes_left) : "an unknown amount of data";
-  text += exclusion.is_complete ? "complete" : left + " left";
-  return exclusion.is_marked ? text : text + ", not marked for removal";
-}
-
-std::string terminating_text(const TerminatingResource& resource) {
-  std::string text = resource.id + ": " + resource.what;
-  if (resource.since) text += " since " + kube::format_time(*resource.since);
-  return resource.is_stuck ? text + ", stuck" : text;
-}
-
-std::string reconciled_text(const Analysis& analysis) {
-  if (!analysis.blocked.empty()) return "no, blocked: " + listed(analysis.blocked);
-  if (analysis.steps > 0) {
-    const std::string left = analysis.left.empty() ? "" : ": " + listed(analysis.left);
-    return fmt::format("no, {} left (hfdb plan shows them){}", counted(analysis.steps, "step"),
-                       left);
-  }
-  return analysis.left.empty() ? "yes" : "no: " + listed(analysis.left);
-}
-
-std::string_view health_text(const Analysis& analysis, const Cluster& cluster) {
-  if (!analysis.is_available || (analysis.is_known && !(analysis.commits && analysis.is_readable)))
-    return "the database is unavailable";
-  if (!analysis.is_well() || !cluster.disagreements.empty()) return "needs attention";
-  if (!analysis.is_known) return "reconciled, but the database was not checked";
-  if (!cluster.database.coordinators_given)
-    return "reconciled, but the coordinators were not checked";
-  return cluster.given.pods ? "healthy" : "reconciled, but the pods were not checked";
-}
-
-std::string database_lines(const Analysis& analysis) {
+std::string fact_lines(const Analysis& analysis) {
+  using operators::status_line;
   if (!analysis.is_known) {
     const std::string problem = analysis.is_available ? analysis.replication : "unavailable";
     return status_line("database", problem.empty() ? "unknown (no database status was given)"
@@ -92,6 +48,8 @@ std::string database_lines(const Analysis& analysis) {
         "engine",
         counted(std::int64_t{analysis.unconverted_servers}, "storage server") + " left to convert");
   }
+  if (analysis.steps == 0 && analysis.blocked.empty() && analysis.left.empty())
+    text += status_line("reconciled", "yes");
   return text;
 }
 
@@ -113,52 +71,6 @@ std::string class_table(const Analysis& analysis) {
                          {"stored", Align::Right}},
                         rows};
   return fitted_table(table, " ");
-}
-
-/// Whether the operator's own work is all that sets the cluster apart from a healthy one.
-bool is_only_changing(Analysis analysis, const Cluster& cluster) {
-  const bool has_steps = std::exchange(analysis.steps, 0) > 0;
-  analysis.left.clear();
-  std::erase_if(analysis.exclusions, std::mem_fn(&RunningExclusion::is_marked));
-  std::erase_if(analysis.terminating, std::not_fn(&TerminatingResource::is_stuck));
-  return has_steps && analysis.is_well() && analysis.is_known && cluster.disagreements.empty();
-}
-
-std::string health_lines(const Analysis& analysis, const Cluster& cluster,
-                         std::string_view health) {
-  std::string text = fmt::format("{}/{} at {}: {}\n", cluster.name_space, cluster.name,
-                                 kube::format_time(cluster.now), health);
-  text += database_lines(analysis);
-  for (const Remark& danger : analysis.dangers) text += status_line("danger", danger.text);
-  for (const Remark& problem : analysis.problems) text += status_line("problem", problem.text);
-  for (const Remark& remark : cluster.disagreements) {
-    if (!contains(analysis.problems, remark.code, &Remark::code))
-      text += status_line("problem", remark.text);
-  }
-  return text;
-}
-
-}  // namespace
-
-std::string status_to_text(const Analysis& analysis, const Cluster& cluster,
-                           const std::string& progress, bool has_table) {
-  std::string text =
-      health_lines(analysis, cluster,
-                   is_only_changing(analysis, cluster) ? "available, with an unfinished change"
-                                                       : health_text(analysis, cluster));
-  const auto add = [&](std::string_view label, const std::vector<std::string>& texts) {
-    if (!texts.empty()) text += status_line(label, listed(texts));
-  };
-  add("conditions", analysis.unhealthy);
-  add("terminating", mapped(analysis.terminating, &terminating_text));
-  add("exclusions",
-      filtered(analysis.exclusions, std::not_fn(&RunningExclusion::is_marked), &exclusion_text));
-  if (!analysis.maintenance_zone.empty()) add("maintenance", {"zone " + analysis.maintenance_zone});
-  text += progress;
-  add("blocked", analysis.blocked);
-  if (analysis.steps == 0 && analysis.blocked.empty())
-    add("reconciled", {reconciled_text(analysis)});
-  return has_table ? text + "\n" + class_table(analysis) : text;
 }
 
 operators::Activity activity_of(const Analysis& analysis, const World& now,
@@ -193,7 +105,7 @@ operators::Activity activity_of(const Analysis& analysis, const World& now,
         left > 0 ? fmt::format("{}: {} left", work, size_text(left.value_or(0))) : work);
   };
   if (!leaving.empty()) add("excluding " + ballast::listed(leaving, 3), bytes);
-  if (db.is_healing) {
+  if (db.is_healing && (leaving.empty() || !analysis.replication.empty())) {
     add("restoring missing replicas", db.moving_bytes);
   } else if (leaving.empty() && db.moving_bytes > 0) {
     add("moving data between storage servers", db.moving_bytes);
@@ -201,21 +113,9 @@ operators::Activity activity_of(const Analysis& analysis, const World& now,
   return activity;
 }
 
-std::string analysis_to_text(const Analysis& analysis, const Cluster& cluster) {
-  std::string text = health_lines(analysis, cluster, health_text(analysis, cluster));
-  text += status_line("reconciled", reconciled_text(analysis));
-  text += status_line("unhealthy", listed(analysis.unhealthy));
-  text += status_line("terminating", listed(mapped(analysis.terminating, &terminating_text)));
-  text += status_line("exclusions", listed(mapped(analysis.exclusions, &exclusion_text)));
-  if (!analysis.maintenance_zone.empty())
-    text += status_line("maintenance", "zone " + analysis.maintenance_zone);
-  return text + "\n" + class_table(analysis);
-}
-
 report::Document analysis_document(const Analysis& analysis, const Cluster& cluster) {
   report::Document document;
   document.tool = "hfdb";
-  document.options.set("subcommand", "analyze");
   document.summary.set("name", cluster.name)
       .set("namespace", cluster.name_space)
       .set("is_well", analysis.is_well())
@@ -234,29 +134,6 @@ report::Document analysis_document(const Analysis& analysis, const Cluster& clus
         .set("peak_disk_percent", value_or_null(analysis.peak_disk_percent))
         .set("unconverted_servers", analysis.unconverted_servers);
   }
-  const auto find = [&](Severity severity, const char* code, const std::string& text) {
-    if (!text.empty()) document.findings.push_back({severity, code, text});
-  };
-  if (!analysis.is_available) find(Severity::Error, "unavailable", "the database is not available");
-  for (const Remark& one : analysis.dangers) find(Severity::Error, one.code.c_str(), one.text);
-  find(Severity::Error, "replication", analysis.replication);
-  find(Severity::Warning, "coordinators", analysis.coordinators);
-  for (const Remark& one : analysis.problems) find(Severity::Warning, one.code.c_str(), one.text);
-  for (const std::string& text : analysis.blocked) find(Severity::Error, "blocked", text);
-  for (const std::string& text : analysis.left) find(Severity::Warning, "not-reconciled", text);
-  for (const std::string& text : analysis.unhealthy) find(Severity::Warning, "unhealthy", text);
-  if (!analysis.maintenance_zone.empty())
-    find(Severity::Note, "maintenance", "zone " + analysis.maintenance_zone);
-  if (!analysis.is_well() && !contains(document.findings, Severity::Warning, &Finding::severity) &&
-      !contains(document.findings, Severity::Error, &Finding::severity)) {
-    find(Severity::Warning, "not-reconciled",
-         "operator steps, an exclusion, a deletion or a maintenance are in progress");
-  }
-  if (!analysis.is_known || !cluster.database.coordinators_given)
-    find(Severity::Note, "database-assumed",
-         analysis.is_known ? "the status does not list the coordinators"
-                           : "the database's own status was not checked");
-  if (!cluster.given.pods) find(Severity::Note, "pods-assumed", "the pods were not checked");
   report::DataTable classes{
       "classes",
       {"class", "wanted", "groups", "unhealthy", "leaving", "zones", "stored_bytes"},

@@ -301,11 +301,6 @@ tl::expected<void, std::vector<Diagnostic>> write_state(const Loaded& loaded,
       {"F001", "--write-state", written.error().message, written.error().place});
 }
 
-/// With one of these, "nothing to do" rests on doubtful input, so cron must still send a mail.
-constexpr auto kInputWarnings =
-    std::to_array<std::string_view>({"stale-snapshot", "status-disagrees", "W-INPUT-OUTDATED",
-                                     "no-pods-listed", "reported-unhealthy", "not-in-crd"});
-
 Answer present(plan::Plan& plan, const std::vector<TraceStep>* trace, const std::string& opening,
                const Settings& settings, cli::Streams& streams) {
   plan.tool_version = kVersion;
@@ -314,9 +309,6 @@ Answer present(plan::Plan& plan, const std::vector<TraceStep>* trace, const std:
   own.below_headline = opening.empty() ? "" : "\n" + opening;
   if (trace != nullptr) own.brief = [trace] { return to_brief(*trace); };
   own.tells_dangers = true;
-  own.needs_attention = std::ranges::any_of(plan.warnings, [](const plan::Warning& warning) {
-    return warning.severity == plan::Severity::Danger || contains(kInputWarnings, warning.code);
-  });
   return operators::present(kProgram, settings, plan, own, streams);
 }
 

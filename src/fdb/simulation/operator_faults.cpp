@@ -38,14 +38,6 @@ std::string missing_binaries(const Cluster& snapshot, const ClusterSpec& desired
              : binaries_name(desired.version);
 }
 
-std::string idle_operator_fix(const World& world) {
-  if (world.spec.skip) return "set spec.skip to false";
-  if (const std::string field = forbidden_field(world.spec, world.options.flags); !field.empty())
-    return "correct the spec, because the operator's flag " + field;
-  const OperatorProcess* process = acting_operator(*world.snapshot, world.spec);
-  return process != nullptr && process->is_stopped ? "scale up the operator's Deployment" : "";
-}
-
 bool block_on_operator(World& world) {
   const Cluster& snapshot = *world.snapshot;
   const auto block = [&](const char* gate, const std::string& reason) {

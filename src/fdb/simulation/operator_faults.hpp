@@ -12,9 +12,6 @@ namespace ballast::fdb {
 /// operator provides. Empty if there is none.
 std::string missing_binaries(const Cluster& snapshot, const ClusterSpec& desired);
 
-/// What the user must do before the operator recreates any pod; empty if nothing.
-std::string idle_operator_fix(const World& world);
-
 /// Records a block and returns true if the operator will do nothing.
 bool block_on_operator(World& world);
 

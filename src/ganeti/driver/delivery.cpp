@@ -134,7 +134,7 @@ Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& se
     const auto plan = finish_plan(describe(), snapshot, part, settings, force, output);
     if (!plan) return plan.error();
     has_steps = !plan->steps.empty();
-    is_blocked = plan->result == plan::Outcome::Blocked;
+    is_blocked = report::verdict_of(*plan).safety == report::Safety::Blocked;
     fails = ballast::cli::fails(*plan, how.fail_on);
     // The text of htools has no verdict, so it would not say why the status is 3.
     if (fails && output.is_text()) {

@@ -3,7 +3,6 @@
 #include "operators/cli/planner.hpp"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -22,7 +21,6 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
-#include "ballast/kube/object.hpp"
 #include "ballast/operators/cli/planner.hpp"
 #include "ballast/operators/input/saved_input.hpp"
 #include "ballast/plan/estimate.hpp"
@@ -32,7 +30,6 @@
 #include "core/portable.hpp"
 #include "core/terminal_layout.hpp"
 #include "operators/cli/metrics_file.hpp"
-#include "operators/input/evidence.hpp"
 #include "report/checks.hpp"
 #include "report/text.hpp"
 
@@ -239,20 +236,6 @@ void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& p
   }
 }
 
-/// With one of these, "nothing to do" may be wrong, or not what the edit was meant to do.
-bool is_in_doubt(const plan::Plan& plan) {
-  constexpr auto kAssumptions = std::to_array<std::string_view>(
-      {"A-DELETION-NOT-PLANNED", "A-INVALID-CURRENT", "A-OTHER-NAMESPACES",
-       "A-PARTIAL-DATABASE-STATUS", "A-QUERY-FAILED", "A-SYNC-OPTION"});
-  const auto is_open = [](const plan::Difference& one) {
-    return one.coverage == plan::Coverage::Unchecked || one.coverage == plan::Coverage::Reported;
-  };
-  return std::ranges::any_of(plan.assumptions,
-                             [&](const auto& one) { return contains(kAssumptions, one.code); }) ||
-         contains(plan.warnings, "W-SETTING-IGNORED", &plan::Warning::code) ||
-         (plan.differences && std::ranges::any_of(*plan.differences, is_open));
-}
-
 Status save_plan_and_metrics(const plan::Plan& plan, cli::PlanFiles files) {
   const std::string metrics_file = std::exchange(files.metrics, {});
   if (Status saved = cli::write_plan_files(plan, files); !saved || metrics_file.empty())
@@ -288,8 +271,9 @@ Answer present(const Program& program, const CommonSettings& settings, const pla
     return refusal({code, "-", written.error().message, written.error().place});
   const bool fails = cli::fails(plan, settings.fail_on);
   const bool expects_silence = settings.files.quiet_if_nothing && cli::is_nothing(plan);
+  const report::Review review = report::review_of(plan);
   const bool needs_attention =
-      !cli::is_nothing(plan) || own.needs_attention || fails || is_in_doubt(plan);
+      report::needs_attention(plan, review) || own.needs_attention || fails;
   if (settings.results != nullptr) {
     settings.results->plan = plan;
     settings.results->needs_attention = needs_attention;
@@ -301,7 +285,7 @@ Answer present(const Program& program, const CommonSettings& settings, const pla
     tell_dangers(program.tool, brief_detail(settings, fails || expects_silence, streams), plan,
                  streams);
   }
-  if (plan.result == plan::Outcome::Blocked || own.is_blocked || fails) return cli::kBlocked;
+  if (review.level == report::Level::Blocked || own.is_blocked || fails) return cli::kBlocked;
   const bool has_changes = !plan.steps.empty() || plan.result == plan::Outcome::Changes;
   return settings.detailed_exit_code && has_changes ? cli::kHasChanges : cli::kDone;
 }
@@ -405,107 +389,12 @@ Status write_folder(const std::string& folder, const Files& files) {
   return result;
 }
 
-namespace {
-
-/// This leaves time for a collector that runs hourly, and for the slow heartbeats of nodes.
-constexpr std::int64_t kOldInputHours = 2;
-
-bool is_old_by_clock(const CommonSettings& settings, std::optional<std::int64_t> collected) {
-  if (settings.now || settings.is_plugin || !collected) return false;
-  // A time in the future comes from a wrong clock, which would hide the age of the inputs.
-  const std::int64_t now = system_clock();
-  return *collected < now - kOldInputHours * 3600 || *collected > now + kOldInputHours * 3600;
-}
-
-/// When the last of the Kubernetes exports was written. None if one of them is not a file.
-std::optional<std::int64_t> time_of_files(const CommonSettings& settings) {
-  std::optional<std::int64_t> newest;
-  for (const auto* files : {&settings.current, &settings.kube}) {
-    for (const std::string& file : *files) {
-      struct stat info {};
-      if (::stat(file.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) return std::nullopt;
-      if (info.st_mtime > newest) newest = info.st_mtime;
-    }
-  }
-  return newest;
-}
-
-}  // namespace
-
-std::optional<Remark> old_input_assumption(const CommonSettings& settings,
-                                           std::optional<std::int64_t> collected) {
-  if (!is_old_by_clock(settings, collected)) return std::nullopt;
-  return Remark{"A-INPUT-TIME",
-                fmt::format("the inputs from {} are still current", kube::format_time(*collected))};
-}
-
-std::optional<Remark> old_input_warning(const CommonSettings& settings,
-                                        std::optional<std::int64_t> collected, bool has_status) {
-  const bool is_unattended = settings.files.quiet_if_nothing || !settings.files.metrics.empty() ||
-                             settings.fail_on != cli::FailOn::Nothing ||
-                             settings.detailed_exit_code;
-  if (!collected && (has_status || !settings.kube.empty())) collected = time_of_files(settings);
-  if (!is_unattended || !is_old_by_clock(settings, collected)) return std::nullopt;
-  return Remark{std::string(InputEvidence::kOutdated),
-                fmt::format("the inputs are from {}, not from the last {} hours; check the job "
-                            "that collects them, or give --now",
-                            kube::format_time(*collected), kOldInputHours)};
-}
-
 bool is_health_command(std::string_view command) {
   return command == "status" || command == "analyze" || command == "show";
 }
 
 bool is_plan_command(std::string_view command) {
   return command == "plan" || command == "drain" || command == "roll";
-}
-
-bool health_fails(report::Health health, cli::FailOn level) {
-  if (level == cli::FailOn::Nothing) return false;
-  return health >=
-         (level == cli::FailOn::Danger ? report::Health::Unhealthy : report::Health::Unchecked);
-}
-
-void add_health_metric(report::Labels cluster, std::string verdict, report::Metrics& metrics) {
-  cluster.emplace_back("verdict", std::move(verdict));
-  metrics.add("health", "1 for the verdict of each cluster", std::move(cluster), 1);
-}
-
-void write_error_metric(const std::string& file, report::Labels cluster) {
-  if (file.empty()) return;
-  report::Metrics metrics;
-  add_health_metric(std::move(cluster), "error", metrics);
-  static_cast<void>(replace_metrics(file, MetricSet::Health, metrics));
-}
-
-Answer present_health(const Program& program, const CommonSettings& settings, HealthReport health,
-                      cli::Streams& streams) {
-  report::Document& document = health.document;
-  report::Health verdict = report::Health::Healthy;
-  for (const Finding& finding : document.findings)
-    verdict = std::max(verdict, report::health_of(finding));
-  document.summary.set("verdict", report::health_word(verdict));
-  if (!settings.files.metrics.empty()) {
-    report::Metrics metrics;
-    add_health_metric({{"namespace", health.name_space}, {"cluster", health.name}},
-                      std::string(report::health_word(verdict)), metrics);
-    report::add_document(document, metrics);
-    if (const Status written = replace_metrics(settings.files.metrics, MetricSet::Health, metrics);
-        !written) {
-      return refusal({std::string(program.file_code), "--metrics", written.error().message,
-                      written.error().place});
-    }
-  }
-  if (settings.results != nullptr) settings.results->health = document;
-  const bool fails = health_fails(verdict, settings.fail_on);
-  // A file sends no mail, and would otherwise keep the report of an earlier run.
-  if (!settings.files.quiet_if_nothing || !settings.output.empty() || fails ||
-      std::ranges::any_of(document.findings, report::needs_attention)) {
-    streams.out(render_answer(settings, document, std::move(health.text)));
-    streams.err(health.remarks);
-  }
-  if (fails) return cli::kBlocked;
-  return settings.detailed_exit_code && health.has_changes ? cli::kHasChanges : cli::kDone;
 }
 
 }  // namespace ballast::operators

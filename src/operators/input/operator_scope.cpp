@@ -2,6 +2,7 @@
 // Which clusters an operator reconciles.
 #include "operators/input/operator_scope.hpp"
 
+#include <algorithm>
 #include <optional>
 
 #include "ballast/core/collect.hpp"
@@ -12,6 +13,21 @@
 #include "kube/evictions.hpp"
 
 namespace ballast::operators {
+namespace {
+
+bool runs_operator(const doc::Tree& container, OperatorProduct product) {
+  const std::string image = text_at(container, {"image"});
+  const auto has = [&](std::string_view part) { return image.find(part) != std::string::npos; };
+  if (product == OperatorProduct::Fdb) return has("fdb-kubernetes-operator");
+  // The image of v1 also runs the discovery service, the scheduler and the webhook.
+  const bool is_v1 = std::ranges::any_of(command_line(container), [](const std::string& word) {
+    return word.ends_with("tidb-controller-manager");
+  });
+  if (is_v1 || has("tidb-operator:v2.")) return is_v1 == (product == OperatorProduct::TidbV1);
+  return text_at(container, {"name"}) == "tidb-operator";
+}
+
+}  // namespace
 
 bool OperatorScope::selects(const doc::Tree& cluster) const {
   const auto parsed = kube::parse_selector(selector);
@@ -51,6 +67,46 @@ OperatorScope read_operator_scope(const doc::Tree& container, const std::string&
               ? own_namespace
               : flag("watch-namespace").value_or(variable("WATCH_NAMESPACE")),
           flag("label-selector").value_or(flag("selector").value_or(""))};
+}
+
+bool OperatorPod::is_deployment() const { return text_at(*object, {"kind"}) == "Deployment"; }
+
+bool OperatorPod::is_stopped() const {
+  return value_at(*object, {"spec", "replicas"}).as_int() == 0;
+}
+
+std::string OperatorPod::exclusion_of(const WatchedCluster& cluster) const {
+  const auto scope = read_operator_scope(*container, text_at(*object, {"metadata", "namespace"}));
+  if (!scope.name_space.empty() && !cluster.name_space.empty() &&
+      scope.name_space != cluster.name_space)
+    return "watches only the namespace " + scope.name_space;
+  if (scope.selects(cluster.resource)) return "";
+  return "watches only clusters with the labels " + scope.selector;
+}
+
+void prefer_pods(std::vector<OperatorPod>& pods,
+                 const std::function<bool(const OperatorPod&)>& is_better) {
+  if (std::ranges::any_of(pods, is_better)) std::erase_if(pods, std::not_fn(is_better));
+}
+
+std::vector<OperatorPod> operator_pods(const std::vector<doc::Tree>& objects,
+                                       const WatchedCluster& cluster) {
+  std::vector<OperatorPod> pods;
+  for (const doc::Tree& object : objects) {
+    const std::string kind = text_at(object, {"kind"});
+    if (kind != "Pod" && kind != "Deployment") continue;
+    const doc::Tree& spec =
+        kind == "Pod" ? value_at(object, {"spec"}) : value_at(object, {"spec", "template", "spec"});
+    for (const doc::Tree& container : items_of(spec.find("containers"))) {
+      if (runs_operator(container, cluster.product)) pods.push_back({&object, &spec, &container});
+    }
+  }
+  prefer_pods(pods, [&](const OperatorPod& pod) { return pod.exclusion_of(cluster).empty(); });
+  const std::string home = cluster.name_space.empty() ? "default" : cluster.name_space;
+  prefer_pods(pods, [&](const OperatorPod& pod) {
+    return text_at(*pod.object, {"metadata", "namespace"}) == home;
+  });
+  return pods;
 }
 
 }  // namespace ballast::operators

@@ -75,44 +75,11 @@ class WaveWriter {
 
 /// One database in one wave.
 struct WavePart {
-  plan::Plan drain;  ///< its findings are those of the wave
+  plan::Plan drain;  ///< once it is judged, its findings are those of the wave
   Procedure procedure;
   std::optional<std::int64_t> margin;  ///< further failures that it survives; none if no pod stops
   std::string margin_text;             ///< "no other zone"
-};
-
-struct DatabaseFacts {
-  std::string name_space;
-  std::string resource;  ///< KIND/NAME, as the kubectl plugin accepts it
-  std::string identity;  ///< equal for the cluster objects of one database; may be empty
-  std::string fingerprint;
-  std::string now;
-  std::map<std::string, std::string> pods{};  ///< the node of each scheduled pod
-  NameSet nodes{};                            ///< also those of its other cluster objects, if known
-  NameSet down{};                             ///< the pods or process groups that do not serve
-  std::string lack{};                         ///< why it is not fully replicated; empty if it is
-  bool is_in_maintenance = false;             ///< which is a lack, but no failure
-  std::string operator_fix{};   ///< what makes its operator recreate pods; empty if it does
-  bool knows_siblings = false;  ///< it also judges the pods of its other cluster objects on `nodes`
-
-  [[nodiscard]] std::string label() const { return name_space + "/" + resource; }
-};
-
-/// A database as the planner of a roll sees it.
-class PoolDatabase {
- public:
-  PoolDatabase() = default;
-  PoolDatabase(const PoolDatabase&) = delete;
-  PoolDatabase(PoolDatabase&&) = delete;
-  PoolDatabase& operator=(const PoolDatabase&) = delete;
-  PoolDatabase& operator=(PoolDatabase&&) = delete;
-  virtual ~PoolDatabase() = default;
-
-  [[nodiscard]] virtual const DatabaseFacts& facts() const = 0;
-  /// Why the nodes cannot be down together, whichever waves came before.
-  [[nodiscard]] virtual std::optional<plan::Blocked> obstacle(const NameSet& nodes) const = 0;
-  /// Plans the temporary drain of the nodes. Later calls see the roles that it has moved.
-  virtual WavePart next_wave(const NameSet& nodes) = 0;
+  bool fails_over = false;             ///< another region becomes the primary one
 };
 
 plan::Blocked block_with_fix(std::string code, std::string text, std::string fix);

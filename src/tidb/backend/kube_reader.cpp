@@ -144,13 +144,6 @@ Claim read_kube_claim(const Tree& object, Diagnostics& errors) {
           .created = time_of(object.at({"metadata", "creationTimestamp"}))};
 }
 
-std::string claim_symptom(const Tree& object) {
-  if (object.at({"metadata", "deletionTimestamp"}) != nullptr)
-    return "is being deleted, so its pod loses the data at its next restart";
-  return text_at(object, {"status", "phase"}) == "Lost" ? "is Lost: its volume no longer exists"
-                                                        : "";
-}
-
 void add_kube_object(const Tree& object, KubeData& data, Diagnostics& errors) {
   const std::string kind = kind_of_object(object);
   data.scheduling.add(object);
@@ -160,8 +153,7 @@ void add_kube_object(const Tree& object, KubeData& data, Diagnostics& errors) {
   if (kind == "StatefulSet") data.sets.push_back(read_stateful_set(object, errors));
   if (kind == "Pod") data.pods.push_back(read_kube_pod(object, data.newest, errors));
   if (kind == "PersistentVolumeClaim")
-    data.claims.push_back(
-        {read_kube_claim(object, errors), namespace_of_object(object), claim_symptom(object)});
+    data.claims.push_back({read_kube_claim(object, errors), namespace_of_object(object)});
   if (kind == "ConfigMap") data.config_maps.push_back(object);
   if (kind == "Service") data.services.push_back(object);
   if (kind == "TSO" && is_true(object.at({"status", "isDefaultPrimary"})))

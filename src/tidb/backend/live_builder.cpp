@@ -403,19 +403,8 @@ class Builder {
   }
 
   void claims() {
-    const std::set<std::string> used = used_claims(live_);
     for (const KubeClaim& claim : from_.kube.claims) {
-      if (!here(claim.ns)) continue;
-      const Claim& own = live_.claims.emplace_back(claim.claim);
-      if (!used.contains(own.name)) continue;
-      if (!claim.symptom.empty()) {
-        live_.symptoms.push_back(fmt::format("PVC {} {}", own.name, claim.symptom));
-      } else if (own.capacity_bytes && own.capacity_bytes < own.request_bytes) {
-        live_.symptoms.push_back(
-            fmt::format("PVC {} is smaller than its request. If that lasts, its "
-                        "provisioner cannot expand it, or its pod must restart",
-                        own.name));
-      }
+      if (here(claim.ns)) live_.claims.push_back(claim.claim);
     }
     std::ranges::sort(live_.claims, {}, &Claim::name);
   }
@@ -433,13 +422,10 @@ class Builder {
       for (const LivePod& pod : set.pods) ours.insert(pod.name);
     }
     for (const KubePod& pod : from_.kube.pods) {
-      const bool is_discovery = pod.component == "discovery";
-      if (here(pod.ns) && pod.instance == cluster_ &&
-          (is_discovery ? !pod.pod.ready && pod.phase != "Failed"
-                        : pod.pod.deleting && component_named(pod.component)))
+      if (here(pod.ns) && pod.instance == cluster_ && pod.component == "discovery" &&
+          !pod.pod.ready && pod.phase != "Failed")
         live_.symptoms.push_back(
-            fmt::format("pod {} is {}", pod.pod.name,
-                        is_discovery ? "not Ready, and a new PD member needs it" : "Terminating"));
+            fmt::format("pod {} is not Ready, and a new PD member needs it", pod.pod.name));
       if (here(pod.ns) && ours.contains(pod.pod.name)) continue;
       if (pod.phase == "Succeeded" || pod.phase == "Failed") continue;
       if (here(pod.ns)) read_other_pod(pod);

@@ -90,7 +90,6 @@ struct KubePod {
 struct KubeClaim {
   Claim claim;
   std::string ns;
-  std::string symptom;  // the rest of a sentence about the PVC; empty if it is healthy
 };
 
 /// What `kubectl get statefulsets,pods,pvc,configmaps,services` printed, all files together.

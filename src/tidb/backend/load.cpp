@@ -7,6 +7,7 @@
 #include "ballast/operators/input/stored_values.hpp"
 #include "ballast/tidb/backend/readers.hpp"
 #include "operators/input/crds.hpp"
+#include "operators/input/object_health.hpp"
 #include "operators/input/schema.hpp"
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/live_builder.hpp"
@@ -99,6 +100,15 @@ class Loader {
     if (!request_.kube.empty()) evidence_.saved_at(request_.saved_at);
     result_.collected = evidence_.check_age(request_.now);
     Live& live = result_.live = build_live(sources_, evidence_);
+    using operators::OperatorProduct;
+    const doc::Tree* resource = find_where(current.objects, [&](const doc::Tree& object) {
+      return object_name_of(object) == spec.name && !kind_of_object(object).ends_with("Group");
+    });
+    const operators::WatchedCluster watched{
+        or_null(resource), live.ns,
+        result_.profile == Profile::V2 ? OperatorProduct::TidbV2 : OperatorProduct::TidbV1};
+    live.object_health = std::make_shared<const operators::ObjectHealth>(
+        read_object_health(sources_.kube.objects, watched, request_.is_one_capture));
     live.newest = std::max(live.newest, now.value_or(0));
     live.replication_known = live.max_replicas || request_.max_replicas;
     for (const ballast::Remark& one : evidence_.doubts())

@@ -203,6 +203,9 @@ class PdReader {
     store.capacity_bytes = pd_size(status.string("capacity"));
     store.available_bytes = pd_size(status.string("available"));
     store.used_bytes = pd_size(status.string("used_size"));
+    // With this score, PD calls a store slow. With this backlog, it gives it no more replicas.
+    store.is_slow = status.number("slow_score") >= 80 || status.number("pending_peer_count") > 64 ||
+                    status.flag("is_busy");
     store.since = status.time("last_heartbeat_ts", data_.newest);
   }
 

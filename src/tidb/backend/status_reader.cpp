@@ -37,7 +37,7 @@ class StatusReader {
     for (const Tree& object : side.objects) {
       const Tree& status = value_at(object, {"status"});
       if (!status.is_map()) continue;
-      symptoms(object, status);
+      read_conditions(object, status);
       if (side.kind == Documents::Kind::Cluster) {
         const std::string_view main = side.objects.size() > 1 ? kDefaultSet : "";
         part_ = is_part(side, object) ? object_name_of(object) : main;
@@ -56,12 +56,14 @@ class StatusReader {
 
  private:
   /// The operator's own judgement also covers the causes that the planner does not model.
-  void symptoms(const Tree& object, const Tree& status) {
+  void read_conditions(const Tree& object, const Tree& status) {
     const auto add = [&](const std::string& text) {
       live_.symptoms.push_back(
           fmt::format("{} {} {}", kind_of_object(object), object_name_of(object), text));
     };
-    if (object.at({"metadata", "deletionTimestamp"}) != nullptr) add("is being deleted");
+    if (object.at({"metadata", "deletionTimestamp"}) != nullptr &&
+        kind_of_object(object).ends_with("Group"))
+      add("is being deleted");
     if (const auto seen = value_at(status, {"observedGeneration"}).as_int();
         seen && seen < value_at(object, {"metadata", "generation"}).as_int())
       add("has an edit that the operator has not seen. Check that the operator is running");

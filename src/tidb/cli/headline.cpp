@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <set>
 #include <string_view>
 #include <vector>
 
@@ -12,181 +10,12 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/changes.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "core/notations.hpp"
+#include "report/system_table.hpp"
 #include "tidb/cli/parts.hpp"
-#include "tidb/model/live.hpp"
-#include "tidb/simulation/assessment.hpp"
 
 namespace ballast::tidb {
-namespace {
-
-constexpr std::size_t kMostNames = 4;  // in one line
-
-std::string names_of(const std::vector<std::string>& names) { return listed(names, kMostNames); }
-
-/// Whether something is wished that the operator, or this planner, does nothing about.
-bool is_short_of_wish(const Outcome& outcome) {
-  constexpr std::array<std::string_view, 8> kCodes = {
-      "W-CLASS-IGNORED", "W-COMPONENT-DROPPED", "W-NOT-PLANNED",    "W-SLOT-UNUSED",
-      "W-SLOTS-IGNORED", "W-STORAGE-IGNORED",   "W-STORAGE-SHRINK", "W-SERVICE-REWRITTEN"};
-  return std::ranges::any_of(outcome.warnings, [&](const plan::Warning& warning) {
-    return contains(kCodes, warning.code);
-  });
-}
-
-class Ailments {
- public:
-  Ailments(const Input& input, const Outcome& outcome) : input_(input), outcome_(outcome) {}
-
-  std::vector<std::string> find() {
-    unreached();
-    members();
-    stores();
-    offline_stores();
-    lost_copies();
-    evictions();
-    pods();
-    limits();
-    records();
-    if (found_.empty() && outcome_.steps.empty()) {
-      const auto pods = mapped(stuck_causes(input_), &Remark::subject);
-      if (!pods.empty()) found_.push_back("see the warnings about " + names_of(pods));
-      if (pods.empty() && !symptoms(input_).empty()) found_.emplace_back("see the warnings");
-      phases();
-    }
-    return std::move(found_);
-  }
-
- private:
-  void phases() {
-    for (const Component c : kAllComponents) {
-      if (const std::string& phase = input_.live.phase_of(c);
-          !input_.live.of(c).empty() && (phase == "Scale" || phase == "Upgrade"))
-        found_.push_back(fmt::format("{} is still in the phase {}", name_of(c), phase));
-    }
-  }
-
-  /// What is told of members and stores is then of an earlier time.
-  void unreached() {
-    const bool runs = !input_.live.of(Component::Pd).empty();
-    if ((runs && input_.live.synced_of(Component::Pd) == false) ||
-        contains(input_.live.remarks, "W-PD-UNREACHED", &Remark::code))
-      found_.emplace_back("the operator cannot reach PD (status.pd.synced is false)");
-  }
-
-  void members() {
-    const std::vector<std::string> sick = sick_members(input_);
-    const bool nameless = contains(outcome_.warnings, "W-MEMBER-NAMELESS", &plan::Warning::code);
-    if (nameless) found_.emplace_back("PD lists a member that has not started");
-    if (sick.empty()) return;
-    const auto all = static_cast<std::int64_t>(input_.live.members.size());
-    std::string text =
-        fmt::format("{} of {} PD members unhealthy ({})", sick.size(), all, names_of(sick));
-    if (pd_quorum(input_.live).spare() == 0) text += ", one more loss stops PD";
-    found_.push_back(std::move(text));
-  }
-
-  void stores() {
-    for (const StoreState state : {StoreState::Down, StoreState::Disconnected}) {
-      std::vector<std::string> names;
-      for (const Store& store : input_.live.stores) {
-        if (store.state == state && !store.tiflash && !store.peer)
-          names.push_back(fmt::format("store {} on {}", store.id, store.pod));
-      }
-      if (names.empty()) continue;
-      found_.push_back(fmt::format("{} {} ({})", ballast::counted(names.size(), "store"),
-                                   name_of(state), names_of(names)));
-    }
-  }
-
-  /// Those that no step removes; they end only where the others can take their copies.
-  void offline_stores() {
-    std::vector<std::string> names;
-    std::int64_t up = 0;
-    for (const Store& store : input_.live.stores) {
-      if (store.tiflash || store.peer) continue;
-      if (store.state == StoreState::Up) ++up;
-      if (store.state != StoreState::Offline) continue;
-      const bool leaves = std::ranges::any_of(outcome_.steps, [&](const Line& step) {
-        return step.action == Action::ScaleIn && step.object == store.pod;
-      });
-      if (!leaves) names.push_back(fmt::format("store {} on {}", store.id, store.pod));
-    }
-    if (names.empty()) return;
-    std::string text =
-        fmt::format("{} Offline ({})", ballast::counted(names.size(), "store"), names_of(names));
-    if (up < input_.max_replicas) {
-      text += fmt::format(", which cannot become Tombstone with {} Up and {} replicas per Region",
-                          up, input_.max_replicas);
-    }
-    found_.push_back(std::move(text));
-  }
-
-  /// More stores away than the copies of a region survive.
-  void lost_copies() {
-    if (!input_.live.stores_known || failed_stores(input_.live).empty()) return;
-    const Quorum regions = assess(input_.live, tikv_stores(input_, input_.live)).regions;
-    if (regions.holds()) return;
-    found_.push_back(
-        fmt::format("with {} of {} down, Regions may have lost their majority, "
-                    "which new pods do not restore",
-                    regions.lost, counted(regions.voters, "replica")));
-  }
-
-  /// Leaders that are kept away, and no roll-out that would end it.
-  void evictions() {
-    std::vector<std::string> names;
-    if (input_.live.phase[index_of(Component::Tikv)] == "Upgrade") return;
-    for (const LiveSet& set : input_.live.of(Component::Tikv)) {
-      if (set.rolling()) continue;
-      for (const LivePod& pod : set.pods) {
-        if (pod.evict_begin && !pod.scale_in_time) names.push_back(pod.name);
-      }
-    }
-    if (names.empty()) return;
-    found_.push_back(
-        fmt::format("an unfinished eviction keeps Region leaders off {}", names_of(names)));
-  }
-
-  void pods() {
-    std::vector<std::string> names;
-    for (const LiveSet& set : all_sets(input_.live)) {
-      for (const LivePod& pod : set.pods) {
-        if (!pod.ready || !pod.healthy) names.push_back(pod.name);
-      }
-    }
-    if (names.empty()) return;
-    found_.push_back(
-        fmt::format("{} not Ready ({})", ballast::counted(names.size(), "pod"), names_of(names)));
-  }
-
-  void limits() {
-    for (const plan::Warning& warning : outcome_.warnings) {
-      if (warning.code == "W-FAILOVER-LIMIT") found_.push_back(warning.text);
-    }
-  }
-
-  void records() {
-    if (input_.options.profile == Profile::V2) return;
-    for (const Component c : kComponents) {
-      for (const LiveSet& set : input_.live.of(c)) {
-        const SetSpec* spec = input_.desired.find(c, set.name);
-        if (spec == nullptr || set.failures.empty() || set.replicas <= spec->replicas) continue;
-        found_.push_back(fmt::format("{}/{} runs {} pods instead of {} because of {}", name_of(c),
-                                     set.name, set.replicas, spec->replicas,
-                                     ballast::counted(set.failures.size(), "failover record")));
-      }
-    }
-  }
-
-  const Input& input_;
-  const Outcome& outcome_;
-  std::vector<std::string> found_;
-};
-
-}  // namespace
 
 Counts count(const Outcome& outcome) {
   Counts counts;
@@ -205,109 +34,30 @@ Counts count(const Outcome& outcome) {
 }
 
 std::vector<std::string> never_reached(const Outcome& outcome) {
-  constexpr std::array<std::string_view, 3> kCodes = {"W-CLASS-IGNORED", "W-STORAGE-IGNORED",
-                                                      "W-STORAGE-SHRINK"};
   std::vector<std::string> sets;
   for (const plan::Warning& warning : outcome.warnings) {
-    if (contains(kCodes, warning.code)) append_once(sets, warning.subject.name);
+    if (report::fails_completion(warning.code) &&
+        report::has_effect(warning.code, report::Effect::Fails))
+      append_once(sets, warning.subject.name);
   }
   return sets;
 }
 
-namespace {
-
-/// The pods that are not Ready, or whose member or store has failed.
-std::set<std::string> failed_pods(const Input& input) {
-  const std::vector<std::string> members = sick_members(input);
-  std::set<std::string> pods(members.begin(), members.end());
-  for (const Store& store : input.live.stores) {
-    if (has_failed(store.state)) pods.insert(store.pod);
-  }
-  for (const LiveSet& set : all_sets(input.live)) {
-    for (const LivePod& pod : set.pods) {
-      if (!pod.ready || !pod.healthy) pods.insert(pod.name);
-    }
-  }
-  return pods;
-}
-
-/// Removals whose data find no room: their wait may have no end.
-std::string without_end(const Outcome& outcome) {
-  std::vector<std::string> pods;
-  for (const plan::Warning& warning : outcome.warnings) {
-    if (warning.code == "W-DRAIN-NO-ROOM") pods.push_back(warning.subject.name);
-  }
-  if (pods.empty()) return "";
-  return fmt::format(" The removal of {} may never finish: the other stores lack free capacity.",
-                     names_of(pods));
-}
-
-}  // namespace
-
-bool is_settled(const Input& input, const Outcome& outcome) {
-  return outcome.steps.empty() && !is_short_of_wish(outcome) &&
-         Ailments(input, outcome).find().empty();
-}
-
-std::string unhealthy_text(const Input& input, const Outcome& outcome) {
-  const std::string ill = join(Ailments(input, outcome).find(), "; ");
-  return ill.empty() ? "" : fmt::format(" Unhealthy now: {}.", ill);
-}
-
-void add_health_findings(const Input& input, const Outcome& outcome, plan::Plan& plan) {
-  const std::vector<std::string> ailments = Ailments(input, outcome).find();
-  std::set<std::string> failed = failed_pods(input);
-  // The steps clear leftovers such as failover records.
-  if (ailments.empty() || (failed.empty() && !plan.steps.empty())) return;
-  add_plan_warning(plan, {"W-UNHEALTHY", "", join(ailments, "; ")});
-  const auto failed_at_start = std::ssize(failed);
-  std::int64_t replaced = 0;
-  std::int64_t replaced_stores = 0;
-  std::vector<int> early_restarts;
-  for (const plan::Step& step : plan.steps) {
-    // After a restart or a wait, the operator continues only if the pod is healthy.
-    const bool replaces = step.action == "scale-in" || step.action == "failover-replace";
-    const bool restarts = step.action == "restart-pod";
-    if ((replaces || restarts || step.action == "wait") && failed.erase(step.subject.name) > 0) {
-      replaced += replaces ? 1 : 0;
-      replaced_stores += replaces && step.subject.group.starts_with("tikv/") ? 1 : 0;
-    } else if (restarts && !failed.empty()) {
-      early_restarts.push_back(step.n);
-    }
-  }
-  const auto has = [&](const char* code) {
-    return contains(plan.warnings, code, &plan::Warning::code);
-  };
-  if (!early_restarts.empty() && !has("W-RESTART-WITH-DOWN")) {
-    plan.warnings.push_back({"W-RESTART-WHILE-UNHEALTHY",
-                             plan::Severity::Warning,
-                             "pods restart before the cluster has recovered. Repair it first",
-                             std::move(early_restarts),
-                             {}});
-  }
-  // With more failures than the replicas tolerate, new pods do not bring the Regions back.
-  if (plan.blocked.empty() && replaced > 0 && replaced == failed_at_start &&
-      replaced_stores <= (fewest_voters(input.live, input.max_replicas) - 1) / 2)
-    plan.notes.push_back(
-        {"N-FAILED-PODS-REMOVED", "the plan removes or replaces every failed pod"});
-}
-
-std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan) {
-  const std::string refused = names_of(never_reached(outcome));
-  const std::string unhealthy = unhealthy_text(input, outcome);
-  if (!outcome.steps.empty())
-    return goal_text(input, outcome, plan) + without_end(outcome) + unhealthy;
-  if (!refused.empty()) return fmt::format("Change the volumes of {}.{}", refused, unhealthy);
-  if (is_short_of_wish(outcome))
-    return "No steps, but the desired state is not reached: see the warnings." + unhealthy;
-  if (!unhealthy.empty())
-    return fmt::format("No steps, but the cluster is unhealthy: {}.",
-                       join(Ailments(input, outcome).find(), "; "));
-  const auto& suspended = input.live.suspended;
-  // htidb(1) promises the first two words.
+std::string unsettled_text(const Outcome& outcome, const judge::Conditions& conditions) {
+  if (const auto sets = never_reached(outcome); !sets.empty())
+    return fmt::format("Change the volumes of {}.", listed(sets, 4));
+  if (std::ranges::any_of(outcome.warnings, [](const plan::Warning& one) {
+        return report::has_effect(one.code, report::Effect::Unmet) ||
+               one.code == "W-COMPONENT-DROPPED";
+      }))
+    return "No steps, but the desired state is not reached: see the warnings.";
+  const judge::HealthVerdict verdict(filtered(conditions, [](const judge::Condition& one) {
+    return level_of(one.kind, judge::Effect::Edits) >= judge::Level::Existing;
+  }));
+  if (!verdict.needs_attention()) return "";
   return fmt::format(
-      "No changes. Nothing to do: the cluster {}.",
-      contains(suspended, true) ? "is suspended, as its spec says" : "matches the desired state");
+      "No steps, but the cluster {}: see the warnings.",
+      verdict.health() == report::Health::Unhealthy ? "is unhealthy" : "needs attention");
 }
 
 namespace {

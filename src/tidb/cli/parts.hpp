@@ -18,6 +18,7 @@
 #include "ballast/tidb/backend/load.hpp"
 #include "ballast/tidb/cli/settings.hpp"
 #include "ballast/tidb/simulation/input.hpp"
+#include "operators/cli/health.hpp"
 #include "operators/cli/progress.hpp"
 #include "tidb/checks/rules.hpp"
 
@@ -25,11 +26,6 @@ namespace ballast::tidb {
 
 /// A plan with the fields that depend only on the input.
 plan::Plan plan_head(const Input& input, Value options);
-
-/// Sets the pods, the fault tolerance and the extra capacity of a plan that has its steps. The pods
-/// in `stopped` are down together for a while.
-void add_layout(const Input& input, std::span<const Line> lines,
-                const std::set<std::string>& stopped, plan::Plan& plan);
 
 /// What the steps of a plan come to.
 struct Counts {
@@ -43,17 +39,11 @@ struct Counts {
 Counts count(const Outcome& outcome);
 
 /// The StatefulSets that never reach their desired state, because their storage cannot change.
+/// The outcome must have no steps.
 std::vector<std::string> never_reached(const Outcome& outcome);
 
-/// The first line of a plan: what changes, and what is unhealthy now.
-std::string headline(const Input& input, const Outcome& outcome, const plan::Plan& plan);
-/// Whether the cluster is healthy and in its desired state.
-bool is_settled(const Input& input, const Outcome& outcome);
-/// " Unhealthy now: ...", or nothing.
-std::string unhealthy_text(const Input& input, const Outcome& outcome);
-
-/// Adds what is unhealthy now as a finding, and says whether the steps worsen or cure it.
-void add_health_findings(const Input& input, const Outcome& outcome, plan::Plan& plan);
+/// Why a plan without steps cannot say "No changes", as a sentence. Empty if it can.
+std::string unsettled_text(const Outcome& outcome, const judge::Conditions& conditions);
 
 /// The first sentence of a plan that has steps or is blocked: what changes from what to what.
 std::string goal_text(const Input& input, const Outcome& outcome, const plan::Plan& plan);
@@ -102,31 +92,11 @@ tl::expected<void, std::vector<Diagnostic>> write_stages(const std::string& dire
 /// format cannot express are listed on standard error.
 operators::Answer convert(const Settings& settings, const Loaded& loaded, cli::Streams& streams);
 
-/// What there is: sets, services, pods, stores, members, failures, and below them what does not
-/// agree.
-report::Document show(const Input& input);
-
-/// The same for people; tables without rows are left out.
-std::string show_text(const Input& input, const report::Document& document);
-/// Adds the progress of `rest`, the plan from the present state, and returns the text of `status`.
-std::string status_text(const Input& input, const Outcome& outcome, const plan::Plan& rest,
-                        report::Document& document, bool has_tables);
+/// The report of `show`, or with `has_progress` that of `status`. `rest` is the plan of the
+/// outcome, from the present state.
+operators::HealthReport health_report(const Input& input, const Outcome& outcome,
+                                      const plan::Plan& rest, const Settings& settings,
+                                      bool has_progress);
 std::string namespace_of_cluster(const Input& input);
-
-/// sets, services, pods, stores, members and failures, in the order of sets; null for what is not
-/// given. Store and member ids are texts (they need 64 bits).
-std::vector<report::DataTable> show_tables(const Input& input);
-
-/// One finding per thing that does not fit: specification against StatefulSet, pods without a set,
-/// stores or members without a pod, pods without a store, left-over claims, a status older than the
-/// objects.
-std::vector<report::Finding> disagreements(const Input& input);
-/// Adds what the comparison of the inputs found to the warnings and assumptions of a plan.
-void add_input_remarks(const Live& live, plan::Plan& plan);
-
-/// Why pods and stores of the running cluster do not recover by themselves. Each subject is a pod.
-std::vector<Remark> stuck_causes(const Input& input);
-/// The other signs that the cluster is not what its spec describes. A rollout also causes some.
-std::vector<std::string> symptoms(const Input& input);
 
 }  // namespace ballast::tidb

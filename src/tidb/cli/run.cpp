@@ -27,9 +27,10 @@
 #include "ballast/tidb/cli/settings.hpp"
 #include "core/terminal_layout.hpp"
 #include "operators/cli/planner.hpp"
+#include "operators/cli/roll.hpp"
 #include "operators/cli/settings.hpp"
 #include "tidb/backend/manifests.hpp"
-#include "tidb/cli/drain.hpp"
+#include "tidb/checks/drain.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/cli/settings.hpp"
 #include "tidb/simulation/store_changes.hpp"
@@ -59,21 +60,10 @@ std::size_t line_of_step(const Outcome& outcome, std::optional<std::int64_t> sto
   return outcome.steps.size();
 }
 
-/// With one of these, "nothing to do" rests on doubtful input, so cron must still send a mail.
-constexpr auto kInputWarnings =
-    std::to_array<std::string_view>({"W-FIELD-IGNORED", "W-INPUT-OUTDATED", "W-INPUTS-DISAGREE",
-                                     "W-NO-DEFAULT", "W-STATUS-IGNORED", "W-UNKNOWN-KEY"});
-
-operators::OwnForms own_forms(const Input& input, const Outcome& outcome, const plan::Plan& plan,
-                              bool is_verbose) {
+operators::OwnForms own_forms(const Outcome& outcome, const plan::Plan& plan, bool is_verbose) {
   operators::OwnForms own;
   own.brief = [&outcome] { return brief(outcome); };
   own.below_headline = text_head(outcome.summary, plan);
-  own.needs_attention = !is_settled(input, outcome) ||
-                        std::ranges::any_of(plan.warnings, [](const plan::Warning& warning) {
-                          return contains(kInputWarnings, warning.code);
-                        });
-  own.is_blocked = !never_reached(outcome).empty();
   if (!outcome.snippet.empty())
     own.ending += "\nThe workaround as Helm values:\n" + outcome.snippet;
   if (is_verbose && !outcome.leftovers.empty()) {
@@ -129,6 +119,53 @@ OrLines<Planned> checked_plan(const Settings& settings, const Loaded& loaded, Va
   return Planned{std::move(input), std::move(outcome), std::move(plan)};
 }
 
+/// The plan of a drain before it has steps. Fails unless the inputs have the nodes of the pods, and
+/// all nodes of the settings.
+Result<plan::Plan> drain_head(const Input& input, const Settings& settings) {
+  const Live& live = input.live;
+  std::vector<std::string> known;
+  for (const LiveSet& set : all_sets(live)) append_all(known, mapped(set.pods, &LivePod::node));
+  std::erase(known, "");
+  if (known.empty()) {
+    return fail(fmt::format(
+        "the nodes of the pods are unknown; {}",
+        settings.is_plugin ? "check that you may list pods" : "give the pods with --kube"));
+  }
+  append_all(known, mapped(live.nodes, &Machine::name));
+  // A mistyped node must not look like an empty one.
+  for (const std::string& node : settings.drained_nodes) {
+    if (!contains(known, node))
+      return fail(fmt::format("the input has no node {}, and no pod on it", quoted(node)));
+  }
+  plan::Plan plan = plan_head(input, shaping_options(settings));
+  plan.assumptions.insert(plan.assumptions.begin(), settings.assumptions.begin(),
+                          settings.assumptions.end());
+  return plan;
+}
+
+/// What the operator still does for the spec that runs, without an edit that nobody has applied.
+plan::Plan work_left(Input input) {
+  if (input.current) input.desired = *input.current;
+  input.options.allow_unsafe = true;
+  return to_plan(input, plan_cluster(input), {}, Value::map());
+}
+
+Result<plan::Plan> drain_of(const Loaded& loaded, const Settings& settings) {
+  const Input input = input_of(loaded, settings);
+  return drain_head(input, settings).and_then([&](plan::Plan head) {
+    return plan_drain(input, std::move(head), work_left(input), settings.drained_nodes,
+                      settings.drained_zones);
+  });
+}
+
+Result<operators::Pool> pool_for(const Loaded& loaded, const Settings& settings) {
+  Input input = input_of(loaded, settings);
+  return drain_head(input, settings).map([&](plan::Plan head) {
+    const plan::Plan rest = work_left(input);
+    return pool_of(std::move(input), std::move(head), rest);
+  });
+}
+
 /// A saved plan is also checked while it runs, when the objects that it adds exist already.
 void edit_added_objects(LoadRequest& request) {
   if (std::ranges::none_of(request.sets, [](const auto& one) { return one.starts_with('+'); }))
@@ -159,7 +196,7 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
     auto drain = is_rollback ? fail(
                                    "to end a drain, uncordon the nodes and remove the "
                                    "evict-leader schedulers")
-                             : plan_drain(input_of(*loaded, settings), settings);
+                             : drain_of(*loaded, settings);
     if (!drain) return tl::unexpected(std::vector{drain.error().message});
     return std::move(*drain);
   }
@@ -175,21 +212,19 @@ Answer answer_plan(const Settings& settings, const Loaded& loaded, cli::Streams&
   if (auto written = write_folders(settings, loaded, input, outcome, streams); !written)
     return tl::unexpected(written.error());
   return operators::present(kProgram, settings, plan,
-                            own_forms(input, outcome, plan, settings.verbosity > 0), streams);
+                            own_forms(outcome, plan, settings.verbosity > 0), streams);
 }
 
 Answer answer_drain(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
-  const auto plan = plan_drain(input_of(loaded, settings), settings);
+  const auto plan = drain_of(loaded, settings);
   if (!plan)
     return operators::refusal(
         {"E015", settings.drained_zones.empty() ? "--node" : "--zone", plan.error().message});
-  operators::OwnForms own;
-  own.needs_attention = contains(plan->assumptions, "A-OTHER-NODES", &plan::CodedText::code);
-  return operators::present(kProgram, settings, *plan, own, streams);
+  return operators::present(kProgram, settings, *plan, {}, streams);
 }
 
 Answer answer_roll(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
-  auto pool = pool_of(input_of(loaded, settings), settings);
+  auto pool = pool_for(loaded, settings);
   if (!pool) return refuse(pool.error());
   return operators::present_roll(kProgram, std::move(*pool), settings.drained_nodes, settings,
                                  shaping_options(settings), streams);
@@ -197,34 +232,18 @@ Answer answer_roll(const Settings& settings, const Loaded& loaded, cli::Streams&
 
 Answer answer_show(const Settings& settings, const Loaded& loaded, bool has_progress,
                    std::string remarks, cli::Streams& streams) {
-  Input input = input_of(loaded, settings);
-  if (const auto old = operators::old_input_warning(
-          settings, loaded.collected, input.live.stores_known || !input.live.uid.empty()))
-    input.live.doubts.push_back({old->code, "", old->text});
-  report::Document document = show(input);
-  std::string text;
-  if (has_progress) {
-    // The operator does not stop at the planner's own checks.
-    Settings as_operator = settings;
-    as_operator.plan.allow_unsafe = true;
-    const auto rest = checked_plan(as_operator, loaded, Value::map());
-    if (!rest) return operators::refuse_broken(kProgram, settings, rest.error(), streams);
-    text = status_text(input, rest->outcome, rest->plan, document, settings.verbosity > 0);
-  } else {
-    text = show_text(input, document);
-  }
-  operators::HealthReport health{namespace_of_cluster(input), input.desired.name,
-                                 std::move(document), std::move(text), std::move(remarks)};
-  for (const plan::CodedText& assumption : settings.assumptions)
-    health.document.findings.push_back({ballast::Severity::Note, assumption.code, assumption.text});
-  // The plugin says itself why it has no output of pd-ctl.
-  if (settings.pd.empty() && !settings.is_plugin && input.live.stores_known) {
-    constexpr const char* kText = "PD's own view, such as the free space of the stores (give --pd)";
-    health.text += fmt::format("Not checked: {}.\n", kText);
-    health.document.findings.push_back(
-        {ballast::Severity::Note, "A-NO-DATABASE-STATUS", fmt::format("no input has {}", kText)});
-  }
-  note_budgets(input, health);
+  // The operator does not stop at the planner's own checks.
+  Settings as_operator = settings;
+  as_operator.plan.allow_unsafe = true;
+  auto rest = checked_plan(as_operator, loaded, Value::map());
+  if (!rest) return operators::refuse_broken(kProgram, settings, rest.error(), streams);
+  Live& live = rest->input.live;
+  if (const auto old = operators::old_input_warning(settings, loaded.collected,
+                                                    live.stores_known || !live.uid.empty()))
+    live.doubts.push_back({old->code, "", old->text});
+  operators::HealthReport health =
+      health_report(rest->input, rest->outcome, rest->plan, settings, has_progress);
+  health.remarks = std::move(remarks);
   return operators::present_health(kProgram, settings, std::move(health), streams);
 }
 
@@ -291,7 +310,7 @@ OrLines<operators::Pool> pool_from_words(const std::vector<std::string>& words, 
   if (const auto error = read_files(settings)) return tl::unexpected(as_lines(*error));
   const auto loaded = load_files(settings, false);
   if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
-  return pool_of(input_of(*loaded, settings), settings).map_error(as_lines);
+  return pool_for(*loaded, settings).map_error(as_lines);
 }
 
 Result<plan::Plan> plan_change(const ChangeRequest& request) {

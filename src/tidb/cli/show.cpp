@@ -14,11 +14,9 @@
 #include "ballast/tidb/cli/run.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "core/terminal_layout.hpp"
-#include "report/checks.hpp"
-#include "report/verdict.hpp"
+#include "tidb/checks/conditions.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/simulation/assessment.hpp"
-#include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -76,48 +74,25 @@ std::vector<std::vector<std::string>> lines_of(const report::DataTable& table) {
   return lines;
 }
 
-/// The parts of the cluster whose health no input shows, each with the code that plans use.
-std::vector<std::pair<std::string, std::string>> unknown_parts(const Live& live) {
-  std::vector<std::pair<std::string, std::string>> parts;
-  if (!live.pods_known) parts.emplace_back("A-PODS", "the pods");
-  if (!live.members_known && !live.of(Component::Pd).empty())
-    parts.emplace_back("A-MEMBERS", "the PD members");
-  if (!live.stores_known && !live.of(Component::Tikv).empty())
-    parts.emplace_back("A-STORES", "the stores");
-  return parts;
-}
-
-/// Adds what the inputs show of the assessment to the summary, and in words as a note.
-void add_assessment(const Input& input, report::Document& document) {
+/// Adds what the inputs show of the assessment to the summary, and returns it in words.
+std::string add_assessment(const Input& input, const ZoneFinder& zones,
+                           report::Document& document) {
   const Live& live = input.live;
   const StoreChanges stores = tikv_stores(input, live);
   const Assessment state = assess(live, stores);
-  const auto warn = [&](const std::string& code, std::string text) {
-    document.findings.push_back({ballast::Severity::Warning, code, std::move(text)});
-  };
   if (live.members_known && live.stores_known)
-    document.summary.set("is_fully_replicated", missing_voters(state).empty());
+    document.summary.set("is_fully_replicated",
+                         state.pd.down.empty() && state.regions.down.empty());
   std::vector<std::string> facts;
   if (live.members_known && state.pd.voters > 0 &&
       !contains(live.assumptions, "A-MEMBER-HEALTH", &Remark::code)) {
     document.summary.set("pd_member_failures", state.pd.spare());
-    if (state.pd.holds()) {
+    if (state.pd.holds())
       facts.push_back("PD tolerates the failure of " + counted(state.pd.spare(), "member"));
-    } else {
-      warn("no-pd-quorum", fmt::format("PD has no quorum: {} of {} members are down", state.pd.lost,
-                                       state.pd.voters));
-    }
   }
-  const Capacity capacity(input);
-  if (const std::string zone = critical_pd_zone(live, ZoneFinder(input, capacity)).value_or("");
+  if (const std::string zone = critical_pd_zone(live, zones).value_or("");
       !zone.empty() && !has_unseen_peers(input, Component::Pd))
     facts.push_back(fmt::format("PD loses its quorum if zone {} fails", zone));
-  if (live.stores_known && !state.regions.holds()) {
-    warn("no-region-majority",
-         fmt::format("a Region can have {} of its {} on {}, and then has no majority",
-                     state.regions.lost, counted(state.regions.voters, "voter"),
-                     listed(state.regions.down)));
-  }
   if (live.stores_known && state.regions.voters > 0 &&
       (stores.are_rules_known || live.placement_rules_off)) {
     document.summary.set("tolerated_failure", tolerance_value(state.tolerance));
@@ -132,44 +107,8 @@ void add_assessment(const Input& input, report::Document& document) {
     facts.push_back(fmt::format("The fullest TiKV store is {} % full ({})",
                                 percent(state.fullest.share), state.fullest.pod));
   }
-  if (!facts.empty())
-    document.findings.push_back({ballast::Severity::Note, "N-STATE", join(facts, ". ")});
-  for (const plan::Warning& one : store_problems(input))
-    warn(one.code, one.subject.name + ": " + one.text);
+  return join(facts, ". ");
 }
-
-}  // namespace
-
-report::Document show(const Input& input) {
-  report::Document document;
-  document.tool = "htidb";
-  document.options.set("profile", name_of(input.options.profile));
-  document.fingerprint = fingerprint(input);
-  document.findings = disagreements(input);
-  for (const auto* remarks : {&input.desired.remarks, &input.live.remarks}) {
-    for (const Remark& remark : *remarks)
-      document.findings.push_back(
-          {remark.code.starts_with("A-") ? ballast::Severity::Note : ballast::Severity::Warning,
-           remark.code, remark.text});
-  }
-  for (const auto& [code, what] : unknown_parts(input.live))
-    document.findings.push_back(
-        {ballast::Severity::Note, code, "no input has the state of " + what});
-  document.tables = show_tables(input);
-  document.summary.set("cluster", input.desired.name);
-  if (const std::string ns = namespace_of_cluster(input); !ns.empty())
-    document.summary.set("namespace", ns);
-  for (const report::DataTable& table : document.tables)
-    document.summary.set(table.name, table.rows.size());
-  add_assessment(input, document);
-  return document;
-}
-
-std::string namespace_of_cluster(const Input& input) {
-  return input.desired.ns.empty() ? input.live.ns : input.desired.ns;
-}
-
-namespace {
 
 std::string tables_text(const report::Document& document) {
   std::string text;
@@ -177,12 +116,6 @@ std::string tables_text(const report::Document& document) {
     if (!table.rows.empty()) text += "\n" + fitted_columns(lines_of(table));
   }
   return text;
-}
-
-std::string unchecked_text(const Live& live) {
-  const std::string parts =
-      joined(unknown_parts(live), ", ", [](const auto& part) { return part.second; });
-  return parts.empty() ? "" : "Not checked: " + parts + ".\n";
 }
 
 void add_store_removals(const Live& live, operators::Activity& activity) {
@@ -226,79 +159,6 @@ operators::Activity activity_of(const Input& input) {
   add_store_removals(input.live, activity);
   return activity;
 }
-
-/// What the rest of the change runs into is a problem of the cluster too.
-void add_outlook(const plan::Plan& rest, report::Document& document) {
-  if (rest.steps.empty() && rest.blocked.empty()) return;
-  for (const report::Judged& check : report::review_of(rest).checks) {
-    if (report::check_level(check) == report::Level::Blocked)
-      document.findings.push_back(
-          {ballast::Severity::Error, "blocked", "the change is blocked: " + check.text});
-  }
-  for (const plan::Warning& danger : report::dangers_of(rest)) {
-    if (!contains(document.findings, danger.code, &Finding::code))
-      document.findings.push_back(
-          {ballast::Severity::Error, danger.code, report::warning_text(rest.system, danger)});
-  }
-}
-
-}  // namespace
-
-std::string status_text(const Input& input, const Outcome& outcome, const plan::Plan& rest,
-                        report::Document& document, bool has_tables) {
-  // The progress says the same as these findings.
-  constexpr auto kOfChange = std::to_array<std::string_view>(
-      {"template-differs", "replicas-differ", "set-not-running", "status-outdated"});
-  const auto is_progress = [&](const Finding& finding) {
-    return !rest.steps.empty() && contains(kOfChange, finding.code);
-  };
-  const auto is_problem = [&](const Finding& finding) {
-    return finding.severity != ballast::Severity::Note && !is_progress(finding);
-  };
-  add_outlook(rest, document);
-  // Only the plan knows which leftovers the operator never clears. Its summary of the problems
-  // would repeat the other findings.
-  if (const auto* ailments = find_by(rest.warnings, "W-UNHEALTHY", &plan::Warning::code);
-      ailments != nullptr && std::ranges::none_of(document.findings, is_problem))
-    document.findings.push_back({ballast::Severity::Warning, ailments->code, ailments->text});
-  std::string lines;
-  report::Health health = report::Health::Healthy;
-  for (const Finding& finding : document.findings) {
-    if (is_progress(finding)) continue;
-    health = std::max(health, report::health_of(finding));
-    if (finding.code == "N-STATE")
-      lines.insert(0, operators::status_line("state", finding.text + "."));
-    if (is_problem(finding)) lines += operators::status_line("problem", finding.text);
-  }
-  const std::string tables = has_tables ? tables_text(document) : "";
-  operators::Activity activity = activity_of(input);
-  activity.change = goal_text(input, outcome, rest);
-  lines += operators::add_progress(rest, activity, document);
-  constexpr auto kWords = std::to_array<std::string_view>(
-      {"healthy", "no problem found", "needs attention", "unhealthy"});
-  const std::string ns = namespace_of_cluster(input);
-  return fmt::format("{}{} at {}: {}{}\n{}{}{}", ns.empty() ? "" : ns + "/", input.desired.name,
-                     rest.now, kWords.at(static_cast<std::size_t>(health)),
-                     rest.steps.empty() ? "" : ", with an unfinished change", lines, tables,
-                     unchecked_text(input.live));
-}
-
-std::string show_text(const Input& input, const report::Document& document) {
-  const std::string ns = namespace_of_cluster(input);
-  std::string text = fmt::format("Cluster {}{}, profile {}\n{}", input.desired.name,
-                                 ns.empty() ? "" : ", namespace " + ns,
-                                 name_of(input.options.profile), tables_text(document));
-  std::string problems;
-  for (const report::Finding& finding : document.findings) {
-    if (finding.code == "N-STATE") text += fitted("\n" + visible(finding.text) + ".\n");
-    if (finding.severity != ballast::Severity::Note)
-      problems += join(wrapped("  ", visible(finding.text), 4), "\n") + "\n";
-  }
-  text += problems.empty() ? "\nNo problems were found.\n" : "\nProblems:\n" + problems;
-  return text + unchecked_text(input.live);
-}
-
-namespace {
 
 using report::DataTable;
 
@@ -486,11 +346,56 @@ DataTable failures_table(const Input& input) {
 
 }  // namespace
 
-std::vector<DataTable> show_tables(const Input& input) {
+std::string namespace_of_cluster(const Input& input) {
+  return input.desired.ns.empty() ? input.live.ns : input.desired.ns;
+}
+
+operators::HealthReport health_report(const Input& input, const Outcome& outcome,
+                                      const plan::Plan& rest, const Settings& settings,
+                                      bool has_progress) {
+  std::vector<plan::CodedText> assumptions = settings.assumptions;
+  // The plugin says itself why it has no output of pd-ctl.
+  if (settings.pd.empty() && !settings.is_plugin && input.live.stores_known)
+    assumptions.push_back(
+        {"A-NO-DATABASE-STATUS",
+         "the stores have free space, and PD is as the operator last reported (give --pd)"});
+  // A manifest alone describes no running cluster, so its creation is not work that is left.
+  const judge::Question question{judge::Purpose::Health, {}, input.live.exists ? &rest : nullptr};
+  operators::HealthReport health{
+      namespace_of_cluster(input),
+      input.desired.name,
+      input.options.now,
+      diagnose(input, question, !outcome.steps.empty(), assumptions).conditions,
+      {}};
+  report::Document& document = health.document;
+  document.tool = "htidb";
+  document.options.set("profile", name_of(input.options.profile));
+  document.fingerprint = fingerprint(input);
   const Capacity capacity(input);
   const ZoneFinder zones(input, capacity);
-  return {sets_table(input),          services_table(input), pods_table(input, zones),
-          stores_table(input, zones), members_table(input),  failures_table(input)};
+  document.tables = {sets_table(input),          services_table(input), pods_table(input, zones),
+                     stores_table(input, zones), members_table(input),  failures_table(input)};
+  document.summary.set("cluster", health.name);
+  if (!health.name_space.empty()) document.summary.set("namespace", health.name_space);
+  for (const DataTable& table : document.tables)
+    document.summary.set(table.name, table.rows.size());
+  for (const auto* remarks :
+       {&input.live.assumptions, &input.desired.remarks, &input.live.remarks}) {
+    for (const Remark& one : *remarks) assumptions.push_back({one.code, one.text});
+  }
+  if (const std::string facts = add_assessment(input, zones, document); !facts.empty()) {
+    document.findings.push_back({ballast::Severity::Note, "N-STATE", facts});
+    health.facts = operators::status_line("state", facts + ".");
+  }
+  for (const plan::CodedText& one : assumptions)
+    document.findings.push_back({ballast::Severity::Note, one.code, one.text});
+  if (!has_progress || settings.verbosity > 0) health.tables = tables_text(document);
+  if (has_progress) {
+    operators::Activity activity = activity_of(input);
+    activity.change = goal_text(input, outcome, rest);
+    health.progress = operators::add_progress(rest, activity, document);
+  }
+  return health;
 }
 
 }  // namespace ballast::tidb

@@ -12,6 +12,8 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/plan/estimate.hpp"
 #include "ballast/tidb/cli/run.hpp"
+#include "tidb/checks/conditions.hpp"
+#include "tidb/checks/drain.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/model/live.hpp"
 
@@ -180,22 +182,9 @@ void add_events(const Input& input, const Outcome& outcome, plan::Plan& plan) {
     plan.blocked.front().remedies.push_back(worded(remedy));
 }
 
-/// The steps of a change in progress already explain why the cluster is not settled.
-bool is_in_progress(const Live& live) {
-  return std::ranges::any_of(all_sets(live), [&](const LiveSet& set) {
-    const std::string& phase = live.phase_of(set.component);
-    return set.rolling() || set.replicas != set.spec.replicas + std::ssize(set.failures) ||
-           phase == "Scale" || phase == "Upgrade";
-  });
-}
-
-/// A rollout stops pods too, but it keeps no store Down.
-bool has_down_store(const Live& live) {
-  return contains(live.stores, StoreState::Down, &Store::state);
-}
-
 /// A plan without steps must not say "No changes" if the desired state differs.
-void flag_edits(const Input& input, const Outcome& outcome, plan::Plan& plan) {
+void flag_edits(const Input& input, const Outcome& outcome, const std::string& unsettled,
+                plan::Plan& plan) {
   const std::vector<Edit>& edits = input.desired.edits;
   const auto paths_of = [&](Edit::Kind kind) {
     const auto is_meant = [&](const Edit& edit) { return edit.kind == kind; };
@@ -204,7 +193,7 @@ void flag_edits(const Input& input, const Outcome& outcome, plan::Plan& plan) {
   const std::string in_place = paths_of(Edit::Kind::InPlace);
   const std::string ignored = paths_of(Edit::Kind::Ignored);
   if (plan.result == plan::Outcome::NoChange && plan::unplanned_names(plan).empty()) {
-    const std::string rest = is_settled(input, outcome) ? "" : " " + plan.headline;
+    const std::string rest = unsettled.empty() ? "" : " " + unsettled;
     if (!in_place.empty()) {
       plan.result = plan::Outcome::Changes;
       const bool is_only_storage =
@@ -215,8 +204,8 @@ void flag_edits(const Input& input, const Outcome& outcome, plan::Plan& plan) {
           is_only_storage
               ? fmt::format(
                     "The volumes of {} do not change, and no pod restarts. Only pods that are "
-                    "added later get the new {}.{}",
-                    plan::cluster_label(plan), in_place, unhealthy_text(input, outcome))
+                    "added later get the new {}.",
+                    plan::cluster_label(plan), in_place)
               : fmt::format("Update {} in place. No database pod restarts.{}", in_place, rest);
     } else if (!ignored.empty()) {
       plan.headline = fmt::format("The operator ignores the change to {}.{}", ignored, rest);
@@ -248,6 +237,7 @@ plan::Plan plan_head(const Input& input, Value options) {
   plan.profile = name_of(input.options.profile);
   plan.now = kube::format_time(input.options.now);
   plan.fingerprint = fingerprint(input);
+  for (const Remark& one : input.live.assumptions) plan.assumptions.push_back({one.code, one.text});
   if (input.live.exists) plan.objects = objects_value(input.live);
   return plan;
 }
@@ -255,34 +245,32 @@ plan::Plan plan_head(const Input& input, Value options) {
 plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan::Weakest> weakest,
                    Value options) {
   plan::Plan plan = plan_head(input, std::move(options));
-  plan.assumptions = outcome.assumptions;
+  plan.assumptions.insert(plan.assumptions.begin(), outcome.assumptions.begin(),
+                          outcome.assumptions.end());
   plan.notes = outcome.notes;
   plan.later = outcome.later;
   add_events(input, outcome, plan);
-  add_input_remarks(input.live, plan);
   review_differences(input, plan);
   check_rules(input, outcome, plan);
-  for (const Remark& cause : stuck_causes(input)) {
-    // A pod that the plan removes needs no repair.
-    if (std::ranges::none_of(outcome.steps, [&](const Line& line) {
-          return line.object == cause.subject && line.action == Action::ScaleIn;
-        }))
-      add_plan_warning(plan, cause);
-  }
-  if (outcome.steps.empty() || !is_in_progress(input.live)) {
-    for (const std::string& text : symptoms(input))
-      add_plan_warning(plan, {"W-NOT-SETTLED", "", text});
-  }
-  if (outcome.steps.empty() || !is_in_progress(input.live) || has_down_store(input.live))
-    add_health_findings(input, outcome, plan);
+  const judge::Diagnosis diagnosis = diagnose(input, {}, !outcome.steps.empty());
   const Counts counts = count(outcome);
-  plan.headline = headline(input, outcome, plan);
-  flag_edits(input, outcome, plan);
+  const std::string unsettled =
+      outcome.steps.empty() ? unsettled_text(outcome, diagnosis.conditions) : "";
+  plan.headline = outcome.steps.empty() ? unsettled : goal_text(input, outcome, plan);
+  if (plan.headline.empty()) {
+    // htidb(1) promises the first two words.
+    plan.headline =
+        fmt::format("No changes. Nothing to do: the cluster {}.",
+                    contains(input.live.suspended, true) ? "is suspended, as its spec says"
+                                                         : "matches the desired state");
+  }
+  flag_edits(input, outcome, unsettled, plan);
   plan.weakest = std::move(weakest);
   plan.before = sets_value(input, outcome, false);
   plan.after = sets_value(input, outcome, true);
   fill_totals(plan, counts);
   add_layout(input, outcome.steps, {}, plan);
+  judge::judge_edit(diagnosis, plan);
   if (input.options.rate_mib || plan::is_paced(plan))
     plan::estimate_time(plan, {input.options.rate_mib, input.options.parallel});
   return plan;

@@ -135,13 +135,6 @@ Assessment assess(const Live& live, StoreChanges stores, const PodNames& stopped
           fullest};
 }
 
-std::string missing_voters(const Assessment& state) {
-  std::vector<std::string> pods = state.pd.down;
-  append_all(pods, state.regions.down);
-  return pods.empty() ? ""
-                      : fmt::format("{} {} down", listed(pods), of_count(pods.size(), "is", "are"));
-}
-
 std::int64_t percent(double share) { return std::llround(100 * share); }
 
 std::string tolerance_text(const Tolerance& tolerance) {

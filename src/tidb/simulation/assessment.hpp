@@ -53,9 +53,6 @@ struct Assessment {
 /// `stores` are the TiKV stores of `live`. The pods in `stopped` are down, besides the failed ones.
 Assessment assess(const Live& live, StoreChanges stores, const PodNames& stopped = {});
 
-/// Which PD members or stores with replicas are down; empty if none is.
-std::string missing_voters(const Assessment& state);
-
 /// Whether other TidbClusters of the database can have pods of the component that no input shows.
 bool has_unseen_peers(const Input& input, Component component);
 /// Whether the component also has too few pods of its own, now or as desired, to do without those.

@@ -18,6 +18,10 @@
 #include "ballast/fdb/model/spec.hpp"
 #include "ballast/kube/scheduling_state.hpp"
 
+namespace ballast::operators {
+struct ObjectHealth;
+}
+
 namespace ballast::fdb {
 
 // A process group: one pod, its volume and service, the servers in it, and what the operator
@@ -352,6 +356,7 @@ struct Cluster {
   std::optional<OperatorProcess> operator_process{};  ///< nothing if it was not given
   /// Like `scheduling`, but also set if budgets were given without nodes.
   std::shared_ptr<const kube::SchedulingState> surroundings{};
+  std::shared_ptr<const operators::ObjectHealth> object_health{};  ///< may be null
 
   [[nodiscard]] const ProcessGroup* find(std::string_view id) const;
   /// The name that the headless service gives to a pod.

@@ -15,6 +15,10 @@
 #include <string_view>
 #include <vector>
 
+namespace ballast::operators {
+struct ObjectHealth;
+}
+
 namespace ballast::tidb {
 
 /// Seconds since 1970-01-01T00:00:00Z.
@@ -43,6 +47,7 @@ struct Store {
   std::string host{};                        // from its address; empty: not known
   std::optional<std::int64_t> region_mib{};  // the size of its Regions before compression
   std::string version{};                     // as PD reports it; empty: not known
+  bool is_slow = false;                      // PD reports that it cannot keep up
 };
 
 /// PD's location labels down to its isolation level, such as {"region", "zone"}. Empty: no level.
@@ -252,6 +257,7 @@ struct Live {
   std::vector<Remark> assumptions{};  // about what the given inputs lack
   std::shared_ptr<const PdScheduling> pd_scheduling{};  // may be null
   std::string earlier_operator{};  // empty unless the change upgrades it to operator_version
+  std::shared_ptr<const operators::ObjectHealth> object_health{};  // may be null
 
   const std::vector<LiveSet>& of(Component c) const { return element_for(c, sets, optional_sets); }
   std::vector<LiveSet>& of(Component c) { return element_for(c, sets, optional_sets); }

@@ -9,7 +9,7 @@
 
 #include "ballast/kube/volume_binder.hpp"
 #include "kube/evictions.hpp"
-#include "operators/cli/roll.hpp"
+#include "operators/judge/waves.hpp"
 
 namespace ballast::operators {
 

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What is left of PD, TiKV and the other components while the pods of a drained node are down.
-#include "tidb/cli/drain.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,7 +7,7 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
-#include "tidb/cli/parts.hpp"
+#include "tidb/checks/drain.hpp"
 #include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/review.hpp"
 #include "tidb/simulation/store_labels.hpp"
@@ -33,7 +31,9 @@ class DrainMargins {
           contains(zones, zone_of_store(store)))
         stopped_.insert(store.pod);
     }
-    state_ = assess(live_, stores_, stopped_);
+    PodNames down = terminating_pods(live_);
+    down.insert(stopped_.begin(), stopped_.end());
+    state_ = assess(live_, stores_, down);
   }
 
   Assessment check() {
@@ -52,9 +52,16 @@ class DrainMargins {
         check_pods(row);
       }
     }
-    check_rollouts();
+    const std::vector<plan::Blocked> outages = outages_of(live_, layout_of(stores_), stopped_);
+    for (const plan::Blocked& one : outages) {
+      if (input_.options.allow_unsafe) {
+        plan_.warnings.push_back({one.code, plan::Severity::Danger, one.text, {}, {}});
+      } else {
+        plan_.blocked.push_back(one);
+      }
+    }
     add_layout(input_, {}, stopped_, plan_);
-    if (!zones_.empty() && !is_down_ && !tolerated_.empty()) {
+    if (!zones_.empty() && outages.empty() && !tolerated_.empty()) {
       plan_.notes.push_back(
           {"N-DRAIN-TOLERANCE", "during the drain, the database tolerates the failure of " +
                                     joined(tolerated_, " and of ")});
@@ -66,16 +73,6 @@ class DrainMargins {
   void add_margin(const char* what, Component component, std::int64_t left, std::int64_t required) {
     plan_.weakest.push_back({static_cast<int>(plan_.steps.size()), what,
                              std::string(name_of(component)), left, required});
-  }
-
-  void warn(const char* code, plan::Severity severity, std::string text) {
-    plan_.warnings.push_back({code, severity, std::move(text), {}, {}});
-  }
-
-  void block(const char* code, std::string text, std::string remedy) {
-    is_down_ = true;
-    if (input_.options.allow_unsafe) return warn(code, plan::Severity::Danger, std::move(text));
-    plan_.blocked.push_back(operators::block_with_fix(code, std::move(text), std::move(remedy)));
   }
 
   /// The members and stores of other TidbClusters may run on the drained nodes too.
@@ -97,12 +94,7 @@ class DrainMargins {
     assume_elsewhere(Component::Pd, pd.up);
     if (!live_.members_known)
       plan_.assumptions.push_back({"A-MEMBERS", "all PD members are healthy"});
-    if (pd.holds()) return tolerated_.push_back(spare_text(pd, "PD member"));
-    block("U-PD-QUORUM", lost_quorum_text(pd),
-          unstarted_members(live_).empty()
-              ? "move one PD pod at a time, add members, or first repair any unhealthy members"
-              : "first start the member that never started, or remove it with pd-ctl member delete "
-                "id");
+    tolerated_.push_back(spare_text(pd, "PD member"));
   }
 
   void check_regions() {
@@ -116,14 +108,9 @@ class DrainMargins {
     assume_rules(stores_, voters);
     if (regions.needs_isolation) plan_.assumptions.push_back(assumed_isolation());
     if (std::string text = leader_obstacle(input_, stopped_); !text.empty())
-      warn("W-EVICTION-STOPPED", plan::Severity::Warning, std::move(text));
-    if (regions.holds()) return tolerated_.push_back(spare_text(regions, "TiKV store"));
-    block("U-REGION-MAJORITY", lost_majority_text(regions),
-          regions.down.size() == 1 ? "first give these Regions at least 3 voters"
-          : zones_.empty()
-              ? "move one TiKV pod at a time, add stores, or first repair any failed stores"
-              : "first repair any failed stores and spread the replicas over three zones with PD's "
-                "location-labels, or drain one node at a time");
+      plan_.warnings.push_back(
+          {"W-EVICTION-STOPPED", plan::Severity::Warning, std::move(text), {}, {}});
+    tolerated_.push_back(spare_text(regions, "TiKV store"));
   }
 
   void assume_rules(const StoreChanges& changes, std::int64_t voters) {
@@ -147,31 +134,6 @@ class DrainMargins {
       plan_.assumptions.push_back(
           {"A-REGION-PLACEMENT", "every table in TiFlash has a replica on another node"});
     }
-    if (row.services != ServiceLayout::PerSet) return;
-    for (const LiveSet& set : live_.of(row.component)) {
-      if (!contains(pods_, &set, &DrainedPod::set) || std::ranges::any_of(set.pods, stays))
-        continue;
-      warn("W-SERVICE-EMPTY", plan::Severity::Danger,
-           fmt::format("no Ready pod of {} runs on another node, so its clients cannot connect "
-                       "during the drain. Add a replica first",
-                       set.statefulset));
-    }
-  }
-
-  /// The operator does not know of the drain, and may stop another pod at the same time.
-  void check_rollouts() {
-    const auto has_quorum = [](const LiveSet& set) {
-      return row_of(set.component).is_member() || row_of(set.component).holds_regions();
-    };
-    const bool stops_voter =
-        std::ranges::any_of(pods_, [&](const DrainedPod& one) { return has_quorum(*one.set); });
-    for (const LiveSet& set : all_sets(live_)) {
-      if (!set.rolling() && live_.phase_of(set.component) != "Upgrade") continue;
-      warn("W-DRAIN-IN-ROLLOUT",
-           stops_voter && has_quorum(set) ? plan::Severity::Danger : plan::Severity::Warning,
-           fmt::format("the operator is restarting the pods of {}. Wait until it has finished",
-                       set.statefulset));
-    }
   }
 
   const Input& input_;
@@ -183,21 +145,71 @@ class DrainMargins {
   PodNames stopped_;
   Assessment state_;
   std::vector<std::string> tolerated_;  ///< the further failures that PD and TiKV survive
-  bool is_down_ = false;
 };
+
+plan::Blocked lost_quorum(const Live& live, const Quorum& pd) {
+  const char* fix = "move one PD pod at a time, add members, or first repair any unhealthy members";
+  if (pd.voters < 3) fix = "run at least 3 PD members, or accept the outage with --allow-unsafe";
+  if (!unstarted_members(live).empty())
+    fix = "first start the member that never started, or remove it with pd-ctl member delete id";
+  return operators::block_with_fix(
+      "U-PD-QUORUM",
+      fmt::format("{} of {} PD members would be down ({}), but a quorum needs {}", pd.lost,
+                  pd.voters, listed(pd.down), pd.voters / 2 + 1),
+      fix);
+}
+
+plan::Blocked lost_majority(const Quorum& regions) {
+  return operators::block_with_fix(
+      "U-REGION-MAJORITY",
+      fmt::format("{} would be down ({}), so a Region{} can lose {} of its {}",
+                  counted(regions.down.size(), "TiKV store"), listed(regions.down),
+                  regions.rule.empty() ? "" : " of rule " + regions.rule, regions.lost,
+                  counted(regions.voters, "replica")),
+      regions.down.size() == 1
+          ? "first give these Regions at least 3 voters, or accept the outage with --allow-unsafe"
+          : "first repair any failed stores. Then stop one TiKV pod at a time, or spread the "
+            "replicas over the hosts and zones with PD's location-labels");
+}
 
 }  // namespace
 
-std::string lost_quorum_text(const Quorum& pd) {
-  return fmt::format("{} of {} PD members would be down ({}), but a quorum needs {}", pd.lost,
-                     pd.voters, listed(pd.down), pd.voters / 2 + 1);
+PodNames terminating_pods(const Live& live) {
+  PodNames pods;
+  for (const LiveSet& set : all_sets(live)) {
+    for (const LivePod& pod : set.pods) {
+      if (pod.deleting) pods.insert(pod.name);
+    }
+  }
+  return pods;
 }
 
-std::string lost_majority_text(const Quorum& regions) {
-  return fmt::format("{} would be down ({}), so a Region{} can lose {} of its {}",
-                     counted(regions.down.size(), "TiKV store"), listed(regions.down),
-                     regions.rule.empty() ? "" : " of rule " + regions.rule, regions.lost,
-                     counted(regions.voters, "replica"));
+std::vector<plan::Blocked> outages_of(const Live& live, const ReplicaLayout& layout,
+                                      const PodNames& stopped) {
+  std::vector<plan::Blocked> found;
+  PodNames down = terminating_pods(live);
+  down.insert(stopped.begin(), stopped.end());
+  if (const Quorum pd = pd_quorum(live, down); pd.voters > 0 && !pd.holds())
+    found.push_back(lost_quorum(live, pd));
+  down.merge(failed_stores(live));
+  const auto is_down =
+      mapped(layout.stores(), [&](const StoreLoad& store) { return down.contains(store.pod); });
+  if (const Quorum regions = region_quorum(layout, is_down); !regions.holds())
+    found.push_back(lost_majority(regions));
+  for (const LiveSet& set : all_sets(live)) {
+    // Each set of TiDB servers can have a Service of its own.
+    const Component c = set.component;
+    const bool is_shared = c == Component::Tiproxy || c == Component::Tso;
+    if (is_shared ? loses_all(all_pods(live, c), stopped)
+                  : c == Component::Tidb && loses_all(set.pods, stopped)) {
+      found.push_back(operators::block_with_fix(
+          "W-SERVICE-EMPTY",
+          fmt::format("no Ready pod of {} would be left, so its clients could not connect",
+                      set.statefulset),
+          "run a replica on another node, or accept the outage with --allow-unsafe"));
+    }
+  }
+  return found;
 }
 
 std::string spare_text(const Quorum& quorum, const std::string& noun) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Merges the findings of all databases and waves into the plan of a roll.
-#include "operators/cli/roll_findings.hpp"
+#include "operators/judge/roll_findings.hpp"
 
 #include <algorithm>
 #include <array>
@@ -14,9 +14,13 @@
 namespace ballast::operators {
 namespace {
 
-/// These end by themselves, so the script never starts a wave with one, whatever was reviewed.
-constexpr auto kPassingCauses = std::to_array<std::string_view>(
-    {"outage-lag", "outage-overlap", "W-DRAIN-IN-ROLLOUT", "A-QUERY-FAILED"});
+/// What ends by itself is worth a wait, so the script starts no wave with it, whatever was
+/// reviewed.
+bool passes_by_itself(const report::Judged& check) {
+  const auto kind = judge::kind_named(check.rule);
+  if (!kind) return check.cause == "A-QUERY-FAILED";
+  return grade_of(*kind) == judge::Grade::Progress || grade_of(*kind) == judge::Grade::Strain;
+}
 
 bool is_database_pod(const kube::PodRules& pod) {
   constexpr auto kComponents = std::to_array<std::string_view>({"pd", "tikv", "tidb", "tiflash"});
@@ -71,6 +75,8 @@ void RollFindings::add_drain(const std::string& database, const plan::Plan& drai
   }
   for (const report::Judged& check : report::review_of(drain).by_cause) {
     if (check.result == report::CheckResult::Passed || check.code == report::kCompletion) continue;
+    // The script's account may never see this, so the plan that was reviewed cannot differ by it.
+    if (!check.is_denied && report::is_optional(check)) continue;
     const bool has_failed = check.result == report::CheckResult::Failed;
     const std::string text = check.moment.empty() ? check.text : check.moment;
     record(database,
@@ -78,7 +84,7 @@ void RollFindings::add_drain(const std::string& database, const plan::Plan& drai
                        check.is_danger ? " danger" : ""),
            has_failed ? text : "not checked: " + text,
            (allows_unsafe_ || !check.is_danger) && !check.is_denied &&
-               !contains(kPassingCauses, check.cause));
+               (check.is_preexisting || !passes_by_itself(check)));
     // Only the steps and margins of the drain show these. A danger of this kind is an outage, which
     // the margin of the wave reports.
     if (check.cause.empty() && !check.is_danger) {
@@ -169,7 +175,6 @@ void RollFindings::add_inventory(const Pool& pool, const NameSet& affected) {
                                const std::string& text) {
     record(label, key, text).set("is_failure", true);
   };
-  const NameSet unready = unready_nodes(pool);
   for (const UnreadDatabase& one : pool.unread) {
     add(one.label);
     add_failure(one.label, "unread", one.reason);
@@ -179,14 +184,18 @@ void RollFindings::add_inventory(const Pool& pool, const NameSet& affected) {
     add(facts.label());
     print.line(facts.fingerprint);
     plan_.now = std::max(plan_.now, facts.now);
-    if (!facts.lack.empty())
-      record(facts.label(), "degraded", facts.lack).set("is_failure", !facts.is_in_maintenance);
-    for (const std::string& node : facts.nodes) {
-      if (unready.contains(node))
-        add_failure(facts.label(), "node " + node, node + " is not Ready");
+    for (const judge::Condition& one : facts.diagnosis.conditions) {
+      // The preparation itself can hold up the operator's remaining work.
+      const bool is_ahead =
+          one.kind == judge::Kind::ChangeBlocked || one.kind == judge::Kind::DangerAhead;
+      if (grade_of(one.kind) == judge::Grade::Unhealthy && !is_ahead)
+        add_failure(facts.label(), fmt::format("{} {}", name_of(one.kind), joined(one.pods, ",")),
+                    one.clause());
     }
-    for (const std::string& pod : facts.down)
-      add_failure(facts.label(), "down " + pod, pod + " is down");
+    for (const judge::Pod& pod : facts.diagnosis.pods) {
+      if (!pod.failure.empty() && !pod.is_leaving)
+        add_failure(facts.label(), "down " + pod.id, pod.id + " is down");
+    }
     for (const auto& [pod, node] : facts.pods)
       pods.emplace_back(facts.name_space + "/" + pod, ValueMap{{"node", node}});
     print.put_all("pod", facts.pods);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "tidb/cli/drain.hpp"
+#include "tidb/checks/drain.hpp"
 
 #include <fmt/format.h>
 
@@ -14,32 +14,13 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
-#include "tidb/cli/parts.hpp"
-#include "tidb/cli/settings.hpp"
+#include "tidb/checks/conditions.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
 #include "tidb/simulation/review.hpp"
 #include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
-
-Status check_drained_nodes(const Live& live, const Settings& settings) {
-  std::vector<std::string> known;
-  for (const LiveSet& set : all_sets(live)) append_all(known, mapped(set.pods, &LivePod::node));
-  std::erase(known, "");
-  if (known.empty()) {
-    return fail(fmt::format(
-        "the nodes of the pods are unknown; {}",
-        settings.is_plugin ? "check that you may list pods" : "give the pods with --kube"));
-  }
-  append_all(known, mapped(live.nodes, &Machine::name));
-  // A mistyped node must not look like an empty one.
-  for (const std::string& node : settings.drained_nodes) {
-    if (!contains(known, node))
-      return fail(fmt::format("the input has no node {}, and no pod on it", quoted(node)));
-  }
-  return {};
-}
 
 namespace {
 
@@ -65,8 +46,9 @@ struct DrainScope {
 };
 
 /// A node is in the zone of its own label, of its stores' labels, and of its pods' node selectors.
-Result<DrainScope> drain_scope(const Live& live, const Settings& settings) {
-  DrainScope scope{settings.drained_nodes, settings.drained_zones, {}, {}, {}};
+Result<DrainScope> drain_scope(const Live& live, const std::vector<std::string>& named_nodes,
+                               const std::vector<std::string>& zones) {
+  DrainScope scope{named_nodes, zones, {}, {}, {}};
   const std::vector<std::string> keys = node_keys_of("zone");
   std::map<std::string, std::set<std::string>> nodes_by_zone;
   const auto place = [&](const std::string& zone, const std::string& node) {
@@ -104,7 +86,7 @@ Result<DrainScope> drain_scope(const Live& live, const Settings& settings) {
     }
     for (const std::string& node : nodes_by_zone[zone]) scope.add_node(node);
   }
-  for (const std::string& node : settings.drained_nodes) scope.add_node(node);
+  for (const std::string& node : named_nodes) scope.add_node(node);
   return scope;
 }
 
@@ -162,11 +144,7 @@ class DrainPlanner {
     }
     state_ = check_drain_margins(input_, pods_, scope_.zones, plan_);
     if (scope_.is_wave) verify_isolation();
-    if (plan_.blocked.empty()) {
-      add_instructions();
-    } else {
-      withdraw_steps();
-    }
+    add_instructions();
     for (plan::Step& step : plan_.steps) step.cost.bytes = 0;
     plan_.totals.steps = std::ssize(plan_.steps);
     plan_.totals.phases = plan_.steps.empty() ? 0 : plan_.steps.back().phase;
@@ -499,17 +477,6 @@ class DrainPlanner {
         has_empty_dir, "");
   }
 
-  /// No operator stops halfway here, so a blocked drain has no steps to take.
-  void withdraw_steps() {
-    plan_.result = plan::Outcome::Blocked;
-    plan_.steps.clear();
-    plan_.start_commands.clear();
-    plan_.weakest.clear();
-    plan_.tolerance.reset();
-    plan_.totals.restarted = 0;
-    for (plan::Warning& warning : plan_.warnings) warning.steps.clear();
-  }
-
   const Input& input_;
   const Live& live_;
   const DrainScope& scope_;
@@ -524,13 +491,6 @@ class DrainPlanner {
 
 }  // namespace
 
-plan::Plan drain_head(const Input& input, const Settings& settings) {
-  plan::Plan plan = plan_head(input, shaping_options(settings));
-  plan.assumptions = settings.assumptions;
-  add_input_remarks(input.live, plan);
-  return plan;
-}
-
 operators::WavePart plan_wave(Input& input, plan::Plan head, const operators::NameSet& nodes) {
   const DrainScope scope{{"the nodes"}, {}, nodes, {}, {}, true};
   DrainPlanner planner(input, scope, head);
@@ -539,15 +499,15 @@ operators::WavePart plan_wave(Input& input, plan::Plan head, const operators::Na
   return planner.part();
 }
 
-Result<plan::Plan> plan_drain(const Input& input, const Settings& settings) {
-  const auto pool = pool_of(input, settings);
-  if (!pool) return fail(pool.error());
-  const Result<DrainScope> scope = drain_scope(input.live, settings);
+Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::Plan& rest,
+                              const std::vector<std::string>& nodes,
+                              const std::vector<std::string>& zones) {
+  const Result<DrainScope> scope = drain_scope(input.live, nodes, zones);
   if (!scope) return fail(scope.error());
-  plan::Plan plan = drain_head(input, settings);
-  DrainPlanner(input, *scope, plan).run();
-  operators::judge_drain(*pool, scope->nodes, plan);
-  return plan;
+  DrainPlanner(input, *scope, head).run();
+  judge::judge_wave(diagnose(input, {judge::Purpose::Drain, scope->nodes, &rest}, true),
+                    {scope->nodes, false, input.options.allow_unsafe}, head);
+  return head;
 }
 
 }  // namespace ballast::tidb

@@ -7,7 +7,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/report/words.hpp"
 #include "report/system_table.hpp"
-#include "tidb/cli/parts.hpp"
+#include "tidb/checks/drain.hpp"
 #include "tidb/simulation/assessment.hpp"
 
 namespace ballast::tidb {

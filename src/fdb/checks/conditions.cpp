@@ -1,0 +1,416 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "fdb/checks/conditions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/fdb/simulation/coordinators.hpp"
+#include "ballast/fdb/simulation/exclude.hpp"
+#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "ballast/fdb/simulation/space.hpp"
+#include "fdb/checks/states.hpp"
+#include "fdb/simulation/operator_flags.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+using judge::Kind;
+
+/// Above this lag in seconds, the operator does not configure the database.
+constexpr double kMostLag = 60;
+
+struct Examined {
+  const World& world;  ///< with an updated status
+  const Database& db;
+  const Assessment& state;
+  const Planned* rest;
+};
+
+std::vector<std::string> groups_with(const World& world, Condition condition) {
+  const auto has_it = [&](const Member& one) {
+    return !one.is_marked() && one.conditions.has(condition);
+  };
+  return filtered(world.groups, has_it, &Member::id);
+}
+
+void add_group_conditions(const World& world, std::initializer_list<Condition> conditions,
+                          judge::Conditions& found) {
+  for (const Condition condition : conditions) {
+    if (auto ids = groups_with(world, condition); !ids.empty())
+      found.push_back({fmt::format("{}: {}", listed(ids), name(condition)), std::move(ids)});
+  }
+}
+
+/// The operator's own conditions do not cover a zone under maintenance, or a node that is lost.
+std::string failure_of(const World& world, const Member& group) {
+  constexpr std::array kFailures{Condition::PodFailing, Condition::PodPending,
+                                 Condition::MissingPod, Condition::MissingProcesses,
+                                 Condition::SidecarUnreachable};
+  const auto names = filtered(
+      kFailures, [&](Condition one) { return group.conditions.has(one); },
+      [](Condition one) { return name(one); });
+  if (!names.empty()) return fmt::format("{}: {}", group.id, joined(names, ", "));
+  const bool is_silent = world.db.is_given && world.db.lists_processes && group.processes.empty();
+  const bool runs = group.pod && group.pod->phase == Phase::Running && group.pod->is_ready;
+  return runs && !is_silent ? "" : group.id + " is down";
+}
+
+judge::Pod judged_pod(const World& world, const Member& group) {
+  const Cluster& snapshot = *world.snapshot;
+  judge::Pod pod{group.id, pod_name(snapshot.name, group.process_class, group.number),
+                 std::string(name(group.process_class)), host_of(group)};
+  pod.is_stateful = is_stateful(group.process_class) || group.is_coordinator();
+  pod.holds_data = group.process_class == ProcessClass::Storage;
+  pod.is_leaving = group.is_leaving() && snapshot.find(group.id)->is_leaving();
+  if (!pod.is_leaving) pod.failure = failure_of(world, group);
+  // The operator deletes a pod only for a change, and creates the next one within seconds.
+  const bool is_long_gone = std::ranges::any_of(group.conditions.list(), [&](Condition one) {
+    return triggers_replacement(one) &&
+           world.now - group.conditions.since(one) > world.spec.automation.ignore_pending_seconds;
+  });
+  pod.is_awaited = !group.pod && !snapshot.status.is_reconciled && !is_long_gone;
+  pod.is_prepared =
+      !world.db.maintenance_zone.empty() && group.fault_domain == world.db.maintenance_zone;
+  if (group.volume) pod.claims = {group.volume->name};
+  pod.lacks_claim =
+      snapshot.given.volumes && group.pod && !group.volume && is_stateful(group.process_class);
+  return pod;
+}
+
+void find_outage(const Examined& at, judge::Conditions& found) {
+  if (!at.db.is_available) {
+    found.push_back({unavailable_text(at.db), {}, "repair that first"});
+  } else if (!at.state.outage.empty()) {
+    found.push_back({at.state.outage, {}, "repair that first"});
+  } else if (at.db.is_given && !at.state.is_readable) {
+    found.push_back({.text = "more zones are down than the database tolerates",
+                     .codes = {"unavailable", "degraded"}});
+  }
+}
+
+/// The stateful groups that are down explain a lack, if there are any.
+std::vector<std::string> absent_groups(const Examined& at) {
+  std::vector<std::string> ids = at.state.down;
+  for (const Member& group : at.world.groups) {
+    const bool has_role = is_stateful(group.process_class) && !group.addresses.empty();
+    const bool is_awaited = contains(at.db.coordinators, group.id, &CoordinatorState::held_by);
+    if ((has_role || is_awaited) && !group.is_leaving() && !failure_of(at.world, group).empty())
+      append_once(ids, group.id);
+  }
+  return ids;
+}
+
+void find_missing_replicas(const Examined& at, judge::Conditions& found) {
+  if (!at.db.is_available) return;
+  // The assessment counts a zone under maintenance as down even while its pods run.
+  const auto down = filtered(at.state.down, [&](const std::string& id) {
+    const Member* group = find_by(at.world.groups, id, &Member::id);
+    return group == nullptr || !judged_pod(at.world, *group).is_prepared ||
+           !failure_of(at.world, *group).empty();
+  });
+  if (!at.state.missing.empty()) {
+    found.push_back({at.state.missing, absent_groups(at)});
+  } else if (!down.empty()) {
+    found.push_back({fmt::format("the replicas on {} are down", listed(down)), down});
+  }
+}
+
+void find_low_tolerance(const Examined& at, judge::Conditions& found) {
+  if (at.state.missing.empty() && at.state.down.empty() && !at.state.lack.empty())
+    found.push_back({at.state.lack});
+}
+
+/// A pod that has moved can share its zone with another replica, which no count of replicas shows.
+void find_healing(const Examined& at, judge::Conditions& found) {
+  if (!at.db.is_available || !at.state.missing.empty()) return;
+  if (at.db.replicas_remaining == std::vector<int>()) {
+    found.push_back({"the replication is not known, because the data distributor is starting"});
+  } else if (at.db.data_is_healthy) {
+    return;
+  } else if (std::ranges::any_of(at.world.groups, &Member::has_excluded_process)) {
+    // FoundationDB calls every exclusion of a storage server "healing".
+    found.push_back({.text = "the database moves data away from excluded servers",
+                     .codes = {"not-reconciled"}});
+  } else {
+    found.push_back({"data distribution is not healthy"});
+  }
+}
+
+void find_maintenance(const Examined& at, judge::Conditions& found) {
+  const std::string& zone = at.db.maintenance_zone;
+  if (zone.empty()) return;
+  const auto is_there = [&](const Worker& one) { return one.zone == zone; };
+  found.push_back(
+      {fmt::format("zone {} is under maintenance", zone),
+       filtered(workers_of(at.world), is_there, [](auto& one) { return std::string(one.id); }),
+       "when its processes are back, run maintenance off in fdbcli"});
+}
+
+void find_unschedulable_pods(const Examined& at, judge::Conditions& found) {
+  for (const Member& group : at.world.groups) {
+    if (group.pod && !group.pod->unschedulable.empty() && !group.is_marked())
+      found.push_back({.text = "it stays Pending: " + group.pod->unschedulable,
+                       .pods = {group.id},
+                       .subject = group.id});
+  }
+}
+
+void find_low_space(const Examined& at, judge::Conditions& found) {
+  if (auto full = nearly_full_groups(*at.world.snapshot); !full.empty()) {
+    found.push_back({"less than 10 % of the space is free on " + listed(full), std::move(full)});
+  } else if (at.state.fullest > kDangerousShare + 1e-6) {
+    found.push_back({"the fullest disk has too little space to take over from a failed one"});
+  }
+}
+
+bool is_limited_by_space(const Database& db) {
+  return db.limited_by.find("min_free_space") != std::string::npos;
+}
+
+void find_exhausted_space(const Examined& at, judge::Conditions& found) {
+  if (is_limited_by_space(at.db))
+    found.push_back({"the database is throttled because it is low on space: " + at.db.limited_by});
+}
+
+void find_low_log_space(const Examined& at, judge::Conditions& found) {
+  std::vector<std::string> full;
+  for (const Worker& one : snapshot_workers(*at.world.snapshot)) {
+    if (one.process != nullptr && is_log_class(one.process_class) &&
+        free_share(*one.process).value_or(1) < 1 - kDangerousShare)
+      append_once(full, std::string(one.id));
+  }
+  if (full.empty()) return;
+  found.push_back(
+      {fmt::format("the disks of {} are over {:.0f} % full, and must keep all writes for "
+                   "a storage server that stops",
+                   listed(full), 100 * kDangerousShare),
+       full, "", "storage"});
+}
+
+void find_server_lag(const Examined& at, judge::Conditions& found) {
+  if (const double lag = at.db.data_lag_seconds.value_or(0); lag > kMostLag) {
+    found.push_back(
+        {fmt::format("a storage server lags by {:.0f} s, so it cannot serve reads", lag),
+         {},
+         "wait until it has caught up",
+         "storage"});
+  }
+}
+
+void find_region_lag(const Examined& at, judge::Conditions& found) {
+  if (at.db.datacenter_lag_seconds > kMostLag) {
+    found.push_back(
+        {fmt::format("the remote region lags by {:.0f} s", at.db.datacenter_lag_seconds),
+         {},
+         "before it takes over, wait until it has caught up"});
+  }
+}
+
+void find_disk_errors(const Examined& at, judge::Conditions& found) {
+  add_group_conditions(at.world, {Condition::ProcessHasIoError}, found);
+}
+
+void find_stopped_movement(const Examined& at, judge::Conditions& found) {
+  if (at.db.messages.contains("data_distribution_disabled")) {
+    found.push_back(
+        {"data distribution is turned off, so no data moves and exclusions do not finish",
+         {},
+         "run datadistribution on in fdbcli"});
+  }
+}
+
+void find_stopped_balancing(const Examined& at, judge::Conditions& found) {
+  if (at.db.is_rebalancing_off)
+    found.push_back({"rebalancing is turned off, which never expires",
+                     {},
+                     "after the maintenance, run datadistribution enable rebalance in fdbcli"});
+}
+
+void find_unplanned_exclusions(const Examined& at, judge::Conditions& found) {
+  const auto is_stray = [&](const Member& one) {
+    return !one.is_marked() && is_excluded_already(at.db, one);
+  };
+  if (auto ids = filtered(at.world.groups, is_stray, &Member::id); !ids.empty())
+    found.push_back({"excluded, but not marked for removal: " + listed(ids), std::move(ids)});
+}
+
+void find_rollout(const Examined& at, judge::Conditions& found) {
+  const auto stops = [](const TraceStep& step) {
+    return step.action == Action::KillProcesses || step.action == Action::DeletePod;
+  };
+  if (std::ranges::any_of(at.rest->simulation.steps, stops))
+    found.push_back({"the operator has yet to restart processes or recreate pods",
+                     {},
+                     "before a drain, wait until it has finished"});
+}
+
+void find_unfinished_change(const Examined& at, judge::Conditions& found) {
+  const std::string problem = at.db.coordinators_given ? check_coordinators(at.world).problem : "";
+  if (!problem.empty())
+    found.push_back({.text = problem, .codes = {"coordinators", "not-reconciled"}});
+  for (std::string& text : remaining_differences(at.world)) {
+    if (text != problem) found.push_back({std::move(text)});
+  }
+  add_group_conditions(
+      at.world,
+      {Condition::IncorrectPodSpec, Condition::IncorrectPodMetadata, Condition::IncorrectConfigMap,
+       Condition::IncorrectCommandLine, Condition::IncorrectSidecarImage, Condition::MissingPvc,
+       Condition::MissingService},
+      found);
+  if (const auto ids = filtered(at.world.groups, &Member::is_marked, &Member::id); !ids.empty())
+    found.push_back({"the operator is removing " + listed(ids)});
+}
+
+void find_trouble_ahead(const Examined& at, judge::Conditions& found) {
+  WarningList list(*at.world.snapshot, at.world.spec, at.world.options, at.rest->simulation);
+  warn_of_data_movement(list);
+  for (const plan::Warning& one : list.take()) {
+    if (one.severity != plan::Severity::Danger)
+      found.push_back({.text = one.text, .codes = {one.code}});
+  }
+  const DatabaseConfiguration& live = live_configuration(at.db, at.world.spec);
+  const int left = unconverted_servers(live, workers_of(at.world));
+  if (left == 0 || migration_type(live, live) == "aggressive") return;
+  const std::string obstacle = has_wiggle(live) ? wiggle_obstacle(at.world) : "it is turned off";
+  if (obstacle.empty()) return;
+  found.push_back(
+      {.text = fmt::format("the storage wiggle has {} left to convert to {}, and does not run: {}",
+                           counted(std::int64_t{left}, "server"), final_engine(live), obstacle),
+       .codes = {"wiggle-paused"}});
+}
+
+void find_lock(const Examined& at, judge::Conditions& found) {
+  if (at.db.is_locked)
+    found.push_back({"the database is locked, so only lock-aware clients can use it"});
+}
+
+void find_backup_lag(const Examined& at, judge::Conditions& found) {
+  // The agents save the mutation log about every 20 s.
+  constexpr std::int64_t kMostBackupLag = 600;
+  const Backups& backups = at.db.backups;
+  for (const BackupTag& tag : backups.tags) {
+    const std::int64_t behind = tag.seconds_behind.value_or(0);
+    const bool lags = behind > kMostBackupLag;
+    if (!tag.has_failed && !(tag.is_running && (lags || backups.is_paused))) continue;
+    std::string_view fault = backups.is_paused ? "is paused" : "lags";
+    if (tag.has_failed) fault = "has failed";
+    std::string text = fmt::format("the backup {} {}", tag.name, fault);
+    if (lags) text += fmt::format("; its last restorable version is {} old", duration_text(behind));
+    found.push_back({std::move(text)});
+  }
+}
+
+void find_unsettled(const Examined& at, judge::Conditions& found) {
+  const Database& db = at.db;
+  const auto add = [&](const char* code, std::string text) {
+    found.push_back({.text = std::move(text), .codes = {code}});
+  };
+  if (!db.limited_by.empty() && db.limited_by != "workload" && !is_limited_by_space(db))
+    add("throttled", "the transaction rate is limited by " + db.limited_by);
+  if (const double lag = db.durability_lag_seconds.value_or(0);
+      lag > kMostLag && db.data_lag_seconds.value_or(0) <= kMostLag)
+    add("lag", fmt::format("a storage server lags by {:.0f} s", lag));
+  if (db.is_available && !db.recovery_state.empty() && db.recovery_state != "fully_recovered")
+    add("recovery-state", "the recovery state is " + db.recovery_state);
+  if (db.degraded_processes > 0)
+    add("status-message",
+        fmt::format("processes that are degraded or report errors: {}", db.degraded_processes));
+  if (!db.messages.empty())
+    add("status-message", "the status reports " + joined(db.messages, ", "));
+  add_group_conditions(at.world,
+                       {Condition::ProcessHasHighRunLoopBusy, Condition::NodeTaintDetected,
+                        Condition::NodeTaintReplacing},
+                       found);
+}
+
+constexpr auto kFdbDetectors = std::to_array<judge::Detector<Examined>>({
+    {Kind::Unavailable, find_outage},
+    {Kind::ServerFailed, nullptr, "a process that does not report makes its pod count as failed"},
+    {Kind::ReplicasMissing, find_missing_replicas},
+    {Kind::LowTolerance, find_low_tolerance},
+    {Kind::Healing, find_healing},
+    {Kind::Maintenance, find_maintenance},
+    {Kind::PodStuck, find_unschedulable_pods},
+    {Kind::SpaceLow, find_low_space},
+    {Kind::SpaceExhausted, find_exhausted_space},
+    {Kind::LogSpaceLow, find_low_log_space},
+    {Kind::ServerLags, find_server_lag},
+    {Kind::RegionLags, find_region_lag},
+    {Kind::DiskErrors, find_disk_errors},
+    {Kind::MovementStopped, find_stopped_movement},
+    {Kind::BalancingStopped, find_stopped_balancing},
+    {Kind::NoLeaders, nullptr, "all replicas of a shard are equal"},
+    {Kind::UnplannedRemoval, find_unplanned_exclusions},
+    {Kind::RolloutRunning, find_rollout},
+    {Kind::ChangeUnfinished, find_unfinished_change},
+    {Kind::TroubleAhead, find_trouble_ahead},
+    {Kind::Locked, find_lock},
+    {Kind::BackupLags, find_backup_lag},
+    {Kind::Unsettled, find_unsettled},
+    {Kind::Mismatch, nullptr, "objects that do not match count as inputs that disagree"},
+});
+
+judge::State judged_state(const World& world) {
+  const Cluster& snapshot = *world.snapshot;
+  judge::State state{plan::System::Fdb, snapshot.name_space, snapshot.now};
+  state.pods = mapped(world.groups, [&](const Member& one) { return judged_pod(world, one); });
+  state.has_pods = snapshot.given.pods;
+  state.health = snapshot.object_health;
+  if (snapshot.surroundings) state.objects = *snapshot.surroundings;
+  if (world.spec.skip) state.pause_field = "spec.skip";
+  if (const std::string field = forbidden_field(world.spec, world.options.flags); !field.empty())
+    state.rejection = "the operator rejects the spec, because its flag " + field;
+  state.doubts = snapshot.disagreements;
+  state.assumptions = snapshot.assumptions;
+  if (!snapshot.database.is_given) {
+    state.assumptions.push_back(
+        {"database-assumed", "the database's own status shows no problem (give --status)"});
+  } else if (!snapshot.database.coordinators_given) {
+    state.assumptions.push_back(
+        {"database-assumed", "the coordinators are reachable (the status does not list them)"});
+  }
+  if (!snapshot.given.pods)
+    state.assumptions.push_back({"pods-assumed", "the pods show no problem (give --kube)"});
+  state.survives = [&world,
+                    now = std::optional<Availability>()](const judge::NameSet& down) mutable {
+    if (!now) now.emplace(world, workers_of(world));
+    const auto stops = [&](const Worker& one) {
+      return one.group != nullptr && one.group->pod && down.contains(one.group->pod->name);
+    };
+    return now->without(stops).loss().empty();
+  };
+  return state;
+}
+
+}  // namespace
+
+judge::Diagnosis diagnose(World start, judge::Question question, const Planned* rest) {
+  const std::shared_ptr<const Assessment> state = record_state(start).assessment;
+  update_status(start);
+  if (rest != nullptr) question.rest = &rest->plan;
+  judge::Diagnosis diagnosis = judge::diagnose_with<kFdbDetectors>(
+      Examined{start, start.snapshot->database, *state, rest}, judged_state(start), question);
+  if (start.options.assume_healthy) {
+    std::erase_if(diagnosis.conditions, [](const judge::Condition& one) {
+      return one.kind == Kind::PodFailed || one.kind == Kind::NodeNotReady ||
+             one.kind == Kind::Locked ||
+             (one.kind >= Kind::Unavailable && one.kind <= Kind::Healing);
+    });
+  }
+  return diagnosis;
+}
+
+judge::Diagnosis diagnose_for_drain(const World& start, judge::NameSet nodes) {
+  const Cluster& snapshot = *start.snapshot;
+  PlanOptions options = start.options;
+  options.drained_nodes.clear();
+  const Planned rest = make_plan(snapshot, snapshot.spec, options, snapshot.generation);
+  return diagnose(start, {judge::Purpose::Drain, std::move(nodes)}, &rest);
+}
+
+}  // namespace ballast::fdb

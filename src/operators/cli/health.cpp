@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/cli/health.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+#include <map>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/kube/object.hpp"
+#include "operators/cli/metrics_file.hpp"
+#include "operators/cli/planner.hpp"
+#include "operators/cli/progress.hpp"
+#include "operators/input/evidence.hpp"
+
+namespace ballast::operators {
+namespace {
+
+using judge::Grade;
+
+/// More lines of one kind would push the others off the screen.
+constexpr std::size_t kMostOfKind = 8;
+
+/// This leaves time for a collector that runs hourly, and for the slow heartbeats of nodes.
+constexpr std::int64_t kOldInputHours = 2;
+
+bool is_old_by_clock(const CommonSettings& settings, std::optional<std::int64_t> collected) {
+  if (settings.now || settings.is_plugin || !collected) return false;
+  // A time in the future comes from a wrong clock, which would hide the age of the inputs.
+  const std::int64_t now = system_clock();
+  return *collected < now - kOldInputHours * 3600 || *collected > now + kOldInputHours * 3600;
+}
+
+/// When the last of the Kubernetes exports was written. None if one of them is not a file.
+std::optional<std::int64_t> time_of_files(const CommonSettings& settings) {
+  std::optional<std::int64_t> newest;
+  for (const auto* files : {&settings.current, &settings.kube}) {
+    for (const std::string& file : *files) {
+      struct stat info {};
+      if (::stat(file.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) return std::nullopt;
+      if (info.st_mtime > newest) newest = info.st_mtime;
+    }
+  }
+  return newest;
+}
+
+/// The verdict, with what it means if the word alone does not say that.
+std::string verdict_text(const judge::HealthVerdict& verdict) {
+  const std::string word(report::health_word(verdict.health()));
+  if (verdict.grade() == Grade::Progress) return word + " (work in progress)";
+  if (verdict.health() == report::Health::Caution) return word + " (needs attention)";
+  return verdict.health() == report::Health::Unchecked ? word + " (no problem found)" : word;
+}
+
+std::string report_text(const HealthReport& health, const judge::HealthVerdict& verdict) {
+  std::string text =
+      fmt::format("{}{}{} at {}: {}\n{}", health.name_space, health.name_space.empty() ? "" : "/",
+                  health.name, kube::format_time(health.now), verdict_text(verdict), health.facts);
+  std::vector<std::string> assumed;
+  std::map<judge::Kind, std::size_t> counts;
+  for (const judge::Condition& one : health.conditions) {
+    const Grade grade = grade_of(one.kind);
+    const bool is_work =
+        one.kind == judge::Kind::ChangeUnfinished || one.kind == judge::Kind::RolloutRunning;
+    if (grade != Grade::Note && grade < Grade::Progress) {
+      assumed.push_back(one.text);
+    } else if ((!is_work || health.progress.empty()) && ++counts[one.kind] <= kMostOfKind) {
+      std::string_view label = grade == Grade::Note ? "note" : "problem";
+      if (grade == Grade::Progress) label = "in progress";
+      if (one.kind == judge::Kind::DangerAhead) label = "danger";
+      text += status_line(label, finding_of(one).text);
+    }
+  }
+  for (const auto& [kind, count] : counts) {
+    if (count > kMostOfKind)
+      text += status_line("", fmt::format("and {} more of the kind {} (--json has all)",
+                                          count - kMostOfKind, name_of(kind)));
+  }
+  text += health.progress + health.tables;
+  if (!assumed.empty())
+    text += fmt::format("Not checked, but assumed: {}.\n", visible(joined(assumed, "; ")));
+  return text;
+}
+
+/// The gravest conditions and the notes, for one row of a table.
+std::string short_report(const judge::Conditions& conditions, const judge::HealthVerdict& verdict) {
+  const auto with_grade = [&](Grade least, Grade most) {
+    const auto has_it = [&](const judge::Condition& one) {
+      return grade_of(one.kind) >= least && grade_of(one.kind) <= most;
+    };
+    return filtered(conditions, has_it, [](const auto& one) { return finding_of(one).text; });
+  };
+  std::string text = listed(with_grade(verdict.grade(), verdict.grade()), 2);
+  if (verdict.health() == report::Health::Healthy) text = "No problems were found.";
+  if (verdict.health() == report::Health::Unchecked)
+    text = "Not checked, but " + listed(with_grade(Grade::Unseen, Grade::Unchecked), 2);
+  for (const std::string& note : with_grade(Grade::Note, Grade::Note))
+    text += fmt::format("{} {}.", text.ends_with('.') ? "" : ".", note);
+  return text;
+}
+
+}  // namespace
+
+std::optional<Remark> old_input_assumption(const CommonSettings& settings,
+                                           std::optional<std::int64_t> collected) {
+  if (!is_old_by_clock(settings, collected)) return std::nullopt;
+  return Remark{"A-INPUT-TIME",
+                fmt::format("the inputs from {} are still current", kube::format_time(*collected))};
+}
+
+std::optional<Remark> old_input_warning(const CommonSettings& settings,
+                                        std::optional<std::int64_t> collected, bool has_status) {
+  const bool is_unattended = settings.files.quiet_if_nothing || !settings.files.metrics.empty() ||
+                             settings.fail_on != cli::FailOn::Nothing ||
+                             settings.detailed_exit_code;
+  if (!collected && (has_status || !settings.kube.empty())) collected = time_of_files(settings);
+  if (!is_unattended || !is_old_by_clock(settings, collected)) return std::nullopt;
+  return Remark{std::string(InputEvidence::kOutdated),
+                fmt::format("the inputs are from {}, not from the last {} hours; check the job "
+                            "that collects them, or give --now",
+                            kube::format_time(*collected), kOldInputHours)};
+}
+
+void add_health_metric(report::Labels cluster, std::string verdict, report::Metrics& metrics) {
+  cluster.emplace_back("verdict", std::move(verdict));
+  metrics.add("health", "1 for the verdict of each cluster", std::move(cluster), 1);
+}
+
+void write_error_metric(const std::string& file, report::Labels cluster) {
+  if (file.empty()) return;
+  report::Metrics metrics;
+  add_health_metric(std::move(cluster), "error", metrics);
+  static_cast<void>(replace_metrics(file, MetricSet::Health, metrics));
+}
+
+Answer present_health(const Program& program, const CommonSettings& settings, HealthReport health,
+                      cli::Streams& streams) {
+  const judge::HealthVerdict verdict(health.conditions);
+  const std::string_view word = report::health_word(verdict.health());
+  report::Document& document = health.document;
+  document.summary.set("verdict", word);
+  const std::vector<Finding> notes = std::exchange(document.findings, {});
+  for (const judge::Condition& one : health.conditions)
+    (grade_of(one.kind) == Grade::Assumed ? document.assumptions : document.findings)
+        .push_back(finding_of(one));
+  for (const Finding& note : notes) {
+    if (!contains(health.conditions, note.text, &judge::Condition::text))
+      document.findings.push_back(note);
+  }
+  if (!settings.files.metrics.empty()) {
+    report::Metrics metrics;
+    add_health_metric({{"namespace", health.name_space}, {"cluster", health.name}},
+                      std::string(word), metrics);
+    report::add_document(document, metrics);
+    if (const Status written = replace_metrics(settings.files.metrics, MetricSet::Health, metrics);
+        !written) {
+      return refusal({std::string(program.file_code), "--metrics", written.error().message,
+                      written.error().place});
+    }
+  }
+  if (settings.results != nullptr)
+    settings.results->health = {document, verdict, short_report(health.conditions, verdict)};
+  const bool fails =
+      settings.fail_on != cli::FailOn::Nothing &&
+      verdict.health() >= (settings.fail_on == cli::FailOn::Danger ? report::Health::Unhealthy
+                                                                   : report::Health::Unchecked);
+  // A file sends no mail, and would otherwise keep the report of an earlier run.
+  if (!settings.files.quiet_if_nothing || !settings.output.empty() || fails ||
+      verdict.needs_attention()) {
+    streams.out(render_answer(settings, document, report_text(health, verdict)));
+    streams.err(health.remarks);
+  }
+  if (fails) return cli::kBlocked;
+  return settings.detailed_exit_code && verdict.health() >= report::Health::Caution
+             ? cli::kHasChanges
+             : cli::kDone;
+}
+
+}  // namespace ballast::operators

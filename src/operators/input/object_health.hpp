@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What the Kubernetes objects say about the pods, the PVCs and the operator of any database.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "ballast/doc/tree.hpp"
+#include "operators/input/operator_scope.hpp"
+
+namespace ballast::operators {
+
+/// The times are Unix seconds.
+struct PodHealth {
+  std::optional<std::int64_t> created;
+  std::optional<std::int64_t> deleted;  ///< when its grace period ends
+  std::optional<std::int64_t> crashed;  ///< when one of its containers last stopped
+  bool was_oom_killed = false;
+  bool cannot_start = false;  ///< it crashes, lacks its image or fits on no node
+};
+
+enum class OperatorHealth : std::uint8_t {
+  NotGiven,
+  NotFound,  ///< although the kubectl plugin has looked for it
+  Running,
+  Down,
+  Elsewhere,  ///< the only operators in the input watch other clusters
+};
+
+struct ObjectHealth {
+  std::map<std::string, PodHealth> pods;           ///< of the cluster's namespace
+  std::map<std::string, std::string> lost_claims;  ///< "is Lost" or "is being deleted", by PVC
+  std::vector<std::string> short_claims;           ///< those that are smaller than their request
+  bool is_deleted = false;                         ///< the custom resource
+  OperatorHealth operator_health = OperatorHealth::NotGiven;
+  std::string operator_text;  ///< a clause on why it is Down or Elsewhere
+};
+
+/// `was_looked_up` says that the kubectl plugin has read the objects.
+ObjectHealth read_object_health(const std::vector<doc::Tree>& objects,
+                                const WatchedCluster& cluster, bool was_looked_up);
+
+}  // namespace ballast::operators

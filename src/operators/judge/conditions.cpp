@@ -1,0 +1,252 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Finds the conditions that any database on Kubernetes can have.
+#include "operators/judge/conditions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cassert>
+#include <map>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/kube/object.hpp"
+#include "operators/judge/evictions.hpp"
+#include "report/checks.hpp"
+
+namespace ballast::judge {
+namespace {
+
+using operators::OperatorHealth;
+
+/// A pod that takes longer to start or to stop is stuck.
+constexpr std::int64_t kPatienceSeconds = 600;
+constexpr std::int64_t kRecentCrashSeconds = 3600;
+
+/// Whether the assumption leaves open a check that concerns the running cluster, and not a change.
+bool hides_health(const report::CodeRow& row, plan::System system) {
+  constexpr auto kChecks = std::to_array<std::string_view>(
+      {"fault-tolerance", "quorum", "replicas", "service", "input"});
+  return report::leaves_open(row.effect) &&
+         std::ranges::any_of(kChecks, [&](auto check) { return affects(row, system, check); });
+}
+
+class SharedKinds {
+ public:
+  SharedKinds(const State& state, const Question& question)
+      : state_(state), question_(question), health_(state.health ? *state.health : kNoHealth) {
+    for (const kube::Machine& node : state.objects.nodes) nodes_.emplace(node.name, &node);
+  }
+
+  Conditions find() {
+    find_operator();
+    find_nodes();
+    for (const Pod& pod : state_.pods) {
+      find_in_pod(pod);
+      if (!pod.is_leaving) find_in_claims(pod);
+    }
+    append_all(found_, eviction_conditions(state_, question_));
+    find_in_inputs();
+    if (question_.rest != nullptr) find_ahead(*question_.rest);
+    return std::move(found_);
+  }
+
+  /// Why the pod is down, or would be: it starts, it stops, its outage is planned, or it has
+  /// failed.
+  [[nodiscard]] Kind absence_of(const Pod& pod) const {
+    const operators::PodHealth health = lookup(health_.pods, pod.name);
+    const auto is_recent = [&](std::optional<std::int64_t> time) {
+      return time && state_.now - *time < kPatienceSeconds;
+    };
+    const kube::Machine* node = lookup(nodes_, pod.node);
+    if (pod.is_given_up || (health.cannot_start && !pod.node.empty())) return Kind::PodFailed;
+    if (!pod.failure.empty() && (pod.is_prepared || waits_for_uncordon(pod, node)))
+      return Kind::PlannedOutage;
+    if (health.cannot_start || (node != nullptr && !node->ready)) return Kind::PodFailed;
+    if (health.deleted) return is_recent(health.deleted) ? Kind::PodTerminating : Kind::PodFailed;
+    return pod.is_awaited || is_recent(health.created) ? Kind::PodStarting : Kind::PodFailed;
+  }
+
+ private:
+  static inline const operators::ObjectHealth kNoHealth{};
+
+  void add(Kind kind, Condition condition) {
+    condition.kind = kind;
+    found_.push_back(std::move(condition));
+  }
+
+  /// An evicted pod has no node, so only its local volume shows where it belongs.
+  [[nodiscard]] bool waits_for_uncordon(const Pod& pod, const kube::Machine* node) const {
+    if (node != nullptr) return node->unschedulable;
+    return std::ranges::any_of(state_.objects.volumes, [&](const kube::PersistentVolume& volume) {
+      if (!contains(pod.claims, volume.claim)) return false;
+      const auto cordons = filtered(
+          state_.objects.nodes, [&](const auto& one) { return selects(volume.node_terms, one); },
+          &kube::Machine::unschedulable);
+      return !cordons.empty() && !contains(cordons, false);
+    });
+  }
+
+  void find_operator() {
+    if (health_.is_deleted)
+      add(Kind::ClusterDeleted, {"the cluster is being deleted, and its pods go with it"});
+    if (!state_.pause_field.empty()) {
+      add(Kind::Paused, {fmt::format("the operator is paused by {}", state_.pause_field),
+                         {},
+                         question_.purpose == Purpose::Edit
+                             ? "the plan shows what happens when it is resumed"
+                             : fmt::format("set {} to false", state_.pause_field)});
+    }
+    if (!state_.rejection.empty())
+      add(Kind::OperatorDown, {state_.rejection, {}, "correct the spec"});
+    const OperatorHealth own = health_.operator_health;
+    if (own == OperatorHealth::Down)
+      add(Kind::OperatorDown, {health_.operator_text, {}, "scale up or repair its Deployment"});
+    if (own == OperatorHealth::Elsewhere)
+      add(Kind::OperatorElsewhere,
+          {health_.operator_text, {}, "check that another one runs for this cluster"});
+    // Without the pods, a plan already says that it knows nothing about what runs.
+    if (own == OperatorHealth::NotFound && state_.has_pods)
+      add(Kind::OperatorNotFound, {"the operator runs (no Deployment or pod of it was found)"});
+    if (own == OperatorHealth::NotGiven && state_.has_pods)
+      add(Kind::OperatorNotGiven, {"the operator runs (give its Deployment in --kube)"});
+  }
+
+  void find_nodes() {
+    if (nodes_.empty() && state_.has_pods)
+      add(Kind::NodesNotGiven, {"the nodes are Ready and accept their pods (give --nodes)"});
+    std::map<std::string, std::vector<std::string>> unready;
+    for (const Pod& pod : state_.pods) {
+      const kube::Machine* node = lookup(nodes_, pod.node);
+      if (node != nullptr && !node->ready && !pod.is_leaving &&
+          absence_of(pod) != Kind::PlannedOutage)
+        unready[pod.node].push_back(pod.id);
+    }
+    for (const auto& [node, pods] : unready) {
+      add(Kind::NodeNotReady, {fmt::format("node {} of {} is not Ready", node, listed(pods, 3)),
+                               pods, "repair or delete the node"});
+    }
+  }
+
+  void find_in_pod(const Pod& pod) {
+    const operators::PodHealth health = lookup(health_.pods, pod.name);
+    if (pod.failure.empty() && !health.deleted) {
+      if (!health.crashed || state_.now - *health.crashed >= kRecentCrashSeconds) return;
+      return add(Kind::PodCrashed,
+                 {fmt::format("a container of pod {} {} at {}", pod.name,
+                              health.was_oom_killed ? "ran out of memory (OOMKilled)" : "stopped",
+                              kube::format_time(*health.crashed)),
+                  {pod.id}});
+    }
+    const Kind kind = absence_of(pod);
+    if (pod.is_leaving && kind != Kind::PodFailed) return;
+    std::string text = fmt::format("pod {} is Terminating", pod.name);
+    if (kind == Kind::PodFailed && !pod.failure.empty()) text = pod.failure;
+    if (kind == Kind::PodStarting) text = fmt::format("pod {} is starting", pod.name);
+    if (kind == Kind::PlannedOutage) text = fmt::format("pod {} is down for maintenance", pod.name);
+    // The database does not need a pod that it has let go, so nothing has failed.
+    add(pod.is_leaving ? Kind::Unsettled : kind, {std::move(text), {pod.id}, "", pod.role});
+  }
+
+  void find_in_claims(const Pod& pod) {
+    if (pod.lacks_claim)
+      add(Kind::VolumeMissing,
+          {"it has no PVC, so its next restart can delete its data", {pod.id}, "", "", {}, pod.id});
+    for (const std::string& claim : pod.claims) {
+      if (const std::string fate = lookup(health_.lost_claims, claim); !fate.empty()) {
+        add(Kind::VolumeLost, {fmt::format("its PVC {}, so it loses the data when it stops", fate),
+                               {pod.id},
+                               "move the data away first",
+                               "",
+                               {},
+                               pod.id});
+      } else if (contains(health_.short_claims, claim)) {
+        add(Kind::VolumeShort,
+            {"its PVC is smaller than its request",
+             {pod.id},
+             "if that lasts, the provisioner cannot expand it, or the pod must restart",
+             "",
+             {},
+             pod.id});
+      }
+    }
+  }
+
+  void find_in_inputs() {
+    for (const Remark& doubt : state_.doubts)
+      add(Kind::InputsInDoubt, {.text = doubt.text, .codes = {doubt.code}});
+    for (const Remark& one : state_.assumptions) {
+      const report::CodeRow* row = report::code_row(one.code);
+      if (row == nullptr || !hides_health(*row, state_.system)) continue;
+      add(row->severity == plan::Severity::Note ? Kind::EvidenceOptional : Kind::EvidenceMissing,
+          {.text = one.text, .codes = {one.code}});
+    }
+  }
+
+  /// What the operator's remaining work runs into is a problem of the cluster too.
+  void find_ahead(const plan::Plan& rest) {
+    for (const report::Judged& check : report::review_of(rest).checks) {
+      if (report::check_level(check) == report::Level::Blocked)
+        add(Kind::ChangeBlocked, {"the change is blocked: " + check.text});
+    }
+    for (const plan::Warning& one : rest.warnings) {
+      const bool is_condition = one.steps.empty() && kind_named(one.rule);
+      if (one.severity == plan::Severity::Danger && !is_condition)
+        add(Kind::DangerAhead,
+            {.text = one.text, .codes = {one.code}, .subject = one.subject.name});
+    }
+  }
+
+  const State& state_;
+  const Question& question_;
+  const operators::ObjectHealth& health_;
+  std::map<std::string, const kube::Machine*> nodes_;
+  Conditions found_;
+};
+
+/// Progress is not trouble: servers that are missing only because their pods start, stop or are
+/// under maintenance have not failed.
+void excuse_absences(const State& state, const SharedKinds& shared, Conditions& conditions) {
+  const auto is_excused = [&](const std::string& id) {
+    const Pod* pod = find_by(state.pods, id, &Pod::id);
+    return pod != nullptr && shared.absence_of(*pod) != Kind::PodFailed;
+  };
+  for (Condition& one : conditions) {
+    if (one.pods.empty() || (one.kind != Kind::ReplicasMissing && one.kind != Kind::ServerFailed) ||
+        !std::ranges::all_of(one.pods, is_excused))
+      continue;
+    one.kind = one.kind == Kind::ServerFailed ? Kind::PodStarting : Kind::ReplicasAway;
+    one.codes = {};
+  }
+}
+
+}  // namespace
+
+bool Diagnosis::has(Kind kind) const { return contains(conditions, kind, &Condition::kind); }
+
+Diagnosis diagnose(const State& state, const Question& question, const FindOwn& find_own) {
+  SharedKinds shared(state, question);
+  Conditions found = shared.find();
+  for (auto i = static_cast<std::size_t>(kFirstOwnKind); i < kKindCount; ++i) {
+    const auto kind = static_cast<Kind>(i);
+    if (!matters_for(kind, question.purpose)) continue;
+    Conditions own;
+    find_own(kind, own);
+    for (Condition& one : own) found.emplace_back(std::move(one)).kind = kind;
+  }
+  excuse_absences(state, shared, found);
+  if (question.rest != nullptr && !question.rest->steps.empty() &&
+      !contains(found, Kind::ChangeUnfinished, &Condition::kind))
+    found.push_back({.text = "the operator has steps left", .kind = Kind::ChangeUnfinished});
+  std::ranges::stable_sort(found, {}, &Condition::kind);
+  for (Condition& one : found) {
+    one.codes = completed(std::move(one.codes), one.kind, state.system);
+    assert(!one.text.empty() && !one.codes.report.empty());
+  }
+  return {state.pods, state.has_statefulsets, std::move(found)};
+}
+
+}  // namespace ballast::judge

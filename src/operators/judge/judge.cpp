@@ -1,0 +1,318 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/judge/judge.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cassert>
+#include <map>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "operators/plan/wave.hpp"
+#include "report/checks.hpp"
+
+namespace ballast::judge {
+namespace {
+
+// What a command does.
+
+enum class Verb : std::uint8_t { Restarts, Evicts, Removes, Awaits };
+
+/// The other actions leave the pods and their volumes alone.
+constexpr auto kVerbs = std::to_array<std::pair<std::string_view, Verb>>({
+    {"delete-pod", Verb::Restarts},
+    {"restart-pod", Verb::Restarts},
+    {"stop-pods", Verb::Restarts},
+    {"stop-processes", Verb::Evicts},
+    {"stop-pod", Verb::Evicts},
+    {"move-pod", Verb::Evicts},
+    {"exclude", Verb::Removes},
+    {"delete-process-group-resources", Verb::Removes},
+    {"scale-in", Verb::Removes},
+    {"failover-replace", Verb::Removes},
+    {"wait", Verb::Awaits},
+});
+
+struct PodEffect {
+  Verb verb;
+  Pod pod;
+  int step;
+};
+
+struct Effects {
+  Effect base;                    ///< Edits or Drains
+  std::vector<Effect> whole{};    ///< the others that concern no particular pod
+  std::vector<PodEffect> pods{};  ///< in order
+  int step = 0;                   ///< the one that stands for the whole plan
+  bool leaves_no_spare = false;
+  bool finishes = true;
+};
+
+void add_step_effects(const Diagnosis& diagnosis, const plan::Plan& plan, Effects& effects) {
+  std::map<std::string_view, const Pod*> known;
+  for (const Pod& pod : diagnosis.pods) known.emplace(pod.id, &pod);
+  for (const plan::Step& step : plan.steps) {
+    const auto* row = find_by(kVerbs, step.action, &decltype(kVerbs)::value_type::first);
+    if (row == nullptr) continue;
+    std::vector<plan::Subject> subjects = step.targets;
+    subjects.push_back(step.subject);
+    for (const plan::Subject& subject : subjects) {
+      const std::string role = subject.group.substr(0, subject.group.find('/'));
+      if (const Pod* pod = lookup(known, subject.name)) {
+        effects.pods.push_back({row->second, *pod, step.n});
+        if (row->second == Verb::Removes && pod->holds_data && step.cost.bytes != 0)
+          append_once(effects.whole, Effect::MovesData);
+      } else if (step.action == "stop-pods") {
+        for (const Pod& one : diagnosis.pods) {
+          if (one.role == role) effects.pods.push_back({row->second, one, step.n});
+        }
+      } else if (row->second == Verb::Evicts) {
+        // It belongs to another cluster object, so it may have any role.
+        effects.pods.push_back({Verb::Evicts, {subject.name, "", role, "", true}, step.n});
+      }
+    }
+  }
+  effects.leaves_no_spare = plan.tolerance && plan.tolerance->lowest == 0;
+  effects.finishes = plan.blocked.empty();
+}
+
+Effects effects_of_edit(const Diagnosis& diagnosis, const plan::Plan& plan) {
+  Effects effects{.base = Effect::Edits, .step = plan.steps.empty() ? 0 : 1};
+  if (!plan.steps.empty()) effects.whole.push_back(Effect::NeedsOperator);
+  add_step_effects(diagnosis, plan, effects);
+  return effects;
+}
+
+Effects effects_of_wave(const Diagnosis& diagnosis, const Wave& wave, const plan::Plan& drain) {
+  Effects effects{.base = Effect::Drains, .step = static_cast<int>(drain.steps.size())};
+  // A blocked drain has no steps, and a zone can have pods whose node is not known.
+  for (const Pod& pod : diagnosis.pods) {
+    if (wave.nodes.contains(pod.node)) effects.pods.push_back({Verb::Evicts, pod, effects.step});
+  }
+  add_step_effects(diagnosis, drain, effects);
+  std::erase_if(effects.pods, [](const PodEffect& one) { return one.verb != Verb::Evicts; });
+  if (!diagnosis.has_statefulsets) effects.whole.push_back(Effect::NeedsRecreation);
+  if (wave.fails_over) effects.whole.push_back(Effect::FailsOver);
+  return effects;
+}
+
+// What that means for each condition.
+
+struct Ruling {
+  Level base = Level::Irrelevant;  ///< without any particular effect
+  Level level = Level::Irrelevant;
+  Effect effect = Effect::Edits;  ///< the first that gives the level
+  std::vector<int> steps{};       ///< those that give it
+};
+
+/// The stop of a pod that is down already costs nothing more.
+NameSet pods_that_are_down(const Diagnosis& diagnosis) {
+  NameSet down;
+  for (const Pod& pod : diagnosis.pods) {
+    if (!pod.failure.empty()) down.insert(pod.id);
+  }
+  for (const Condition& one : diagnosis.conditions) {
+    if (one.kind == Kind::ServerFailed) down.insert(one.pods.begin(), one.pods.end());
+  }
+  return down;
+}
+
+Ruling weigh(const Condition& condition, const Effects& effects, const NameSet& down) {
+  const Level base = level_of(condition.kind, effects.base);
+  Ruling ruling{base, base};
+  const auto apply = [&](Effect effect, int step) {
+    const Level level = level_of(condition.kind, effect);
+    if (level > ruling.level) ruling = {base, level, effect};
+    if (level == ruling.level && level >= Level::Caution && step > 0)
+      append_once(ruling.steps, step);
+  };
+  if (effects.base == Effect::Drains) apply(effects.base, effects.step);
+  for (const Effect effect : effects.whole) apply(effect, effects.step);
+  const NameSet own(condition.pods.begin(), condition.pods.end());
+  NameSet kept = own;
+  NameSet affected = own;
+  for (const auto& [verb, pod, step] : effects.pods) {
+    const bool stops = verb == Verb::Restarts || verb == Verb::Evicts;
+    if (own.contains(pod.id)) {
+      if (stops) apply(verb == Verb::Evicts ? Effect::EvictsIt : Effect::RestartsIt, step);
+      if (verb == Verb::Removes) kept.erase(pod.id);
+      // After a restart or a wait, an operator continues only if the pod is healthy.
+      if (verb == Verb::Removes || (verb != Verb::Evicts && down.contains(pod.id)))
+        affected.erase(pod.id);
+    } else if (stops && !down.contains(pod.id) && (own.empty() || !affected.empty())) {
+      if (verb == Verb::Restarts) apply(Effect::RestartsOther, step);
+      if (condition.role.empty() ? !pod.is_stateful : condition.role != pod.role) continue;
+      apply(verb == Verb::Evicts ? Effect::EvictsPeer : Effect::RestartsPeer, step);
+      if (effects.leaves_no_spare) apply(Effect::StopsLastSpare, step);
+    }
+  }
+  if (!own.empty() && kept.empty() && effects.finishes && ruling.level == base)
+    ruling.base = ruling.level = level_of(condition.kind, Effect::RemovesIt);
+  return ruling;
+}
+
+// The findings in the plan.
+
+std::string with_fix(std::string text, const Condition& condition) {
+  return condition.fix.empty() ? text : text + ". " + report::capitalized(condition.fix);
+}
+
+plan::Blocked block_for(const Condition& condition) {
+  return operators::block_with_fix(std::string(block_code(condition.kind)), condition.clause(),
+                                   condition.fix.empty()
+                                       ? "wait until the database has recovered, or repair it"
+                                       : condition.fix);
+}
+
+class PlanWriter {
+ public:
+  PlanWriter(plan::Plan& plan, const Effects& effects, bool shows_blocked_steps)
+      : plan_(plan), effects_(effects), shows_blocked_steps_(shows_blocked_steps) {}
+
+  void write(const Diagnosis& diagnosis) {
+    const NameSet down = pods_that_are_down(diagnosis);
+    for (const Condition& one : diagnosis.conditions) {
+      const Ruling ruling = weigh(one, effects_, down);
+      // A drain that stops no pod of the database is in doubt only if its inputs are.
+      if (is_drain() && effects_.pods.empty() && ruling.base != Level::Open) continue;
+      if (ruling.level >= Level::Caution) write_harm(one, ruling);
+      if (ruling.level < Level::Caution || harm_code(one) != one.codes.plan)
+        write_inherited(one, ruling.level < Level::Caution ? ruling.level : ruling.base);
+    }
+    // A cure is recorded by code, so it must hold for every finding with that code.
+    if (!cured_.empty() &&
+        std::ranges::none_of(cured_, [&](const auto& code) { return lasting_.contains(code); }))
+      plan_.notes.push_back(
+          {"N-FAILED-PODS-REMOVED", "the plan removes or replaces every failed pod"});
+  }
+
+ private:
+  [[nodiscard]] bool is_drain() const { return effects_.base == Effect::Drains; }
+  [[nodiscard]] const std::string& harm_code(const Condition& one) const {
+    return is_drain() ? one.codes.drain : one.codes.edit;
+  }
+
+  void warn(const Condition& one, const std::string& code, plan::Severity severity,
+            Ruling ruling = {}) {
+    std::string text = with_fix(one.text, one);
+    constexpr std::array kStopsOfOthers{Effect::RestartsOther, Effect::RestartsPeer,
+                                        Effect::EvictsPeer, Effect::StopsLastSpare};
+    if (contains(kStopsOfOthers, ruling.effect)) text += ". The plan stops other pods meanwhile";
+    // A simulation may have found the same, with more detail.
+    const auto covers = [&](const plan::Warning& other) {
+      return other.severity >= severity && !kind_named(other.rule) &&
+             (other.text == text || (other.code == code && code != one.codes.plan));
+    };
+    if (std::ranges::any_of(plan_.warnings, covers)) return;
+    std::ranges::sort(ruling.steps);
+    plan_.warnings.push_back({code,
+                              severity,
+                              text,
+                              std::move(ruling.steps),
+                              {"", one.subject, ""},
+                              std::string(name_of(one.kind))});
+  }
+
+  void write_inherited(const Condition& one, Level level) {
+    const std::string& code = one.codes.plan;
+    if (level <= Level::Simulated || level >= Level::Caution ||
+        contains(plan_.blocked, code, &plan::Blocked::code))
+      return;
+    if (level == Level::Note) return append_once(plan_.notes, {code, one.clause()});
+    if (grade_of(one.kind) < Grade::Progress)
+      return append_once(plan_.assumptions, {code, one.clause()});
+    (level == Level::Cured ? cured_ : lasting_).insert(code);
+    warn(one, code, level == Level::Severe ? plan::Severity::Danger : plan::Severity::Warning);
+  }
+
+  void write_harm(const Condition& one, const Ruling& ruling) {
+    const std::string& code = harm_code(one);
+    if (ruling.level < Level::Block || shows_blocked_steps_) {
+      return warn(one, code,
+                  ruling.level == Level::Caution ? plan::Severity::Warning : plan::Severity::Danger,
+                  ruling);
+    }
+    if (is_drain()) warn(one, code, report::severity_in_table(code));
+    // The first cause of a block is enough, and a simulation or a margin knows it best.
+    if (!effects_.finishes) return;
+    plan_.blocked.push_back(block_for(one));
+    if (!is_drain()) plan_.blocked.back().step = effects_.step;
+    plan_.result = plan::Outcome::Blocked;
+  }
+
+  plan::Plan& plan_;
+  const Effects& effects_;
+  bool shows_blocked_steps_;
+  NameSet cured_, lasting_;  ///< codes
+};
+
+/// A plan whose warnings say that it never finishes is blocked like any other.
+void block_endless_change(plan::Plan& plan) {
+  if (!plan.blocked.empty()) return;
+  for (const plan::Warning& one : plan.warnings) {
+    if (!report::fails_completion(one.code)) continue;
+    plan::Blocked& blocked = plan.blocked.emplace_back();
+    blocked.code = one.code;
+    blocked.gate = report::kGoalGate;
+    blocked.text = one.text;
+    blocked.subject = one.subject;
+    plan.result = plan::Outcome::Blocked;
+  }
+}
+
+}  // namespace
+
+void judge_edit(const Diagnosis& diagnosis, plan::Plan& plan) {
+  block_endless_change(plan);
+  const Effects effects = effects_of_edit(diagnosis, plan);
+  PlanWriter(plan, effects, false).write(diagnosis);
+}
+
+void judge_wave(const Diagnosis& diagnosis, const Wave& wave, plan::Plan& drain) {
+  const Effects effects = effects_of_wave(diagnosis, wave, drain);
+  PlanWriter(drain, effects, wave.shows_blocked_steps).write(diagnosis);
+  if (drain.blocked.empty()) return;
+  drain.result = plan::Outcome::Blocked;
+  // The notes of a drain with steps are its instructions.
+  if (!drain.steps.empty()) drain.notes.clear();
+  drain.steps.clear();
+  drain.start_commands.clear();
+  drain.weakest.clear();
+  drain.tolerance.reset();
+  drain.totals.steps = drain.totals.phases = 0;
+  if (drain.totals.restarted) drain.totals.restarted = 0;
+  for (plan::Warning& warning : drain.warnings) warning.steps.clear();
+}
+
+std::vector<plan::Blocked> blocks_of(const Diagnosis& diagnosis, const NameSet& nodes) {
+  plan::Plan drain;
+  judge_wave(diagnosis, {nodes}, drain);
+  return std::move(drain.blocked);
+}
+
+std::optional<plan::Blocked> eviction_block(const Condition& condition) {
+  if (level_of(condition.kind, Effect::EvictsIt) != Level::Block) return std::nullopt;
+  return block_for(condition);
+}
+
+HealthVerdict::HealthVerdict(const Conditions& conditions) {
+  for (const Condition& one : conditions) grade_ = std::max(grade_, grade_of(one.kind));
+}
+
+report::Health HealthVerdict::health() const {
+  if (grade_ == Grade::Unhealthy) return report::Health::Unhealthy;
+  if (grade_ >= Grade::Progress) return report::Health::Caution;
+  return grade_ >= Grade::Unseen ? report::Health::Unchecked : report::Health::Healthy;
+}
+
+Finding finding_of(const Condition& condition) {
+  const Grade grade = grade_of(condition.kind);
+  Finding finding{Severity::Note, condition.codes.report, with_fix(condition.clause(), condition)};
+  if (grade != Grade::Note && grade < Grade::Progress) finding.text.insert(0, "assumed: ");
+  if (grade >= Grade::Progress)
+    finding.severity = grade == Grade::Unhealthy ? Severity::Error : Severity::Warning;
+  finding.subject.set("condition", name_of(condition.kind));
+  return finding;
+}
+
+}  // namespace ballast::judge

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Weighs the conditions of a cluster against what a command does. conditions.hpp has the design.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "ballast/core/finding.hpp"
+#include "operators/judge/conditions.hpp"
+#include "report/verdict.hpp"
+
+namespace ballast::judge {
+
+/// Adds the findings to a plan that the operator carries out. Call it once the plan has its steps
+/// and its fault tolerance.
+void judge_edit(const Diagnosis& diagnosis, plan::Plan& plan);
+
+/// Nodes that go down together and come back.
+struct Wave {
+  NameSet nodes;
+  bool fails_over = false;
+  bool shows_blocked_steps = false;  ///< a block counts as a danger instead
+};
+
+/// Adds the findings to the temporary drain of one database, alone or as a part of a roll. No
+/// operator stops halfway here, so a blocked drain loses its steps.
+void judge_wave(const Diagnosis& diagnosis, const Wave& wave, plan::Plan& drain);
+
+/// The blocks that judge_wave() would add.
+std::vector<plan::Blocked> blocks_of(const Diagnosis& diagnosis, const NameSet& nodes);
+/// None unless the table blocks the eviction of the condition's own pods.
+std::optional<plan::Blocked> eviction_block(const Condition& condition);
+
+/// The verdict of a health report, from which all its formats and its exit status follow.
+class HealthVerdict {
+ public:
+  explicit HealthVerdict(const Conditions& conditions);
+
+  [[nodiscard]] Grade grade() const { return grade_; }
+  [[nodiscard]] report::Health health() const;
+  /// Whether cron sends a mail.
+  [[nodiscard]] bool needs_attention() const { return grade_ > Grade::Unseen; }
+
+ private:
+  Grade grade_ = Grade::Assumed;
+};
+
+/// The condition as a health report lists it.
+Finding finding_of(const Condition& condition);
+
+}  // namespace ballast::judge

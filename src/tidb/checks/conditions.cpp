@@ -1,0 +1,480 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "tidb/checks/conditions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "tidb/checks/drain.hpp"
+#include "tidb/model/live.hpp"
+#include "tidb/simulation/assessment.hpp"
+#include "tidb/simulation/review.hpp"
+
+namespace ballast::tidb {
+namespace {
+
+using judge::Kind;
+
+struct Examined {
+  const Input& input;
+  const Live& live;
+  const ClusterSpec& spec;  ///< the one that the operator works towards
+  bool has_work;
+  bool is_changing;  ///< the operator has begun to roll or scale a set, and is not done
+};
+
+bool is_changing_set(const Live& live, const LiveSet& set) {
+  const std::string& phase = live.phase_of(set.component);
+  return set.rolling() || set.replicas != set.spec.replicas + std::ssize(set.failures) ||
+         phase == "Scale" || phase == "Upgrade";
+}
+
+bool keeps_pod(const ClusterSpec& cluster, const LiveSet& set, const LivePod& pod) {
+  const SetSpec* spec = cluster.find(set.component, set.name);
+  if (spec == nullptr) return false;
+  // Operator v2 may remove any instance of a group that shrinks.
+  if (spec->group) return !pod.marked && !pod.deleting && set.replicas <= spec->replicas;
+  return std::ranges::binary_search(ordinals(spec->replicas, spec->slots), pod.ordinal);
+}
+
+std::string store_text(const Store& store) {
+  return fmt::format("{}store {} ({})", store.tiflash ? "TiFlash " : "", store.id, store.pod);
+}
+
+std::string role_of(const Store& store) { return store.tiflash ? "tiflash" : "tikv"; }
+
+judge::Pod judged_pod(const Examined& at, const LiveSet& set, const LivePod& own) {
+  const ComponentRow& row = row_of(set.component);
+  judge::Pod pod{own.name,
+                 own.name,
+                 std::string(row.name),
+                 own.node,
+                 row.is_member() || row.holds_regions(),
+                 row.is_store()};
+  if (!own.ready || !own.healthy) pod.failure = fmt::format("pod {} is not Ready", own.name);
+  pod.is_awaited = own.node.empty() && !own.created && is_changing_set(at.live, set);
+  if (const Store* store = at.live.store_of(set.component, own.name)) {
+    pod.is_leaving = store->state == StoreState::Tombstone && !keeps_pod(at.spec, set, own);
+    pod.is_prepared = is_evicted(at.live, *store) && !set.rolling();
+    pod.is_given_up = store->state == StoreState::Down;
+  }
+  for (const std::string& name : set.spec.claim_templates)
+    pod.claims.push_back(claim_name(name, own.name));
+  return pod;
+}
+
+/// If the input has the PVCs of some pods of a set, it has all that exist.
+void mark_missing_claims(const Live& live, std::span<judge::Pod> pods) {
+  std::set<std::string_view> given;
+  for (const Claim& claim : live.claims) given.insert(claim.name);
+  for (std::size_t i = 0; !pods.empty() && i < pods.front().claims.size(); ++i) {
+    const auto has_it = [&](const judge::Pod& pod) { return given.contains(pod.claims.at(i)); };
+    if (std::ranges::none_of(pods, has_it)) continue;
+    for (judge::Pod& pod : pods) pod.lacks_claim |= !has_it(pod) && !pod.is_awaited;
+  }
+}
+
+void find_lost_majorities(const Examined& at, judge::Conditions& found) {
+  const Quorum pd = pd_quorum(at.live);
+  if (at.live.members_known && pd.voters > 0 && !pd.holds()) {
+    found.push_back(
+        {.text = fmt::format("PD has no quorum: {} of {} members are down", pd.lost, pd.voters),
+         .pods = pd.down,
+         .codes = {"no-pd-quorum"}});
+  }
+  if (!at.live.stores_known || failed_stores(at.live).empty()) return;
+  const Quorum regions = assess(at.live, tikv_stores(at.input, at.live)).regions;
+  if (regions.holds()) return;
+  found.push_back(
+      {.text = fmt::format("a Region can have {} of its {} on {}, and then has no "
+                           "majority, which new pods do not restore",
+                           regions.lost, counted(regions.voters, "voter"), listed(regions.down)),
+       .pods = regions.down,
+       .codes = {"no-region-majority"}});
+}
+
+void find_failed_servers(const Examined& at, judge::Conditions& found) {
+  for (const Store& store : at.live.stores) {
+    if (has_failed(store.state))
+      found.push_back({fmt::format("{} is {}", store_text(store), name_of(store.state)),
+                       {store.pod},
+                       "",
+                       role_of(store),
+                       {"store-unhealthy"}});
+  }
+  for (const Member& member : at.live.members) {
+    if (!member.healthy)
+      found.push_back({fmt::format("PD member {} is unhealthy", member.name),
+                       {member.name},
+                       "",
+                       "pd",
+                       {"member-unhealthy"}});
+  }
+}
+
+void find_missing_voters(const Examined& at, judge::Conditions& found) {
+  PodNames down = terminating_pods(at.live);
+  if (const Quorum pd = pd_quorum(at.live, down); pd.lost > 0)
+    found.push_back({fmt::format("PD has {} of its {} without {}", pd.voters - pd.lost,
+                                 counted(pd.voters, "vote"), listed(pd.down)),
+                     pd.down, "", "pd"});
+  down.merge(failed_stores(at.live));
+  // PD has already replaced the replicas of a failed store that has no Regions.
+  const auto lacks_replicas = [&](const Store& store) {
+    return !store.tiflash && store.state != StoreState::Tombstone && down.contains(store.pod) &&
+           (store.state == StoreState::Up || store.regions != 0);
+  };
+  if (auto pods = filtered(at.live.stores, lacks_replicas, &Store::pod); !pods.empty()) {
+    found.push_back(
+        {fmt::format("the replicas on {} are down", listed(pods)), std::move(pods), "", "tikv"});
+  } else if (at.live.stores_known && at.live.up_stores() == 0 &&
+             std::ranges::any_of(all_pods(at.live, Component::Tikv), &LivePod::ready)) {
+    found.push_back({"no TiKV store is Up"});
+  }
+}
+
+void find_stuck_pods(const Examined& at, judge::Conditions& found) { found = stuck_pods(at.input); }
+
+void find_full_stores(const Examined& at, judge::Conditions& found) {
+  for (const Store& store : at.live.stores) {
+    if (store.state == StoreState::Offline || store.state == StoreState::Tombstone ||
+        !store.available_bytes || store.capacity_bytes <= 0)
+      continue;
+    const double used = 1 - static_cast<double>(*store.available_bytes) /
+                                static_cast<double>(store.capacity_bytes.value_or(1));
+    if (used <= at.live.low_space_ratio) continue;
+    found.push_back({.text = fmt::format("its store is {:.0f}% full", 100 * used),
+                     .pods = {store.pod},
+                     .fix = store.state == StoreState::Up
+                                ? "PD moves no Region to it. Grow its volume, or add stores"
+                                : "if it cannot start, grow its volume",
+                     .subject = store.pod});
+  }
+}
+
+/// TiKV reserves at least 5 % of its disk, unless storage.reserve-space is 0.
+void find_stores_within_reserve(const Examined& at, judge::Conditions& found) {
+  for (const Store& store : at.live.stores) {
+    if (!store.tiflash && store.state == StoreState::Up && store.available_bytes &&
+        *store.available_bytes < store.capacity_bytes.value_or(0) / 20)
+      found.push_back({store_text(store) +
+                           " has less than 5 % of its disk free, so by default it rejects writes",
+                       {store.pod},
+                       "grow its volume",
+                       "tikv"});
+  }
+}
+
+void find_slow_stores(const Examined& at, judge::Conditions& found) {
+  for (const Store& store : at.live.stores) {
+    if (store.is_slow && store.state == StoreState::Up)
+      found.push_back({store_text(store) + " is slow or busy, so its replicas lag",
+                       {store.pod},
+                       "wait until it has caught up",
+                       role_of(store)});
+  }
+}
+
+void find_stopped_scheduling(const Examined& at, judge::Conditions& found) {
+  for (const StoppingSetting& one : pd_scheduling_of(at.live).stopping_settings) {
+    if (one.stops_replicas)
+      found.push_back(
+          {fmt::format("PD repairs and moves no replica while {} is {}", one.name, one.value),
+           {},
+           "run: " +
+               pdctl(at.input, fmt::format("config set {} {}", one.name, one.default_value))});
+  }
+}
+
+void find_stopped_balancing(const Examined& at, judge::Conditions& found) {
+  if (std::string text = balancer_obstacle(at.input);
+      !text.empty() && !are_replicas_stopped(at.input))
+    found.push_back({std::move(text)});
+  // A rollout evicts the leaders of each store itself.
+  if (at.has_work && at.live.phase_of(Component::Tikv) == "Upgrade") return;
+  for (const LiveSet& set : at.live.of(Component::Tikv)) {
+    for (const LivePod& pod : set.pods) {
+      const Store* store = at.live.store_of(pod.name);
+      if (set.rolling() || store == nullptr || store->state != StoreState::Up) continue;
+      if (is_evicted(at.live, *store)) {
+        found.push_back(
+            {fmt::format("an evict-leader-scheduler keeps Region leaders away from store {} on {}",
+                         store->id, pod.name),
+             {pod.name}});
+      } else if (pod.evict_begin && !pod.scale_in_time) {
+        found.push_back(
+            {"an unfinished eviction keeps Region leaders off " + pod.name, {pod.name}});
+      }
+    }
+  }
+}
+
+void find_stores_without_leaders(const Examined& at, judge::Conditions& found) {
+  // With few Regions, or with rules beyond those for TiKV and TiFlash, a store may have no leader.
+  const auto has_many = [](const Store& store) { return store.leaders >= 100; };
+  if (at.is_changing || at.live.placement_rules.size() > 2 ||
+      std::ranges::none_of(at.live.stores, has_many))
+    return;
+  for (const Store& store : at.live.stores) {
+    if (store.peer || store.tiflash || store.state != StoreState::Up || store.leaders != 0 ||
+        store.regions == 0 || is_evicted(at.live, store))
+      continue;
+    found.push_back({store_text(store) + " has no Region leaders",
+                     {store.pod},
+                     pd_scheduling_of(at.live).has_evictions
+                         ? ""
+                         : "look for an evict-leader-scheduler in pd-ctl scheduler show"});
+  }
+}
+
+void find_kept_offline_stores(const Examined& at, judge::Conditions& found) {
+  for (const LiveSet& set : all_sets(at.live)) {
+    for (const LivePod& pod : set.pods) {
+      const Store* store = at.live.store_of(set.component, pod.name);
+      if (store == nullptr || store->state != StoreState::Offline || !keeps_pod(at.spec, set, pod))
+        continue;
+      std::string text = store_text(*store) + " is Offline, although the spec keeps its pod";
+      if (!store->tiflash && at.live.up_stores() < at.input.max_replicas)
+        text += fmt::format(", and cannot become Tombstone with {} Up and {} replicas per Region",
+                            at.live.up_stores(), at.input.max_replicas);
+      found.push_back({std::move(text),
+                       {pod.name},
+                       "to keep the store, run: " +
+                           pdctl(at.input, fmt::format("store cancel-delete {}", store->id))});
+    }
+  }
+}
+
+/// The operator does not know of a drain, and may stop another pod at the same time.
+void find_rollouts(const Examined& at, judge::Conditions& found) {
+  for (const LiveSet& set : all_sets(at.live)) {
+    const SetSpec* spec = at.spec.find(set.component, set.name);
+    const bool is_due =
+        spec != nullptr && !at.spec.paused && !restart_fields(set.spec, *spec).empty();
+    if (!set.rolling() && at.live.phase_of(set.component) != "Upgrade" && !is_due) continue;
+    const ComponentRow& row = row_of(set.component);
+    found.push_back({"the operator is restarting the pods of " + set.statefulset,
+                     {},
+                     "before a drain, wait until it has finished",
+                     row.is_member() || row.holds_regions() ? "" : std::string(row.name)});
+  }
+}
+
+/// What the operator and Kubernetes report as unfinished. During a change, that is expected.
+std::vector<std::string> reported_unfinished(const Examined& at) {
+  // The operator does not call a suspended cluster Ready.
+  if (!at.input.current || std::ranges::any_of(all_sets(*at.input.current), &SetSpec::suspended))
+    return {};
+  std::vector<std::string> texts = at.live.symptoms;
+  for (const LiveSet& set : all_sets(at.live)) {
+    const std::string_view name = name_of(set.component);
+    if (!at.live.pods_known && set.ready_replicas.value_or(set.replicas) < set.replicas)
+      texts.push_back(fmt::format("{} has {} of {} pods Ready", set.statefulset,
+                                  set.ready_replicas.value_or(0), set.replicas));
+    if (at.live.synced_of(set.component) == false && set.component == Component::Pd) {
+      append_once(texts, "the operator cannot reach PD (status.pd.synced is false)");
+    } else if (at.live.synced_of(set.component) == false && set.replicas > 0) {
+      append_once(texts, fmt::format("status.{}.synced is false", name));
+    }
+    const std::string& phase = at.live.phase_of(set.component);
+    if (phase == "Scale" || phase == "Upgrade")
+      append_once(texts, fmt::format("{} is still in the phase {}", name, phase));
+  }
+  return texts;
+}
+
+void find_unfinished_sets(const Examined& at, judge::Conditions& found) {
+  const auto add = [&](const char* code, std::string text) {
+    found.push_back({.text = std::move(text), .codes = {code, "not-reconciled"}});
+  };
+  for (const SetSpec& set : all_sets(at.spec)) {
+    const std::string label = fmt::format("{}/{}", name_of(set.component), set.name);
+    const LiveSet* live = at.live.find(set.component, set.name);
+    if (live == nullptr) {
+      if (at.live.exists && !set.suspended)
+        add("set-not-running",
+            fmt::format("{}: StatefulSet {} does not exist", label, set.statefulset));
+      continue;
+    }
+    if (live->replicas != set.replicas &&
+        live->replicas != set.replicas + std::ssize(live->failures))
+      add("replicas-differ", fmt::format("{}: the spec has {} replicas, but the StatefulSet has {}",
+                                         label, set.replicas, live->replicas));
+    if (const auto fields = restart_fields(live->spec, set); !fields.empty())
+      add("template-differs",
+          fmt::format("{}: the running template differs in {}", label, join(fields, ", ")));
+    if (live->generation_pending)
+      add("status-outdated", label + ": the status is older than the StatefulSet");
+  }
+  for (std::string& text : at.is_changing ? reported_unfinished(at) : std::vector<std::string>())
+    add("W-NOT-SETTLED", std::move(text));
+}
+
+void find_store_troubles(const Examined& at, judge::Conditions& found) {
+  for (const plan::Warning& one : store_problems(at.input))
+    found.push_back({.text = one.text, .codes = {one.code}, .subject = one.subject.name});
+}
+
+void find_unsettled_sets(const Examined& at, judge::Conditions& found) {
+  for (std::string& text : at.is_changing ? std::vector<std::string>() : reported_unfinished(at))
+    found.push_back({std::move(text)});
+  for (const LiveSet& set : all_sets(at.live)) {
+    const SetSpec* spec = at.spec.find(set.component, set.name);
+    if (spec == nullptr || spec->group || set.failures.empty() || set.replicas <= spec->replicas)
+      continue;
+    found.push_back({fmt::format("{}/{} runs {} pods instead of {} because of {}",
+                                 name_of(set.component), set.name, set.replicas, spec->replicas,
+                                 counted(set.failures.size(), "failover record")),
+                     filtered(
+                         set.pods, [&](const auto& pod) { return !keeps_pod(at.spec, set, pod); },
+                         &LivePod::name)});
+  }
+  const auto written = at.input.current ? at.input.current->max_replicas : std::nullopt;
+  if (written && at.live.max_replicas && written != at.live.max_replicas &&
+      written == at.spec.max_replicas)
+    found.push_back(
+        {fmt::format("PD keeps {} replicas of each Region, not the {} of the spec, which it read "
+                     "only at its first start",
+                     *at.live.max_replicas, *written),
+         {},
+         "use pd-ctl config set"});
+}
+
+void find_unmatched_servers(const Live& live, const PodNames& pods, judge::Conditions& found) {
+  const auto add = [&](const char* code, std::string text) {
+    found.push_back({.text = std::move(text), .codes = {code}});
+  };
+  PodNames with_store;
+  for (const Store& store : live.stores) {
+    if (store.tiflash || store.state == StoreState::Tombstone) continue;
+    with_store.insert(store.pod);
+    if (live.stores_known && !pods.contains(store.pod) && !store.peer)
+      add("store-without-pod", store_text(store) + " has no pod");
+  }
+  for (const LivePod& pod : all_pods(live, Component::Tikv)) {
+    if (live.stores_known && !with_store.contains(pod.name))
+      add("pod-without-store", fmt::format("pod {} has no store", pod.name));
+  }
+  if (!live.members_known) return;
+  for (const Member& member : live.members) {
+    if (!pods.contains(member.name) && !member.peer)
+      add("member-without-pod", fmt::format("member {} has no pod", member.name));
+  }
+  for (const LivePod& pod : all_pods(live, Component::Pd)) {
+    if (live.member_of(pod.name) == nullptr)
+      add("pod-without-member", fmt::format("pod {} has no member", pod.name));
+  }
+}
+
+void find_mismatches(const Examined& at, judge::Conditions& found) {
+  const auto add = [&](const std::string& code, std::string text) {
+    found.push_back({.text = std::move(text), .codes = {code}});
+  };
+  PodNames pods;
+  for (const LiveSet& set : all_sets(at.live)) {
+    for (const LivePod& pod : set.pods) pods.insert(pod.name);
+    if (at.spec.find(set.component, set.name) == nullptr)
+      add("set-not-specified", fmt::format("{}: StatefulSet {} exists but is not in the spec",
+                                           name_of(set.component), set.statefulset));
+  }
+  for (const std::string& pod : at.live.pods_without_set)
+    add("pod-without-set", fmt::format("pod {} belongs to no set", pod));
+  find_unmatched_servers(at.live, pods, found);
+  const std::set<std::string> used = used_claims(at.live);
+  for (const Claim& claim : at.live.claims) {
+    const bool is_ours = claim.name.find("-" + at.spec.name + "-") != std::string::npos;
+    if (is_ours && !claim.is_foreign && !used.contains(claim.name))
+      add("claim-left-over", fmt::format("PVC {} is left over, {}marked for deletion", claim.name,
+                                         claim.deferred ? "" : "not "));
+  }
+  for (const auto* remarks : {&at.spec.remarks, &at.live.remarks}) {
+    for (const Remark& one : *remarks) {
+      if (!one.code.starts_with("A-")) add(one.code, one.text);
+    }
+  }
+}
+
+constexpr auto kTidbDetectors = std::to_array<judge::Detector<Examined>>({
+    {Kind::Unavailable, find_lost_majorities},
+    {Kind::ServerFailed, find_failed_servers},
+    {Kind::ReplicasMissing, find_missing_voters},
+    {Kind::LowTolerance, nullptr,
+     "PD reports no tolerance; a zone that is exposed is trouble ahead"},
+    {Kind::Healing, nullptr, "PD repairs only the replicas of a store that it lists as failed"},
+    {Kind::Maintenance, nullptr, "a store is prepared by the eviction of its leaders"},
+    {Kind::PodStuck, find_stuck_pods},
+    {Kind::SpaceLow, find_full_stores},
+    {Kind::SpaceExhausted, find_stores_within_reserve},
+    {Kind::LogSpaceLow, nullptr, "each store keeps its own Raft log"},
+    {Kind::ServerLags, find_slow_stores},
+    {Kind::RegionLags, nullptr, "all sites replicate synchronously"},
+    {Kind::DiskErrors, nullptr, "TiKV stops at an I/O error, so its store fails"},
+    {Kind::MovementStopped, find_stopped_scheduling},
+    {Kind::BalancingStopped, find_stopped_balancing},
+    {Kind::NoLeaders, find_stores_without_leaders},
+    {Kind::UnplannedRemoval, find_kept_offline_stores},
+    {Kind::RolloutRunning, find_rollouts},
+    {Kind::ChangeUnfinished, find_unfinished_sets},
+    {Kind::TroubleAhead, find_store_troubles},
+    {Kind::Locked, nullptr, "TiDB has no lock of the whole database"},
+    {Kind::BackupLags, nullptr, "a backup is a resource of its own, which htidb does not read"},
+    {Kind::Unsettled, find_unsettled_sets},
+    {Kind::Mismatch, find_mismatches},
+});
+
+void add_evidence(const Input& input, judge::State& state) {
+  const Live& live = input.live;
+  for (const Remark& one : live.doubts) state.doubts.push_back({one.code, one.text});
+  for (const auto* remarks : {&live.assumptions, &input.desired.remarks, &live.remarks}) {
+    for (const Remark& one : *remarks) {
+      if (one.code.starts_with("A-")) state.assumptions.push_back({one.code, one.text});
+    }
+  }
+  if (!live.pods_known) state.assumptions.push_back({"A-PODS", "the pods are Ready"});
+  if (!live.members_known && !live.of(Component::Pd).empty())
+    state.assumptions.push_back({"A-MEMBERS", "the PD members are healthy"});
+  if (!live.stores_known && !live.of(Component::Tikv).empty())
+    state.assumptions.push_back({"A-STORES", "the stores are Up"});
+}
+
+}  // namespace
+
+judge::Diagnosis diagnose(const Input& input, const judge::Question& question, bool has_work,
+                          const std::vector<plan::CodedText>& assumptions) {
+  const Live& live = input.live;
+  // A directory may also hold an edit that nobody has applied, which does not concern a drain.
+  const bool is_drain = question.purpose == judge::Purpose::Drain;
+  const Examined at{input, live, is_drain && input.current ? *input.current : input.desired,
+                    has_work,
+                    has_work && std::ranges::any_of(all_sets(live), [&](const LiveSet& set) {
+                      return is_changing_set(live, set);
+                    })};
+  judge::State state{plan::System::Tidb, input.desired.ns.empty() ? live.ns : input.desired.ns,
+                     input.options.now};
+  for (const LiveSet& set : all_sets(live)) {
+    const std::size_t first = state.pods.size();
+    for (const LivePod& pod : set.pods) state.pods.push_back(judged_pod(at, set, pod));
+    mark_missing_claims(live, std::span(state.pods).subspan(first));
+  }
+  for (const std::string& name : live.pods_without_set)
+    state.pods.push_back({.id = name, .name = name, .role = "", .is_leaving = true});
+  state.has_pods = live.pods_known;
+  state.health = live.object_health;
+  state.objects = scheduling_objects(live);
+  if (at.spec.paused) state.pause_field = "spec.paused";
+  state.has_statefulsets = input.options.profile != Profile::V2;
+  add_evidence(input, state);
+  for (const plan::CodedText& one : assumptions) state.assumptions.push_back({one.code, one.text});
+  // Only a health report asks which evictions the budgets should prevent.
+  const bool needs_layout =
+      question.purpose == judge::Purpose::Health && !state.objects.budgets.empty();
+  const ReplicaLayout layout = layout_of(needs_layout ? tikv_stores(input, live) : StoreChanges{});
+  state.survives = [&](const PodNames& down) { return outages_of(live, layout, down).empty(); };
+  return judge::diagnose_with<kTidbDetectors>(at, state, question);
+}
+
+}  // namespace ballast::tidb

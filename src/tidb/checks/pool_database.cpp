@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// A TiDB cluster as the planner of a roll sees it.
+#include <algorithm>
+
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "tidb/checks/conditions.hpp"
+#include "tidb/checks/drain.hpp"
+
+namespace ballast::tidb {
+namespace {
+
+class TidbInPool : public operators::PoolDatabase {
+ public:
+  TidbInPool(Input input, plan::Plan head, const plan::Plan& rest)
+      : input_(std::move(input)), head_(std::move(head)) {
+    const Live& live = input_.live;
+    facts_ = {namespace_of(input_),
+              (input_.options.profile == Profile::V2 ? "cluster/" : "tc/") + input_.desired.name,
+              "", head_.fingerprint, head_.now};
+    facts_.diagnosis = diagnose(input_, {judge::Purpose::Drain, {}, &rest}, true);
+    for (const LiveSet& set : all_sets(live)) {
+      for (const LivePod& pod : set.pods) {
+        if (pod.node.empty()) continue;
+        facts_.pods[pod.name] = pod.node;
+        facts_.nodes.insert(pod.node);
+      }
+    }
+    const auto is_own = [&](const std::string& pod) { return facts_.pods.contains(pod); };
+    if (!std::ranges::all_of(live.stores, is_own, &Store::pod) ||
+        !std::ranges::all_of(live.members, is_own, &Member::name))
+      facts_.identity = live.cluster_id;
+  }
+
+  [[nodiscard]] const operators::DatabaseFacts& facts() const override { return facts_; }
+
+  [[nodiscard]] std::optional<plan::Blocked> obstacle(
+      const operators::NameSet& nodes) const override {
+    PodNames stopped;
+    for (const auto& [pod, node] : facts_.pods) {
+      if (nodes.contains(node)) stopped.insert(pod);
+    }
+    if (auto found = outages_of(input_.live, layout_, stopped); !found.empty())
+      return std::move(found.front());
+    // The other components may stop with a single node, and its drain then reports that.
+    for (const ComponentRow& row : kComponentTable) {
+      const auto pods = all_pods(input_.live, row.component);
+      operators::NameSet hosts;
+      for (const LivePod& pod : pods) {
+        if (stopped.contains(pod.name)) hosts.insert(pod.node);
+      }
+      // No input shows which TiFlash stores share a table.
+      if (hosts.size() > 1 && (row.component == Component::Tiflash || loses_all(pods, stopped)))
+        return operators::block_with_fix("W-WAVE",
+                                         fmt::format("too many {} pods would be down", row.name),
+                                         "take fewer nodes down at a time");
+    }
+    return std::nullopt;
+  }
+
+  operators::WavePart next_wave(const operators::NameSet& nodes) override {
+    return plan_wave(input_, head_, nodes);
+  }
+
+ private:
+  Input input_;
+  const plan::Plan head_;
+  const ReplicaLayout layout_ = layout_of(tikv_stores(input_, input_.live));
+  operators::DatabaseFacts facts_;
+};
+
+}  // namespace
+
+kube::SchedulingState scheduling_objects(const Live& live) {
+  kube::SchedulingState objects = live.scheduling ? *live.scheduling : kube::SchedulingState();
+  if (live.nodes_known) objects.nodes = live.nodes;
+  return objects;
+}
+
+operators::Pool pool_of(Input input, plan::Plan head, const plan::Plan& rest) {
+  const kube::SchedulingState objects = scheduling_objects(input.live);
+  return operators::pool_of(std::make_unique<TidbInPool>(std::move(input), std::move(head), rest),
+                            &objects);
+}
+
+}  // namespace ballast::tidb
