@@ -15,8 +15,16 @@ namespace ballast::report {
 namespace {
 
 bool applies_to(const ConsequenceRow& row, const plan::Step& step) {
+  // A suspension keeps all that the cluster needs to resume.
+  if (row.list == &Consequences::lasting && step.reason.code == "SUSPENDED") return false;
   return step.subject.group.starts_with(row.group) &&
          (row.action.empty() ? may_stop_pod(step) : row.action == step.action);
+}
+
+std::vector<ConsequenceRow> applying_rows(const plan::Plan& plan) {
+  return filtered(table_of(plan.system).consequences, [&](const ConsequenceRow& row) {
+    return std::ranges::any_of(plan.steps, [&](const auto& step) { return applies_to(row, step); });
+  });
 }
 
 bool is_temporary_drain(const plan::Plan& plan) {
@@ -49,9 +57,8 @@ Consequences known_consequences(const plan::Plan& plan, const Review& review) {
   Consequences found;
   if (std::string outage = outage_clause(plan, review); !outage.empty())
     found.clients.push_back(std::move(outage));
-  for (const ConsequenceRow& row : table.consequences) {
-    if (std::ranges::any_of(plan.steps, [&](const auto& step) { return applies_to(row, step); }))
-      append_once(found.*row.list, std::string(row.clause));
+  for (const ConsequenceRow& row : applying_rows(plan)) {
+    if (!row.clause.empty()) append_once(found.*row.list, std::string(row.clause));
   }
   if (table.add_consequences != nullptr && !plan.steps.empty()) table.add_consequences(plan, found);
   return found;
@@ -155,6 +162,15 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
   if (std::string text = capacity_text(plan.totals); !text.empty())
     remarks.push_back({"Extra capacity", std::move(text)});
   return remarks;
+}
+
+std::vector<plan::CodedText> undo_notes(const plan::Plan& plan) {
+  std::vector<plan::CodedText> notes;
+  for (const ConsequenceRow& row : applying_rows(plan)) {
+    if (row.list == &Consequences::lasting)
+      append_once(notes, {std::string(row.undo_code), std::string(row.undo_text)});
+  }
+  return notes;
 }
 
 std::vector<std::string> client_effects(const plan::Plan& drain) {

@@ -123,8 +123,11 @@ constexpr auto kFdbActions = std::to_array<ActionRow>({
 });
 
 constexpr auto kFdbConsequences = std::to_array<ConsequenceRow>({
-    {"mark-for-removal", "", &Consequences::lasting, "a removal cannot be cancelled"},
-    {"delete-process-group-resources", "", &Consequences::lasting, "old volumes are deleted"},
+    {"mark-for-removal", "", &Consequences::lasting, "a removal cannot be cancelled", "MARKS_STAY",
+     "process groups that are marked for removal stay marked, and new ones replace them"},
+    {"delete-process-group-resources", "", &Consequences::lasting, "old volumes are deleted",
+     "VOLUMES_GONE",
+     "the volumes of removed process groups are deleted, so their data is copied again"},
 });
 
 /// A new cluster object has clients only if it joins a database.
@@ -295,14 +298,22 @@ constexpr auto kTidbActions = std::to_array<ActionRow>({
 });
 
 constexpr std::string_view kStoreIsGone = "a removed store cannot rejoin with its data";
+constexpr std::string_view kTombstones =
+    "the stores of removed pods are Tombstone, so pods that are added again get empty stores, and "
+    "their data is copied again";
 constexpr std::string_view kConnectionsClose = "open connections are closed";
 constexpr std::string_view kLeadersMove = "latency rises briefly while leaders move";
 
 constexpr auto kTidbConsequences = std::to_array<ConsequenceRow>({
-    {"scale-in", "tikv/", &Consequences::lasting, kStoreIsGone},
-    {"scale-in", "tiflash/", &Consequences::lasting, kStoreIsGone},
-    {"failover-replace", "", &Consequences::lasting, "the volume of a failed pod is deleted"},
-    {"expand-volume", "", &Consequences::lasting, "a volume cannot shrink again"},
+    {"scale-in", "tikv/", &Consequences::lasting, kStoreIsGone, "TOMBSTONES", kTombstones},
+    {"scale-in", "tiflash/", &Consequences::lasting, kStoreIsGone, "TOMBSTONES", kTombstones},
+    {"failover-replace", "", &Consequences::lasting, "the volume of a failed pod is deleted",
+     "VOLUMES_GONE", "the volume of a replaced pod is deleted, so its data is copied again"},
+    {"expand-volume", "", &Consequences::lasting, "a volume cannot shrink again", "VOLUMES_GROWN",
+     "expanded volumes keep their new size"},
+    {"delete-statefulset", "", &Consequences::lasting, "", "SETS_DELETED",
+     "deleted sets are created again; their old volumes are reused only if the PVCs have the same "
+     "names"},
     {"", "tidb/", &Consequences::clients, kConnectionsClose},
     {"", "tiproxy/", &Consequences::clients, kConnectionsClose},
     {"delete-statefulset", "tidb/", &Consequences::clients, kConnectionsClose},

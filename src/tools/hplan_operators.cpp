@@ -12,6 +12,7 @@
 #include "fdb/cli/settings.hpp"
 #include "operators/cli/saved_pool.hpp"
 #include "plan/diff.hpp"
+#include "report/consequences.hpp"
 #include "report/pool.hpp"
 #include "tidb/cli/settings.hpp"
 
@@ -128,8 +129,7 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
       made->headline = "Undo the saved plan, assuming that it has finished. " + made->headline;
     // A fix would apply to the state after the saved plan, which the user's inputs do not show.
     for (plan::Blocked& blocked : made->blocked) blocked.remedies.clear();
-    auto lost = is_fdb ? fdb::lost_for_good(plan) : tidb::lost_for_good(plan);
-    std::ranges::move(lost, std::back_inserter(made->notes));
+    append_all(made->notes, report::undo_notes(plan));
   }
   return std::move(*made);
 }

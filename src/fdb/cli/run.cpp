@@ -25,6 +25,7 @@
 #include "operators/cli/planner.hpp"
 #include "operators/cli/settings.hpp"
 #include "report/checks.hpp"
+#include "report/consequences.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -253,21 +254,7 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
 }
 
 std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
-  const auto has = [&](std::string_view action) {
-    return contains(plan.steps, action, &plan::Step::action);
-  };
-  std::vector<plan::CodedText> texts;
-  if (has("mark-for-removal")) {
-    texts.push_back({"MARKS_STAY",
-                     "process groups that are marked for removal stay marked, and new ones "
-                     "replace them"});
-  }
-  if (has("delete-process-group-resources")) {
-    texts.push_back(
-        {"VOLUMES_GONE",
-         "the volumes of removed process groups are deleted, so their data is copied again"});
-  }
-  return texts;
+  return report::undo_notes(plan);
 }
 
 namespace {
