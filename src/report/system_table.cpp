@@ -205,10 +205,10 @@ void check_service(Findings& found) {
     const std::string outage =
         contains(kEssential, margin.where) ? std::string(kWholeDatabase) : "every " + noun;
     if (left == 0 && margin.step && ends_without(found.plan, margin.where)) {
-      found
-          .fail(fmt::format("no {} remains{}", noun,
-                            margin.where == "tidb" ? ", so clients cannot connect" : ""))
-          .outage = outage;
+      Judged& check = found.fail(fmt::format(
+          "no {} remains{}", noun, margin.where == "tidb" ? ", so clients cannot connect" : ""));
+      check.outage = outage;
+      check.is_danger = outage == kWholeDatabase;
     } else if (left < required) {
       found.fail_at(margin,
                     left == 0 ? fmt::format("no {} is up", noun)
