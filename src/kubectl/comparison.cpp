@@ -379,12 +379,14 @@ std::optional<Unplanned> retirement_of(const Capture& capture,
     return std::nullopt;
   // The operator never empties a whole database, so something else must have the data.
   const doc::Tree& spec = doc::value_at(own.front(), {"spec"});
-  const auto may_succeed = [&](const LiveObject& one) {
-    return one.cluster.kind == cluster.kind && one.cluster.name_space == cluster.name_space &&
-           runs_pd(one.object);
+  // A detached clone no longer names its origin, so only PD's cluster ID shows that they belong
+  // together.
+  const std::string id = text_at(own.front(), {"status", "clusterID"});
+  const auto succeeds = [&](const LiveObject& one) {
+    return !id.empty() && text_at(one.object, {"status", "clusterID"}) == id && runs_pd(one.object);
   };
   if (spec.find("cluster") == nullptr && !doc::is_true(spec.find("acrossK8s")) &&
-      std::ranges::none_of(live, may_succeed))
+      std::ranges::none_of(live, succeeds))
     return std::nullopt;
   const std::string removal = "The change removes " + listed(mapped(own, qualified_name));
   if (std::ranges::all_of(own, [](const doc::Tree& one) { return one.find("status") != nullptr; }))

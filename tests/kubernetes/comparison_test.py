@@ -87,6 +87,14 @@ class Comparison(ReadOnlyTest):
         skipped = edited(example("fdb.yaml")[0], "spec.skip", True)
         self.assertEqual(self.offline([skipped], [edited(skipped, "spec.databaseConfiguration.redundancy_mode", "single")]), [3, "fdb/orders unsafe"])
 
+    def test_only_a_cluster_of_the_same_database_is_a_successor(self):
+        origin, other = tidb("shop"), tidb("cart")
+        for component in ("pd", "tikv", "tidb"):
+            origin["spec"][component]["replicas"] = 0
+        for cluster_id, status in (("7", 0), ("8", 3)):
+            self.serve(tidbclusters=[origin | {"status": {"clusterID": "7"}}, other | {"status": {"clusterID": cluster_id}}], pods=pods_of("cart"))
+            self.assertEqual(self.compare([origin, other], [other])[0], status, self.output)
+
     def test_version_is_removed(self):
         shop = edited(tidb("shop"), "spec.tikv.baseImage", "pingcap/tikv")
         self.assertEqual(self.offline([shop], [edited(shop, "spec.version", "")]), [0, "tc/shop unchecked"])

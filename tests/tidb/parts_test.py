@@ -49,7 +49,7 @@ class Procedures(unittest.TestCase):
 
     def test_the_replacement_of_nodes(self):
         emptied = [[without(ORIGIN, components), CLONE] for components in ("", "tidb", "tidb tikv", "tidb tikv pd")]
-        self.assert_passes([ORIGIN], *emptied, [without(ORIGIN), ALONE], [ALONE])
+        self.assert_passes([ORIGIN], *emptied, [without(ORIGIN), ALONE])
 
     def test_the_exit_from_several_kubernetes_clusters(self):
         self.assert_passes([REMOTE], [without(REMOTE)], [])
@@ -65,6 +65,7 @@ class Procedures(unittest.TestCase):
                 ("the clone has no PD", [without(ORIGIN), without(CLONE, "pd")], [without(ORIGIN), without(ALONE, "pd")]),
                 ("the last PD members go", [without(ORIGIN, "tidb tikv"), without(CLONE, "pd")], [without(ORIGIN), without(CLONE, "pd")]),
                 ("the clone still names the origin", [without(ORIGIN), CLONE], [CLONE]),
+                ("nothing shows that the other cluster is the clone", [without(ORIGIN), ALONE], [ALONE]),
                 ("the origin is deleted with its pods", [without(ORIGIN, "tidb"), ALONE], [ALONE]),
                 ("a part is deleted with its pods", [REMOTE], []),
                 ("a suspended cluster is deleted", [suspended], []),
