@@ -31,6 +31,7 @@ ballast_script_test(operator/releases operator operator/releases_test.py --bin "
 ballast_script_test(operator/fdb-fields operator operator/fdb_fields_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-crd operator operator/fdb_fields_test.py --bin "${CMAKE_BINARY_DIR}/bin" --crd)
 ballast_script_test(operator/differences operator operator/differences_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/running operator operator/running_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-clients operator operator/fdb_clients_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-procedures operator operator/fdb_procedures_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-watch operator operator/fdb_watch_test.py --bin "${CMAKE_BINARY_DIR}/bin")

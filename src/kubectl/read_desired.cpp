@@ -374,10 +374,8 @@ void follow_pause(const Options& options, Capture& capture) {
   const bool was_paused = std::ranges::any_of(capture.current, is_paused);
   const bool will_pause = std::ranges::any_of(capture.desired, is_paused);
   if (specs_of(capture.current) != specs_of(capture.desired)) {
-    // htidb itself plans what happens when a cluster is resumed.
+    // The planners themselves plan what happens when a cluster is resumed.
     if (!will_pause || capture.kind->owner != Operator::Fdb) return;
-    for (doc::Tree& object : capture.desired)
-      doc::map_at(object, "spec").set(key, doc::Tree::boolean(false));
     capture.assume(
         "A-RESUMED",
         "spec.skip is cleared later; until then, the operator makes none of these steps");

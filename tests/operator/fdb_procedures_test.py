@@ -247,7 +247,7 @@ PROCEDURES = [
     P("fault_domains: Fake Replication", "each pod as a zone", {"faultDomain": {"key": "foundationdb.org/none"}}, CAUTION, CAUTION),
     P("fault_domains: Three-Data-Hall Replication", "create a cluster", THREE_HALLS, SAFE, None, sites={"bank": None}),
     P("fault_domains: Three-Data-Hall Replication", "grow it", database(storage=12), SAFE, SAFE, sites={"bank": THREE_HALLS}),
-    P("fault_domains: Migrating an existing cluster", "1-5. create a paused clone", BESIDE_ORIGINAL["halla"] | {"skip": True}, NO_STEPS, SAFE,
+    P("fault_domains: Migrating an existing cluster", "1-5. create a paused clone", BESIDE_ORIGINAL["halla"] | {"skip": True}, CAUTION, CAUTION,
       sites={"halla": None, "bank": BESIDE_ORIGINAL["bank"]}),
     P("fault_domains: Migrating an existing cluster", "6. start the clone", BESIDE_ORIGINAL["halla"], SAFE, SAFE,
       sites={"halla": None, "bank": BESIDE_ORIGINAL["bank"]}),
@@ -296,7 +296,7 @@ PROCEDURES = [
     P("operations: Maintenance", "only reset it", automation(maintenanceModeOptions={"resetMaintenanceMode": True}), NO_STEPS, SAFE),
     P("operations: Delaying the shutdown of the Pod", "delay it by 90 s",
       pods({"terminationGracePeriodSeconds": 100}, metadata={"annotations": {"foundationdb.org/delay-shutdown": "90s"}}), SAFE, SAFE),
-    P("operations: Recover Lost Quorum Of Coordinators", "pause the operator", {"skip": True}, NO_STEPS, NO_STEPS),
+    P("operations: Recover Lost Quorum Of Coordinators", "pause the operator", {"skip": True}, CAUTION, CAUTION),
 
     P("replacements_and_deletions: Replacements and Deletions", "a prefix", {"processGroupIDPrefix": "new"}, SAFE, SAFE),
     P("replacements_and_deletions: Replacements and Deletions", "a node selector", pods({"nodeSelector": {"pool": "fdb"}}), SAFE, SAFE),

@@ -328,6 +328,7 @@ void read_whole_spec(const Tree& given, Pod& pod) {
   if (!refers_to("FDB_PUBLIC_IP")) return;
   pod.knows_own_ip = refers_to("FDB_POD_IP");
   pod.fields = std::make_shared<const decltype(fields)>(std::move(fields));
+  pod.spec = std::make_shared<const Tree>(std::move(spec));
 }
 
 void read_reported_variables(const ObjectMeta& metadata, Pod& pod) {

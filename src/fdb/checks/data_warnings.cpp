@@ -108,46 +108,33 @@ void warn_of_fewer_copies(WarningList& list) {
 }
 
 /// Pods whose data was not moved away before they are deleted for good, in more zones than may
-/// fail.
+/// fail. A block may come before the deletions, which follow as soon as it is resolved.
 void warn_of_lost_data(WarningList& list) {
-  std::set<std::string> zones;
-  std::vector<std::string> ids;
-  for (const auto& [id, step] : unemptied_removals(list)) {
+  std::vector<std::string> ids = mapped(unemptied_removals(list), &UnemptiedRemoval::id);
+  const bool waits = ids.empty() && list.simulation.ending == Ending::Blocked;
+  if (waits) ids = list.desired.groups_to_remove_without_exclusion;
+  std::erase_if(ids, [&](const std::string& id) {
     const ProcessGroup* group = list.snapshot.find(id);
-    if (group == nullptr || !is_stateful(group->process_class)) continue;
-    if (group->processes.empty() && group->addresses.empty()) continue;  // it never ran
-    ids.push_back(id);
-    zones.insert(group->fault_domain.empty() ? id : group->fault_domain);
+    if (group == nullptr || !is_stateful(group->process_class)) return true;
+    if (waits) return group->excluded || group->processes.empty();
+    return group->processes.empty() && group->addresses.empty();  // it never ran
+  });
+  std::set<std::string> zones;
+  for (const std::string& id : ids) {
+    const std::string& zone = list.snapshot.find(id)->fault_domain;
+    zones.insert(zone.empty() ? id : zone);
   }
   const int tolerance = list.desired.redundancy().fault_tolerance;
-  if (static_cast<int>(zones.size()) <= tolerance) return;
-  list.warn("data-loss",
-            fmt::format("{} in {} are deleted before their data has moved, but the fault tolerance "
-                        "is {}. Data that has no replica elsewhere is lost.",
-                        fmt::join(ids, ", "), counted(zones.size(), "zone"), tolerance),
-            list.steps_of(Action::DeleteResources));
-}
-
-/// A block may come before the deletions. They follow as soon as it is resolved.
-void warn_of_blocked_loss(WarningList& list) {
-  if (list.simulation.ending != Ending::Blocked || !unemptied_removals(list).empty()) return;
-  std::set<std::string> zones;
-  std::vector<std::string> ids;
-  for (const std::string& id : list.desired.groups_to_remove_without_exclusion) {
-    const ProcessGroup* group = list.snapshot.find(id);
-    if (group == nullptr || !is_stateful(group->process_class) || group->excluded ||
-        group->processes.empty())
-      continue;
-    ids.push_back(id);
-    zones.insert(group->fault_domain.empty() ? id : group->fault_domain);
-  }
-  const int tolerance = list.desired.redundancy().fault_tolerance;
-  if (static_cast<int>(zones.size()) <= tolerance) return;
+  if (std::ssize(zones) <= tolerance) return;
+  const char* text =
+      waits ? "The spec removes {} in {} without exclusion, but the fault tolerance is {}. "
+              "Once the block is resolved, data that has no replica elsewhere is lost."
+            : "{} in {} are deleted before their data has moved, but the fault tolerance "
+              "is {}. Data that has no replica elsewhere is lost.";
   list.warn(
       "data-loss",
-      fmt::format("The spec removes {} in {} without exclusion, but the fault tolerance is {}. "
-                  "Once the block is resolved, data that has no replica elsewhere is lost.",
-                  fmt::join(ids, ", "), counted(zones.size(), "zone"), tolerance));
+      fmt::format(fmt::runtime(text), joined(ids, ", "), counted(zones.size(), "zone"), tolerance),
+      waits ? std::vector<int>() : list.steps_of(Action::DeleteResources));
 }
 
 void warn_of_stopped_servers(WarningList& list) {
@@ -169,7 +156,6 @@ void warn_of_stopped_servers(WarningList& list) {
 void warn_of_destruction(WarningList& list) {
   warn_of_lost_classes(list);
   warn_of_lost_data(list);
-  warn_of_blocked_loss(list);
   warn_of_fewer_copies(list);
   warn_of_stopped_servers(list);
 }
@@ -361,8 +347,11 @@ void warn_of_small_log_volumes(WarningList& list) {
   constexpr std::int64_t kQueueBytes = 2'400'000'000;
   for (const ProcessClass c : {ProcessClass::Log, ProcessClass::Transaction}) {
     const std::int64_t bytes = list.desired.of(c).volume.bytes;
-    if (list.snapshot.groups.empty() || list.simulation.world.wanted[index(c)] <= 0 ||
-        bytes >= list.snapshot.spec.of(c).volume.bytes ||
+    const auto has_more = [&](const ProcessGroup& group) {
+      return group.process_class == c && group.volume && group.volume->request_bytes > bytes;
+    };
+    if (list.simulation.world.wanted[index(c)] <= 0 ||
+        std::ranges::none_of(list.snapshot.groups, has_more) ||
         bytes >= kQueueBytes * list.desired.density(c))
       continue;
     list.add_for(list.steps_of(Action::Exclude), "tight-space", plan::Severity::Danger,

@@ -394,7 +394,6 @@ class DifferenceReview {
   }
 
   void flag_unmodelled(std::string_view path, std::string_view effect) {
-    if (desired_.skip) return;
     append_once(
         plan_.warnings,
         plan::unplanned_change("not-modelled", std::string(path),
@@ -415,48 +414,13 @@ class DifferenceReview {
     }
   }
 
-  /// Where a part of a class's settings is written: in its own entry on either side, or in general.
-  [[nodiscard]] std::string path_of(ProcessClass c, std::string_view part) const {
-    const std::string own = fmt::format("spec.processes.{}.{}", name(c), part);
-    const auto has_own = [&](const ClusterSpec* spec) {
-      if (!spec->fields.by_path) return false;
-      const auto next = spec->fields.by_path->lower_bound(own);
-      return next != spec->fields.by_path->end() && is_within(next->first, own);
-    };
-    return has_own(&old_) || has_own(&desired_) ? own
-                                                : fmt::format("spec.processes.general.{}", part);
-  }
-
-  /// The processes can still run with the parameters of an earlier spec.
-  [[nodiscard]] operators::Configuration running_settings(ProcessClass c,
-                                                          const doc::Tree& desired) const {
-    operators::Configuration running = server_settings(old_, c);
-    if (const Version& version = snapshot_.status.running_version; version.is_known())
-      running.version = to_string(version);
-    for (const plan::Step& step : plan_.steps) {
-      for (const plan::Change& change : step.changes) {
-        const std::string& key = change.key;
-        if (change.kind != plan::ChangeKind::Argument || change.owner != name(c) || key.empty())
-          continue;
-        const auto* text = change.from.get<std::string>();
-        // The operator passes other arguments too, and replaces the variables in a value.
-        const bool is_pending =
-            doc::value_at(running.settings, {key}) == doc::value_at(desired, {key}) &&
-            text_at(desired, {key}).find('$') == std::string::npos;
-        if (!is_pending || (desired.find(key) == nullptr && !key.starts_with("knob"))) continue;
-        running.settings.erase(key);
-        if (text != nullptr) running.settings.set(key, doc::Tree::string(*text));
-      }
-    }
-    return running;
-  }
-
   void compare_parameters(ProcessClass c) {
     const operators::Configuration after = server_settings(desired_, c);
-    const operators::Configuration before =
-        exists() ? running_settings(c, after.settings)
-                 : operators::Configuration{after.server, after.version, {}};
-    const std::string path = path_of(c, "customParameters");
+    operators::Configuration before{after.server, after.version, {}};
+    if (exists()) before = server_settings(old_, c);
+    if (const Version& version = snapshot_.status.running_version; exists() && version.is_known())
+      before.version = to_string(version);
+    const std::string path = path_in_class(old_, desired_, c, "customParameters");
     Differences own =
         exists() ? operators::diff(before.settings, after.settings, path) : Differences();
     operators::claim_settings(before, after, path, own, plan_);
@@ -503,7 +467,7 @@ class DifferenceReview {
       });
       return leaves;
     };
-    const std::string pod = path_of(c, "podTemplate");
+    const std::string pod = path_in_class(old_, desired_, c, "podTemplate");
     const bool changes_pod = before.pod.effective != after.pod.effective;
     compare_metadata(before.pod, after.pod, pod);
     compare_leaves(c, leaves_of(before.pod), leaves_of(after.pod), pod + ".spec", changes_pod);
@@ -511,7 +475,7 @@ class DifferenceReview {
         before.pod.canonical != after.pod.canonical)
       add({{{pod + ".spec", {}, "its lists in another order"}}});
     if (!is_stateful(c)) return;
-    const std::string volume = path_of(c, "volumeClaimTemplate");
+    const std::string volume = path_in_class(old_, desired_, c, "volumeClaimTemplate");
     compare_metadata(before.volume, after.volume, volume);
     compare_leaves(c, before.volume.fields, after.volume.fields, volume + ".spec",
                    before.volume.hash != after.volume.hash);
@@ -665,6 +629,17 @@ class DifferenceReview {
 };
 
 }  // namespace
+
+std::string path_in_class(const ClusterSpec& old, const ClusterSpec& desired, ProcessClass c,
+                          std::string_view part) {
+  const std::string own = fmt::format("spec.processes.{}.{}", name(c), part);
+  const auto has_own = [&](const ClusterSpec& spec) {
+    if (!spec.fields.by_path) return false;
+    const auto next = spec.fields.by_path->lower_bound(own);
+    return next != spec.fields.by_path->end() && is_within(next->first, own);
+  };
+  return has_own(old) || has_own(desired) ? own : fmt::format("spec.processes.general.{}", part);
+}
 
 bool has_official_images(const ClusterSpec& spec) {
   constexpr auto kImages = std::to_array<std::string_view>(

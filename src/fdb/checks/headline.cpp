@@ -174,23 +174,10 @@ std::string cause_text(const std::string& cluster, const Cluster& snapshot,
   return fmt::format("Change {} of {}.", listed(mapped(edits, &FieldChange::path), 2), cluster);
 }
 
-std::string skipped_text(const std::string& cluster, const ClusterSpec& now,
-                         const ClusterSpec& desired) {
-  std::vector<std::string> paths = mapped(changed_fields(now, desired), &FieldChange::path);
-  std::erase(paths, "spec.skip");
-  if (paths.empty())
-    return fmt::format("nothing to do: the operator skips {} because spec.skip is true.", cluster);
-  return fmt::format(
-      "Nothing happens now: the operator skips {} because spec.skip is true. The change to {} "
-      "starts when that is cleared. Add --set skip=false to see whether it is safe.",
-      cluster, listed(paths, 2));
-}
-
 /// Empty if no setting explains the plan.
 std::string edit_text(const Cluster& snapshot, const ClusterSpec& desired,
                       const Simulation& simulation, const plan::Plan& plan) {
   const std::string cluster = plan::cluster_label(plan);
-  if (simulation.ending == Ending::Skipped) return skipped_text(cluster, snapshot.spec, desired);
   // Scripts search for this lower-case start.
   if (simulation.steps.empty()) return fmt::format("nothing to do: {} matches its spec.", cluster);
   const std::string changes = changes_text(snapshot, desired, plan);

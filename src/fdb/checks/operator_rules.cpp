@@ -488,7 +488,6 @@ void enlist_operator_rules(operators::Registry& registry) {
 }
 
 void warn_of_operator_rules(WarningList& list) {
-  if (list.simulation.ending == Ending::Skipped) return;
   apply_rules(kOperatorRules, list);
   if (list.snapshot.operator_process) warn_of_unread_flags(list);
   const auto is_unsettled = [](const ProcessGroup& group) {

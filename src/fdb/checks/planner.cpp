@@ -157,10 +157,11 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
       follow_copies(snapshot, desired.redundancy().fault_tolerance, simulation.steps);
   add_exposures(snapshot, copies, plan);
   plan.weakest = weakest_moments(snapshot, {degraded_moments(simulation), {}}, simulation.steps);
-  plan.result =
-      simulation.ending == Ending::Skipped ? plan::Outcome::Skipped : plan::outcome_of(plan);
+  plan.result = plan::outcome_of(plan);
   review_differences(snapshot, desired, plan);
+  check_against_running(list, plan);
   set_headline(snapshot, desired, simulation, "", plan);
+  if (desired.skip && plan.result == plan::Outcome::NoChange) plan.result = plan::Outcome::Skipped;
   return plan;
 }
 

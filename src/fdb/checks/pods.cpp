@@ -67,15 +67,6 @@ void add_operator_parts(ImageType type, Tree& spec) {
   }
 }
 
-/// Gives each leaf the value that a running pod has, which an earlier edit may not have reached.
-void undo_pending_edits(const std::map<std::string, std::string>& running, Tree& spec) {
-  doc::each_leaf(spec, "", true, [&](const std::string& path, const Tree& leaf) {
-    const std::string text = lookup(running, path);
-    // The leaf is part of `spec`, which is not constant.
-    if (leaf.is_scalar() && text != leaf.text()) const_cast<Tree&>(leaf) = kube::text(text);
-  });
-}
-
 template <class Template>
 Tree metadata_of(const Template& of) {
   return Tree::map(
@@ -103,11 +94,9 @@ Tree config_map_of(const ClusterSpec& spec) {
   return object;
 }
 
-operators::DatabasePod pod_of(const ClusterSpec& spec, ProcessClass c, const Pod* running) {
+operators::DatabasePod pod_of(const ClusterSpec& spec, ProcessClass c) {
   const ProcessSettings& settings = spec.of(c);
-  const auto parsed = doc::parse_json(settings.pod.effective, "");
-  Tree pod_spec = parsed && !parsed->empty() ? parsed->front() : Tree::map();
-  if (running != nullptr) undo_pending_edits(*running->fields, pod_spec);
+  Tree pod_spec = pod_spec_of(settings.pod);
   add_operator_parts(spec.image_type, pod_spec);
   Tree metadata = metadata_of(settings.pod);
   ProcessGroup group;
@@ -137,6 +126,11 @@ operators::DatabasePod pod_of(const ClusterSpec& spec, ProcessClass c, const Pod
 }  // namespace
 }  // namespace pod_building
 
+doc::Tree pod_spec_of(const PodTemplate& pod) {
+  const auto parsed = doc::parse_json(pod.effective, "");
+  return parsed && !parsed->empty() ? parsed->front() : doc::Tree::map();
+}
+
 std::vector<operators::PodEdit> pod_edits(const WarningList& list) {
   ClassSet starting = 0;
   for (const TraceStep& step : list.simulation.steps) {
@@ -146,14 +140,10 @@ std::vector<operators::PodEdit> pod_edits(const WarningList& list) {
   for (const ProcessClass c : desired_classes(list)) {
     operators::PodEdit& edit = edits.emplace_back();
     edit.name = fmt::format("class {}", name(c));
-    edit.after = pod_building::pod_of(list.desired, c, nullptr);
+    edit.after = pod_building::pod_of(list.desired, c);
     edit.starts_pods = (starting & class_bit(c)) != 0;
-    if (!contains(list.snapshot.groups, c, &ProcessGroup::process_class)) continue;
-    const ProcessGroup* outdated = find_where(list.snapshot.groups, [&](const ProcessGroup& group) {
-      return group.process_class == c && group.pod && group.pod->spec_differs && group.pod->fields;
-    });
-    edit.before = pod_building::pod_of(list.snapshot.spec, c,
-                                       outdated == nullptr ? nullptr : &*outdated->pod);
+    if (contains(list.snapshot.groups, c, &ProcessGroup::process_class))
+      edit.before = pod_building::pod_of(list.snapshot.spec, c);
   }
   return edits;
 }

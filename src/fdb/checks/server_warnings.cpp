@@ -269,7 +269,6 @@ std::int64_t size_in_pod(const ClusterSpec& spec, ProcessClass c, std::string_vi
 }
 
 void warn_of_servers(WarningList& list) {
-  if (list.simulation.ending == Ending::Skipped) return;
   std::vector<plan::Warning> of_pods;
   operators::check_pods(pod_edits(list), plan::System::Fdb, of_pods);
   list.add_all(of_pods);

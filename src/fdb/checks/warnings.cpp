@@ -75,6 +75,9 @@ std::vector<plan::Warning> all_warnings(WarningList& list) {
   warn_of_configuration(list);
   warn_of_snapshot(list);
   warn_of_zone_order(list);
+  if (list.desired.skip)
+    list.warn("W-PAUSED",
+              "spec.skip is true. The plan shows what happens once the cluster is resumed.");
   return list.take();
 }
 

@@ -28,6 +28,7 @@ void each_class(WarningList& list, operators::RuleFindings& found) {
   for (const ProcessClass c : desired_classes(list)) Check(list, c, found);
 }
 
+doc::Tree pod_spec_of(const PodTemplate& pod);
 std::vector<operators::PodEdit> pod_edits(const WarningList& list);
 
 /// The rules that only FoundationDB has.
@@ -43,6 +44,13 @@ void warn_of_upgrade(WarningList& list);
 
 /// Sets Plan::differences, and adds their warnings. The steps of the plan must be final.
 void review_differences(const Cluster& snapshot, const ClusterSpec& desired, plan::Plan& plan);
+
+/// Adds what the rules find against each operators::Baseline. Call it after review_differences().
+void check_against_running(WarningList& list, plan::Plan& plan);
+
+/// Where a part of a class's settings is written: in its own entry on either side, or in general.
+std::string path_in_class(const ClusterSpec& old, const ClusterSpec& desired, ProcessClass c,
+                          std::string_view part);
 
 /// The customParameters of a class.
 operators::Configuration server_settings(const ClusterSpec& spec, ProcessClass c);

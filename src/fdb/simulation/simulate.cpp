@@ -168,11 +168,6 @@ Simulation simulate(const Cluster& snapshot, const ClusterSpec& desired, const P
   result.world = make_world(snapshot, desired, options);
   result.world.captures.wanted = std::move(captures);
   World& world = result.world;
-  if (desired.skip) {
-    record_state(world).lasts = true;
-    result.ending = Ending::Skipped;
-    return result;
-  }
   const int cap = pass_cap(snapshot, options);
   const bool is_idle = block_on_operator(world) || block_on_unknown_mode(world);
   while (!is_idle) {
@@ -238,9 +233,8 @@ class Meeting {
       if (&wish != &wishes.front() && !runs_on_given_nodes(*wish.snapshot))
         own.simulation.world.scheduling.leave_unchecked();
       own.next = wish.snapshot->now;
-      own.is_idle = wish.desired.skip || block_on_operator(own.simulation.world) ||
-                    block_on_unknown_mode(own.simulation.world);
-      if (wish.desired.skip) own.simulation.ending = Ending::Skipped;
+      own.is_idle =
+          block_on_operator(own.simulation.world) || block_on_unknown_mode(own.simulation.world);
       cap_ += pass_cap(*wish.snapshot, options);
       operators_.push_back(std::move(own));
     }
@@ -260,7 +254,6 @@ class Meeting {
       Simulation& simulation = own.simulation;
       simulation.passes = simulation.world.passes;
       simulation.steps = std::move(simulation.world.steps);
-      if (simulation.ending == Ending::Skipped) continue;
       share(simulation.world);
       finish(simulation);
     }
@@ -328,7 +321,7 @@ class Meeting {
 
   void wake_others(const Operator& own, Time at) {
     for (Operator& other : operators_) {
-      if (&other == &own || !other.is_idle || other.simulation.ending == Ending::Skipped) continue;
+      if (&other == &own || !other.is_idle) continue;
       other.is_idle = false;
       other.next = at;
     }

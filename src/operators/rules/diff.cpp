@@ -117,6 +117,19 @@ Differences diff(const doc::Tree& before, const doc::Tree& after, const std::str
   return std::move(differ.found);
 }
 
+doc::Tree common_part(doc::Tree tree, const doc::Tree& other) {
+  if (tree.is_map()) {
+    for (auto& [key, value] : tree.entries()) value = common_part(value, value_at(other, {key}));
+    std::erase_if(tree.entries(), [](const auto& entry) { return entry.second.is_null(); });
+  } else if (tree.is_list() && has_unique_names(tree)) {
+    for (doc::Tree& item : tree.items())
+      item = common_part(item, doc::or_null(find_by(other.items(), item_name(item), item_name)));
+  } else if (tree != other) {
+    return {};
+  }
+  return tree;
+}
+
 bool overlaps(std::string_view a, std::string_view b) {
   if (a.size() < b.size()) std::swap(a, b);
   return a.starts_with(b) && (a.size() == b.size() || a[b.size()] == '.' || a[b.size()] == '[');

@@ -22,6 +22,10 @@ using Differences = std::vector<plan::Difference>;
 /// of resources are equal, a list of scalars is one value, and named list items go by name.
 Differences diff(const doc::Tree& before, const doc::Tree& after, const std::string& path);
 
+/// The leaves of `tree` that `other` has too. Named list items go by name, and any other list is
+/// one leaf.
+doc::Tree common_part(doc::Tree tree, const doc::Tree& other);
+
 /// Whether one path is the other, or lies below it.
 bool overlaps(std::string_view a, std::string_view b);
 

@@ -92,6 +92,21 @@ void file_findings(plan::Plan& plan) {
   }
 }
 
+void adopt_findings(Baseline baseline, plan::Plan found, plan::Plan& plan) {
+  file_findings(found);
+  std::erase_if(found.warnings, [&](const plan::Warning& one) {
+    const auto repeats = [&](const plan::Warning& known) {
+      return known.text == one.text && known.severity >= one.severity;
+    };
+    return one.rule.empty() || ranges::any_of(plan.warnings, repeats) ||
+           (baseline == Baseline::Proven && one.severity != plan::Severity::Danger);
+  });
+  append_all(plan.warnings, found.warnings);
+  if (baseline == Baseline::Proven) return;
+  for (const plan::CodedText& text : found.assumptions) append_once(plan.assumptions, text);
+  for (const plan::CodedText& text : found.notes) append_once(plan.notes, text);
+}
+
 void claim_as_found(const RuleFindings& found, plan::Difference& difference) {
   assert(found.rule.consequence == Consequence::Unknown && found.rule.needs == Needs::Manifests);
   if (found.list.empty()) return claim(difference, found.coverage, found.reason);

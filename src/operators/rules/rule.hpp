@@ -113,6 +113,21 @@ void run_rules(const Rules& rules, Subject& subject, const RuleContext& context,
 /// Moves those findings of rules out of Plan::warnings that are assumptions or notes.
 void file_findings(plan::Plan& plan);
 
+// A rule reports only the faults that its "before" side lacks, because running pods prove that they
+// survive theirs. The stored spec is no such proof once an edit has been applied, so each planner
+// runs its rules against two more baselines. Take an applied memory=8: the stored spec has it, but
+// the command lines do not, so the first baseline finds it. Without them, the second one does.
+enum class Baseline : std::uint8_t {
+  /// The spec of the oldest pods and processes, as far as the inputs show it.
+  Running,
+  /// The part of that which is certain to run, and which the edit keeps. The rest is left out, so
+  /// the rules take it for new. It may well be old, so only their dangers count.
+  Proven,
+};
+
+/// Adds to `plan` what the rules have added to the empty plan `found`, unless it says so already.
+void adopt_findings(Baseline baseline, plan::Plan found, plan::Plan& plan);
+
 /// The subject of a rule that vouches for one changed field, or says why it cannot.
 struct FieldEdit {
   const plan::Change& change;

@@ -14,6 +14,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -246,6 +247,14 @@ class Builder {
     live_.pods_known = live_.pods_known || has_pods;
     if (!has_pods && set.replicas > 0) append_once(unlisted_, std::string(name_of(c)));
     if (has_pods && own != nullptr && !is_outdated) compare_pods(set, *own, from_, evidence_);
+    const LivePod* old = find_where(set.pods, runs_older_revision);
+    if (old == nullptr) return;
+    set.spec.observed.clear();
+    const auto is_old = [&](const KubePod& pod) {
+      return pod.pod.name == old->name && here(pod.ns);
+    };
+    if (const KubePod* pod = find_where(from_.kube.pods, is_old))
+      set.spec.earlier = std::make_shared<const SetSpec>(spec_of_pod(*pod, config_maps_, set.spec));
   }
 
   const ComponentStatus& status(Component c) const { return from_.status.components[index_of(c)]; }
@@ -282,6 +291,7 @@ class Builder {
       set.spec = std::move(applied);
     } else if (from_.current->form != Form::Values && set.spec.manages_config) {
       report_unapplied(set.spec, applied);
+      set.spec.earlier = std::make_shared<const SetSpec>(std::move(applied));
     }
   }
 

@@ -190,6 +190,9 @@ void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec)
 void overlay_applied_template(const KubeStatefulSet& statefulset,
                               const std::vector<doc::Tree>& config_maps, SetSpec& spec);
 
+/// `spec` with the image, the resources and the configuration of a pod of an older revision.
+SetSpec spec_of_pod(const KubePod& pod, const std::vector<doc::Tree>& config_maps, SetSpec spec);
+
 /// The pod that kubectl shows, compared with the templates of its set.
 LivePod observed_pod(const KubePod& kube, const LiveSet& set, const ClusterSpec& desired);
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
@@ -17,6 +18,7 @@
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/readers.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 
@@ -47,6 +49,29 @@ void erase_mentions(Tree& node, std::string_view words) {
   for (auto& [key, value] : node.entries()) erase_mentions(value, words);
 }
 
+/// The names of the items in one of the set's lists.
+std::vector<std::string> names_in(const SetSpec& spec, const std::string& list) {
+  const auto is_name = [&](const auto& leaf) {
+    return leaf.first.starts_with(list + "[") && leaf.first.ends_with("].name");
+  };
+  return filtered(spec.shown, is_name, &Fields::value_type::second);
+}
+
+/// Gives a field the value that runs. `value` may be null.
+void observe(SetSpec& spec, const std::string& key, const Tree* value) {
+  show_field(spec, key, value);
+  append_once(spec.observed, key);
+  const bool is_amount = is_listed("limits requests", key);
+  edit_fields(spec, [&](Tree& fields) {
+    // A group has one amount for both, and the chart nests them.
+    const bool is_nested = is_amount && !spec.group && fields.find("resources") != nullptr;
+    Tree& holder = is_nested ? map_at(fields, "resources") : fields;
+    const std::string name = is_amount && spec.group ? "resources" : key;
+    holder.erase(name);
+    if (value != nullptr) holder.set(name, *value);
+  });
+}
+
 class AppliedTemplate {
  public:
   AppliedTemplate(const Tree& applied, SetSpec& spec)
@@ -69,7 +94,10 @@ class AppliedTemplate {
     init_containers(*main);
     topology_spread();
     tls();
+    overlay_files(config_maps);
+  }
 
+  void overlay_files(const std::vector<Tree>& config_maps) {
     const Tree& volume = or_null(item_named(pod_.find("volumes"), "config"));
     const Tree* config_map =
         find_by(config_maps, text_at(volume, {"configMap", "name"}), [](const Tree& one) {
@@ -91,7 +119,7 @@ class AppliedTemplate {
     fields.erase(key);
     if (field != nullptr && !FieldValue{field, value}.is_default())
       put_field(fields, key, canonical(value));
-    show_field(spec_, key, value.is_null() ? nullptr : &value);
+    observe(spec_, key, value.is_null() ? nullptr : &value);
   }
 
   void take(const std::string& key, const Tree& value) { replace(spec_.pod_template, key, value); }
@@ -108,6 +136,7 @@ class AppliedTemplate {
       });
       return leaves;
     };
+    append_once(spec_.observed, key);
     Fields running;
     flatten(value, key, running);
     if (significant(running) == significant(spec_.shown)) return;
@@ -122,10 +151,8 @@ class AppliedTemplate {
 
   /// The operator merges an additional container into one of its own that has the same name.
   [[nodiscard]] bool is_patched() const {
-    return std::ranges::any_of(spec_.shown, [&](const auto& leaf) {
-      return leaf.first.starts_with("additionalContainers[") && leaf.first.ends_with("].name") &&
-             is_built_in(leaf.second);
-    });
+    return std::ranges::any_of(names_in(spec_, "additionalContainers"),
+                               [&](const std::string& name) { return is_built_in(name); });
   }
 
   void containers(const Tree& main) {
@@ -228,18 +255,12 @@ class AppliedTemplate {
   void tls() {
     const auto compare = [&](const std::string& key, const std::string& volume) {
       const bool is_mounted = item_named(pod_.find("volumes"), volume) != nullptr;
-      if (is_mounted != spec_.pod_template.contains(key) && !is_additional_volume(volume))
+      if (is_mounted != spec_.pod_template.contains(key) &&
+          !contains(names_in(spec_, "additionalVolumes"), volume))
         take(key, is_mounted ? Tree::map({{"enabled", Tree::boolean(true)}}) : Tree());
     };
     compare("tlsCluster", fmt::format("{}-tls", name_of(spec_.component)));
     if (spec_.component == Component::Tidb) compare("tlsClient", "tidb-server-tls");
-  }
-
-  [[nodiscard]] bool is_additional_volume(const std::string& name) const {
-    return std::ranges::any_of(spec_.shown, [&](const auto& leaf) {
-      return leaf.first.starts_with("additionalVolumes[") && leaf.first.ends_with("].name") &&
-             leaf.second == name;
-    });
   }
 
   void script_version(Fields& fields, bool is_v2) {
@@ -280,10 +301,7 @@ void replace_field(Fields& fields, const std::string& key, std::string value) {
 
 /// The operator merges an additional container into the main one if it has the same name.
 bool is_patched(const SetSpec& spec) {
-  return std::ranges::any_of(spec.shown, [&](const auto& leaf) {
-    return leaf.first.starts_with("additionalContainers[") && leaf.first.ends_with("].name") &&
-           leaf.second == name_of(spec.component);
-  });
+  return contains(names_in(spec, "additionalContainers"), name_of(spec.component));
 }
 
 void overlay_container(const Tree& container, SetSpec& spec) {
@@ -292,6 +310,7 @@ void overlay_container(const Tree& container, SetSpec& spec) {
     spec.image = image;
     spec.pod_template["image"] = image;
     spec.shown["image"] = image;
+    append_once(spec.observed, "image");
     spec.version = image_tag(image).value_or(spec.version);
   }
   const Tree* resources = container.find("resources");
@@ -302,7 +321,7 @@ void overlay_container(const Tree& container, SetSpec& spec) {
                   amounts == nullptr ? "" : canonical_quantities(*amounts, "", "storage", ignored));
     // The size of the volume is a request of the component, but not of its container.
     auto storage = spec.shown.extract(std::string(key) + ".storage");
-    show_field(spec, key, amounts);
+    observe(spec, key, amounts);
     spec.shown.insert(std::move(storage));
   }
   if (const Tree* requests = resources->find("requests"))
@@ -342,7 +361,7 @@ void overlay_env(const Tree& env, SetSpec& spec) {
   flatten(own, "env", running);
   if (variables_in(running) == variables_in(spec.shown)) return;
   replace_field(spec.pod_template, "env", canonical(own));
-  show_field(spec, "env", own.items().empty() ? nullptr : &own);
+  observe(spec, "env", own.items().empty() ? nullptr : &own);
 }
 
 /// Whether a pod of an older revision was created from the desired template, judged by its image,
@@ -395,7 +414,7 @@ void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec)
     if (value == nullptr && !complete) continue;
     const bool is_default = value != nullptr && value->text() == "default-scheduler";
     replace_field(spec.pod_template, key, value == nullptr || is_default ? "" : canonical(*value));
-    show_field(spec, key, value);
+    observe(spec, key, value);
   }
   Diagnostics ignored;
   for (const Tree& claim : statefulset.claims.items()) {
@@ -408,6 +427,15 @@ void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec)
     spec.storage_class = text_of(claim.at({"spec", "storageClassName"}));
     spec.storage_bytes = bytes;
   }
+}
+
+SetSpec spec_of_pod(const KubePod& pod, const std::vector<Tree>& config_maps, SetSpec spec) {
+  spec.observed.clear();
+  const Tree* container = item_named(pod.spec.find("containers"), name_of(spec.component));
+  if (container != nullptr && !is_patched(spec)) overlay_container(*container, spec);
+  const Tree applied = Tree::map({{"spec", pod.spec}});
+  if (!spec.group) AppliedTemplate(applied, spec).overlay_files(config_maps);
+  return spec;
 }
 
 LivePod observed_pod(const KubePod& kube, const LiveSet& set, const ClusterSpec& desired) {

@@ -110,35 +110,17 @@ void apply_field_rules(const Input& input, plan::Difference& one, std::string_vi
 }
 
 /// The set's own mapping with its `config` parsed.
-doc::Tree fields_of(const SetSpec& spec) {
-  doc::Tree fields = *spec.block;
-  doc::Tree* holder = spec.group ? fields.find("template") : &fields;
-  if (spec.group && holder != nullptr) holder = holder->find("spec");
-  if (doc::Tree config = config_of(spec); config.is_map() && holder != nullptr)
-    holder->set("config", std::move(config));
-  return fields;
+doc::Tree fields_of(SetSpec spec) {
+  if (const doc::Tree config = config_of(spec); config.is_map())
+    edit_fields(spec, [&](doc::Tree& fields) { fields.set("config", config); });
+  return *spec.block;
 }
 
-/// Writes the value that the pods still run with. They show it only as text, so its type is
-/// guessed.
-void set_running_value(doc::Tree& config, std::string_view path, const Value& running) {
-  const std::string_view key = path.substr(0, path.find_first_of(".["));
-  if (!config.is_map()) config = doc::Tree::map();
-  if (path.substr(key.size()).starts_with('.'))
-    return set_running_value(doc::map_at(config, key), path.substr(key.size() + 1), running);
-  config.erase(key);
-  if (running.is_null() || key != path) return;
-  const std::string text(text_in(running));
-  const auto typed = doc::parse_toml("value = " + text);
-  config.set(key, typed ? value_at(*typed, {"value"}) : doc::Tree::string(text));
-}
-
-/// An overlay or an additional container can change the limits of the main container.
-void set_limits(const ClusterSpec& cluster, const SetSpec& spec,
-                operators::Configuration& settings) {
-  const operators::DatabasePod pod = database_pod(cluster, spec);
-  settings.cpu_milli = pod.amount(pod.main, "limits", "cpu");
-  settings.memory_bytes = pod.amount(pod.main, "limits", "memory");
+/// Paths in a heterogeneous part start with its name, as they do for --set.
+std::string block_path(const SetSpec& spec) {
+  if (spec.group) return spec.path + ".spec";
+  const bool is_part = spec.name != kDefaultSet && spec.path.find('[') == std::string::npos;
+  return is_part ? spec.name + "." + spec.path : spec.path;
 }
 
 /// The keys of SetSpec::pod_template and SetSpec::config that differ.
@@ -187,13 +169,6 @@ class DifferenceReview {
   [[nodiscard]] bool is_comparable() const {
     return input_.current && input_.current->shared_fields && input_.desired.shared_fields &&
            (input_.current->form == Form::Values) == (input_.desired.form == Form::Values);
-  }
-
-  /// Paths in a heterogeneous part start with its name, as they do for --set.
-  static std::string block_path(const SetSpec& spec) {
-    if (spec.group) return spec.path + ".spec";
-    const bool is_part = spec.name != kDefaultSet && spec.path.find('[') == std::string::npos;
-    return is_part ? spec.name + "." + spec.path : spec.path;
   }
 
   void claim_by_edits(plan::Difference& one) const {
@@ -323,8 +298,7 @@ class DifferenceReview {
     const SetSpec* current = current_set(spec);
     const SetSpec* before = current != nullptr ? current : live != nullptr ? &live->spec : nullptr;
     const std::string path = block_path(spec);
-    const std::string config_path = path + (spec.group ? ".template.spec.config" : ".config");
-    if (before == nullptr) return add_set(spec, path, config_path);
+    if (before == nullptr) return add_set(spec, path);
     if (!is_comparable() || current == nullptr || !current->block || !spec.block) current = nullptr;
     Differences own;
     if (current != nullptr && *current->block != *spec.block) {
@@ -335,7 +309,6 @@ class DifferenceReview {
       own.push_back({{path + ".replicas", before->replicas, spec.replicas}, Coverage::Planned});
     }
     const SetSpec& running = live == nullptr ? *before : live->spec;
-    auto old_settings = server_settings(*before);
     for (plan::Change& change : pending_changes(running, current, spec)) {
       // The steps name the field without the part, and a group without its spec.
       const std::string part = spec.group ? "" : path.substr(0, path.size() - spec.path.size());
@@ -345,24 +318,23 @@ class DifferenceReview {
         return operators::overlaps(one.change.path, change.path);
       };
       if (std::ranges::any_of(own, is_known) || !change.path.starts_with(path + ".")) continue;
-      if (old_settings && change.path.starts_with(config_path + "."))
-        set_running_value(old_settings->settings, change.path.substr(config_path.size() + 1),
-                          change.from);
       plan::Difference one{std::move(change)};
       if (claim_in_set(one, running, spec, path)) own.push_back(std::move(one));
     }
-    if (old_settings) {
-      old_settings->version = version_in(running);
-      set_limits(input_.current ? *input_.current : input_.desired, running, *old_settings);
-      operators::Configuration settings = server_settings(spec).value();
-      set_limits(input_.desired, spec, settings);
-      operators::claim_settings(*old_settings, settings, config_path, own, plan_);
+    if (const auto settings = settings_in_pod(input_.desired, spec)) {
+      // A difference can be one from the current spec, or one from the StatefulSet.
+      for (const SetSpec* old : {before, &running}) {
+        operators::Configuration old_settings = settings_in_pod(input_.desired, *old).value();
+        old_settings.version = version_in(running);
+        operators::claim_settings(old_settings, *settings, config_path(spec), own, plan_);
+        if (old->shown == running.shown) break;
+      }
     }
     append_all(found_, own);
   }
 
   /// The settings of a new set are compared with those of a running set of its component.
-  void add_set(const SetSpec& spec, const std::string& path, const std::string& config_path) {
+  void add_set(const SetSpec& spec, const std::string& path) {
     const auto& siblings = input_.live.of(spec.component);
     Differences own;
     const doc::Tree config = config_of(spec);
@@ -373,15 +345,14 @@ class DifferenceReview {
                                                : config_of(siblings.front().spec);
     if (input_.live.exists && !input_.live.suspended_of(spec.component)) {
       found_.push_back({{path + ".replicas", {}, spec.replicas}, Coverage::Planned});
-      own = operators::diff(known, config, config_path);
+      own = operators::diff(known, config, config_path(spec));
     }
-    if (auto after = server_settings(spec)) {
-      set_limits(input_.desired, spec, *after);
+    if (const auto after = settings_in_pod(input_.desired, spec)) {
       const std::string version =
           siblings.empty() ? after->version : version_in(siblings.front().spec);
       operators::Configuration sibling{after->server, version, known};
       sibling.is_sibling = true;
-      operators::claim_settings(sibling, *after, config_path, own, plan_);
+      operators::claim_settings(sibling, *after, config_path(spec), own, plan_);
     }
     append_all(found_, own);
   }
@@ -436,6 +407,20 @@ std::optional<operators::Configuration> server_settings(const SetSpec& spec) {
   doc::Tree log = doc::Tree::map();
   if (const doc::Tree* own = config.find("log")) log.set("log", *own);
   return operators::Configuration{Server::Pd, version_in(spec), std::move(log)};
+}
+
+std::optional<operators::Configuration> settings_in_pod(const ClusterSpec& cluster,
+                                                        const SetSpec& spec) {
+  auto settings = server_settings(spec);
+  if (!settings) return settings;
+  const operators::DatabasePod pod = database_pod(cluster, spec);
+  settings->cpu_milli = pod.amount(pod.main, "limits", "cpu");
+  settings->memory_bytes = pod.amount(pod.main, "limits", "memory");
+  return settings;
+}
+
+std::string config_path(const SetSpec& spec) {
+  return block_path(spec) + (spec.group ? ".template.spec.config" : ".config");
 }
 
 void enlist_field_rules(operators::Registry& registry) {

@@ -42,23 +42,6 @@ std::vector<std::string> data_directories_of(const SetSpec& spec, const Tree& fi
   return directories;
 }
 
-/// Of a field that an earlier edit has changed, the running pods show only the resources.
-void undo_pending_edits(const SetSpec& running, const SetSpec& written, Tree& fields) {
-  if (!fields.is_map()) return;
-  for (const std::string& key : differing(running.pod_template, written.pod_template)) {
-    fields.erase(key);
-    if (!is_listed("limits requests", key)) continue;
-    for (const char* resource : {"cpu", "memory"}) {
-      Tree& holder = running.group || fields.find("resources") != nullptr
-                         ? map_at(fields, "resources")
-                         : fields;
-      const auto amount = resource_amount(running, key, resource);
-      (running.group ? holder : map_at(holder, key))
-          .set(resource, amount ? kube::text(fmt::format("{}m", amount->milli)) : Tree());
-    }
-  }
-}
-
 void add_discovery_pods(const Input& input, std::vector<operators::PodEdit>& edits) {
   if (input.desired.form == Form::Values || input.desired.form == Form::Groups) return;
   const auto pod_of = [&](const Tree& spec) {
@@ -78,12 +61,14 @@ void add_discovery_pods(const Input& input, std::vector<operators::PodEdit>& edi
 
 }  // namespace
 
+const Tree& pod_fields_of(const SetSpec& spec) {
+  if (spec.group) return value_at(doc::or_null(spec.block.get()), {"template", "spec"});
+  return doc::or_null(spec.merged_block.get());
+}
+
 operators::DatabasePod database_pod(const ClusterSpec& cluster, const SetSpec& spec) {
   const Tree& block = doc::or_null(spec.block.get());
-  Tree fields =
-      spec.group ? value_at(block, {"template", "spec"}) : doc::or_null(spec.merged_block.get());
-  if (const SetSpec* written = cluster.find(spec.component, spec.name))
-    undo_pending_edits(spec, *written, fields);
+  const Tree& fields = pod_fields_of(spec);
   const std::string name(name_of(spec.component));
   operators::DatabasePod pod{.manifest = spec.group ? group_pod(spec.component, fields)
                                                     : component_pod(name, fields, cluster.name),

@@ -15,7 +15,6 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
@@ -350,13 +349,17 @@ void first_set(const SetEdit& edit, RuleFindings& found) {
 /// PingCAP's image tags start with "v", and the operator uses the version as the tag.
 void version_prefix(const SetEdit& edit, const SetSpec& running, RuleFindings& found) {
   const std::string& version = edit.spec.version;
-  if (!running.version.starts_with('v') || version.starts_with('v') || !parse_version(version))
+  const bool is_official = has_official_image(edit.spec);
+  const bool had_prefix = running.version.starts_with('v');
+  if (version.starts_with('v') || !parse_version(version)) return;
+  // Another repository may have such tags, but one of PingCAP's says nothing about the next.
+  if (!had_prefix && (!is_official || (has_official_image(running) && running.version == version)))
     return;
   found.add_possible(
-      has_official_image(edit.spec),
-      fmt::format("version {0} has no leading v, unlike {1}. If no image has this tag, the first "
+      is_official,
+      fmt::format("version {0} has no leading v{1}. If no image has this tag, the first "
                   "restarted pod does not start again. Did you mean v{0}?",
-                  version, running.version));
+                  version, had_prefix ? ", unlike " + running.version : ""));
 }
 
 /// The tag of an image without one is "latest".
@@ -713,18 +716,6 @@ operators::RuleContext rule_context(const Live& live) {
 }
 
 }  // namespace
-
-std::optional<kube::Quantity> resource_amount(const SetSpec& spec, std::string_view kind,
-                                              std::string_view resource) {
-  // Operator v2 sets the limits to the requests.
-  if (spec.group) kind = "requests";
-  for (const char* path : {"{0}.{1}", "resources.{0}.{1}", "resources.{1}"}) {
-    const auto quantity =
-        kube::parse_quantity(lookup(spec.shown, fmt::format(fmt::runtime(path), kind, resource)));
-    if (quantity) return *quantity;
-  }
-  return std::nullopt;
-}
 
 void add_plan_warning(plan::Plan& plan, const Remark& warning) {
   append_once(

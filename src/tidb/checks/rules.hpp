@@ -6,7 +6,6 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/kube/quantity.hpp"
 #include "ballast/plan/plan.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "operators/rules/diff.hpp"
@@ -18,12 +17,16 @@ namespace ballast::tidb {
 void review_differences(const Input& input, plan::Plan& plan);
 /// Runs the rules for versions, pods and settings. Call it after review_differences().
 void check_rules(const Input& input, const Outcome& outcome, plan::Plan& plan);
+/// Adds what those rules and the tables of settings find against each operators::Baseline.
+void check_against_running(const Input& input, const Outcome& outcome, plan::Plan& plan);
 /// Claims a difference if one of those rules covers its field, which has no list items.
 void claim_checked_field(const Input& input, std::string_view field, plan::Difference& difference);
 /// The rules that only TiDB has.
 operators::Registry own_rules();
 void enlist_field_rules(operators::Registry& registry);
 
+/// The mapping that has the set's `config` and the fields of its pods, also the inherited ones.
+const doc::Tree& pod_fields_of(const SetSpec& spec);
 /// `spec` is a set of `cluster`, or the set that runs for one.
 operators::DatabasePod database_pod(const ClusterSpec& cluster, const SetSpec& spec);
 std::vector<operators::PodEdit> pod_edits(const Input& input, const Outcome& outcome);
@@ -35,9 +38,6 @@ std::string failing_setting(const Input& input, const SetSpec& running);
 
 /// Adds the warning, unless the plan has it.
 void add_plan_warning(plan::Plan& plan, const Remark& warning);
-/// `kind` is "limits" or "requests". Each input format has its own paths for them.
-std::optional<kube::Quantity> resource_amount(const SetSpec& spec, std::string_view kind,
-                                              std::string_view resource);
 /// The tag of the image, or else the version of the spec.
 std::string version_in(const SetSpec& spec);
 /// Whether the image is in PingCAP's own repository for the component.
@@ -46,5 +46,11 @@ bool has_official_image(const SetSpec& spec);
 doc::Tree config_of(const SetSpec& spec);
 /// The part of the config that has a table; none if no part has.
 std::optional<operators::Configuration> server_settings(const SetSpec& spec);
+/// The same with the limits of the main container, which an overlay or another container can
+/// change.
+std::optional<operators::Configuration> settings_in_pod(const ClusterSpec& cluster,
+                                                        const SetSpec& spec);
+/// Where the set's `config` is written.
+std::string config_path(const SetSpec& spec);
 
 }  // namespace ballast::tidb

@@ -262,6 +262,7 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
   add_input_remarks(input.live, plan);
   review_differences(input, plan);
   check_rules(input, outcome, plan);
+  check_against_running(input, outcome, plan);
   for (const Remark& cause : stuck_causes(input)) {
     // A pod that the plan removes needs no repair.
     if (std::ranges::none_of(outcome.steps, [&](const Line& line) {

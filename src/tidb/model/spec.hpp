@@ -14,6 +14,20 @@ namespace ballast::tidb {
 /// The image without its image_tag(), as `baseImage` has it.
 std::string base_image(std::string_view image);
 
+/// Calls `edit` with each mapping that holds the set's `config` and the fields of its pods.
+template <class Change>
+void edit_fields(SetSpec& set, const Change& edit) {
+  for (auto* block : {&set.block, &set.merged_block}) {
+    if (!*block || !(*block)->is_map()) continue;
+    doc::Tree tree = **block;
+    edit(set.group ? map_at(map_at(tree, "template"), "spec") : tree);
+    *block = std::make_shared<const doc::Tree>(std::move(tree));
+  }
+}
+
+/// A pod that is not Ready does not count, because it does not show that its revision works.
+inline bool runs_older_revision(const LivePod& pod) { return !pod.updated && pod.ready; }
+
 /// Major, minor and patch.
 using Release = std::array<int, 3>;
 

@@ -13,6 +13,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/remark.hpp"
+#include "ballast/doc/tree.hpp"
 #include "ballast/fdb/model/condition.hpp"
 #include "ballast/fdb/model/names.hpp"
 #include "ballast/fdb/model/spec.hpp"
@@ -66,6 +67,7 @@ struct Pod {
   /// The variables that the monitor of the unified image reports in its annotation. Null if the pod
   /// has no such annotation.
   std::shared_ptr<const std::map<std::string, std::string>> reported_variables{};
+  std::shared_ptr<const doc::Tree> spec{};  ///< from which `fields` were read; null without them
 };
 
 struct Volume {

@@ -17,6 +17,7 @@ namespace ballast::fdb {
 
 // Passes one after the other until nothing is left to do.
 
+/// A spec with `skip` is simulated as if the cluster were resumed, so no simulation is Skipped.
 enum class Ending : std::uint8_t { Reconciled, Blocked, Skipped };
 
 /// A group that keeps a condition which the snapshot brought along and that no step acts on.

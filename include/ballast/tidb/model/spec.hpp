@@ -131,6 +131,10 @@ struct SetSpec {
   std::shared_ptr<const doc::Tree> block{};
   /// v1: `block` with the fields that it inherits from the cluster.
   std::shared_ptr<const doc::Tree> merged_block{};
+  /// Of a running set: the fields that were read from a StatefulSet, a pod or a ConfigMap.
+  std::vector<std::string> observed{};
+  /// Of a running set: the spec that pods still run with, if the inputs show another one.
+  std::shared_ptr<const SetSpec> earlier{};
 };
 
 /// A warning, note or assumption that the reading of the files gave rise to.
