@@ -77,6 +77,8 @@ class FoundationDB(Case):
                 group["processGroupConditions"] = [{"type": kind, "timestamp": since} for kind in ("MissingProcesses", "PodFailing")]
         for pod in self.kube["items"]:
             if pod["kind"] == "Pod" and pod["metadata"]["name"].endswith(names):
+                # A pod that was just created would count as starting.
+                pod["metadata"]["creationTimestamp"] = "2026-01-01T00:00:00Z"
                 for container in pod["status"].get("containerStatuses", []):
                     container["ready"] = False
         database = self.status["cluster"]
@@ -146,7 +148,8 @@ class FoundationDB(Case):
         del self.status["cluster"]["data"], self.status["cluster"]["logs"]
         self.status["cluster"]["messages"] = [{"name": "status_incomplete"}]
         self.plan("version=7.3.70")
-        self.assertEqual({check["result"] for check in self.document["checks"] if check["code"] == "fault-tolerance"}, {"not_checked"})
+        results = {(check["result"], check.get("origin")) for check in self.document["checks"] if check["code"] == "fault-tolerance"}
+        self.assertEqual(results, {("not_checked", None), ("failed", "inherited")})
 
     def test_an_upgrade_stays_safe_while_it_runs(self):
         upgrade = ["plan", *self.inputs(), "--set", "version=7.4.1"]

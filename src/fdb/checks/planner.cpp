@@ -153,9 +153,9 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
       follow_copies(snapshot, desired.redundancy().fault_tolerance, simulation.steps);
   add_exposures(snapshot, copies, plan);
   plan.weakest = weakest_moments(snapshot, {degraded_moments(simulation), {}}, simulation.steps);
-  plan.result =
-      simulation.ending == Ending::Skipped ? plan::Outcome::Skipped : plan::outcome_of(plan);
+  plan.result = plan::outcome_of(plan);
   review_differences(snapshot, desired, plan);
+  check_against_running(list, plan);
   set_headline(snapshot, desired, simulation, "", plan);
   judge::judge_edit(diagnose(list.start(), {}), plan);
   if (restores_tolerance(snapshot, simulation, plan)) {
@@ -163,6 +163,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
                           "the failed process groups are removed or replaced, which restores the "
                           "fault tolerance"});
   }
+  if (desired.skip && plan.result == plan::Outcome::NoChange) plan.result = plan::Outcome::Skipped;
   return plan;
 }
 

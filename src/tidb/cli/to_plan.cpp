@@ -252,6 +252,7 @@ plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan:
   add_events(input, outcome, plan);
   review_differences(input, plan);
   check_rules(input, outcome, plan);
+  check_against_running(input, outcome, plan);
   const judge::Diagnosis diagnosis = diagnose(input, {}, !outcome.steps.empty());
   const Counts counts = count(outcome);
   const std::string unsettled =
