@@ -111,7 +111,7 @@ class FoundationDb(Sample):
         cluster["spec"]["skip"] = True
         (self.inputs / "cluster.yaml").write_text(json.dumps(cluster, default=str))
         self.assertEqual(codes(self.ask("roll")["blocked"]), {"B-NOT-RECONCILED"})
-        self.assertEqual(self.ask("drain", "--temporary", "--node", "node-2")["verdict"], "unsafe")
+        self.assertEqual(self.ask("drain", "--temporary", "--node", "node-2")["verdict"], "blocked")
 
     def test_idle_operator_recreates_no_pods(self):
         for replicas, flags, is_idle in ((1, [], False), (0, [], True), (1, ["--allow-automount-service-account-token=false"], True)):
@@ -122,7 +122,7 @@ class FoundationDb(Sample):
 
     def test_operator_that_is_not_available(self):
         spec = {"template": {"spec": {"containers": [{"name": "manager", "image": "foundationdb/fdb-kubernetes-operator:v2.33.0"}]}}}
-        for available, verdict in (("True", "safe"), ("False", "unchecked")):
+        for available, verdict in (("True", "safe"), ("False", "blocked")):
             status = {"conditions": [{"type": "Available", "status": available}]}
             self.write("operator", [resource("Deployment", "operator", "fdb", "apps/v1", spec=spec, status=status)])
             self.assertEqual(self.ask("drain", "--temporary", "--node", "node-2")["verdict"], verdict)
@@ -227,7 +227,8 @@ class Tidb(Sample):
         self.write("nodes", [resource("Node", f"node-{i}", status={"conditions": [{"type": "Ready", "status": "Unknown" if i == 1 else "True"}]})
                              for i in range(6)])
         self.assertEqual(codes(self.ask("roll", "--node", "node-2")["blocked"]), {"B-DEGRADED"})
-        self.assertEqual([self.ask("drain", "--node", node)["verdict"] == "blocked" for node in ("node-1", "node-2")], [False, True])
+        for node in ("node-1", "node-2"):
+            self.assertEqual([self.ask(command, "--node", node)["verdict"] for command in ("drain", "roll")], ["blocked", "blocked"])
         self.assertIn("pod-not-ready", codes(self.ask("status")["findings"]))
 
     def test_empty_list_of_stores(self):

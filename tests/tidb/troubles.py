@@ -70,7 +70,7 @@ class StuckClusters(Case):
 
     def test_a_healthy_cluster_has_no_cause(self):
         files = {"kube": pods("tikv", 4), "pd": stores(*["Up"] * 4), "nodes": node()}
-        self.assertIn("No problems", self.text("show", **files))
+        self.assertIn("no problem found", self.text("show", **files))
         self.assertEqual(codes(self.plan(**files)), set())
 
     def test_tombstone(self):
@@ -165,7 +165,11 @@ class Symptoms(Case):
         self.assert_only_first("3 of 4 pods", lambda x: {"current": with_status(tikv={"statefulSet": {"replicas": 4, "readyReplicas": x}})}, 3, 4)
         second = edited(groups(), [2, "metadata", "generation"], 2)
         self.assert_only_first("has not seen", lambda x: {"current": edited(second, [2, "status", "observedGeneration"], x)}, 1, 2)
-        self.assert_symptom("is being deleted", {"current": edited(with_status(), "metadata.deletionTimestamp", LATE)}, {})
+
+    def test_a_cluster_that_is_being_deleted(self):
+        current = edited(with_status(), "metadata.deletionTimestamp", LATE)
+        self.assertRegex(self.text("show", current=current), "Z: unhealthy .*is being deleted")
+        self.assertEqual(self.plan("tidb.replicas=1", current=current)["verdict"], "unsafe")
 
     def test_pods(self):
         def crashed(time):
@@ -176,9 +180,9 @@ class Symptoms(Case):
         self.assert_symptom("is Terminating", {"kube": edited(pods("tikv", 5), [4, "metadata", "deletionTimestamp"], LATE)}, {"kube": pods("tikv", 4)})
 
     def test_volumes(self):
-        claim = claims("tikv", EARLY)[0] | {"spec": {"resources": {"requests": {"storage": "100Gi"}}}}
-        self.assert_only_first("smaller than its request", lambda x: {"kube": edited(claim, "status.capacity.storage", x)}, "50Gi", "120Gi")
-        self.assert_only_first("is Lost", lambda x: {"kube": edited(claim, "status.phase", x)}, "Lost", "Bound")
+        claim, *others = (one | {"spec": {"resources": {"requests": {"storage": "100Gi"}}}} for one in claims("tikv", *[EARLY] * 4))
+        self.assert_only_first("smaller than its request", lambda x: {"kube": [edited(claim, "status.capacity.storage", x), *others]}, "50Gi", "120Gi")
+        self.assert_only_first("is Lost", lambda x: {"kube": [edited(claim, "status.phase", x), *others]}, "Lost", "Bound")
         deleted = edited(claim, "metadata.deletionTimestamp", LATE)
         self.assert_only_first("loses the data", lambda x: {"kube": edited(deleted, "metadata.name", x)}, "tikv-shop-tikv-0", "uploads")
 
@@ -193,7 +197,7 @@ class Symptoms(Case):
 
         def files(state):
             return {"current": edited(current, "status.tiflash.stores.9", {"id": "9", "podName": "shop-tiflash-0", "state": state})}
-        self.assert_only_first("TiFlash store 9 on shop-tiflash-0 is Offline", files, "Offline", "Up")
+        self.assert_only_first("TiFlash store 9 (shop-tiflash-0) is Offline", files, "Offline", "Up")
 
     def test_service(self):
         current = edited(tidb_cluster(), "spec.tidb.service.type", "NodePort")

@@ -19,6 +19,9 @@ namespace {
 
 using judge::Kind;
 
+/// The reader finds this one, because it then replaces the operator's status with PD's answers.
+constexpr std::string_view kPdUnreached = "W-PD-UNREACHED";
+
 struct Examined {
   const Input& input;
   const Live& live;
@@ -320,6 +323,8 @@ void find_store_troubles(const Examined& at, judge::Conditions& found) {
 }
 
 void find_unsettled_sets(const Examined& at, judge::Conditions& found) {
+  if (const Remark* one = find_by(at.live.remarks, kPdUnreached, &Remark::code))
+    found.push_back({.text = one->text, .codes = {one->code}});
   for (std::string& text : at.is_changing ? std::vector<std::string>() : reported_unfinished(at))
     found.push_back({std::move(text)});
   for (const LiveSet& set : all_sets(at.live)) {
@@ -393,7 +398,7 @@ void find_mismatches(const Examined& at, judge::Conditions& found) {
   }
   for (const auto* remarks : {&at.spec.remarks, &at.live.remarks}) {
     for (const Remark& one : *remarks) {
-      if (!one.code.starts_with("A-")) add(one.code, one.text);
+      if (!one.code.starts_with("A-") && one.code != kPdUnreached) add(one.code, one.text);
     }
   }
 }

@@ -717,12 +717,6 @@ operators::RuleContext rule_context(const Live& live) {
 
 }  // namespace
 
-void add_plan_warning(plan::Plan& plan, const Remark& warning) {
-  append_once(
-      plan.warnings,
-      {warning.code, severity_of(warning.code), warning.text, {}, {"", warning.subject, ""}});
-}
-
 std::string version_in(const SetSpec& spec) {
   const std::string tag = std::string(split_image_name(spec.image).tag.value_or(""));
   return tag.empty() ? spec.version : tag;

@@ -36,8 +36,6 @@ std::string field_in_pod(std::string_view field);
 /// A setting of a running set that can keep its pods from starting; empty if none is known.
 std::string failing_setting(const Input& input, const SetSpec& running);
 
-/// Adds the warning, unless the plan has it.
-void add_plan_warning(plan::Plan& plan, const Remark& warning);
 /// The tag of the image, or else the version of the spec.
 std::string version_in(const SetSpec& spec);
 /// Whether the image is in PingCAP's own repository for the component.
