@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "kube/evictions.hpp"
 #include "kube/object.hpp"
@@ -101,43 +102,67 @@ StorageClass class_in(const Tree& object) {
   return result;
 }
 
-/// Copies the value at `path`, if there is one, and creates the mappings above it.
-void copy_path(const Tree& from, Tree& to, std::initializer_list<std::string_view> path) {
-  const Tree* value = from.at(path);
-  if (value == nullptr || (value->is_map() && value->entries().empty())) return;
-  Tree* parent = &to;
-  for (const auto* key = path.begin(); key + 1 != path.end(); ++key)
-    parent = &doc::map_at(*parent, *key);
-  parent->set(*(path.end() - 1), *value);
-}
+/// The fields that any planner reads, by kind; "All" is for every kind. A key without a value keeps
+/// everything below it. The other fields are large, or can hold secrets. The API server has already
+/// copied the limits of a container to its missing requests.
+constexpr std::string_view kReadFields = R"(
+All:
+  apiVersion:
+  kind:
+  metadata: {name, namespace, uid, generation, labels, ownerReferences, creationTimestamp,
+             deletionTimestamp}
+Pod:
+  spec: &pod
+    {nodeName, nodeSelector, affinity, tolerations, topologySpreadConstraints, overhead, resources,
+     hostNetwork, schedulerName, priorityClassName, runtimeClassName, resourceClaims,
+     schedulingGates,
+     containers: &container {name, image, restartPolicy, ports, resources: {requests}},
+     initContainers: *container,
+     volumes: {persistentVolumeClaim, ephemeral, awsElasticBlockStore, gcePersistentDisk,
+               iscsi: {lun}, rbd: {image}}}
+  status: {phase, nominatedNodeName, conditions: {type, status, lastTransitionTime}}
+Deployment:
+  spec: {replicas, selector, template: {metadata: {labels}, spec: *pod}}
+  status:
+Node:
+  spec: {taints, unschedulable}
+  status: {allocatable, conditions}
+PersistentVolume:
+  spec: {storageClassName, capacity, claimRef, nodeAffinity, accessModes, volumeMode,
+         persistentVolumeReclaimPolicy}
+  status:
+PersistentVolumeClaim:
+  metadata: {annotations: {tidb.pingcap.com/pod-name, tidb.pingcap.com/pvc-defer-deleting}}
+  spec: {storageClassName, volumeName, resources, selector, accessModes, volumeMode}
+  status:
+StorageClass:
+  metadata:
+    annotations: {storageclass.kubernetes.io/is-default-class,
+                  storageclass.beta.kubernetes.io/is-default-class}
+  provisioner:
+  volumeBindingMode:
+  allowedTopologies:
+  allowVolumeExpansion:
+PodDisruptionBudget: {spec, status}
+)";
 
-Tree trimmed_containers(const Tree& containers) {
-  Tree list = Tree::list();
-  for (const Tree& container : containers.items()) {
-    Tree& kept = list.items().emplace_back(Tree::map());
-    copy_path(container, kept, {"restartPolicy"});
-    // The API server has already copied limits to missing requests, and host network ports to
-    // hostPort.
-    copy_path(container, kept, {"resources", "requests"});
-    Tree ports = Tree::list();
-    for (const Tree& port : items_of(container.find("ports"))) {
-      if (port.find("hostPort") != nullptr) ports.items().push_back(port);
+/// Adds the `fields` of `from` to `to`. In a list, they apply to each item.
+void copy_fields(const Tree& from, const Tree& fields, Tree& to) {
+  for (const auto& [key, inner] : fields.entries()) {
+    const Tree* value = from.find(key);
+    if (value == nullptr) continue;
+    if (inner.is_null() || value->is_scalar()) {
+      to.set(key, *value);
+    } else if (value->is_map()) {
+      copy_fields(*value, inner, doc::map_at(to, key));
+    } else {
+      std::vector<Tree> items(value->items().size(), Tree::map());
+      for (std::size_t i = 0; i < items.size(); ++i)
+        copy_fields(value->items()[i], inner, items[i]);
+      std::erase(items, Tree::map());
+      to.set(key, Tree::list(std::move(items)));
     }
-    if (!ports.items().empty()) kept.set("ports", std::move(ports));
   }
-  return list;
-}
-
-void trim_pod(const Tree& pod, Tree& kept) {
-  for (const char* key : {"nodeName", "overhead", "resources"}) copy_path(pod, kept, {"spec", key});
-  copy_path(
-      pod, kept,
-      {"spec", "affinity", "podAntiAffinity", "requiredDuringSchedulingIgnoredDuringExecution"});
-  for (const char* key : {"containers", "initContainers"}) {
-    if (const Tree* containers = pod.at({"spec", key}))
-      doc::map_at(kept, "spec").set(key, trimmed_containers(*containers));
-  }
-  copy_path(pod, kept, {"status", "nominatedNodeName"});
 }
 
 }  // namespace
@@ -189,26 +214,10 @@ void SchedulingState::append(const SchedulingState& other) {
 }
 
 Tree trimmed_object(const Tree& object) {
+  static const Tree kFields = doc::parse_yaml(kReadFields, "").value().front();
   Tree kept = Tree::map();
-  for (const char* key : {"apiVersion", "kind"}) copy_path(object, kept, {key});
-  for (const char* key : {"name", "namespace", "labels", "deletionTimestamp"})
-    copy_path(object, kept, {"metadata", key});
-  const std::string kind = text_at(object, {"kind"});
-  if (kind == "Pod") {
-    trim_pod(object, kept);
-  } else if (kind == "Node") {
-    for (const char* key : {"taints", "unschedulable"}) copy_path(object, kept, {"spec", key});
-    copy_path(object, kept, {"status", "allocatable"});
-    for (const Tree& condition : items_of(object.at({"status", "conditions"}))) {
-      if (text_at(condition, {"type"}) == "Ready")
-        doc::map_at(kept, "status").set("conditions", Tree::list({condition}));
-    }
-  } else {
-    for (const char* key : {"storageClassName", "capacity", "claimRef", "nodeAffinity",
-                            "accessModes", "volumeMode", "persistentVolumeReclaimPolicy"})
-      copy_path(object, kept, {"spec", key});
-  }
-  copy_path(object, kept, {"status", "phase"});
+  copy_fields(object, doc::value_at(kFields, {"All"}), kept);
+  copy_fields(object, doc::value_at(kFields, {text_at(object, {"kind"})}), kept);
   return kept;
 }
 

@@ -65,16 +65,17 @@ Failure failure_of(std::string_view errors) {
 /// unwanted fields here is several times faster than parsing them.
 class ItemSplitter {
  public:
-  ItemSplitter(Keys skipped, std::function<void(std::string_view)> take)
-      : skipped_(skipped), take_(std::move(take)) {}
+  using Take = std::function<void(std::string_view item, std::string_view whole_item)>;
+
+  ItemSplitter(Keys skipped, Take take) : skipped_(skipped), take_(std::move(take)) {}
 
   void feed(std::string_view bytes) {
     for (const char c : bytes) {
+      if (!in_string_ && (c == ' ' || c == '\n')) continue;
+      whole_item_ += c;
       if (in_string_) {
         in_string_ = is_escaped_ || c != '"';
         is_escaped_ = !is_escaped_ && c == '\\';
-      } else if (c == ' ' || c == '\n') {
-        continue;
       } else if (c == '"') {
         in_string_ = true;
       } else if (c == '{' || c == '[') {
@@ -97,7 +98,10 @@ class ItemSplitter {
 
   void open(char bracket) {
     has_started_ = true;
-    if (++depth_ == kItemDepth) item_.clear();
+    if (++depth_ == kItemDepth) {
+      item_.clear();
+      whole_item_ = bracket;
+    }
     if (!is_copying()) return;
     if (item_.size() > 3 && item_.ends_with("\":")) {
       const std::string_view before(item_.data(), item_.size() - 2);
@@ -109,12 +113,12 @@ class ItemSplitter {
   void close(char bracket) {
     if (depth_ == skipped_depth_) skipped_depth_ = 0;
     if (is_copying()) item_ += bracket;
-    if (depth_-- == kItemDepth) take_(item_);
+    if (depth_-- == kItemDepth) take_(item_, whole_item_);
   }
 
   Keys skipped_;
-  std::function<void(std::string_view)> take_;
-  std::string item_;
+  Take take_;
+  std::string item_, whole_item_;
   int depth_ = 0;
   int skipped_depth_ = 0;  ///< of the value that is being skipped; 0 if there is none
   bool has_started_ = false;
@@ -182,10 +186,12 @@ Reply<Objects> Client::call_for_objects(Words arguments) {
 }
 
 Reply<void> Client::list(const Words& arguments, const std::function<void(doc::Tree)>& take,
-                         Keys skipped) {
+                         Keys skipped, bool (*needs_all)(const doc::Tree&)) {
   bool is_valid = true;
-  ItemSplitter splitter(skipped, [&](std::string_view item) {
+  ItemSplitter splitter(skipped, [&](std::string_view item, std::string_view whole_item) {
     auto parsed = doc::parse_json(item, "");
+    if (parsed && needs_all != nullptr && needs_all(parsed->front()))
+      parsed = doc::parse_json(whole_item, "");
     is_valid = is_valid && parsed && parsed->size() == 1;
     if (is_valid) take(std::move(parsed->front()));
   });

@@ -56,9 +56,10 @@ class Client {
   [[nodiscard]] const std::string& name_space() const { return namespace_; }
 
   /// Lists objects and passes them on one at a time, so that a large list is never held in memory.
-  /// A list or a mapping under one of the `skipped` keys, at any depth, arrives empty.
+  /// A list or a mapping under one of the `skipped` keys, at any depth, arrives empty, unless
+  /// `needs_all` is true for the object without them.
   Reply<void> list(const Words& arguments, const std::function<void(doc::Tree)>& take,
-                   Keys skipped = {});
+                   Keys skipped = {}, bool (*needs_all)(const doc::Tree&) = nullptr);
   Reply<Objects> list(const Words& arguments);
   /// Lists each object once, and passes it on with its namespace. Several namespaces share one
   /// cluster-wide call unless that is denied. No namespaces means all, and "" that of the context.

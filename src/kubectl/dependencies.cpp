@@ -52,12 +52,7 @@ std::optional<Installation> deployed_operator(const Document& document) {
   for (const doc::Tree& container :
        doc::items_of(object.at({"spec", "template", "spec", "containers"}))) {
     const std::string image = text_at(container, {"image"});
-    const Words arguments = mapped(doc::items_of(container.find("command")), &doc::Tree::text);
-    // The image of TiDB Operator has other programs too.
-    if (!repo::names_operator(image) ||
-        (!arguments.empty() &&
-         has_any(arguments.front(), "tidb-scheduler tidb-discovery admission-webhook")))
-      continue;
+    if (!repo::runs_operator(container)) continue;
     return Installation{&document, !has_text(image, "tidb-operator"), tag_of(image),
                         operators::read_operator_scope(container, object_namespace(object)),
                         doc::value_at(object, {"spec", "replicas"}).as_int() == 0};

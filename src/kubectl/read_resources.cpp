@@ -9,16 +9,18 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/scheduling_state.hpp"
 #include "kubectl/readers.hpp"
+#include "kubectl/signs.hpp"
 #include "kubectl/surroundings.hpp"
+#include "operators/input/operator_scope.hpp"
 
 namespace ballast::kubectl {
 namespace {
 
-// The largest fields that kube::trimmed_object drops anyway.
+// The largest fields. Of a pod that runs neither a cluster nor an operator, only a roll needs any.
 constexpr auto kUnusedPodFields = std::to_array<std::string_view>(
-    {"annotations", "ownerReferences", "args", "command", "env", "volumeMounts", "livenessProbe",
-     "readinessProbe", "securityContext", "tolerations", "volumes", "conditions",
-     "containerStatuses", "initContainerStatuses"});
+    {"annotations", "args", "command", "env", "volumeMounts", "livenessProbe", "readinessProbe",
+     "securityContext", "tolerations", "volumes", "conditions", "containerStatuses",
+     "initContainerStatuses"});
 constexpr auto kUnusedNodeFields = std::to_array<std::string_view>({"annotations", "images"});
 
 /// Whether fdbcli or pd-ctl can run in one of the cluster's pods.
@@ -49,29 +51,38 @@ bool has_tidb_service(const Capture& capture) {
   });
 }
 
-/// Variables can hold secrets, so only those that name a namespace keep their values.
-doc::Tree reduced_variable(const doc::Tree& entry) {
-  const std::string name = text_at(entry, {"name"});
-  return name.ends_with("NAMESPACE") ? entry : doc::Tree::map({{"name", doc::Tree::string(name)}});
+const doc::Tree& pod_spec_of(const doc::Tree& workload) {
+  const doc::Tree* of_template = workload.at({"spec", "template", "spec"});
+  return of_template != nullptr ? *of_template : doc::value_at(workload, {"spec"});
 }
 
-/// The eviction fields of a pod of the FoundationDB operator, and those from which hfdb reads the
-/// operator's release and settings. None for other pods.
-std::optional<doc::Tree> reduced_operator_pod(const doc::Tree& pod) {
-  for (const doc::Tree& container : doc::items_of(pod.at({"spec", "containers"}))) {
-    const std::string image = text_at(container, {"image"});
-    if (image.find("fdb-kubernetes-operator") == std::string::npos) continue;
-    doc::Tree kept = eviction_fields(pod);
-    doc::Tree* containers = doc::map_at(kept, "spec").find("containers");
-    containers->items().push_back(doc::Tree::map({{"image", doc::Tree::string(image)}}));
-    for (const char* key : {"command", "args", "envFrom"}) {
-      if (const doc::Tree* words = container.find(key)) containers->items().back().set(key, *words);
-    }
-    containers->items().back().set(
-        "env", doc::Tree::list(mapped(doc::items_of(container.find("env")), reduced_variable)));
-    return kept;
+const doc::Tree* operator_container(const doc::Tree& workload) {
+  return find_where(doc::items_of(pod_spec_of(workload).find("containers")), repo::runs_operator);
+}
+
+bool is_operator(const doc::Tree& workload) { return operator_container(workload) != nullptr; }
+
+/// The trimmed pod or Deployment of an operator, with its health and its settings.
+doc::Tree reduced_operator(const doc::Tree& workload) {
+  const doc::Tree& whole = *operator_container(workload);
+  doc::Tree kept = kube::trimmed_object(workload);
+  kept.set("status", doc::value_at(workload, {"status"}));
+  doc::Tree* spec = kept.find("spec");
+  if (doc::Tree* holder = spec->find("template")) spec = holder->find("spec");
+  doc::Tree& container = *find_by(spec->find("containers")->items(), text_at(whole, {"image"}),
+                                  [](const doc::Tree& one) { return text_at(one, {"image"}); });
+  for (const char* key : {"command", "args", "envFrom"}) {
+    if (const doc::Tree* value = whole.find(key)) container.set(key, *value);
   }
-  return std::nullopt;
+  // A value can be a secret, so it stays only if it names a namespace or is part of a flag.
+  const std::string flags = join(operators::command_line(whole), " ");
+  container.set("env", doc::to_list(doc::items_of(whole.find("env")), [&](doc::Tree entry) {
+                  const std::string name = text_at(entry, {"name"});
+                  if (!name.ends_with("NAMESPACE") && !repo::has_text(flags, "$(" + name + ")"))
+                    entry.erase("value");
+                  return entry;
+                }));
+  return kept;
 }
 
 /// Reads each resource once, and offers every object to the clusters of its namespace.
@@ -110,6 +121,7 @@ class ResourceReader {
       if (capture.has_pod_list && !cluster.has_own_pods && !capture.current.empty())
         capture.assume("A-NO-PODS", "the cluster's pods exist, although its namespace lists none");
     }
+    read_operators();
     if (options_.command != "plan") read_budgets();
     if (options_.no_nodes) {
       assume_all("A-NO-NODES", "new and recreated pods can be scheduled (--no-nodes was given)");
@@ -174,18 +186,35 @@ class ResourceReader {
     return listing;
   }
 
-  /// An account that may not list budgets still gets its plans, and a quiet health report.
-  void read_budgets() {
+  [[nodiscard]] std::set<std::string> readable_namespaces() const {
     std::set<std::string> namespaces;
     for (const Cluster& cluster : clusters_) {
       if (!cluster.capture->error) namespaces.insert(cluster.capture->index.name_space);
     }
+    return namespaces;
+  }
+
+  /// Only its Deployment shows an operator that is scaled to 0. If the list cannot be read, the
+  /// planners look for the operator's pods.
+  void read_operators() {
+    const std::set<std::string> namespaces = readable_namespaces();
+    const auto take = [&](const std::string& name_space, const doc::Tree& deployment) {
+      if (is_operator(deployment)) out_.add_operator(name_space, reduced_operator(deployment));
+    };
+    if (namespaces.empty() || client_.list_in({}, {"deployments.apps"}, take).is_cluster_wide)
+      return;
+    for (const std::string& one : namespaces) client_.list_in({one}, {"deployments.apps"}, take);
+  }
+
+  /// An account that may not list budgets still gets its plans, and a quiet health report.
+  void read_budgets() {
+    std::set<std::string> namespaces = readable_namespaces();
     if (namespaces.empty()) return;
     if (options_.is_roll()) namespaces.clear();
     const Listing listing =
         client_.list_in(namespaces, {"poddisruptionbudgets.policy"},
                         [&](const std::string& name_space, const doc::Tree& budget) {
-                          out_.add_object(name_space, eviction_fields(budget));
+                          out_.add_object(name_space, kube::trimmed_object(budget));
                           add_to_pool(budget);
                         });
     if (options_.command != "analyze" && !listing.failures.empty())
@@ -195,7 +224,7 @@ class ResourceReader {
 
   void add_to_pool(const doc::Tree& object) {
     if (!options_.is_roll()) return;
-    const doc::Tree reduced = eviction_fields(object);
+    const doc::Tree reduced = kube::trimmed_object(object);
     out_.pool.add(reduced);
     if (!options_.save.empty()) out_.pool_text.add(reduced);
   }
@@ -207,8 +236,7 @@ class ResourceReader {
     if (is_pod || kind == "PersistentVolumeClaim") add_to_pool(object);
     if (is_pod) {
       out_.node_names.insert(node);
-      if (const auto reduced = reduced_operator_pod(object))
-        return out_.add_operator_pod(name_space, *reduced);
+      if (is_operator(object)) return out_.add_operator(name_space, reduced_operator(object));
     }
     if (readers.all.empty()) {
       const std::string phase = text_at(object, {"status", "phase"});
@@ -217,7 +245,7 @@ class ResourceReader {
       return;
     }
     const std::size_t key = is_pod || kind == "PersistentVolumeClaim"
-                                ? out_.add_object(name_space, scheduling_fields(object))
+                                ? out_.add_object(name_space, kube::trimmed_object(object))
                                 : out_.add_private_object();
     std::set<Cluster*> candidates;
     for (const std::string& mark : marks_of(object))
@@ -239,8 +267,8 @@ class ResourceReader {
                    const std::function<void(doc::Tree)>& take, Keys skipped = {}) {
     const auto has_error = [](const Cluster& one) { return one.capture->error.has_value(); };
     if (std::ranges::all_of(clusters_, has_error)) return false;
-    const auto done =
-        client_.list(arguments.empty() ? Words{resource.name} : arguments, take, skipped);
+    const auto done = client_.list(arguments.empty() ? Words{resource.name} : arguments, take,
+                                   skipped, is_operator);
     if (done) return true;
     for (const Cluster& cluster : clusters_) record(resource, done.error(), *cluster.capture);
     return false;
@@ -295,7 +323,8 @@ class ResourceReader {
       return;
     read_global({"storageclasses.storage.k8s.io", "A-NO-STORAGE-CLASSES",
                  "a StorageClass without local volumes provisions in every zone"},
-                {}, [&](const doc::Tree& one) { out_.add_storage_class(scheduling_fields(one)); });
+                {},
+                [&](const doc::Tree& one) { out_.add_storage_class(kube::trimmed_object(one)); });
   }
 
   const Options& options_;

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
 #include "core/strings.hpp"
 
 namespace ballast::kubectl::repo {
@@ -146,6 +147,15 @@ bool names_operator(std::string_view name) {
   // The operators' repositories also have clusters.
   return has_any(name, kOperatorNames) &&
          !has_any(name, "/examples/ /samples/cluster tidb-cluster");
+}
+
+bool runs_operator(const doc::Tree& container) {
+  const std::string image = text_at(container, {"image"});
+  const auto& command = doc::items_of(container.find("command"));
+  // The images of TiDB Operator have other programs too.
+  return names_operator(image) &&
+         !has_any(image + (command.empty() ? "" : command.front().text()),
+                  "tidb-scheduler tidb-discovery admission-webhook backup-manager");
 }
 
 bool is_related_kind(std::string_view kind) {

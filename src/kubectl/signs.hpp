@@ -7,6 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "ballast/doc/tree.hpp"
+
 namespace ballast::kubectl::repo {
 
 enum class FileType : std::uint8_t {
@@ -50,6 +52,8 @@ bool is_object_text(std::string_view text);
 /// For the name of a chart, a release or a directory.
 bool names_database(std::string_view name);
 bool names_operator(std::string_view name);
+/// Whether the container runs the FoundationDB operator, or the controller of TiDB Operator.
+bool runs_operator(const doc::Tree& container);
 
 /// Whether a database can depend on an object of this kind, or be affected by it.
 bool is_related_kind(std::string_view kind);

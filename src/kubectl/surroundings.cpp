@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
@@ -140,8 +141,8 @@ std::size_t Surroundings::add_object(const std::string& name_space, const doc::T
   return index;
 }
 
-void Surroundings::add_operator_pod(const std::string& name_space, const doc::Tree& reduced) {
-  operator_pods_.push_back(add_object(name_space, reduced));
+void Surroundings::add_operator(const std::string& name_space, const doc::Tree& reduced) {
+  operators_.push_back(add_object(name_space, reduced));
   objects_.back().is_load = false;
 }
 
@@ -229,9 +230,8 @@ Surroundings::Selection Surroundings::everything() const {
 Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
   const std::string& name_space = capture.index.name_space;
   const Reach reach(capture);
-  Selection sample{{operator_pods_.begin(), operator_pods_.end()},
-                   {},
-                   {common_volumes_.begin(), common_volumes_.end()}};
+  Selection sample{
+      {operators_.begin(), operators_.end()}, {}, {common_volumes_.begin(), common_volumes_.end()}};
   for (const auto& own : capture.own_objects) sample.objects.insert(own.first);
   // A PVC that exists before its pod is named after a custom resource, or by one.
   const Words owners = mapped(capture.desired.empty() ? capture.current : capture.desired,
@@ -281,7 +281,7 @@ Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
 }
 
 Surroundings::Selection Surroundings::own_of(const Capture& capture) const {
-  Selection own{{operator_pods_.begin(), operator_pods_.end()}, {}, {}};
+  Selection own{{operators_.begin(), operators_.end()}, {}, {}};
   for (const auto& object : capture.own_objects) own.objects.insert(object.first);
   for (const std::string& name : capture.nodes) {
     if (node_indexes_.contains(name)) own.nodes.insert(node_indexes_.at(name));
@@ -309,6 +309,8 @@ void Surroundings::add_files(Capture& capture, Extent extent) const {
       load.name_space = object.name_space;
       ++load.pods;
       for (const auto& [name, amount] : object.requests) load.requests[name] += amount;
+    } else if (contains(operators_, i)) {
+      if (!object.is_pod || capture.has_pod_list) kube.add_json(object.json);
     } else if (!object.json.empty() &&
                (is_near || (object.is_pod ? needs_pods : object.name_space.empty()))) {
       kube.add_json(object.json);
@@ -345,12 +347,6 @@ bool is_tidb_component(const std::string& name) {
   return name == "discovery" || std::ranges::any_of(tidb::kComponentTable, [&](const auto& row) {
            return row.name == name;
          });
-}
-
-void copy_keys(const doc::Tree& from, doc::Tree& to, std::initializer_list<const char*> keys) {
-  for (const char* key : keys) {
-    if (const doc::Tree* value = from.find(key)) to.set(key, *value);
-  }
 }
 
 }  // namespace
@@ -447,47 +443,6 @@ bool Membership::has_tidb_v1_labels(const doc::Tree& object) const {
   return object_label(object, "app.kubernetes.io/managed-by") == "tidb-operator" &&
          instances_.contains(object_label(object, kInstanceLabel)) &&
          is_tidb_component(component) && std::ranges::any_of(names_, is_named_after);
-}
-
-doc::Tree scheduling_fields(const doc::Tree& object) {
-  doc::Tree kept = kube::trimmed_object(object);
-  const std::string kind = text_at(object, {"kind"});
-  if (kind == "PersistentVolumeClaim") {
-    copy_keys(doc::value_at(object, {"spec"}), doc::map_at(kept, "spec"),
-              {"resources", "selector", "volumeName"});
-  } else if (kind == "StorageClass") {
-    copy_keys(object, kept, {"provisioner", "volumeBindingMode", "allowedTopologies"});
-    doc::Tree& metadata = doc::map_at(kept, "metadata");
-    copy_keys(doc::value_at(object, {"metadata"}), metadata, {"creationTimestamp"});
-    copy_keys(doc::value_at(object, {"metadata", "annotations"}),
-              doc::map_at(metadata, "annotations"),
-              {"storageclass.kubernetes.io/is-default-class",
-               "storageclass.beta.kubernetes.io/is-default-class"});
-  }
-  // Without its owner, a planner would take an object with the cluster's labels for its own.
-  copy_keys(doc::value_at(object, {"metadata"}), doc::map_at(kept, "metadata"),
-            {"ownerReferences"});
-  return kept;
-}
-
-doc::Tree eviction_fields(const doc::Tree& object) {
-  doc::Tree kept = scheduling_fields(object);
-  const std::string kind = text_at(object, {"kind"});
-  copy_keys(doc::value_at(object, {"metadata"}), doc::map_at(kept, "metadata"),
-            {"uid", "generation"});
-  if (kind == "PodDisruptionBudget") copy_keys(object, kept, {"spec", "status"});
-  if (kind != "Pod") return kept;
-  copy_keys(doc::value_at(object, {"spec"}), doc::map_at(kept, "spec"),
-            {"affinity", "nodeSelector", "tolerations", "topologySpreadConstraints"});
-  const auto keep_items = [&](const char* parent, const char* key, auto is_needed) {
-    doc::map_at(kept, parent)
-        .set(key, doc::Tree::list(filtered(doc::items_of(object.at({parent, key})), is_needed)));
-  };
-  keep_items("spec", "volumes",
-             [](const doc::Tree& one) { return one.find("persistentVolumeClaim") != nullptr; });
-  keep_items("status", "conditions",
-             [](const doc::Tree& one) { return text_at(one, {"type"}) == "Ready"; });
-  return kept;
 }
 
 }  // namespace ballast::kubectl

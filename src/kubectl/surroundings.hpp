@@ -37,8 +37,8 @@ class Surroundings {
   std::size_t add_object(const std::string& name_space, const doc::Tree& reduced);
   /// Likewise for an object that only its own cluster needs.
   std::size_t add_private_object();
-  /// Adds a pod that every planner must see whole.
-  void add_operator_pod(const std::string& name_space, const doc::Tree& reduced);
+  /// Adds a pod or the Deployment of an operator, which every planner must see.
+  void add_operator(const std::string& name_space, const doc::Tree& reduced);
   void add_node(doc::Tree node);
   void add_volume(const doc::Tree& volume);
   void add_storage_class(const doc::Tree& reduced);
@@ -89,7 +89,7 @@ class Surroundings {
   std::map<std::string, Names> nodes_by_namespace_;
   /// The nodes of pods whose rules reach beyond their node; "" has those for all namespaces.
   std::map<std::string, Names> reaching_nodes_;
-  Indexes operator_pods_;
+  Indexes operators_;
   std::map<std::string, Indexes> volumes_by_claim_;  ///< by NAMESPACE/NAME
   std::map<std::string, Indexes> free_volumes_by_host_;
   Indexes common_volumes_;
@@ -97,7 +97,7 @@ class Surroundings {
   mutable std::map<Words, std::vector<Indexes>> node_types_;
 };
 
-// Which objects of a namespace belong to the cluster, and what is kept of the others.
+// Which objects of a namespace belong to the cluster.
 
 /// A controller reference decides. Without one, the labels that the operator sets do.
 class Membership {
@@ -124,10 +124,5 @@ class Membership {
 
 /// The names of an object's owners and the values of its labels.
 Words marks_of(const doc::Tree& object);
-
-/// The fields of a pod, a PVC or a StorageClass that decide where pods and volumes can be placed.
-doc::Tree scheduling_fields(const doc::Tree& object);
-/// Those, and the fields of a pod or a budget that decide about an eviction and the next start.
-doc::Tree eviction_fields(const doc::Tree& object);
 
 }  // namespace ballast::kubectl

@@ -206,6 +206,19 @@ bool PvcManager::is_class_changed(const SetSpec& spec, const LiveSet& live) cons
   return before != nullptr && before->storage_class != spec.storage_class;
 }
 
+namespace {
+
+/// The operator asks only whether the StorageClass allows expansion, also for a volume of one host.
+/// Without the class, the name shows a provisioner, which names a volume after its claim's UID.
+bool is_provisioned(const Volume& volume, const Live& live) {
+  const auto* known = live.scheduling ? find_by(live.scheduling->classes, volume.storage_class,
+                                                &kube::StorageClass::name)
+                                      : nullptr;
+  return known != nullptr ? known->provisions : volume.name.starts_with("pvc-");
+}
+
+}  // namespace
+
 void PvcManager::expand() {
   const std::string workaround = fmt::format(
       ". To replace them, add a {} with the desired storage, and scale the old pods to 0",
@@ -225,7 +238,8 @@ void PvcManager::expand() {
       const std::string from = kube::format_bytes(resize.from_bytes);
       const std::string to = kube::format_bytes(resize.to_bytes);
       const bool is_local = std::ranges::any_of(live_.volumes, [&](const Volume& volume) {
-        return volume.storage_class == resize.storage_class && !volume.node.empty();
+        return volume.storage_class == resize.storage_class && !volume.node.empty() &&
+               !is_provisioned(volume, live_);
       });
       if (resize.to_bytes < resize.from_bytes) {
         journal_.warn(
@@ -235,7 +249,7 @@ void PvcManager::expand() {
       } else if (is_local || contains(live_.fixed_size_classes, resize.storage_class)) {
         journal_.warn("W-STORAGE-IGNORED", live->statefulset,
                       fmt::format("{}, so the change {}->{} has no effect{}",
-                                  is_local ? "local volumes cannot grow"
+                                  is_local ? "statically provisioned local volumes cannot grow"
                                            : "the StorageClass lacks allowVolumeExpansion",
                                   from, to, workaround));
       } else {
