@@ -17,6 +17,7 @@
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/objects.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "core/strings.hpp"
 #include "kube/object.hpp"
 
 namespace ballast::kube {
@@ -237,11 +238,23 @@ Objects read_objects(const std::vector<Tree>& objects, const Complain& complain)
 
 namespace {
 
-bool is_list_object(const Tree& document) {
-  const Tree* items = document.find("items");
-  if (items == nullptr || !items->is_list()) return false;
-  const Tree* kind = document.find("kind");
-  return kind == nullptr || kind->text().ends_with("List");
+/// The objects of a List, or of the array that `jq .items` prints. Null for any other document.
+std::vector<Tree>* listed_objects(Tree& document) {
+  const auto is_object = [](const Tree& item) { return item.find("kind") != nullptr; };
+  if (document.is_list())
+    return std::ranges::all_of(document.items(), is_object) ? &document.items() : nullptr;
+  Tree* items = document.find("items");
+  const std::string kind = text_at(document, {"kind"});
+  if (items == nullptr || !items->is_list() || !(kind.empty() || kind.ends_with("List")))
+    return nullptr;
+  // The API server states the type only once, as in PodList, and so does cluster-info dump.
+  const std::string type = kind.substr(0, kind.rfind("List"));
+  for (Tree& item : items->items()) {
+    if (type.empty() || !item.is_map() || item.find("kind") != nullptr) continue;
+    item.set("apiVersion", Tree::string(text_at(document, {"apiVersion"}), item.place()));
+    item.set("kind", Tree::string(type, item.place()));
+  }
+  return &items->items();
 }
 
 /// metadata.name and metadata.namespace of the object, and of the items where it is a list.
@@ -254,9 +267,7 @@ Status check_object_names(const Tree& document) {
                             key, quoted(name->text())),
                 name->place());
   }
-  const Tree* items = document.find("items");
-  if (items == nullptr || !items->is_list()) return {};
-  for (const Tree& item : items->items()) {
+  for (const Tree& item : items_of(document.is_list() ? &document : document.find("items"))) {
     if (Status status = check_object_names(item); !status) return status;
   }
   return {};
@@ -270,10 +281,23 @@ Result<std::vector<Tree>> parse_response(std::string_view text, const std::strin
   if (const auto error = failed_query(text, file, false)) return fail(*error);
   auto documents = doc::parse_manifests(text, file, repeats);
   if (documents) return documents;
-  // kubectl prints the objects that it may read, and then an error about the others.
-  if (const auto error = failed_query(text, file, true)) return fail(*error);
   const auto rest = without_notices(text, true);
+  // kubectl prints the objects that it may read, and then an error about the others.
+  if (const auto error = failed_query(rest ? *rest : text, file, true)) return fail(*error);
   return rest ? doc::parse_manifests(*rest, file, repeats) : documents;
+}
+
+/// fdbcli may print any message around its status. The operator skips them, too.
+std::optional<std::vector<Tree>> parse_fdb_status(std::string_view text, const std::string& file) {
+  const std::size_t first = text.find('{');
+  if (text.find("\"client\"", first) == std::string_view::npos) return std::nullopt;
+  // Spaces replace the messages, so that positions in errors stay right.
+  std::string json(text.substr(0, text.rfind('}') + 1));
+  for (char& c : std::span(json).first(std::min(first, json.size()))) c = c == '\n' ? c : ' ';
+  auto documents = doc::parse_json(json, file);
+  if (!documents || documents->empty() || documents->front().find("client") == nullptr)
+    return std::nullopt;
+  return std::move(*documents);
 }
 
 }  // namespace
@@ -285,6 +309,9 @@ Result<std::vector<Tree>> parse_documents(std::string_view text, const std::stri
 Result<std::vector<Tree>> parse_documents(std::string_view text, const std::string& file,
                                           std::vector<Remark>* repeats) {
   auto documents = parse_response(text, file, repeats);
+  if (!documents || (!documents->empty() && documents->front().is_scalar())) {
+    if (auto status = parse_fdb_status(text, file)) return std::move(*status);
+  }
   if (!documents) return documents;
   for (const Tree& document : *documents) {
     if (Status status = check_object_names(document); !status) return fail(status.error());
@@ -301,12 +328,11 @@ Result<std::vector<Tree>> load_documents(const std::string& path) {
 std::vector<Tree> flatten_lists(std::vector<Tree> documents) {
   std::vector<Tree> objects;
   for (Tree& document : documents) {
-    if (!is_list_object(document)) {
+    if (std::vector<Tree>* items = listed_objects(document)) {
+      std::ranges::move(flatten_lists(std::move(*items)), std::back_inserter(objects));
+    } else {
       objects.push_back(std::move(document));
-      continue;
     }
-    std::vector<Tree> inner = flatten_lists(std::move(document.find("items")->items()));
-    std::ranges::move(inner, std::back_inserter(objects));
   }
   return objects;
 }
@@ -314,10 +340,26 @@ std::vector<Tree> flatten_lists(std::vector<Tree> documents) {
 namespace {
 
 // In these patterns for the start of a line, "#" stands for a digit.
-constexpr auto kNoticeStarts = std::to_array<std::string_view>(
-    {"Defaulted container ", "Defaulting container name ", "Use 'kubectl describe ",
-     "Warning: ", "WARNING: ", "Unable to use a TTY", "Flag --", "kubectl exec [POD]", "I#### ##:",
-     "W#### ##:", "E#### ##:", "Starting component", "Checking updates for component"});
+constexpr auto kNoticeStarts = std::to_array<std::string_view>({"Defaulted container ",
+                                                                "Defaulting container name ",
+                                                                "Use 'kubectl describe ",
+                                                                "Warning: ",
+                                                                "WARNING: ",
+                                                                "Unable to use a TTY",
+                                                                "Flag --",
+                                                                "kubectl exec [POD]",
+                                                                "I#### ##:",
+                                                                "W#### ##:",
+                                                                "E#### ##:",
+                                                                "Starting component",
+                                                                "Checking updates for component",
+                                                                "Using cluster file ",
+                                                                "The database is available",
+                                                                "Welcome to the fdbcli",
+                                                                "fdb>",
+                                                                ">>> ",
+                                                                "»",
+                                                                "\x1b[31m»"});
 constexpr auto kFailureStarts = std::to_array<std::string_view>(
     {"Error from server", "error: ", "Error: ", "ERROR: ", "The connection to the server ",
      "Unable to connect ", "No resources found", "command terminated with exit code ",
@@ -337,18 +379,39 @@ std::string_view line_from(std::string_view text, std::size_t start) {
   return text.substr(start, text.find('\n', start) - start);
 }
 
+/// The prompt of a shell, such as "$ ", "root@pd-0:/# " or "[me@host ~]$ ", and the command.
+bool is_shell_prompt(std::string_view line) {
+  const std::size_t end = line.starts_with('[') ? line.find(']') : 0;
+  const std::string_view prompt = trimmed(line.substr(0, line.find(' ', end)), "\r");
+  return (prompt.ends_with('$') || prompt.ends_with('#') || line.starts_with("/ # ")) &&
+         prompt.find_first_of("\"{") == std::string_view::npos && !line.starts_with('#');
+}
+
+bool is_notice(std::string_view line) {
+  return starts_like(line, kNoticeStarts) || is_shell_prompt(line) ||
+         (is_feature_off(line) && line.find('{') == std::string_view::npos);
+}
+
 bool is_blank_line(std::string_view line) {
   return line.find_first_not_of(" \t\r") == std::string_view::npos;
 }
 
 }  // namespace
 
+bool is_feature_off(std::string_view text) {
+  const auto has = [&](std::string_view part) { return text.find(part) != std::string_view::npos; };
+  return (has("[412]") && has(kRulesAreOff)) || has("[404] scheduler not found");
+}
+
 std::optional<std::string> without_notices(std::string_view text, bool is_anywhere) {
   std::optional<std::string> rest;
   std::size_t copied = 0;
+  bool is_in_log = false;  // cluster-info dump prints the logs of the pods between its lists.
   for (std::size_t start = 0; start < text.size();) {
     const std::string_view line = line_from(text, start);
-    if (starts_like(line, kNoticeStarts)) {
+    is_in_log = is_in_log || line.starts_with("==== START logs for ");
+    if (is_in_log || is_notice(line)) {
+      is_in_log = is_in_log && line.find("==== END logs for ") == std::string_view::npos;
       (rest ? *rest : rest.emplace()) += text.substr(copied, start - copied);
       copied = start + line.size();
     } else if (!is_anywhere && !is_blank_line(line)) {

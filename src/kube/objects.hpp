@@ -13,8 +13,13 @@ namespace ballast::kube {
 /// The Error::code of a file that holds an error message instead of a response.
 inline constexpr std::string_view kFailedQuery = "failed-query";
 
-/// `text` with its notices replaced by empty lines, which keeps the line numbers. None if it has no
-/// notice. With `is_anywhere`, notices also count between and after the responses.
+inline constexpr std::string_view kRulesAreOff = "placement rules feature is disabled";
+
+/// Whether pd-ctl says that the placement rules are off, or that a scheduler does not run.
+bool is_feature_off(std::string_view text);
+
+/// `text` with its notices and prompts replaced by empty lines, which keeps the line numbers. None
+/// if it has no notice. With `is_anywhere`, notices also count between and after the responses.
 std::optional<std::string> without_notices(std::string_view text, bool is_anywhere);
 
 /// The error for a saved error message. Without `is_anywhere`, the text must start with it.

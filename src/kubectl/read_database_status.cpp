@@ -11,6 +11,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
+#include "kube/objects.hpp"
 #include "kubectl/readers.hpp"
 #include "tidb/backend/readers.hpp"
 #include "tidb/model/live.hpp"
@@ -224,8 +225,7 @@ class StatusReader {
       unreachable_.insert(pods_.begin(), pods_.end());
     }
     are_rules_off_ =
-        query.key == "group_id" &&
-        failure.message.find("placement rules feature is disabled") != std::string::npos;
+        query.key == "group_id" && failure.message.find(kube::kRulesAreOff) != std::string::npos;
     return std::nullopt;
   }
 

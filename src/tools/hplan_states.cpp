@@ -6,6 +6,7 @@
 #include "ballast/fdb/cli/run.hpp"
 #include "ballast/kube/objects.hpp"
 #include "ballast/tidb/cli/run.hpp"
+#include "operators/input/saved_input.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -20,105 +21,66 @@
 namespace ballast::tools {
 namespace {
 
-namespace fs = std::filesystem;
 using doc::Tree;
 
-struct State {
-  std::vector<std::string> words;  ///< options of the planner, with their files
-  std::optional<plan::System> system;
-};
-
-bool has_any(const Tree& node, std::initializer_list<std::string_view> keys) {
-  return std::ranges::any_of(keys, [&](std::string_view key) { return node.find(key) != nullptr; });
-}
-
-std::string kind_of(const Tree& node) {
-  const Tree* kind = node.find("kind");
-  return kind == nullptr ? "" : kind->text();
-}
-
-/// Of which operator's cluster this is a description, if it is one.
-std::optional<plan::System> system_of(const Tree& node) {
+/// Of which operator's cluster the file is a description, if it is one.
+std::optional<plan::System> system_in(Result<std::vector<Tree>> documents) {
   constexpr auto kTidb = std::to_array<std::string_view>(
       {"TidbCluster", "Cluster", "PDGroup", "TiKVGroup", "TiDBGroup"});
-  const std::string kind = kind_of(node);
-  if (kind == "FoundationDBCluster") return plan::System::Fdb;
-  if (contains(kTidb, kind)) return plan::System::Tidb;
-  // A values file of the chart.
-  if (kind.empty() && has_any(node, {"pd", "tikv", "tidb"})) return plan::System::Tidb;
+  if (!documents) return std::nullopt;
+  for (const Tree& object : kube::flatten_lists(std::move(*documents))) {
+    const std::string kind = text_at(object, {"kind"});
+    const auto has_key = [&](const char* key) { return object.find(key) != nullptr; };
+    if (kind == "FoundationDBCluster") return plan::System::Fdb;
+    // A values file of the chart has no kind.
+    if (contains(kTidb, kind) ||
+        (kind.empty() && std::ranges::any_of(std::array{"pd", "tikv", "tidb"}, has_key)))
+      return plan::System::Tidb;
+  }
   return std::nullopt;
-}
-
-/// The option by which a planner takes the file.
-std::string_view option_of(const std::vector<Tree>& objects, std::optional<plan::System>& system) {
-  for (const Tree& object : objects) {
-    if (const auto found = system_of(object)) {
-      system = found;
-      return "--current";
-    }
-  }
-  const bool is_kube = std::ranges::any_of(
-      objects, [](const Tree& object) { return object.find("kind") != nullptr; });
-  if (is_kube) return "--kube";
-  const Tree* first = objects.empty() ? nullptr : &objects.front();
-  if (first == nullptr) return "";
-  if (first->is_map() && first->find("cluster") != nullptr && first->find("client") != nullptr)
-    return "--status";
-  return "--pd";
-}
-
-std::vector<std::string> files_of(const std::string& path) {
-  std::error_code ignored;
-  if (!fs::is_directory(path, ignored)) return {path};
-  std::vector<std::string> files;
-  for (fs::directory_iterator entry(path, ignored), end; !ignored && entry != end;
-       entry.increment(ignored)) {
-    const fs::path& file = entry->path();
-    const bool is_document =
-        file.extension() == ".yaml" || file.extension() == ".yml" || file.extension() == ".json";
-    if (is_document && !file.stem().string().starts_with("desired")) files.push_back(file.string());
-  }
-  std::ranges::sort(files);
-  return files;
-}
-
-Result<State> state_of(const std::string& path) {
-  State state;
-  for (const std::string& file : files_of(path)) {
-    auto documents = kube::load_documents(file);
-    if (!documents) return fail(documents.error());
-    const std::string_view option =
-        option_of(kube::flatten_lists(std::move(*documents)), state.system);
-    if (!option.empty()) state.words.push_back(fmt::format("{}={}", option, file));
-  }
-  if (!state.system) {
-    return fail(
-        fmt::format("{}: no cluster found: expected a FoundationDBCluster, a TidbCluster, a "
-                    "Cluster or a values file",
-                    path));
-  }
-  return state;
 }
 
 }  // namespace
 
 bool is_operator_state(const std::string& path, std::string_view text) {
-  std::error_code ignored;
-  if (fs::is_directory(path, ignored)) return true;
-  const auto documents = kube::parse_documents(text, path);
-  if (!documents) return false;
-  return std::ranges::any_of(kube::flatten_lists(*documents),
-                             [](const Tree& object) { return system_of(object).has_value(); });
+  return system_in(kube::parse_documents(text, path)).has_value();
 }
 
 Result<plan::Plan> operator_state(const std::string& path) {
-  const auto state = state_of(path);
-  if (!state) return fail(state.error());
-  auto planned = *state->system == plan::System::Fdb ? fdb::plan_from_words(state->words, false)
-                                                     : tidb::plan_from_words(state->words, false);
+  operators::SavedInput files;
+  files.current = {path};
+  if (operators::is_saved_input(path)) {
+    std::error_code ignored;
+    std::vector<std::string> desired;
+    for (const auto& entry : std::filesystem::directory_iterator(path, ignored)) {
+      if (entry.path().filename().string().starts_with("desired")) desired.push_back(entry.path());
+    }
+    auto found = operators::read_directory(path, desired);
+    if (!found) return fail(found.error());
+    files = std::move(*found);
+  }
+  const auto system =
+      files.current.empty() ? std::nullopt : system_in(kube::load_documents(files.current.front()));
+  if (!system) {
+    return fail(
+        fmt::format("{}: no cluster found: expected a FoundationDBCluster, a TidbCluster, a "
+                    "Cluster or a values file",
+                    path));
+  }
+  std::vector<std::string> words;
+  for (const auto& [option, list] : {std::pair{"current", files.current},
+                                     {"kube", files.kube},
+                                     {"kube", files.nodes},
+                                     {"kube", files.volumes},
+                                     {"status", files.status},
+                                     {"pd", files.pd}}) {
+    for (const std::string& file : list) words.push_back(fmt::format("--{}={}", option, file));
+  }
+  auto planned = *system == plan::System::Fdb ? fdb::plan_from_words(words, false)
+                                              : tidb::plan_from_words(words, false);
   if (!planned) return fail(fmt::format("{}", fmt::join(planned.error(), "\nhplan: ")));
   plan::Plan only;
-  only.system = *state->system;
+  only.system = *system;
   only.before = std::move(planned->before);
   only.objects = std::move(planned->objects);
   return only;

@@ -10,8 +10,7 @@
 
 namespace ballast::tools {
 
-/// Is `path` a folder, or `text` (of that file) a document of Kubernetes or a values file, and no
-/// snapshot of Ganeti?
+/// Whether `text`, of the file `path`, describes the cluster of an operator.
 bool is_operator_state(const std::string& path, std::string_view text);
 
 /// What there is, as a plan that only has system, summary (Plan::before) and Plan::objects. In a

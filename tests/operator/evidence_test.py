@@ -187,7 +187,7 @@ class Disagreements(Case):
             lists = [files.pop("kube"), inputs(State(system))["kube"]]
             for first, second in (lists, lists[::-1]):
                 plan = self.plan(system, files | {"kube-a": first, "kube-b": second})
-                self.assertIn("Ready False", " ".join(self.texts(plan, code).split(", not")[0] for code in DOUBTS))
+                self.assertRegex(" ".join(self.texts(plan, code) for code in DOUBTS), r"with Ready False \([^)]*\), not")
 
     def test_the_status_supplies_tombstones(self):
         files = inputs(State("v1"))

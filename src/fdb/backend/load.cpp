@@ -81,6 +81,7 @@ LoadRequest with_saved_input(LoadRequest request, const operators::SavedInput& s
   if (request.name.empty()) request.name = saved.name;
   if (request.name_space.empty()) request.name_space = saved.name_space;
   if (!request.now) request.now = saved.now;
+  append_all(request.assumptions, saved.assumptions);
   return request;
 }
 
@@ -125,18 +126,18 @@ class Loader {
       std::vector<Tree> listed = kube_objects(documents(request_.kube[i]));
       if (i < request_.pod_files.value_or(request_.kube.size()))
         expects_pods = expects_pods || listed.empty();
-      add_crds(listed);
       std::ranges::move(listed, std::back_inserter(objects));
     }
     std::optional<Tree> status;
     if (request_.status) {
-      auto list = documents_from(read_status_file(*request_.status), *request_.status);
+      auto list = documents(*request_.status);
       if (list.size() == 1) status = std::move(list.front());
       if (list.size() > 1) errors_.add("F001", "", "expected one document", list[1].place());
     }
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     Cluster& cluster = result_.snapshot;
     objects = operators::newest_copies(std::move(objects), evidence_);
+    add_crds(objects);
     const InputDocuments inputs{*object, objects, status ? &*status : nullptr};
     cluster.now = current_time(inputs);
     read_snapshot(*object, objects);
@@ -166,6 +167,7 @@ class Loader {
     read_operator_process(request_, applied_ ? *applied_ : *object, objects, cluster);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     append_all(cluster.assumptions, stored_.assumptions());
+    append_all(cluster.assumptions, request_.assumptions);
     result_.objects = std::move(objects);
     if (status) result_.status_document = std::move(*status);
     // The current and the desired spec often give the same note.
@@ -235,30 +237,6 @@ class Loader {
     if (read->empty())
       errors_.add("F001", "", "file is empty: expected YAML or JSON", Place{file, 1, 1});
     return std::move(*read);
-  }
-
-  /// fdbcli and kubectl may print messages around the JSON. The operator skips them, too.
-  static Result<std::vector<Tree>> read_status_file(const std::string& file) {
-    auto text = read_input(file);
-    if (!text) return tl::unexpected(text.error());
-    auto read = kube::parse_documents(*text, file);
-    const bool is_status =
-        read && !read->empty() &&
-        (read->front().find("client") != nullptr || read->front().find("cluster") != nullptr);
-    const auto first = text->find('{');
-    if (!is_status && first != std::string::npos &&
-        text->find("\"client\"", first) != std::string::npos) {
-      // Spaces replace the messages, so that positions in errors stay right.
-      std::replace_if(
-          text->begin(), text->begin() + static_cast<std::ptrdiff_t>(first),
-          [](char c) { return c != '\n'; }, ' ');
-      read = kube::parse_documents(*text, file);
-      if (const auto last = text->rfind('}'); !read && last != std::string::npos) {
-        if (auto cut = kube::parse_documents(text->substr(0, last + 1), file))
-          read = std::move(cut);
-      }
-    }
-    return read;
   }
 
   /// An object without a namespace belongs to whichever namespace it is applied to.
@@ -796,11 +774,9 @@ tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
          Place{request.current, 0, 0}}});
   }
   const LoadRequest expanded = with_saved_input(request, *saved);
-  auto loaded = Loader(expanded, true, request.kube.empty() && !request.status)
-                    .with_times(*saved, request.now)
-                    .run();
-  if (loaded) append_all(loaded->snapshot.assumptions, saved->assumptions);
-  return loaded;
+  return Loader(expanded, true, request.kube.empty() && !request.status)
+      .with_times(*saved, request.now)
+      .run();
 }
 
 }  // namespace ballast::fdb

@@ -67,7 +67,10 @@ Answer present_roll(const Loaded& loaded, const Settings& settings, cli::Streams
 
 /// Like settle(), but --current may be a directory without an index.
 tl::expected<void, std::vector<Diagnostic>> settle_files(Settings& settings, bool is_roll = false) {
-  const auto found = operators::expand_directory(settings, settings.drain.is_empty() && !is_roll);
+  std::vector<std::string> status;
+  if (settings.load.status) status.push_back(*settings.load.status);
+  const auto found = operators::expand_directory(settings, settings.drain.is_empty() && !is_roll,
+                                                 status, &operators::SavedInput::status);
   if (!found) return operators::refusal({"F001", "", found.error().message, found.error().place});
   for (const auto* files : {&found->current, &found->desired, &found->status}) {
     if (files->size() > 1)
@@ -79,7 +82,8 @@ tl::expected<void, std::vector<Diagnostic>> settle_files(Settings& settings, boo
                    ? "give one file as --current, and the other inputs with --status and --kube"
                    : "keep one in the directory")});
   }
-  if (!settings.load.status && !found->status.empty()) settings.load.status = found->status.front();
+  if (!status.empty()) settings.load.status = status.front();
+  settings.load.assumptions = found->assumptions;
   settle(settings);
   return {};
 }

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "ballast/cli/option_table.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/edit.hpp"
 #include "ballast/kube/object.hpp"
@@ -181,19 +182,31 @@ std::vector<Option> common_options(CommonSettings& s, const InputHelp& help,
                           time_rows(s, roles), output_rows(s, roles)}));
 }
 
-Result<SavedInput> expand_directory(CommonSettings& settings, bool takes_desired) {
-  if (settings.current.size() != 1 || !is_plain_directory(settings.current.front()))
+Result<SavedInput> expand_directory(CommonSettings& settings, bool takes_desired,
+                                    std::vector<std::string>& responses, FileList kind) {
+  // The plugin's temporary directory also has files of other clusters.
+  if (settings.current.size() != 1 || !is_saved_input(settings.current.front()) ||
+      settings.is_plugin)
     return SavedInput{};
-  auto found = recognize_files(settings.current.front(), settings.desired);
+  const std::string directory = settings.current.front();
+  const bool has_index = !is_plain_directory(directory);
+  auto found = read_directory(directory, settings.desired);
   if (!found) return found;
-  settings.current = found->current;
-  if (!takes_desired) found->desired.clear();
-  for (auto [own, files] : {std::pair{&settings.desired, &found->desired},
-                            {&settings.kube, &found->kube},
-                            {&settings.nodes, &found->nodes},
-                            {&settings.volumes, &found->volumes}}) {
-    if (own->empty()) *own = *files;
+  if (!has_index) settings.current.clear();
+  if (!has_index && !takes_desired) found->desired.clear();
+  std::vector<std::string> used;
+  for (auto [own, list] : {std::pair{&settings.current, &SavedInput::current},
+                           {&settings.desired, &SavedInput::desired},
+                           {&settings.kube, &SavedInput::kube},
+                           {&settings.nodes, &SavedInput::nodes},
+                           {&settings.volumes, &SavedInput::volumes},
+                           {&responses, kind}}) {
+    // Each planner reads an index itself, because that has more than files.
+    if (has_index) append_all(used, (*found).*list);
+    if (!has_index && own->empty()) *own = (*found).*list;
+    append_all(used, *own);
   }
+  found->assumptions = skipped_files(directory, used);
   return found;
 }
 

@@ -22,8 +22,11 @@ struct SubcommandRoles {
 };
 
 /// If --current is a directory without an index, replaces it by its files, except where an option
-/// names others. Returns all that it found, so that the planner can take the database's own output.
-Result<SavedInput> expand_directory(CommonSettings& settings, bool takes_desired);
+/// names others. `responses` is the option for the database's own output, and `kind` selects those
+/// files. Returns all that it found, and for any directory an assumption that names the unused
+/// files.
+Result<SavedInput> expand_directory(CommonSettings& settings, bool takes_desired,
+                                    std::vector<std::string>& responses, FileList kind);
 
 /// --selector and --max-nodes.
 cli::OptionTable roll_rows(CommonSettings& settings);

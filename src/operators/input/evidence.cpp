@@ -14,6 +14,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/sha256.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
@@ -94,6 +95,7 @@ void InputEvidence::reject_foreign(std::string_view cluster, std::string_view co
                fmt::format("this input is not about the cluster {}: {}", cluster, one.message),
                one.place);
   }
+  for (const Error& one : undecided_) errors.add(std::string(code), "", one.message, one.place);
 }
 
 void InputEvidence::mentions(std::int64_t time, const Place& place) {
@@ -154,6 +156,35 @@ bool InputEvidence::prefers_second(std::string_view subject, const Statement& fi
     contradict("the inputs disagree, and the plan assumes that " + text);
   }
   return takes_second;
+}
+
+bool InputEvidence::prefers_copy(std::string_view subject, const Statement& first,
+                                 const Statement& second) {
+  if (first.value == second.value) return false;
+  if (first.harm == second.harm && is_newer_than(first, second) == is_newer_than(second, first))
+    undecided_.push_back(undecided(subject, first.place, second.place));
+  return prefers_second(subject, first, second);
+}
+
+Error undecided(std::string_view subject, const Place& first, const Place& second) {
+  return {fmt::format("this file and {} disagree about {}, and nothing shows which is current; "
+                      "keep only one of them",
+                      file_and_line(first), visible(subject)),
+          second};
+}
+
+const doc::Tree* conflicting_value(const doc::Tree& first, const doc::Tree& second) {
+  if (first.is_scalar() || second.is_scalar())
+    return first.is_null() || second.is_null() || first == second ? nullptr : &second;
+  for (const auto& [key, value] : second.entries()) {
+    if (const doc::Tree* found = conflicting_value(value_at(first, {key}), value)) return found;
+  }
+  if (first.items().size() != second.items().size()) return nullptr;
+  for (std::size_t i = 0; i < first.items().size(); ++i) {
+    if (const doc::Tree* found = conflicting_value(first.items()[i], second.items()[i]))
+      return found;
+  }
+  return nullptr;
 }
 
 void InputEvidence::contradict(std::string text) { conflicts_.push_back(std::move(text)); }
@@ -224,30 +255,40 @@ bool is_being_deleted(const Tree& object) {
   return object.at({"metadata", "deletionTimestamp"}) != nullptr;
 }
 
-/// The parts of an object that change when it fails, moves or is edited. An abridged copy leaves
-/// some of them empty.
-std::array<std::string, 8> object_state(const Tree& object) {
-  const auto part = [&](std::string_view label, const std::string& value) {
-    return value.empty() ? "" : fmt::format("{} {}", label, value);
-  };
-  const bool is_cordoned = is_true(object.at({"spec", "unschedulable"}));
-  return {part("UID", metadata_text(object, "uid")),
-          part("generation", metadata_text(object, "generation")),
-          part("replicas", text_at(object, {"spec", "replicas"})),
-          part("node", text_at(object, {"spec", "nodeName"})),
-          part("phase", text_at(object, {"status", "phase"})),
-          part("Ready", text_at(ready_condition(object), {"status"})),
-          is_cordoned ? "unschedulable true" : "unschedulable false",
-          is_being_deleted(object) ? "a deletion time" : "no deletion time"};
-}
+/// One part of an object that changes when it fails, moves or is edited.
+struct StatePart {
+  std::string text;  ///< empty if an abridged copy does not show it
+  bool is_harmful = false;
+};
 
-Statement statement_of_copy(const Tree& object, const std::string& state) {
-  const std::string ready = text_at(ready_condition(object), {"status"});
+auto object_state(const Tree& object) {
+  const auto part = [&](std::string_view label, const std::string& value, bool is_harmful = false) {
+    return value.empty() ? StatePart{} : StatePart{fmt::format("{} {}", label, value), is_harmful};
+  };
+  const auto flag = [&](std::string_view label, bool is_harmful) {
+    return StatePart{fmt::format("{} {}", label, is_harmful), is_harmful};
+  };
+  const std::string replicas = text_at(object, {"spec", "replicas"});
   const std::string phase = text_at(object, {"status", "phase"});
-  const bool is_worse = (!ready.empty() && ready != "True") ||
-                        is_true(object.at({"spec", "unschedulable"})) || is_being_deleted(object) ||
-                        (!phase.empty() && phase != "Running" && phase != "Available");
-  return {object.place(), "the object with " + state, is_worse ? 1 : 0};
+  const std::string ready = text_at(ready_condition(object), {"status"});
+  const std::string evictions = text_at(object, {"status", "disruptionsAllowed"});
+  const Tree* serving = object.at({"status", "readyReplicas"});
+  const Tree& versions = value_at(object, {"spec", "versions"});
+  return std::array{
+      part("UID", metadata_text(object, "uid")),
+      part("generation", metadata_text(object, "generation")),
+      part("replicas", replicas, replicas == "0"),
+      part("readyReplicas", text_of(serving), serving != nullptr && serving->text() != replicas),
+      part("node", text_at(object, {"spec", "nodeName"})),
+      part("phase", phase, phase != "Running" && phase != "Available" && phase != "Bound"),
+      part("Ready", ready, ready != "True"),
+      flag("unschedulable", is_true(object.at({"spec", "unschedulable"}))),
+      is_being_deleted(object) ? StatePart{"a deletion time", true} : StatePart{"no deletion time"},
+      flag("taints", !items_of(object.at({"spec", "taints"})).empty()),
+      flag("volumes of a fixed size", !is_true(object.find("allowVolumeExpansion"))),
+      part("disruptionsAllowed", evictions, evictions == "0"),
+      // A field that a CRD lacks is rejected, so no copy counts as abridged.
+      part("the schema", sha256_hex(doc::emit_json(doc::canonical(versions, {}))).substr(0, 8))};
 }
 
 bool prefers_second_copy(const Tree& first, const Tree& second, InputEvidence& evidence) {
@@ -256,23 +297,34 @@ bool prefers_second_copy(const Tree& first, const Tree& second, InputEvidence& e
     return std::array{parse_count<std::int64_t>(metadata_text(object, "resourceVersion")),
                       kube::parse_time(metadata_text(object, "creationTimestamp")),
                       value_at(object, {"metadata", "generation"}).as_int(),
-                      stated_time(value_at(ready_condition(object), {"lastTransitionTime"}))};
-  };
-  const auto difference = [](const auto& a, const auto& b, const auto& absent) {
-    return std::ranges::mismatch(
-        a, b, [&](const auto& x, const auto& y) { return x == y || x == absent || y == absent; });
+                      stated_time(value_at(ready_condition(object), {"lastTransitionTime"})),
+                      stated_time(value_at(ready_condition(object), {"lastHeartbeatTime"}))};
   };
   const std::array orders{order_of(first), order_of(second)};
-  const auto order = difference(orders[0], orders[1], std::nullopt);
+  const auto order = std::ranges::mismatch(
+      orders[0], orders[1], [](const auto& x, const auto& y) { return x == y || !x || !y; });
   const bool is_ordered = order.in1 != orders[0].end();
   const std::array states{object_state(first), object_state(second)};
-  const auto state = difference(states[0], states[1], "");
-  if (state.in1 == states[0].end()) return is_ordered && *order.in2 > *order.in1;
-  std::array said{statement_of_copy(first, *state.in1), statement_of_copy(second, *state.in2)};
+  std::array<Statement, 2> said{{{first.place(), ""}, {second.place(), ""}}};
+  for (std::size_t i = 0; i < states[0].size(); ++i) {
+    const std::array parts{states[0].at(i), states[1].at(i)};
+    if (parts[0].text == parts[1].text || parts[0].text.empty() || parts[1].text.empty()) continue;
+    for (std::size_t side = 0; side < 2; ++side) {
+      if (said.at(side).value.empty())
+        said.at(side).value = "the object with " + parts.at(side).text;
+      if (parts.at(side).is_harmful && !parts.at(1 - side).is_harmful) said.at(side).harm = 1;
+    }
+  }
+  if (said[0].value.empty()) {
+    if (is_ordered) return *order.in2 > *order.in1;
+    const Tree* value = conflicting_value(first, second);
+    if (value == nullptr) return doc::emit_json(second).size() > doc::emit_json(first).size();
+    said[1] = {value->place(), "another object"};
+  }
   if (is_ordered) std::tie(said[0].revision, said[1].revision) = std::tie(*order.in1, *order.in2);
   // Copies with equal harm are two states of the object, not one failure.
   if (said[0].harm == said[1].harm) said[0].harm = said[1].harm = 0;
-  return evidence.prefers_second(kind_and_name(first), said[0], said[1]);
+  return evidence.prefers_copy(kind_and_name(first), said[0], said[1]);
 }
 
 /// Collects values by file, so that each file is identified as a whole.

@@ -43,7 +43,7 @@ class InputEvidence {
   /// Compares one part of an input's identity with the first input that stated the same `key`. A
   /// list may also cover other clusters, so the input is foreign only if no value is shared.
   void identify(std::string_view key, const Place& place, std::vector<std::string> values);
-  /// Adds an error for each foreign file.
+  /// Adds an error for each foreign file, and for the copies that nothing decides between.
   void reject_foreign(std::string_view cluster, std::string_view code, Diagnostics& errors) const;
 
   /// The input contains this time, so it was taken later.
@@ -62,6 +62,9 @@ class InputEvidence {
   /// Whether to use `second`: the newer statement if that is certain, else the worse one, else the
   /// first. A disagreement is recorded with both places.
   bool prefers_second(std::string_view subject, const Statement& first, const Statement& second);
+  /// Likewise for two copies of one response or object, whose order must not decide. If neither is
+  /// newer or worse, that is an error.
+  bool prefers_copy(std::string_view subject, const Statement& first, const Statement& second);
   /// Records a disagreement that leaves no choice.
   void contradict(std::string text);
   /// Records that an input covers only a part of its subject.
@@ -89,13 +92,20 @@ class InputEvidence {
   std::string conflict_code_;
   bool are_simultaneous_;
   std::map<std::string, Identity, std::less<>> identities_;
-  std::vector<Error> foreign_;
+  std::vector<Error> foreign_, undecided_;
   std::optional<Moment> newest_;
   std::vector<Moment> taken_;
   std::vector<std::string> outdated_, conflicts_, lags_;
   std::vector<Remark> gaps_, ignored_;
   std::optional<std::int64_t> saved_;
 };
+
+/// The error for two copies that disagree, of which neither is newer or worse.
+Error undecided(std::string_view subject, const Place& first, const Place& second);
+
+/// The first value of `second` that `first` states differently, or null. A key or a list item that
+/// only one of them has is no conflict, because the other may be abridged.
+const doc::Tree* conflicting_value(const doc::Tree& first, const doc::Tree& second);
 
 // The identities and times that Kubernetes objects state, for any operator.
 

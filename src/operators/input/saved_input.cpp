@@ -14,11 +14,15 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/objects.hpp"
 #include "ballast/operators/input/stored_values.hpp"
+#include "core/strings.hpp"
+#include "kube/objects.hpp"
+#include "operators/input/evidence.hpp"
 #include "operators/input/saved_input.hpp"
 
 namespace ballast::operators {
@@ -26,14 +30,14 @@ namespace {
 
 constexpr std::int64_t kIndexFormat = 1;
 
-constexpr std::array<std::pair<std::string_view, std::vector<std::string> SavedInput::*>, 7>
-    kSavedFiles{{{"current", &SavedInput::current},
-                 {"desired", &SavedInput::desired},
-                 {"kube", &SavedInput::kube},
-                 {"nodes", &SavedInput::nodes},
-                 {"pvs", &SavedInput::volumes},
-                 {"status", &SavedInput::status},
-                 {"pd", &SavedInput::pd}}};
+constexpr std::array<std::pair<std::string_view, FileList>, 7> kSavedFiles{
+    {{"current", &SavedInput::current},
+     {"desired", &SavedInput::desired},
+     {"kube", &SavedInput::kube},
+     {"nodes", &SavedInput::nodes},
+     {"pvs", &SavedInput::volumes},
+     {"status", &SavedInput::status},
+     {"pd", &SavedInput::pd}}};
 
 Result<std::vector<doc::Tree>> index_list(const doc::Tree* list, std::string_view key) {
   if (list == nullptr) return std::vector<doc::Tree>();
@@ -203,8 +207,6 @@ bool StoredValues::accept(const Diagnostic& error, const std::string& assignment
 
 namespace {
 
-using FileList = std::vector<std::string> SavedInput::*;
-
 bool is_cluster_object(const doc::Tree& object) {
   const std::string kind = text_at(object, {"kind"});
   return kind == "FoundationDBCluster" || kind == "TidbCluster" ||
@@ -247,35 +249,41 @@ FileList list_for(const doc::Tree& document) {
   return document.is_list() || has_store_limits ? &SavedInput::pd : nullptr;
 }
 
+/// Whether a file with an ending such as .txt holds a response or a manifest.
+bool looks_like_input(const std::string& text) {
+  const std::string rest = kube::without_notices(text, false).value_or(text);
+  const auto starts_line = [&](std::string_view start) {
+    return trimmed(rest).starts_with(start) ||
+           rest.find(fmt::format("\n{}", start)) != std::string::npos;
+  };
+  return trimmed(rest).starts_with('[') ||
+         std::ranges::any_of(std::array{"{", "apiVersion:", "kind:"}, starts_line);
+}
+
 class FileSorter {
  public:
   Status add(const std::filesystem::path& path) {
+    // Notes, scripts, reports, archives and the backups of editors may lie beside the inputs.
+    constexpr auto kOtherEndings = std::to_array<std::string_view>(
+        {"~", ".md", ".html", ".sh", ".py", ".toml", ".bak", ".orig", ".old", ".diff", ".patch",
+         ".zip", ".7z", ".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz", ".tar.zst"});
     constexpr auto kDataEndings =
         std::to_array<std::string_view>({".json", ".yaml", ".yml", ".gz"});
     const std::string file = path.string();
-    const bool is_data = contains(kDataEndings, path.extension().string());
+    const auto is_ending = [name = lower_case(file)](auto ending) {
+      return name.ends_with(ending);
+    };
+    if (std::ranges::any_of(kOtherEndings, is_ending)) return {};
     const auto text = read_input(file);
     if (!text) return fail(text.error());
     // The shell has already created the file to which this run prints.
     if (text->empty()) return {};
-    // For a feature that is turned off, pd-ctl prints an HTTP status instead of JSON.
-    if (const std::string first = text->substr(0, text->find('\n'));
-        first.find("[412] ") != std::string::npos || first.starts_with("[404] ")) {
+    if (kube::is_feature_off(*text) && text->find('{') == std::string::npos) {
       found_.pd.push_back(file);
       return {};
     }
-    // Notes, scripts, reports and the backups of editors may lie beside the inputs.
-    constexpr auto kOtherEndings = std::to_array<std::string_view>(
-        {".md", ".html", ".sh", ".py", ".toml", ".bak", ".orig", ".old", ".diff", ".patch"});
-    if (file.ends_with('~') || contains(kOtherEndings, path.extension().string())) return {};
-    const auto starts_line = [&](std::string_view start) {
-      return text->starts_with(start) ||
-             text->find(fmt::format("\n{}", start)) != std::string::npos;
-    };
-    if (!is_data && !text->starts_with('[') &&
-        std::ranges::none_of(std::array{"{", "apiVersion:", "kind:"}, starts_line))
-      return {};
-    auto documents = kube::load_documents(file);
+    if (std::ranges::none_of(kDataEndings, is_ending) && !looks_like_input(*text)) return {};
+    auto documents = kube::parse_documents(*text, file);
     if (!documents) return fail(documents.error());
     std::erase_if(*documents, [](const doc::Tree& one) {
       return text_at(one, {"format"}).starts_with("ballast-");
@@ -312,6 +320,14 @@ class FileSorter {
             "this is not an input that Ballast knows; move the file, or give it with its option",
             object.place());
       append_once(found_.*list, file);
+      if (list == &SavedInput::current && !is_cluster) {
+        // Helm merges values files in the order of its command line, which a directory lacks.
+        for (const doc::Tree& other : values_) {
+          if (const doc::Tree* value = conflicting_value(other, object))
+            return fail(undecided("the Helm values", other.place(), value->place()));
+        }
+        values_.push_back(object);
+      }
       if (!is_cluster) continue;
       const std::string name =
           text_at(object, {"kind"}) + "/" + text_at(object, {"metadata", "name"});
@@ -327,8 +343,25 @@ class FileSorter {
 
   SavedInput found_;
   std::map<std::pair<bool, std::string>, std::string> defined_in_;
+  std::vector<doc::Tree> values_;
   bool is_new_cluster_ = false;  ///< if no file has the current state
 };
+
+/// The entries of the directory by name, without those that are one of the `known` files.
+Result<std::vector<std::filesystem::path>> other_entries(const std::string& directory,
+                                                         const std::vector<std::string>& known) {
+  std::error_code error;
+  std::vector<std::filesystem::path> paths(std::filesystem::directory_iterator(directory, error),
+                                           {});
+  if (error) return fail(error.message(), Place{directory});
+  std::ranges::sort(paths);
+  std::erase_if(paths, [&](const std::filesystem::path& path) {
+    return path.filename() == kSavedIndex || std::ranges::any_of(known, [&](const auto& file) {
+             return path == file || std::filesystem::equivalent(path, file, error);
+           });
+  });
+  return paths;
+}
 
 }  // namespace
 
@@ -338,27 +371,32 @@ bool is_plain_directory(const std::string& path) {
          !std::filesystem::exists(std::filesystem::path(path) / kSavedIndex, ignored);
 }
 
-Result<SavedInput> recognize_files(const std::string& directory,
-                                   const std::vector<std::string>& given) {
-  std::error_code error;
-  std::vector<std::filesystem::path> paths(std::filesystem::directory_iterator(directory, error),
-                                           {});
-  if (error) return fail(error.message(), Place{directory});
-  std::ranges::sort(paths);
+std::vector<Remark> skipped_files(const std::string& directory,
+                                  const std::vector<std::string>& used) {
+  const auto paths = other_entries(directory, used);
+  if (!paths || paths->empty()) return {};
+  const auto name_of = [](const auto& path) { return visible(path.filename().string()); };
+  return {{"A-SKIPPED-FILES", "the skipped files of the directory hold no further input: " +
+                                  joined(*paths, ", ", name_of)}};
+}
+
+Result<SavedInput> read_directory(const std::string& directory,
+                                  const std::vector<std::string>& given) {
+  if (!is_plain_directory(directory)) return read_saved_input(directory);
+  const auto paths = other_entries(directory, given);
+  if (!paths) return fail(paths.error());
   FileSorter sorter;
-  for (const std::filesystem::path& path : paths) {
-    const auto is_same = [&](const std::string& file) {
-      return std::filesystem::equivalent(path, file, error);
-    };
-    if (!std::filesystem::is_regular_file(path, error) ||
-        path.filename().string().starts_with('.') || std::ranges::any_of(given, is_same))
+  for (const std::filesystem::path& path : *paths) {
+    std::error_code ignored;
+    if (!std::filesystem::is_regular_file(path, ignored) ||
+        path.filename().string().starts_with('.'))
       continue;
     if (const Status added = sorter.add(path); !added) return fail(added.error());
   }
   SavedInput found = sorter.take();
   const bool has_cluster = !found.current.empty() || !found.desired.empty();
   // One file can be both the current and the desired state.
-  if (!has_cluster && !given.empty()) return recognize_files(directory, {});
+  if (!has_cluster && !given.empty()) return read_directory(directory, {});
   if (!has_cluster)
     return fail(
         "no file in this directory describes a cluster; add the output of kubectl get for it",

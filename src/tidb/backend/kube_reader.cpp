@@ -271,11 +271,19 @@ std::vector<Tree> add_live_nodes(const std::vector<SourceText>& sources, Live& l
   const std::string expected =
       "expected nodes (the output of kubectl get nodes, or the short form)";
   std::vector<Tree> documents = distinct_objects(sources, expected, evidence, errors);
+  std::map<std::string, const Tree*> short_nodes;
   for (const Tree& document : documents) {
     live.nodes_known = true;
     if (const Tree& list = value_at(document, {"nodes"}); list.is_list()) {
       known_keys(document, "-", {"nodes"}, errors);
-      for (const Tree& item : list.items()) add_short_node(item, live, errors);
+      for (const Tree& item : list.items()) {
+        const auto [first, is_new] = short_nodes.try_emplace(text_at(item, {"name"}), &item);
+        if (is_new) add_short_node(item, live, errors);
+        if (*first->second == item) continue;
+        const Error error =
+            operators::undecided("node " + first->first, first->second->place(), item.place());
+        errors.add("E014", "", error.message, error.place);
+      }
     } else if (kind_of_object(document) == "Node") {
       live.nodes.push_back(kube::read_machine(document, amounts_unread(errors)));
     } else if (document.is_map() && document.find("kind") == nullptr) {

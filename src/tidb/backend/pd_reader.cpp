@@ -12,6 +12,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/readers.hpp"
+#include "kube/objects.hpp"
 #include "tidb/backend/readers.hpp"
 
 namespace ballast::tidb {
@@ -43,20 +44,42 @@ std::optional<Time> time_of_list(const Tree& stores) {
   return newest > 0 ? newest : std::nullopt;
 }
 
+/// What a response about PD's scheduling states, by subject. A list of rules also says which rules
+/// its groups have.
+std::map<std::string, Tree> scheduling_subjects(const Tree& document) {
+  if (const Tree* ranges = document.find("store-id-ranges")) return {{"leader evictions", *ranges}};
+  if (document.is_map() && document.find("group_id") == nullptr)
+    return {{"store limits", document}};
+  std::map<std::string, Tree> subjects;
+  const auto add_name = [&](const std::string& subject, const std::string& name) {
+    subjects.try_emplace(subject, Tree::map({}, document.place())).first->second.set(name, {});
+  };
+  for (const Tree& item : document.is_list() ? document.items() : std::vector{document}) {
+    const std::string group = text_at(item, {"group_id"});
+    if (item.is_scalar()) add_name("the schedulers", item.text());
+    if (item.is_map() && group.empty()) subjects["rule group " + text_at(item, {"id"})] = item;
+    if (group.empty()) continue;
+    const Tree* bundle = item.find("rules");
+    for (const Tree& rule : bundle != nullptr ? bundle->items() : std::vector{item}) {
+      const std::string id = text_at(rule, {"id"});
+      if (document.is_list() || bundle != nullptr) add_name("the rules of group " + group, id);
+      subjects[fmt::format("placement rule {}/{}", group, id)] = rule;
+    }
+  }
+  return subjects;
+}
+
 class PdReader {
  public:
   PdReader(operators::InputEvidence& evidence, Diagnostics& errors)
       : evidence_(evidence), errors_(errors) {}
 
   void read(const SourceText& source) {
-    // This is what pd-ctl prints instead of the rules if they are switched off.
-    if (source.text.find("[412]") != std::string::npos &&
-        source.text.find("placement rules feature is disabled") != std::string::npos) {
-      data_.are_rules_off = true;
-      return;
+    if (kube::is_feature_off(source.text)) {
+      data_.are_rules_off |= source.text.find(kube::kRulesAreOff) != std::string::npos;
+      // A session has further responses.
+      if (source.text.find('{') == std::string::npos) return;
     }
-    // And this instead of the configuration of a scheduler that does not run.
-    if (source.text.starts_with("[404] scheduler not found")) return;
     const auto documents = parse_source(source, kExpected, errors_);
     if (!documents) return;
     for (const Tree& document : *documents) read_document(document, source.file);
@@ -81,7 +104,10 @@ class PdReader {
     } else if (const Tree& members = value_at(document, {"members"}); members.is_list()) {
       data_.has_members = true;
       member_list(members, document, false);
-      data_.leader = text_of(document.at({"leader", "name"}));
+      if (const Tree* name = document.at({"leader", "name"})) {
+        compare_copies("the PD leader", *name);
+        data_.leader = name->text();
+      }
     } else if (first.find("health") != nullptr) {
       data_.has_health = true;
       member_list(document, document, true);
@@ -93,9 +119,21 @@ class PdReader {
     } else if (document.find("replication") != nullptr || document.find("schedule") != nullptr ||
                document.find("max-replicas") != nullptr) {
       config(document);
-    } else if (!read_scheduling(document, data_.scheduling, errors_)) {
+    } else if (read_scheduling(document, data_.scheduling, errors_)) {
+      for (const auto& [subject, value] : scheduling_subjects(document))
+        compare_copies(subject, value);
+    } else {
       reject_document(document, file, fmt::format("unknown content: {}", kExpected), errors_);
     }
+  }
+
+  /// These responses have no time, and either value can be the worse one: fewer replicas endanger a
+  /// restart, and more block a removal.
+  void compare_copies(const std::string& subject, const Tree& value) {
+    const Tree& first = first_copies_.try_emplace(subject, value).first->second;
+    if (first == value || !reported_.emplace(first.place().file, value.place().file).second) return;
+    const Error error = operators::undecided(subject, first.place(), value.place());
+    errors_.add("E014", "", error.message, error.place);
   }
 
   void store_list(const Tree& stores, const Place& place) {
@@ -129,21 +167,16 @@ class PdReader {
       data_.scheduling.config.set("replication", settings);
     if (const Tree* schedule = document.find("schedule"))
       data_.scheduling.config.set("schedule", *schedule);
+    for (const Tree* part : {&settings, &value_at(document, {"schedule"})}) {
+      for (const auto& [key, value] : part->entries()) compare_copies("PD's " + key, value);
+    }
     const std::string has_rules = text_at(settings, {"enable-placement-rules"});
     if (has_rules == "true") data_.placement_rules_enabled = true;
     if (has_rules == "false") data_.are_rules_off = true;
     if (const Tree* level = settings.find("isolation-level"))
       data_.isolation = isolation_of(value_at(settings, {"location-labels"}), level->text());
     const Replication replication = read_replication(document);
-    if (const std::int64_t count = replication.max_replicas.value_or(0); count > 0) {
-      // More replicas need more stores.
-      const Statement said{document.place(), std::to_string(count),
-                           static_cast<int>(std::min(count, kMostReplicas))};
-      if (!max_replicas_ || evidence_.prefers_second("max-replicas", *max_replicas_, said)) {
-        max_replicas_ = said;
-        data_.max_replicas = replication.max_replicas;
-      }
-    }
+    if (replication.max_replicas > 0) data_.max_replicas = replication.max_replicas;
     if (!replication.location_labels.empty()) data_.location_labels = replication.location_labels;
     // Only the checker that runs without placement rules reads this setting.
     if (has_rules == "false" &&
@@ -222,8 +255,12 @@ class PdReader {
       first_said.value += " on " + first.pod;
       second_said.value += " on " + second.pod;
     }
+    if (first.labels != second.labels) second_said.value += " with other labels";
+    // A store is Disconnected before it is Down.
+    if (first.state == StoreState::Down) ++first_said.harm;
+    if (second.state == StoreState::Down) ++second_said.harm;
     if (first_said.value != second_said.value)
-      return evidence_.prefers_second(subject, first_said, second_said);
+      return evidence_.prefers_copy(subject, first_said, second_said);
     // The sizes change all the time, so they contradict each other only if nothing orders them.
     if (first_said.seen && second_said.seen && first_said.seen != second_said.seen)
       return second_said.seen > first_said.seen;
@@ -288,8 +325,10 @@ class PdReader {
   operators::InputEvidence& evidence_;
   Diagnostics& errors_;
   PdOutput data_;
-  std::optional<Statement> first_members_, max_replicas_;
-  std::set<std::string> has_health_;  ///< the members whose health was read
+  std::optional<Statement> first_members_;
+  std::map<std::string, Tree> first_copies_;
+  std::set<std::pair<std::string, std::string>> reported_;  ///< the files that disagree
+  std::set<std::string> has_health_;                        ///< the members whose health was read
 };
 
 }  // namespace
@@ -403,6 +442,7 @@ void read_rule(const Tree& item, PdScheduling& into, Diagnostics& errors) {
                       "op must be in, notIn, exists or notExists");
     }
   }
+  std::erase_if(into.rules, [&](const RangedRule& copy) { return copy.name == rule.name; });
   into.rules.push_back(std::move(rule));
 }
 

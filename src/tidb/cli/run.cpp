@@ -420,11 +420,12 @@ std::optional<Error> expand_saved_input(Settings& settings) {
 
 std::optional<Error> read_files(Settings& settings) {
   const std::vector<std::string> own_sets = settings.sets;
-  const auto found =
-      operators::expand_directory(settings, !settings.is_roll && settings.drained_nodes.empty() &&
-                                                settings.drained_zones.empty());
+  const auto found = operators::expand_directory(
+      settings,
+      !settings.is_roll && settings.drained_nodes.empty() && settings.drained_zones.empty(),
+      settings.pd, &operators::SavedInput::pd);
   if (!found) return found.error();
-  if (settings.pd.empty()) settings.pd = found->pd;
+  for (const auto& one : found->assumptions) settings.assumptions.push_back({one.code, one.text});
   if (auto error = expand_saved_input(settings)) return error;
   LoadRequest& load = settings.load;
   // The directory's own assignments are recorded from CommonSettings::saved_sets.
