@@ -13,6 +13,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <tuple>
 
@@ -21,8 +22,26 @@ namespace {
 
 using Key = std::tuple<std::string, std::string, std::string, std::string>;
 
-Key match_key(const Step& step) {
-  return {step.action, step.subject.kind, step.subject.name, step.subject.group};
+Key object_key(const Step& step, const Subject& object) {
+  return {step.action, object.kind, object.name, object.group};
+}
+
+Key match_key(const Step& step) { return object_key(step, step.subject); }
+
+/// TiDB Operator v2 ends the name of an instance at random, and a plan has a placeholder for that.
+template <class Entry>
+Entry& entry_for(std::map<Key, Entry>& planned, const Step& step, Subject object) {
+  constexpr std::size_t kRandom = 6;
+  if (!planned.contains(object_key(step, object)) && object.name.size() > kRandom)
+    object.name.replace(object.name.size() - kRandom, kRandom, kRandom, '?');
+  return planned[object_key(step, object)];
+}
+
+/// The operator forms its batches anew in each reconcile, so any of these can be the subject.
+std::vector<Subject> objects_of(const Step& step) {
+  std::vector<Subject> objects{step.subject};
+  append_all(objects, step.targets);
+  return objects;
 }
 
 bool is_wait(const Step& step) { return step.action == "wait"; }
@@ -89,46 +108,39 @@ std::vector<std::string_view> differing_parts(const Step& stored, const Step& to
 
 bool is_of_one_release(const Plan& a, const Plan& b) { return a.tool_version == b.tool_version; }
 
-/// Targets of today's step that the plan's lacks: some of the plan's may be done, none may be new.
-std::vector<std::string> new_targets(const Step& planned, const Step& today) {
-  std::vector<std::string> names;
-  for (const Subject& target : today.targets) {
-    if (!contains(planned.targets, target)) names.push_back(target.name);
-  }
-  return names;
-}
-
 StepProblem other_state(int step, std::string text) {
   return {step, {ProblemKind::OtherState, std::move(text)}};
 }
 
-/// Steps that today's plan makes after one that the plan makes later. On another snapshot the
-/// steps of one phase may have changed places.
-void find_disorder(const Plan& planned, const Plan& today, const Match& match,
-                   std::vector<StepProblem>& problems) {
-  const bool is_strict = is_of_one_snapshot(planned, today);
+/// Steps that today's plan makes after one that the plan makes later.
+void find_disorder(const Match& match, std::vector<StepProblem>& problems) {
   Match::Pair last;
   for (const Match::Pair& pair : match.pairs) {
     if (pair.today > last.today) {
       last = pair;
-      continue;
+    } else {
+      problems.push_back(other_state(
+          pair.planned,
+          fmt::format("is planned after step {}, but would now run before it", last.planned)));
     }
-    if (!is_strict &&
-        step_numbered(today, pair.today).phase == step_numbered(today, last.today).phase)
-      continue;
-    problems.push_back(other_state(
-        pair.planned,
-        fmt::format("is planned after step {}, but would now run before it", last.planned)));
   }
 }
 
+/// No action may reach an object more often than the plan says.
 void find_other_contents(const Plan& planned, const Plan& today, const Match& match,
                          std::vector<StepProblem>& problems) {
   const bool is_strict = is_of_one_snapshot(planned, today);
+  std::map<Key, int> allowed;
+  for (const Step& step : planned.steps) {
+    for (const Subject& object : objects_of(step)) ++allowed[object_key(step, object)];
+  }
   for (const Match::Pair& pair : match.pairs) {
     const Step& step = step_numbered(planned, pair.planned);
     const Step& now = step_numbered(today, pair.today);
-    if (const auto names = new_targets(step, now); !names.empty()) {
+    const auto is_new = [&](const Subject& object) {
+      return --entry_for(allowed, now, object) < 0;
+    };
+    if (const auto names = filtered(objects_of(now), is_new, &Subject::name); !names.empty()) {
       problems.push_back(
           other_state(step.n, fmt::format("now also affects {}, which the plan does not include",
                                           fmt::join(names, ", "))));
@@ -197,38 +209,37 @@ void keep_rule_findings(const Plan& planned, const Match& match, Plan& today) {
   }
 }
 
-/// Steps of a plan that nothing was matched with yet.
+/// Steps of a plan that nothing was matched with yet, under each of their objects.
 class OpenSteps {
  public:
   explicit OpenSteps(const Plan& plan) {
     for (const Step& step : plan.steps) {
-      if (!is_wait(step)) open_[match_key(step)].push_back(&step);
+      for (const Subject& object : objects_of(step))
+        steps_[object_key(step, object)].push_back(&step);
     }
   }
-  /// Takes the last step that does the same as `step` with the same targets.
-  std::optional<int> take_equal(const Step& step) {
-    return take(step, [&](const Step* other) { return other->targets == step.targets; });
+
+  /// Takes the last step that does the same to the subject of `step`, and is suitable.
+  template <class Predicate>
+  std::optional<int> take(const Step& step, Predicate is_suitable) {
+    const auto& steps = entry_for(steps_, step, step.subject);
+    const auto last = std::find_if(steps.rbegin(), steps.rend(), [&](const Step* other) {
+      return !taken_.contains(other->n) && is_suitable(*other);
+    });
+    if (last == steps.rend()) return std::nullopt;
+    return *taken_.insert((*last)->n).first;
   }
-  /// Takes the last step that does the same as `step`, whatever its further targets are: some of
-  /// them may be done.
-  std::optional<int> take_alike(const Step& step) {
-    return take(step, [](const Step*) { return true; });
+
+  /// A batch of the plan, which the operator may have split into several steps.
+  std::optional<int> batch_with(const Step& step) {
+    const auto& steps = entry_for(steps_, step, step.subject);
+    if (steps.empty() || steps.back()->targets.empty()) return std::nullopt;
+    return steps.back()->n;
   }
 
  private:
-  template <class Predicate>
-  std::optional<int> take(const Step& step, Predicate fits) {
-    const auto known = open_.find(match_key(step));
-    if (known == open_.end()) return std::nullopt;
-    auto& steps = known->second;
-    const auto last = std::find_if(steps.rbegin(), steps.rend(), fits);
-    if (last == steps.rend()) return std::nullopt;
-    const int number = (*last)->n;
-    steps.erase(std::next(last).base());
-    return number;
-  }
-
-  std::map<Key, std::vector<const Step*>> open_;
+  std::map<Key, std::vector<const Step*>> steps_;
+  std::set<int> taken_;
 };
 
 }  // namespace
@@ -238,35 +249,41 @@ bool is_of_one_snapshot(const Plan& planned, const Plan& today) {
 }
 
 Match match_plans(const Plan& planned, const Plan& today) {
+  const bool is_strict = is_of_one_snapshot(planned, today);
   OpenSteps open(planned);
   Match match;
   std::vector<const Step*> others;
   for (auto step = today.steps.rbegin(); step != today.steps.rend(); ++step) {
     if (is_wait(*step)) continue;
-    if (const auto number = open.take_equal(*step)) {
-      match.left.push_back(*number);
+    const auto is_equal = [&](const Step& other) {
+      return other.subject == step->subject && other.targets == step->targets;
+    };
+    if (const auto number = open.take(*step, is_equal)) {
       match.pairs.push_back({*number, step->n});
     } else {
       others.push_back(&*step);
     }
   }
   for (const Step* step : others) {
-    if (const auto number = open.take_alike(*step)) {
-      match.left.push_back(*number);
+    auto number = open.take(*step, [](const Step&) { return true; });
+    if (!number && !is_strict) number = open.batch_with(*step);
+    if (number) {
       match.pairs.push_back({*number, step->n});
     } else {
       match.added.push_back(step->n);
     }
   }
   std::ranges::sort(match.added);
-  std::ranges::sort(match.left);
-  std::ranges::sort(match.pairs, {}, &Match::Pair::planned);
+  std::ranges::stable_sort(match.pairs, {}, &Match::Pair::planned);
+  match.left = mapped(match.pairs, &Match::Pair::planned);
+  match.left.erase(std::ranges::unique(match.left).begin(), match.left.end());
   // A new block also keeps steps out of today's plan, so their absence does not show progress.
   const bool is_cut_short = has_new_block(planned, today);
   for (const Step& step : planned.steps) {
     if (is_wait(step) || std::ranges::binary_search(match.left, step.n)) continue;
     const bool is_before = match.left.empty() ? !is_cut_short : step.n < match.left.front();
-    (is_before ? match.made : match.dropped).push_back(step.n);
+    // The operator may have run a later step first.
+    (is_before || (!is_strict && !is_cut_short) ? match.made : match.dropped).push_back(step.n);
   }
   return match;
 }
@@ -282,9 +299,10 @@ std::vector<StepProblem> mismatches(const Plan& planned, const Plan& today, cons
   if (is_of_one_snapshot(planned, today)) {
     for (const int step : match.made)
       problems.push_back(other_state(step, "is not in the current plan for this snapshot"));
+    // On another snapshot the operator may take another order, which today's verdict judges.
+    find_disorder(match, problems);
   }
   if (planned.steps.empty()) return problems;
-  find_disorder(planned, today, match, problems);
   find_other_contents(planned, today, match, problems);
   std::map<Key, int> number_in_plan;
   for (const int left : match.left) {

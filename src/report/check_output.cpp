@@ -21,6 +21,14 @@
 namespace ballast::report {
 namespace {
 
+const plan::Step& step_of(const plan::Plan& plan, int number) {
+  return plan.steps[static_cast<std::size_t>(number) - 1];
+}
+
+bool only_keeps_records(const plan::Plan& plan, int step) {
+  return is_kind(step_of(plan, step).action, ActionKind::Bookkeeping);
+}
+
 std::size_t failed_steps(const PlanCheck& check) {
   std::set<int> steps;
   for (const plan::StepProblem& problem : check.problems) steps.insert(problem.step);
@@ -46,7 +54,7 @@ std::string_view problem_word(plan::ProblemKind kind) {
 }
 
 std::string problem_text(const plan::Plan& plan, const plan::StepProblem& problem) {
-  const plan::Step& step = plan.steps[static_cast<std::size_t>(problem.step) - 1];
+  const plan::Step& step = step_of(plan, problem.step);
   // The action of a move names one of several command sequences, which says little to a reader.
   const bool is_move = is_instance_move(step);
   return one_line(fmt::format("step {} ({} {}){}", step.n, is_move ? "move" : step.action,
@@ -123,9 +131,15 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
            !plan::is_of_one_snapshot(planned, today);
   });
   plan::Match match = plan::match_plans(planned, today);
-  check.problems = plan::mismatches(planned, today, match);
   // On the snapshot that the plan was made from nothing is made yet: it is among the problems.
-  if (!plan::is_of_one_snapshot(planned, today)) check.made = std::move(match.made);
+  if (!plan::is_of_one_snapshot(planned, today)) {
+    check.made = match.made;
+    // The operator updates its own records and files as often as the order of the steps requires.
+    std::erase_if(match.added, [&](int step) { return only_keeps_records(today, step); });
+    std::erase_if(match.pairs,
+                  [&](const auto& pair) { return only_keeps_records(today, pair.today); });
+  }
+  check.problems = plan::mismatches(planned, today, match);
   // A step that the plan lacks is reported at a step of the plan, which must not count twice.
   std::erase_if(check.made,
                 [&](int step) { return contains(check.problems, step, &plan::StepProblem::step); });
@@ -219,10 +233,6 @@ Value check_value(const plan::Plan& plan, const PlanCheck& check) {
 }
 
 namespace {
-
-const plan::Step& step_of(const plan::Plan& plan, int number) {
-  return plan.steps[static_cast<std::size_t>(number) - 1];
-}
 
 std::string steps_text(std::string_view title, const plan::Plan& plan,
                        const std::vector<int>& numbers) {
@@ -352,7 +362,37 @@ const Judged* worst_result(const Review& review, std::string_view code) {
   return worst;
 }
 
+/// Whether one of the `made` steps can be behind a danger. If the plan names no step, any can that
+/// does more than keep the operator's records.
+bool has_begun(const Judged& danger, const plan::Plan& saved, const std::vector<int>& made) {
+  std::vector<int> steps;
+  for (const plan::Warning& warning : saved.warnings) {
+    if (warning.code == danger.cause) append_all(steps, warning.steps);
+  }
+  for (const plan::Weakest& margin : saved.weakest) {
+    if (!danger.moment.empty() && margin.step &&
+        number_in(margin.left) < number_in(margin.required))
+      steps.push_back(*margin.step);
+  }
+  return std::ranges::any_of(made, [&](int one) {
+    return steps.empty() ? !only_keeps_records(saved, one) : contains(steps, one);
+  });
+}
+
 }  // namespace
+
+plan::Plan with_past_harm(const plan::Plan& saved, const std::vector<int>& made, plan::Plan rest) {
+  for (const Judged& check : review_of(saved).checks) {
+    if (check_level(check) != Level::Unsafe || !has_begun(check, saved, made)) continue;
+    rest.warnings.push_back(
+        {"HARM_DONE",
+         plan::Severity::Danger,
+         "a step that has run was not safe: " + (check.moment.empty() ? check.text : check.moment),
+         {},
+         {}});
+  }
+  return rest;
+}
 
 Recheck::Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Plan& rest)
     : saved_(saved),
@@ -383,6 +423,8 @@ Recheck::Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Pl
            (warning.severity == plan::Severity::Warning &&
             !contains(saved.warnings, warning.code, &plan::Warning::code));
   });
+  if (const auto* skipped = find_by(rest.assumptions, "A-SKIPPED-FILES", &plan::CodedText::code))
+    warnings_.push_back({skipped->code, plan::Severity::Note, skipped->text, {}, {}});
 }
 
 bool Recheck::has_new_danger() const {
@@ -401,6 +443,9 @@ bool Recheck::has_new_danger() const {
 std::string Recheck::headline() const {
   std::string summary = check_summary(saved_, steps_);
   if (now_.level == Level::Unchanged) return summary;
+  // Valid steps must not read as a pass.
+  if (now_.level >= Level::Unsafe && now_.level == before_.level)
+    return fmt::format("The plan is still {}. {}", verdict_word(now_.level), summary);
   return fmt::format("{} The verdict is {}.", summary,
                      now_.level == before_.level
                          ? fmt::format("still {}", verdict_word(now_.level))

@@ -15,6 +15,10 @@ namespace ballast::report {
 std::string check_details(const plan::Plan& plan, const PlanCheck& check);
 Value check_value(const plan::Plan& plan, const PlanCheck& check);
 
+/// `rest` with a danger for each one of the saved plan that the `made` steps have reached. The
+/// inputs need not show that harm, such as lost data.
+plan::Plan with_past_harm(const plan::Plan& saved, const std::vector<int>& made, plan::Plan rest);
+
 /// Its arguments must outlive it.
 class Recheck {
  public:

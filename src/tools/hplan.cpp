@@ -262,9 +262,11 @@ class Run {
           "state.\nIf the change has not been applied yet, give the plan's --desired file "
           "again.\n");
     }
-    if (command == "check")
-      return print_check(plan, report::check_against(plan, *today), plan::rest_of(plan, *today));
-    plan::Plan printed = is_way_back ? std::move(*today) : plan::rest_of(plan, std::move(*today));
+    report::PlanCheck found = report::check_against(plan, *today);
+    plan::Plan printed = std::move(*today);
+    if (!is_way_back)
+      printed = report::with_past_harm(plan, found.made, plan::rest_of(plan, std::move(printed)));
+    if (command == "check") return print_check(plan, std::move(found), printed);
     const bool is_blocked = printed.result == plan::Outcome::Blocked;
     const int status = cli::print_plan(std::move(printed), wishes_.output, "hplan", streams_);
     return is_blocked && status != cli::kFailed ? cli::kBlocked : status;

@@ -2,6 +2,7 @@
 #include "tools/hplan_operators.hpp"
 
 #include "ballast/cli/plan_files.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
@@ -11,6 +12,7 @@
 #include "ballast/tidb/cli/run.hpp"
 #include "fdb/cli/settings.hpp"
 #include "operators/cli/saved_pool.hpp"
+#include "operators/input/saved_input.hpp"
 #include "plan/diff.hpp"
 #include "report/pool.hpp"
 #include "tidb/cli/settings.hpp"
@@ -52,24 +54,59 @@ Status check_recorded_options(const plan::Plan& plan) {
           : tidb::option_rows(of_tidb));
 }
 
+constexpr std::string_view kCurrent = "--current=";
+
+bool is_assignment(const std::string& word) { return word.starts_with("--set="); }
+
+/// The value of the first --current; empty if there is none.
+std::string current_in(const std::vector<std::string>& words) {
+  const auto* word = find_where(words, [](const auto& one) { return one.starts_with(kCurrent); });
+  return word == nullptr ? "" : word->substr(kCurrent.size());
+}
+
+bool has_edit_in_directory(const std::vector<std::string>& words) {
+  const auto files = operators::read_directory(current_in(words), {});
+  return files && !(files->desired.empty() && files->sets.empty());
+}
+
+/// "+NAME" copies an object that the plan's other assignments may have changed since. These come
+/// first and restore the values that it copied, until the other assignments replace them again.
+std::vector<std::string> copied_values(const plan::Plan& plan,
+                                       const std::vector<std::string>& words) {
+  const auto adds = [](const std::string& word) { return word.starts_with("--set=+"); };
+  if (!plan.differences || std::ranges::none_of(words, adds) || has_edit_in_directory(words))
+    return {};
+  const auto without_spec = [](std::string path) {
+    if (const auto at = path.find("spec."); at != std::string::npos) path.erase(at, 5);
+    return path;
+  };
+  std::vector<std::string> earlier;
+  for (const plan::Difference& one : *plan.differences) {
+    const std::string start = "--set=" + without_spec(one.change.path) + "=";
+    const auto assigns = [&](const auto& word) { return without_spec(word).starts_with(start); };
+    const Value& old = one.change.from;
+    if ((old.is_string() || old.get<std::int64_t>() != nullptr) &&
+        std::ranges::any_of(words, assigns))
+      earlier.push_back(start + report::value_text(old));
+  }
+  return earlier;
+}
+
 Result<operators::Pool> pool_today(const plan::Plan& plan, const std::vector<std::string>& words) {
-  constexpr std::string_view kCurrent = "--current=";
   const auto load = [](const std::vector<std::string>& all, bool is_fdb) {
     return (is_fdb ? fdb::pool_from_words : tidb::pool_from_words)(all, false);
   };
-  const auto* current =
-      find_where(words, [&](const auto& one) { return one.starts_with(kCurrent); });
-  if (current != nullptr && operators::is_saved_pool(current->substr(kCurrent.size()))) {
-    return operators::read_saved_pool(
-        current->substr(kCurrent.size()), [&](const std::string& directory, bool is_fdb) {
-          std::vector<std::string> all{std::string(kCurrent) + directory};
-          if (plan.options.find("allow_unsafe") != nullptr) all.emplace_back("--allow-unsafe");
-          return load(all, is_fdb);
-        });
+  const std::string current = current_in(words);
+  if (!current.empty() && operators::is_saved_pool(current)) {
+    return operators::read_saved_pool(current, [&](const std::string& directory, bool is_fdb) {
+      std::vector<std::string> all{std::string(kCurrent) + directory};
+      if (plan.options.find("allow_unsafe") != nullptr) all.emplace_back("--allow-unsafe");
+      return load(all, is_fdb);
+    });
   }
   if (plan.tool != "hfdb" && plan.tool != "htidb")
     return fail("this plan needs --current DIR; write DIR with kubectl ballast roll -A --save DIR");
-  if (current == nullptr)
+  if (current.empty())
     return fail("--current is required: give the inputs as for " + plan.tool + " roll");
   if (const Status allowed = check_recorded_options(plan); !allowed) return fail(allowed.error());
   auto pool = load(cli::planner_words(plan, words), plan.tool == "hfdb");
@@ -116,10 +153,18 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
         "kept");
   }
   if (const Status allowed = check_recorded_options(plan); !allowed) return fail(allowed.error());
-  const auto all = cli::planner_words(plan, words);
+  auto all = cli::planner_words(plan, words);
+  const auto copied = copied_values(plan, all);
+  all.insert(all.begin(), copied.begin(), copied.end());
   auto made =
       is_fdb ? fdb::plan_from_words(all, is_way_back) : tidb::plan_from_words(all, is_way_back);
-  if (!made) return fail(fmt::format("{}", fmt::join(made.error(), "\nhplan: ")));
+  if (!made && !is_fdb && !is_way_back && has_edit_in_directory(words)) {
+    // The manifest that --write-state wrote has the plan's assignments, in a form of its own.
+    std::erase_if(all,
+                  [&](const auto& one) { return is_assignment(one) && !contains(words, one); });
+    if (auto unedited = tidb::plan_from_words(all, false)) made = std::move(unedited);
+  }
+  if (!made) return fail(join(made.error(), "\nhplan: "));
   made->tool = "hplan";
   made->tool_version = kVersion;
   made->options = plan.options;
@@ -166,7 +211,7 @@ Status check_same_cluster(const plan::Plan& saved, const plan::Plan& today) {
 
 bool may_lack_desired(const plan::Plan& plan, const std::vector<std::string>& words) {
   const auto names_desired = [](const std::string& word) {
-    return word.starts_with("--desired=") || word.starts_with("--set=");
+    return word.starts_with("--desired=") || is_assignment(word);
   };
   if (plan.steps.empty() || plan.options.find("set") != nullptr ||
       std::ranges::any_of(words, names_desired))

@@ -2,8 +2,6 @@
 """Results of a release that were wrong and have been corrected. Each entry is a pattern for a line of run.py, and the reason."""
 
 CORRECTED = {
-    "*-d6f2659f: plan fdb-upgrade * fails its check: *7 of 28 steps*":
-        "That release ordered the exclusions and pod deletions of an upgrade differently from the operator's recordings.",
     **{f"*-{release}: plan fdb-upgrade * fails its check: 1 of 26 steps *step 15 (sync-pod-config *":
        "That release waited a reconcile for the cluster file of unified-image pods, which the operator does not."
        for release in ("5d5f29b4", "81da0b17")},

@@ -204,6 +204,13 @@ class FoundationDb(Sample):
         self.budget({}, minAvailable=6)
         self.assertIn("allows 1 eviction", harness.run("hplan", "check", self.saved, "--current", self.inputs, status=3).stdout)
 
+    def test_check_notices_a_node_that_joined_the_pool(self):
+        self.ask("roll", "-l", "pool=db", "--save-plan", self.saved)
+        for pool, status in (("web", 0), ("db", 3)):
+            self.write("new-node", [resource("Node", "newcomer", labels={"pool": pool})])
+            output = harness.run("hplan", "check", self.saved, "--current", self.inputs, status=status).stdout
+        self.assertIn("new nodes of the pool: newcomer", " ".join(output.split()))
+
     def test_script_needs_a_command(self):
         script = harness.run("hfdb", "roll", "--current", self.inputs, "--format", "shell").stdout
         done = subprocess.run(["sh", "-c", script], cwd=self.inputs, env=harness.environment(), capture_output=True, text=True, check=False)

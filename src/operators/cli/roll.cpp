@@ -70,6 +70,22 @@ Result<NameSet> selected_nodes(const Pool& pool, const std::vector<std::string>&
   return nodes;
 }
 
+/// The nodes that the saved roll would select today, but of which it knows nothing.
+std::vector<std::string> joined_nodes(const Pool& pool, const plan::Plan& saved,
+                                      const NameSet& planned) {
+  // A roll of named nodes cannot grow, and one that stops at a block leaves nodes out anyway.
+  if (saved.options.find("node") != nullptr || !saved.blocked.empty()) return {};
+  const Value* selector = saved.options.find("selector");
+  const auto today =
+      selected_nodes(pool, {}, selector == nullptr ? "" : report::value_text(*selector));
+  const bool knew_all_nodes = !contains(saved.assumptions, "A-POOL", &plan::CodedText::code);
+  return filtered(today.value_or(NameSet()), [&](const std::string& node) {
+    const auto runs_pod = [&](const auto& one) { return one->facts().nodes.contains(node); };
+    return !planned.contains(node) &&
+           (knew_all_nodes || std::ranges::any_of(pool.databases, runs_pod));
+  });
+}
+
 /// The objects when the nodes are back and uncordoned.
 std::shared_ptr<const kube::SchedulingState> after_return(kube::SchedulingState state,
                                                           const NameSet& nodes) {
@@ -503,9 +519,15 @@ plan::Plan recheck_roll(Pool pool, const plan::Plan& saved) {
   // An edited plan can list a node twice.
   for (report::PlannedWave& wave : waves)
     std::erase_if(wave.nodes, [&](const std::string& node) { return !nodes.insert(node).second; });
+  std::vector<plan::Blocked> blocked = saved.blocked;
+  if (const auto added = joined_nodes(pool, saved, nodes); !added.empty()) {
+    blocked.push_back(block_with_fix("B-NODES-JOINED",
+                                     "no wave has the new nodes of the pool: " + listed(added, 3),
+                                     "plan the roll again"));
+  }
   if (!pool.objects.nodes.empty()) nodes = common_nodes(nodes, known_nodes(pool));
   return RollPlanner(std::move(pool), nodes, saved.options.find("allow_unsafe") != nullptr)
-      .follow(waves, saved.blocked);
+      .follow(waves, blocked);
 }
 
 Answer present_roll(const Program& program, Pool pool, const std::vector<std::string>& names,

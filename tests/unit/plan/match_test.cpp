@@ -121,18 +121,26 @@ TEST_CASE("on the snapshot that the plan was made from every step must be as tod
   CHECK_FALSE(problems_of().empty());
 }
 
-TEST_CASE("on another snapshot steps keep the order of their phases, and take in nobody else") {
+TEST_CASE("on another snapshot steps may run in any order, but take in nobody else") {
   Plan planned = plan_of({{"restart", "a"}, {"restart", "b"}, {"restart", "c"}});
   for (Step& step : planned.steps) step.phase = step.n;
   Plan today = plan_of({{"restart", "c"}, {"restart", "b"}});
   const auto problems_of = [&] { return mismatches(planned, today, match_plans(planned, today)); };
   planned.fingerprint = "x";
   SUBCASE("of one phase in any order") { CHECK(problems_of().empty()); }
-  SUBCASE("of several phases in order") {
+  SUBCASE("of several phases in any order") {
     today.steps[0].phase = 1;
     today.steps[1].phase = 2;
-    REQUIRE(problems_of().size() == 1);
-    CHECK(problems_of()[0].step == 3);
+    CHECK(problems_of().empty());
+  }
+  SUBCASE("a later step may be done first") {
+    today = plan_of({{"restart", "a"}});
+    CHECK(problems_of().empty());
+    CHECK(match_plans(planned, today).made == std::vector{2, 3});
+  }
+  SUBCASE("but none may run twice") {
+    today = plan_of({{"restart", "b"}, {"restart", "b"}});
+    CHECK(problems_of().size() == 1);
   }
   SUBCASE("some targets may be done") {
     planned.steps[1].targets = {{"pod", "d", ""}, {"pod", "e", ""}};
