@@ -109,6 +109,8 @@ class Skipped(unittest.TestCase):
                 self.assertEqual(set(text.split(": ")[1].split(", ")), set(more) - set(files))
                 self.assertEqual(plan["checks"], drain(system, files)["checks"])
                 self.assertIn("README.md", run(system, more, "status", "--json").stdout)
+                done = run(system, more, "status")
+                self.assertEqual(("README.md" in done.stdout, done.stderr), (True, ""))
                 for command in ("plan", "status"):
                     done = run(system, more, command, "--quiet-if-nothing", "--fail-on", "unchecked", status=0)
                     self.assertEqual(done.stdout + done.stderr, "")

@@ -497,6 +497,14 @@ Answer present_health(const Program& program, const CommonSettings& settings, He
     }
   }
   if (settings.results != nullptr) settings.results->health = document;
+  // Cron mails standard error, so the skipped files are named in the report instead.
+  if (const Finding* skipped = find_by(document.findings, "A-SKIPPED-FILES", &Finding::code)) {
+    const std::string line = visible(skipped->text) + "\n";
+    health.text += "Assumed: " + line;
+    const std::string remark = fmt::format("{}: assumed: {}", program.tool, line);
+    if (const auto at = health.remarks.find(remark); at != std::string::npos)
+      health.remarks.erase(at, remark.size());
+  }
   const bool fails = health_fails(verdict, settings.fail_on);
   // A file sends no mail, and would otherwise keep the report of an earlier run.
   if (!settings.files.quiet_if_nothing || !settings.output.empty() || fails ||
