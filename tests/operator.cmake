@@ -13,7 +13,7 @@ ballast_script_test(kubernetes/control-plane kubernetes kubernetes/run.py --bin 
 set_tests_properties(kubernetes/control-plane PROPERTIES TIMEOUT 900 PROCESSORS 2)
 ballast_script_test(kubernetes/pod-edits kubernetes kubernetes/pod_edits_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(kubernetes/pod-edits PROPERTIES TIMEOUT 900)
-foreach(name save status deletions clusters drain comparison action repository)
+foreach(name save trimming status deletions clusters drain comparison action repository)
   ballast_script_test(kubernetes/${name} kubernetes kubernetes/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
 ballast_script_test(kubernetes/roll-files kubernetes kubernetes/roll_files_test.py --bin "${CMAKE_BINARY_DIR}/bin")
@@ -41,6 +41,8 @@ ballast_script_test(operator/fdb-outcomes operator operator/fdb_outcomes_test.py
 ballast_script_test(operator/fdb-placement operator operator/fdb_placement_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/coverage operator operator/coverage_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/summaries operator scripts/summaries.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/directories operator operator/directories_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/intermediate-states operator operator/intermediate_states_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/evidence operator operator/evidence_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 
 add_executable(list_rules operator/list_rules.cpp)

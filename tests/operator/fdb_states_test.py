@@ -91,7 +91,7 @@ class Space(unittest.TestCase):
 
 class Failures(unittest.TestCase):
     def test_a_replica_is_down_until_it_has_been_copied(self):
-        for name, verdict, zones in (("distribution-off", "blocked", 0), ("maintenance-expired", "blocked", 0), ("control", "safe", 1)):
+        for name, verdict, zones in (("distribution-off", "blocked", 0), ("maintenance-expired", "blocked", 0), ("control", "caution", 1)):
             with self.subTest(name):
                 files = state(f"dead-replica-counts-as-healed/{name}")
                 self.assertEqual(drain(files, 3)["verdict"], verdict)
@@ -136,7 +136,7 @@ class Failures(unittest.TestCase):
         files = state("stalled-database-is-safe/input")
         self.assertIn("unavailable", texts(drain(files, 5), "danger"))
         self.assertFalse(run(files, "analyze")["summary"]["commits"])
-        for probe, verdict in (("commit", "unsafe"), ("read", "unsafe"), ("batch_priority_transaction_start", "safe")):
+        for probe, verdict in (("commit", "blocked"), ("read", "blocked"), ("batch_priority_transaction_start", "safe")):
             self.assertEqual(drain(state("stalled-database-is-safe/control", messages=[{"name": f"{probe}_probe_timeout"}]), 5)["verdict"], verdict)
 
     def test_a_locked_database_is_an_existing_problem(self):
@@ -170,9 +170,9 @@ class Drains(unittest.TestCase):
         self.assertEqual(["failing-disk" in texts(drain(files, node), "danger") for node in (1, 2, 5)], [False, True, False])
         self.assertEqual(run(files, "roll")["verdict"], "unsafe")
 
-    def test_a_drain_worsens_an_unexplained_lack_of_tolerance(self):
+    def test_an_unexplained_lack_of_tolerance_blocks_a_drain(self):
         tolerance = {"max_zone_failures_without_losing_availability": 0, "max_zone_failures_without_losing_data": 0}
-        self.assertEqual(drain(state("wiggle-fills-the-disks/control", fault_tolerance=tolerance), 1)["verdict"], "caution")
+        self.assertEqual(drain(state("wiggle-fills-the-disks/control", fault_tolerance=tolerance), 1)["verdict"], "blocked")
 
     def test_no_maintenance_while_failures_are_ignored(self):
         files = state("wiggle-fills-the-disks/control", data_distribution_disabled_for_ss_failures=True)
@@ -197,8 +197,8 @@ class Samples(unittest.TestCase):
 
     def test_spread_has_the_verdict_of_its_plan(self):
         self.assertEqual(harness.plan("hfdb", "spread", *self.density, "--domains=2")["summary"]["verdict"], "caution")
-        # A released ballast.toml can set fail-on for all of hfdb.
-        harness.run("hfdb", "spread", *self.density, "--domains=2", "--fail-on=unchecked", status=0)
+        for level, status in (("danger", 0), ("unchecked", 3)):
+            harness.run("hfdb", "spread", *self.density, "--domains=2", f"--fail-on={level}", status=status)
 
     def test_headline_names_the_objects_that_are_edited(self):
         peers = [f"--peer={self.halls}/hall-{one}.yaml" for one in "bc"]

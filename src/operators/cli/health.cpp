@@ -54,6 +54,11 @@ std::string verdict_text(const judge::HealthVerdict& verdict) {
   return verdict.health() == report::Health::Unchecked ? word + " (no problem found)" : word;
 }
 
+/// Cron mails standard error, so these are named in the report instead of the remarks.
+const Finding* skipped_files(const HealthReport& health) {
+  return find_by(health.document.findings, "A-SKIPPED-FILES", &Finding::code);
+}
+
 std::string report_text(const HealthReport& health, const judge::HealthVerdict& verdict) {
   std::string text =
       fmt::format("{}{}{} at {}: {}\n{}", health.name_space, health.name_space.empty() ? "" : "/",
@@ -79,6 +84,7 @@ std::string report_text(const HealthReport& health, const judge::HealthVerdict& 
                                           count - kMostOfKind, name_of(kind)));
   }
   text += health.progress + health.tables;
+  if (const Finding* skipped = skipped_files(health)) text += "Assumed: " + visible(skipped->text) + "\n";
   if (!assumed.empty())
     text += fmt::format("Not checked, but assumed: {}.\n", visible(joined(assumed, "; ")));
   return text;
@@ -162,6 +168,11 @@ Answer present_health(const Program& program, const CommonSettings& settings, He
   }
   if (settings.results != nullptr)
     settings.results->health = {document, verdict, short_report(health.conditions, verdict)};
+  if (const Finding* skipped = skipped_files(health)) {
+    const std::string remark = fmt::format("{}: assumed: {}\n", program.tool, visible(skipped->text));
+    if (const auto at = health.remarks.find(remark); at != std::string::npos)
+      health.remarks.erase(at, remark.size());
+  }
   const bool fails =
       settings.fail_on != cli::FailOn::Nothing &&
       verdict.health() >= (settings.fail_on == cli::FailOn::Danger ? report::Health::Unhealthy

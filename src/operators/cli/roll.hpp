@@ -10,8 +10,7 @@
 
 namespace ballast::operators {
 
-/// Plans the nodes that `names` and the selector leave. Fails if that is none, or if a name is not
-/// known.
+/// Plans the selected_nodes().
 Answer present_roll(const Program& program, Pool pool, const std::vector<std::string>& names,
                     const CommonSettings& settings, Value options, cli::Streams& streams);
 

@@ -3,6 +3,7 @@
 #include "operators/input/operator_scope.hpp"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 
 #include "ballast/core/collect.hpp"
@@ -28,6 +29,12 @@ bool runs_operator(const doc::Tree& container, OperatorProduct product) {
 }
 
 }  // namespace
+
+bool runs_any_operator(const doc::Tree& container) {
+  using enum OperatorProduct;
+  return std::ranges::any_of(std::array{Fdb, TidbV1, TidbV2},
+                             [&](auto product) { return runs_operator(container, product); });
+}
 
 bool OperatorScope::selects(const doc::Tree& cluster) const {
   const auto parsed = kube::parse_selector(selector);

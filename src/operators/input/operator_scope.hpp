@@ -27,6 +27,9 @@ OperatorScope read_operator_scope(const doc::Tree& container, const std::string&
 
 enum class OperatorProduct : std::uint8_t { Fdb, TidbV1, TidbV2 };
 
+/// Whether operator_pods() would accept the container for some cluster.
+bool runs_any_operator(const doc::Tree& container);
+
 struct WatchedCluster {
   const doc::Tree& resource;
   std::string name_space;  ///< empty if no input names it

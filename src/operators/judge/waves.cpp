@@ -432,15 +432,62 @@ plan::Plan plan_waves(Pool pool, NameSet nodes, std::size_t most, bool allows_un
   return RollPlanner(std::move(pool), std::move(nodes), allows_unsafe).search(most);
 }
 
+Result<NameSet> selected_nodes(const Pool& pool, const std::vector<std::string>& names,
+                               const std::string& labels) {
+  const NameSet known = known_nodes(pool);
+  const auto selector = kube::parse_selector(labels);
+  if (!selector) return fail(selector.error());
+  if (!selector->empty() && pool.objects.nodes.empty())
+    return fail("--selector needs the labels of the nodes; give the nodes with --nodes");
+  NameSet nodes = names.empty() ? known : NameSet(names.begin(), names.end());
+  for (const std::string& node : nodes) {
+    if (!known.contains(node)) return fail("found no node named " + quoted(node));
+    if (!kube::is_object_name(node)) return fail(quoted(node) + " is not a valid name of a node");
+  }
+  for (const kube::Machine& node : pool.objects.nodes) {
+    if (!kube::selects(*selector, node.labels)) nodes.erase(node.name);
+  }
+  if (nodes.empty())
+    return fail(labels.empty() ? "found no nodes"
+                               : "no node matches the selector " + quoted(labels));
+  return nodes;
+}
+
+namespace {
+
+/// The nodes that the saved roll would select today, but of which it knows nothing.
+std::vector<std::string> joined_nodes(const Pool& pool, const plan::Plan& saved,
+                                      const NameSet& planned) {
+  // A roll of named nodes cannot grow, and one that stops at a block leaves nodes out anyway.
+  if (saved.options.find("node") != nullptr || !saved.blocked.empty()) return {};
+  const Value* selector = saved.options.find("selector");
+  const auto today =
+      selected_nodes(pool, {}, selector == nullptr ? "" : report::value_text(*selector));
+  const bool knew_all_nodes = !contains(saved.assumptions, "A-POOL", &plan::CodedText::code);
+  return filtered(today.value_or(NameSet()), [&](const std::string& node) {
+    const auto runs_pod = [&](const auto& one) { return one->facts().nodes.contains(node); };
+    return !planned.contains(node) &&
+           (knew_all_nodes || std::ranges::any_of(pool.databases, runs_pod));
+  });
+}
+
+}  // namespace
+
 plan::Plan recheck_roll(Pool pool, const plan::Plan& saved) {
   auto waves = report::waves_in(saved);
   NameSet nodes;
   // An edited plan can list a node twice.
   for (report::PlannedWave& wave : waves)
     std::erase_if(wave.nodes, [&](const std::string& node) { return !nodes.insert(node).second; });
+  std::vector<plan::Blocked> blocked = saved.blocked;
+  if (const auto added = joined_nodes(pool, saved, nodes); !added.empty()) {
+    blocked.push_back(block_with_fix("B-NODES-JOINED",
+                                     "no wave has the new nodes of the pool: " + listed(added, 3),
+                                     "plan the roll again"));
+  }
   if (!pool.objects.nodes.empty()) nodes = common_nodes(nodes, known_nodes(pool));
   return RollPlanner(std::move(pool), nodes, saved.options.find("allow_unsafe") != nullptr)
-      .follow(waves, saved.blocked);
+      .follow(waves, blocked);
 }
 
 }  // namespace ballast::operators

@@ -60,6 +60,10 @@ struct Pool {
 
 /// Without a list of nodes, those of the pods.
 NameSet known_nodes(const Pool& pool);
+/// The nodes that `names` and the label selector leave. Fails if that is none, or if a name is not
+/// known.
+Result<NameSet> selected_nodes(const Pool& pool, const std::vector<std::string>& names,
+                               const std::string& labels);
 
 /// The pool of the one database that hfdb or htidb has read from files. `objects` may be null.
 Pool pool_of(std::unique_ptr<PoolDatabase> database, const kube::SchedulingState* objects);
