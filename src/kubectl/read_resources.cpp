@@ -57,7 +57,8 @@ const doc::Tree& pod_spec_of(const doc::Tree& workload) {
 }
 
 const doc::Tree* operator_container(const doc::Tree& workload) {
-  return find_where(doc::items_of(pod_spec_of(workload).find("containers")), operators::runs_any_operator);
+  return find_where(doc::items_of(pod_spec_of(workload).find("containers")),
+                    operators::runs_any_operator);
 }
 
 bool is_operator(const doc::Tree& workload) { return operator_container(workload) != nullptr; }

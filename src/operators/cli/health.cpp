@@ -84,7 +84,8 @@ std::string report_text(const HealthReport& health, const judge::HealthVerdict& 
                                           count - kMostOfKind, name_of(kind)));
   }
   text += health.progress + health.tables;
-  if (const Finding* skipped = skipped_files(health)) text += "Assumed: " + visible(skipped->text) + "\n";
+  if (const Finding* skipped = skipped_files(health))
+    text += "Assumed: " + visible(skipped->text) + "\n";
   if (!assumed.empty())
     text += fmt::format("Not checked, but assumed: {}.\n", visible(joined(assumed, "; ")));
   return text;
@@ -169,7 +170,8 @@ Answer present_health(const Program& program, const CommonSettings& settings, He
   if (settings.results != nullptr)
     settings.results->health = {document, verdict, short_report(health.conditions, verdict)};
   if (const Finding* skipped = skipped_files(health)) {
-    const std::string remark = fmt::format("{}: assumed: {}\n", program.tool, visible(skipped->text));
+    const std::string remark =
+        fmt::format("{}: assumed: {}\n", program.tool, visible(skipped->text));
     if (const auto at = health.remarks.find(remark); at != std::string::npos)
       health.remarks.erase(at, remark.size());
   }

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/cli/roll.hpp"
 
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/object.hpp"
-#include "kube/evictions.hpp"
-
 namespace ballast::operators {
 Answer present_roll(const Program& program, Pool pool, const std::vector<std::string>& names,
                     const CommonSettings& settings, Value options, cli::Streams& streams) {

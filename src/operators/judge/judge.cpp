@@ -233,7 +233,8 @@ class PlanWriter {
                   ruling);
     }
     if (is_drain())
-      warn(one, code, ruling.base == Level::Severe ? plan::Severity::Danger : report::severity_in_table(code));
+      warn(one, code,
+           ruling.base == Level::Severe ? plan::Severity::Danger : report::severity_in_table(code));
     // The first cause of a block is enough, and a simulation or a margin knows it best.
     if (!effects_.finishes) return;
     plan_.blocked.push_back(block_for(one));

@@ -10,6 +10,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
+#include "ballast/kube/object.hpp"
 #include "ballast/kube/volume_binder.hpp"
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/gate.hpp"
