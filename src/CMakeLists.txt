@@ -25,19 +25,18 @@ ballast_library(ganeti_cli ganeti/cli ballast_ganeti_driver ballast_ganeti_capac
 ballast_library(kube kube ballast_doc)
 ballast_library(operators_input operators/input ballast_kube nlohmann_json::nlohmann_json)
 ballast_library(operators_plan operators/plan ballast_plan)
-ballast_library(operators_rules operators/rules ballast_kube ballast_report)
 ballast_library(operators_judge operators/judge ballast_operators_input ballast_operators_plan ballast_report)
 ballast_library(operators_cli operators/cli ballast_operators_judge ballast_cli)
 
 ballast_library(fdb_model fdb/model ballast_kube)
 ballast_library(fdb_backend fdb/backend ballast_fdb_model ballast_operators_input)
 ballast_library(fdb_simulation fdb/simulation ballast_fdb_model ballast_operators_plan)
-ballast_library(fdb_checks fdb/checks ballast_fdb_simulation ballast_operators_rules ballast_operators_judge)
+ballast_library(fdb_checks fdb/checks ballast_fdb_simulation ballast_operators_judge)
 ballast_library(fdb_cli fdb/cli ballast_fdb_checks ballast_fdb_backend ballast_operators_cli)
 
 ballast_library(tidb_model tidb/model ballast_kube)
 ballast_library(tidb_backend tidb/backend ballast_tidb_model ballast_operators_input)
-ballast_library(tidb_simulation tidb/simulation ballast_tidb_model ballast_operators_plan ballast_operators_rules)
+ballast_library(tidb_simulation tidb/simulation ballast_tidb_model ballast_operators_judge)
 ballast_library(tidb_checks tidb/checks ballast_tidb_simulation ballast_tidb_backend ballast_operators_judge)
 ballast_library(tidb_cli tidb/cli ballast_tidb_checks ballast_operators_cli)
 
@@ -77,12 +76,12 @@ foreach(asset report.css report.js roll.sh)  # Each becomes a string literal in 
   file(READ "report/${asset}" content)
   file(CONFIGURE OUTPUT "embedded/${asset}.inc" CONTENT "R\"asset(\n@content@)asset\"\n" @ONLY)
 endforeach()
-foreach(table fdbserver pd tikv tidb relations defaults series)  # Each becomes a string literal in operators/rules/catalogue.cpp.
+foreach(table fdbserver pd tikv tidb relations defaults series)  # Each becomes a string literal in operators/judge/catalogue.cpp.
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/data/settings/${table}.tsv")
   file(READ "${PROJECT_SOURCE_DIR}/data/settings/${table}.tsv" content)
   file(CONFIGURE OUTPUT "embedded/${table}_table.inc" CONTENT "R\"table(@content@)table\"\n" @ONLY)
 endforeach()
-foreach(library report operators_rules)
+foreach(library report operators_judge)
   target_include_directories(${archive_of_ballast_${library}} PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/embedded")
 endforeach()
 include("${PROJECT_SOURCE_DIR}/cmake/operators.cmake")

@@ -14,7 +14,7 @@
 #include "core/strings.hpp"
 #include "kubectl/signs.hpp"
 #include "operators/input/operator_scope.hpp"
-#include "operators/rules/pods.hpp"
+#include "operators/judge/pods.hpp"
 #include "tidb/model/spec.hpp"
 
 namespace ballast::kubectl {

@@ -26,7 +26,7 @@
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/checks/warnings.hpp"
-#include "operators/rules/diff.hpp"
+#include "operators/judge/diff.hpp"
 
 namespace ballast::fdb {
 namespace {

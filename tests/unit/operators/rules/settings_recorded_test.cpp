@@ -8,7 +8,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/toml.hpp"
-#include "operators/rules/settings.hpp"
+#include "operators/judge/settings.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;

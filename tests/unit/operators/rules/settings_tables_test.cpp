@@ -7,7 +7,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "core/strings.hpp"
-#include "operators/rules/reading.hpp"
+#include "operators/judge/reading.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "operators/rules/settings.hpp"
+#include "operators/judge/settings.hpp"
 
 #include <doctest/doctest.h>
 

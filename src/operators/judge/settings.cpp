@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What a change of settings or of the version does to a server.
-#include "operators/rules/settings.hpp"
+#include "operators/judge/settings.hpp"
 
 #include <fmt/format.h>
 
@@ -11,9 +11,9 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
 #include "core/strings.hpp"
-#include "operators/rules/catalogue.hpp"
-#include "operators/rules/reading.hpp"
-#include "operators/rules/relations.hpp"
+#include "operators/judge/catalogue.hpp"
+#include "operators/judge/reading.hpp"
+#include "operators/judge/relations.hpp"
 
 namespace ballast::operators {
 

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "operators/rules/reading.hpp"
+#include "operators/judge/reading.hpp"
 
 namespace ballast::operators::server_settings {
 

@@ -10,7 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
-#include "operators/rules/reading.hpp"
+#include "operators/judge/reading.hpp"
 
 namespace ballast::operators::server_settings {
 

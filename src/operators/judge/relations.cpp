@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Evaluates relations.tsv and defaults.tsv, whose notation data/settings/README.md describes.
-#include "operators/rules/relations.hpp"
+#include "operators/judge/relations.hpp"
 
 #include <fmt/format.h>
 
