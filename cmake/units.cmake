@@ -14,7 +14,7 @@ if(NOT BALLAST_QUICK_BUILD)
   ballast_unit(COLD report cli)
 endif()
 ballast_unit(HOT ganeti_model ganeti_score ganeti_balance ganeti_allocate ganeti_optimizer)
-ballast_unit(COLD ganeti_loading ganeti_planning ganeti_repair)
+ballast_unit(COLD ganeti_loading ganeti_planning)
 # The backend cannot join the next unit, because `Value` means json::Value in it and ballast::Value there.
 ballast_unit(COLD ganeti_backend)
 ballast_unit(COLD ganeti_explain ganeti_driver)

@@ -12,7 +12,7 @@
 #include "ballast/ganeti/maintenance/squeeze.hpp"
 #include "ballast/ganeti/model/placement_rules.hpp"
 #include "ballast/ganeti/optimizer/improve.hpp"
-#include "ballast/ganeti/repair/repair.hpp"
+#include "ballast/ganeti/planning/repair.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 #include "support/random_rules.hpp"

@@ -10,7 +10,7 @@
 #include "ballast/ganeti/model/placement_rules.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/repair/repair.hpp"
+#include "ballast/ganeti/planning/repair.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 #include "support/random_rules.hpp"

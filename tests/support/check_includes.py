@@ -38,7 +38,7 @@ STREAMS = {"iostream": {"cli"}, "fstream": set()}
 # A search neither prints nor reads.
 NO_STREAMS = {"cstdio", "iostream", "fstream", "ostream", "print"}
 
-SEARCHES = {f"ganeti/{name}" for name in ("balance", "allocate", "capacity", "planning", "optimizer", "repair", "maintenance")} | {
+SEARCHES = {f"ganeti/{name}" for name in ("balance", "allocate", "capacity", "planning", "optimizer", "maintenance")} | {
     f"{system}/{name}" for system in ("fdb", "tidb") for name in ("simulation", "checks")}
 # A newcomer should be able to keep the list of modules in mind.
 MOST_MODULES = 35

@@ -16,7 +16,7 @@
 #include "ballast/ganeti/driver/load.hpp"
 #include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/repair/repair.hpp"
+#include "ballast/ganeti/planning/repair.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 

@@ -27,7 +27,7 @@
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/job_runner.hpp"
 #include "ganeti/planning/move_costs.hpp"
-#include "ganeti/repair/recovery.hpp"
+#include "ganeti/planning/recovery.hpp"
 
 namespace ballast::ganeti::cli {
 

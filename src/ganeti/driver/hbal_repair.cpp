@@ -18,11 +18,11 @@
 #include "ballast/ganeti/model/node_ops.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/repair/make_room.hpp"
-#include "ballast/ganeti/repair/repair.hpp"
+#include "ballast/ganeti/planning/make_room.hpp"
+#include "ballast/ganeti/planning/repair.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/planning/move_costs.hpp"
-#include "ganeti/repair/recovery.hpp"
+#include "ganeti/planning/recovery.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -27,7 +27,7 @@
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/minimize.hpp"
 #include "ganeti/planning/move_costs.hpp"
-#include "ganeti/repair/recovery.hpp"
+#include "ganeti/planning/recovery.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -18,7 +18,7 @@
 #include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/model/snapshot.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/repair/make_room.hpp"
+#include "ballast/ganeti/planning/make_room.hpp"
 #include "ganeti/explain/request_moves.hpp"
 
 namespace ballast::ganeti {

@@ -27,7 +27,7 @@
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/explain/explain.hpp"
-#include "ganeti/repair/recovery.hpp"
+#include "ganeti/planning/recovery.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -55,7 +55,7 @@ std::string verdict_text(const judge::HealthVerdict& verdict) {
 }
 
 /// Cron mails standard error, so these are named in the report instead of the remarks.
-const Finding* skipped_files(const HealthReport& health) {
+const Finding* skipped_finding(const HealthReport& health) {
   return find_by(health.document.findings, "A-SKIPPED-FILES", &Finding::code);
 }
 
@@ -84,7 +84,7 @@ std::string report_text(const HealthReport& health, const judge::HealthVerdict& 
                                           count - kMostOfKind, name_of(kind)));
   }
   text += health.progress + health.tables;
-  if (const Finding* skipped = skipped_files(health))
+  if (const Finding* skipped = skipped_finding(health))
     text += "Assumed: " + visible(skipped->text) + "\n";
   if (!assumed.empty())
     text += fmt::format("Not checked, but assumed: {}.\n", visible(joined(assumed, "; ")));
@@ -169,7 +169,7 @@ Answer present_health(const Program& program, const CommonSettings& settings, He
   }
   if (settings.results != nullptr)
     settings.results->health = {document, verdict, short_report(health.conditions, verdict)};
-  if (const Finding* skipped = skipped_files(health)) {
+  if (const Finding* skipped = skipped_finding(health)) {
     const std::string remark =
         fmt::format("{}: assumed: {}\n", program.tool, visible(skipped->text));
     if (const auto at = health.remarks.find(remark); at != std::string::npos)

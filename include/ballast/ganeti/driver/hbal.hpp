@@ -15,7 +15,7 @@
 #include "ballast/ganeti/model/cluster.hpp"
 #include "ballast/ganeti/model/snapshot.hpp"
 #include "ballast/ganeti/optimizer/improve.hpp"
-#include "ballast/ganeti/repair/repair.hpp"
+#include "ballast/ganeti/planning/repair.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/plan/plan.hpp"
 

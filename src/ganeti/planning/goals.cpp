@@ -6,7 +6,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/repair/repair.hpp"
+#include "ballast/ganeti/planning/repair.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/model/placement_rules.hpp"
 

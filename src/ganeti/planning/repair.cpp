@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Plans that put a few things right with the fewest moves.
-#include "ganeti/repair/repair.hpp"
+#include "ganeti/planning/repair.hpp"
 
 #include <fmt/format.h>
 
@@ -12,8 +12,8 @@
 #include "ballast/ganeti/balance/short_way.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/repair/repair.hpp"
-#include "ganeti/repair/search.hpp"
+#include "ballast/ganeti/planning/repair.hpp"
+#include "ganeti/planning/search.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The fewest moves after which a new instance fits.
-#include "ballast/ganeti/repair/make_room.hpp"
+#include "ballast/ganeti/planning/make_room.hpp"
 
 #include <algorithm>
 #include <array>

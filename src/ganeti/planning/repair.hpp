@@ -3,7 +3,7 @@
 #pragma once
 
 #include "ballast/ganeti/balance/short_way.hpp"
-#include "ballast/ganeti/repair/repair.hpp"
+#include "ballast/ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The searches for such a plan.
-#include "ganeti/repair/search.hpp"
+#include "ganeti/planning/search.hpp"
 
 #include <algorithm>
 #include <map>

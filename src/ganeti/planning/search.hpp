@@ -2,7 +2,7 @@
 // The searches for such a plan.
 #pragma once
 
-#include "ganeti/repair/repair.hpp"
+#include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ganeti/repair/recovery.hpp"
+#include "ganeti/planning/recovery.hpp"
 
 #include <fmt/format.h>
 
