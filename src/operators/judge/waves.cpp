@@ -14,6 +14,7 @@
 #include "ballast/kube/volume_binder.hpp"
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/gate.hpp"
+#include "ballast/report/words.hpp"
 #include "kube/evictions.hpp"
 #include "operators/judge/evictions.hpp"
 #include "operators/judge/roll_findings.hpp"
