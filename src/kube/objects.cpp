@@ -183,7 +183,9 @@ Machine read_machine(const Tree& object, const Complain& complain) {
   machine.unschedulable = off != nullptr && off->as_bool() == true;
   for (const Condition& condition : read_conditions(object.at({"status", "conditions"}))) {
     if (condition.type == "Ready") machine.ready = condition.holds;
+    if (condition.type.ends_with("Pressure") && condition.holds) machine.pressure = condition.type;
   }
+  machine.is_deleted = object.at({"metadata", "deletionTimestamp"}) != nullptr;
   return machine;
 }
 

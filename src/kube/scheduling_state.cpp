@@ -71,8 +71,9 @@ PersistentVolume volume_in(const Tree& object) {
     volume.claim = text_at(object, {"spec", "claimRef", "name"});
     volume.claim_namespace = text_at(object, {"spec", "claimRef", "namespace"});
   }
-  volume.available = volume.claim.empty() && (phase.empty() || phase == "Available") &&
-                     object.at({"metadata", "deletionTimestamp"}) == nullptr;
+  volume.is_deleted = object.at({"metadata", "deletionTimestamp"}) != nullptr;
+  volume.available =
+      volume.claim.empty() && (phase.empty() || phase == "Available") && !volume.is_deleted;
   volume.node_terms =
       read_node_terms(object.at({"spec", "nodeAffinity", "required", "nodeSelectorTerms"}));
   if (volume.node_terms.empty()) volume.node_terms = zone_label_terms(volume.labels);

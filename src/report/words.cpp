@@ -18,6 +18,7 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/document.hpp"
 #include "ballast/report/formats.hpp"
+#include "report/checks.hpp"
 #include "report/facts.hpp"
 #include "report/system_table.hpp"
 #include "report/verdict.hpp"
@@ -376,7 +377,8 @@ std::string blocked_text(const plan::Blocked& blocked) {
   if (!blocked.required.is_null() && blocked.required != Value(blocked.cause))
     text += "; required: " + value_text(blocked.required);
   if (!blocked.observed.is_null()) text += "; found: " + value_text(blocked.observed);
-  if (!blocked.gate.empty()) text += fmt::format(" (precondition {})", blocked.gate);
+  if (!blocked.gate.empty() && blocked.gate != kGoalGate)
+    text += fmt::format(" (precondition {})", blocked.gate);
   return text;
 }
 

@@ -11,4 +11,7 @@ CORRECTED = {
         "That release passed the completion check without the inputs that can show a block.",
     "*-99d9cd7a: hfdb plan *knob_x=1* --json: lost: code .checks[[]].result = not_checked":
         "That release did not know that fdbserver ignores an unknown knob. The check now fails.",
+    **{f"*-a4a716e5: {line}": "That release passed a roll during a pending restart of all pods, which its own status called unhealthy."
+       for line in ("hplan check --current stored/saved-pool stored/pool.json --json: lost: exit status 0",
+                    "plan pool * fails its check: All 44 steps are valid. The verdict is now unsafe; *")},
 }

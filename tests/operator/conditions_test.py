@@ -90,6 +90,16 @@ def _(cluster):
     cluster.lose_node(cluster.node_of(cluster.victim), 60)
 
 
+@example("node-pressure")
+def _(cluster):
+    cluster.node_of(cluster.victim)["status"]["conditions"].append({"type": "DiskPressure", "status": "True"})
+
+
+@example("eviction-pending")
+def _(cluster):
+    cluster.node_of(cluster.victim)["spec"]["taints"] = [{"key": "retired", "effect": "NoExecute"}]
+
+
 @example("nodes-not-given", plugin=False)
 def _(cluster):
     cluster.withheld.add("nodes")
@@ -462,6 +472,49 @@ class Kinds(unittest.TestCase):
             self.assertEqual(commands.ask(*words, is_plugin=True)[2], status, f"the plugin and {what}")
         if not plugin and is_stop(verdict):
             harness.run("hplan", "check", self.work / f"{name}.json", "--current", commands.directory / "files", status=3)
+
+
+class Variants(unittest.TestCase):
+    """Further ways into a kind, with the code of the danger or the block."""
+
+    def drain(self, build, change, is_of_victim=False):
+        cluster = build(harness.ROOT / "data", harness.OPTIONS.seed, int(time.time()))
+        node = cluster.pod(cluster.victim if is_of_victim else cluster.target)["spec"]["nodeName"]
+        change(cluster)
+        with tempfile.TemporaryDirectory() as directory:
+            commands = Commands(cluster, pathlib.Path(directory) / "cluster")
+            self.assertIn(commands.ask("status")[0], ("caution", "unhealthy"))
+            plan = commands.ask("drain", "--temporary", "--node", node)[1]
+        return {"blocked": {one["code"] for one in plan["blocked"]}, "danger": {one["code"] for one in plan["warnings"] if one["severity"] == "danger"}}
+
+    def test_codes_of_dangers(self):
+        self.assertIn("W-CLUSTER-DELETED", self.drain(Fdb, EXAMPLES["cluster-deleted"][0])["danger"])
+        self.assertIn("W-WRITES-STOP", self.drain(Tidb, EXAMPLES["space-exhausted"][0])["danger"])
+
+    def test_volume_that_is_being_deleted(self):
+        def delete(cluster):
+            cluster.find("PersistentVolume", cluster.claim_of(cluster.victim)["spec"]["volumeName"])["metadata"]["deletionTimestamp"] = cluster.stamp(60)
+
+        self.assertIn("W-VOLUME-LOST", self.drain(Fdb, delete, is_of_victim=True)["danger"])
+        self.assertTrue(self.drain(Tidb, delete, is_of_victim=True)["danger"])
+
+    def test_peer_that_is_about_to_be_evicted(self):
+        changes = (lambda one: one.node_of(one.victim)["metadata"].update(deletionTimestamp=one.stamp(5)),
+                   lambda one: one.node_of(one.victim)["spec"].update(taints=[{"key": "karpenter.sh/disrupted", "effect": "NoSchedule"}]),
+                   lambda one: one.pod(one.victim)["status"]["conditions"].append({"type": "DisruptionTarget", "status": "True"}))
+        for build in (Fdb, Tidb):
+            for change in changes:
+                self.assertEqual(self.drain(build, change)["blocked"], {"B-DEGRADED"})
+
+    def test_peer_that_the_database_still_lists_between_its_crashes(self):
+        for build in (Fdb, Tidb):
+            self.assertTrue(self.drain(build, lambda one: one.crash(one.victim))["blocked"])
+
+    def test_recoveries_that_do_not_finish(self):
+        self.assertEqual(self.drain(Fdb, lambda one: fdb_status(one)["recovery_state"].update(active_generations=40))["blocked"], {"B-DEGRADED"})
+
+    def test_commits_that_time_out(self):
+        self.assertIn("unavailable", self.drain(Fdb, lambda one: fdb_status(one).update(messages=[{"name": "commit_timeout"}]))["danger"])
 
 
 if __name__ == "__main__":

@@ -156,7 +156,8 @@ def random_database(rng):
 
 def check_outage(program, layout, model, locality, values):
     """Returns the outcome and the differences."""
-    plan = layout.run(program, "drain", "--temporary", *(f"--{'node' if locality == 'node' else 'zone'}={value}" for value in values))
+    # The model knows only availability, so a pod that is down already must not block the drain by itself.
+    plan = layout.run(program, "drain", "--temporary", "--allow-unsafe", *(f"--{'node' if locality == 'node' else 'zone'}={value}" for value in values))
     before = {pod for pod in layout.pods if pod.is_down}
     down = before | model.members(locality, values)
     old = coordinators = {pod for pod in layout.pods if pod.is_coordinator}

@@ -77,7 +77,7 @@ class Space(unittest.TestCase):
                 if process["machine_id"] == node:
                     process["disk"]["free_bytes"] = 1000
             self.assertEqual(run(files, "analyze")["summary"]["commits"], commits)
-            self.assertEqual(drain(files, 6)["verdict"], "unsafe")
+            self.assertEqual(drain(files, 6)["verdict"], "blocked")
 
     def test_data_moves_to_log_pods(self):
         files = state("data-moves-to-log-pods/input")
@@ -136,7 +136,7 @@ class Failures(unittest.TestCase):
         files = state("stalled-database-is-safe/input")
         self.assertIn("unavailable", texts(drain(files, 5), "danger"))
         self.assertFalse(run(files, "analyze")["summary"]["commits"])
-        for probe, verdict in (("commit", "blocked"), ("read", "blocked"), ("batch_priority_transaction_start", "safe")):
+        for probe, verdict in (("commit", "blocked"), ("read", "blocked"), ("batch_priority_transaction_start", "existing-problem")):
             self.assertEqual(drain(state("stalled-database-is-safe/control", messages=[{"name": f"{probe}_probe_timeout"}]), 5)["verdict"], verdict)
 
     def test_a_locked_database_is_an_existing_problem(self):

@@ -149,7 +149,11 @@ class Grammar(WithScratch):
                 shutil.copy(path, directory / f"{n}{'.out' if path.suffix == '.json' else ''}")
             options = [word for option, name in files.items() for word in (option, source / name)]
             expected = harness.plan(tool, "plan", "--current", source / "cluster.yaml", *options, "--set", edit, *NOW, "--save-plan", directory / "plan.json")
-            self.assertEqual(expected, harness.plan(tool, "plan", "--current", directory, "--set", edit, *NOW))
+            found = harness.plan(tool, "plan", "--current", directory, "--set", edit, *NOW)
+            (skipped,) = (one for one in found["assumptions"] if one["code"] == "A-SKIPPED-FILES")
+            self.assertRegex(skipped["text"], "plan.json")
+            found["assumptions"].remove(skipped)
+            self.assertEqual(expected | {"seal": ""}, found | {"seal": ""})
             harness.run("hplan", "check", directory / "plan.json", "--current", directory, *NOW)
 
     def test_one_file_can_have_all_objects(self):
@@ -239,7 +243,7 @@ class Status(WithScratch):
             stores["stores"][5]["store"]["state_name"] = state
             (self.scratch / "stores.json").write_text(json.dumps(stores))
             self.assertEqual(verdict, harness.plan("htidb", "status", *inputs)["summary"]["verdict"])
-        self.assertRegex(harness.run("htidb", "status", *inputs, "--quiet-if-nothing").stdout, "problem .*Offline.*ledger-tikv-5")
+        self.assertRegex(harness.run("htidb", "status", *inputs, "--quiet-if-nothing").stdout, "problem .*ledger-tikv-5.*Offline")
 
     def test_halfway_through_a_store_removal(self):
         harness.run("htidb", "plan", "--current", LEDGER, "--set", "tikv.replicas=5", "--write-state", self.scratch, "--stop-after", 0)

@@ -84,6 +84,9 @@ struct Machine {
   std::optional<std::int64_t> max_pods;
   /// Allocatable ephemeral storage, huge pages and extended resources, in whole units.
   std::map<std::string, std::int64_t> other_resources{};
+  bool is_deleted{};
+  std::string
+      pressure{};  ///< a condition such as DiskPressure, under which the kubelet evicts pods
 };
 
 /// A PodDisruptionBudget: a number of pods, or a percentage of all, which rounds up.

@@ -23,6 +23,7 @@ struct PersistentVolume {
   std::vector<std::string> access_modes;  ///< empty: not known, so every mode is accepted
   bool is_block = false;
   bool is_retained = true;  ///< false if the reclaim policy is Delete or Recycle
+  bool is_deleted{};
 };
 
 struct ExistingClaim {

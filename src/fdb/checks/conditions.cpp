@@ -105,24 +105,46 @@ std::vector<std::string> absent_groups(const Examined& at) {
   return ids;
 }
 
+/// Only storage servers stand in for storage servers. The margins of a drain count the logs and the
+/// coordinators of pods that are down.
+judge::Condition with_role(const World& world, judge::Condition condition) {
+  const auto is_storage = [&](const std::string& id) {
+    const Member* group = find_by(world.groups, id, &Member::id);
+    return group != nullptr && group->process_class == ProcessClass::Storage;
+  };
+  if (!condition.pods.empty() && std::ranges::all_of(condition.pods, is_storage))
+    condition.role = "storage";
+  return condition;
+}
+
 void find_missing_replicas(const Examined& at, judge::Conditions& found) {
   if (!at.db.is_available) return;
-  // The assessment counts a zone under maintenance as down even while its pods run.
-  const auto down = filtered(at.state.down, [&](const std::string& id) {
-    const Member* group = find_by(at.world.groups, id, &Member::id);
-    return group == nullptr || !judged_pod(at.world, *group).is_prepared ||
-           !failure_of(at.world, *group).empty();
-  });
-  if (!at.state.missing.empty()) {
-    found.push_back({at.state.missing, absent_groups(at)});
-  } else if (!down.empty()) {
-    found.push_back({fmt::format("the replicas on {} are down", listed(down)), down});
+  if (!at.state.missing.empty())
+    return found.push_back(with_role(at.world, {at.state.missing, absent_groups(at)}));
+  std::vector<std::string> down = at.state.down;
+  const auto keeps_data = [](const auto& one) { return one.has_storage_role || one.has_log_role; };
+  for (const Member& group : at.world.groups) {
+    const judge::Pod pod = judged_pod(at.world, group);
+    // The assessment counts a zone under maintenance as down even while its pods run.
+    if (pod.is_prepared && pod.failure.empty()) std::erase(down, group.id);
+    // The status lists a process between two of its crashes, so the worse input counts.
+    if (!pod.failure.empty() && group.pod && !group.pod->is_ready &&
+        std::ranges::any_of(group.processes, keeps_data))
+      append_once(down, group.id);
   }
+  if (!down.empty())
+    found.push_back(
+        with_role(at.world, {fmt::format("the replicas on {} are down", listed(down)), down}));
 }
 
 void find_low_tolerance(const Examined& at, judge::Conditions& found) {
+  // Beyond this, the operator restarts and reconfigures nothing either.
+  constexpr int kMostGenerations = 10;
   if (at.state.missing.empty() && at.state.down.empty() && !at.state.lack.empty())
     found.push_back({at.state.lack});
+  if (at.db.active_generations > kMostGenerations)
+    found.push_back({fmt::format("recoveries do not finish, and have left {} generations of logs",
+                                 *at.db.active_generations)});
 }
 
 /// A pod that has moved can share its zone with another replica, which no count of replicas shows.
@@ -135,9 +157,10 @@ void find_healing(const Examined& at, judge::Conditions& found) {
   } else if (std::ranges::any_of(at.world.groups, &Member::has_excluded_process)) {
     // FoundationDB calls every exclusion of a storage server "healing".
     found.push_back({.text = "the database moves data away from excluded servers",
+                     .role = "storage",
                      .codes = {"not-reconciled"}});
   } else {
-    found.push_back({"data distribution is not healthy"});
+    found.push_back({.text = "data distribution is not healthy", .role = "storage"});
   }
 }
 
@@ -148,7 +171,7 @@ void find_maintenance(const Examined& at, judge::Conditions& found) {
   found.push_back(
       {fmt::format("zone {} is under maintenance", zone),
        filtered(workers_of(at.world), is_there, [](auto& one) { return std::string(one.id); }),
-       "when its processes are back, run maintenance off in fdbcli"});
+       "when its processes are back, run maintenance off in fdbcli", "storage"});
 }
 
 void find_unschedulable_pods(const Examined& at, judge::Conditions& found) {
@@ -307,21 +330,21 @@ void find_backup_lag(const Examined& at, judge::Conditions& found) {
 
 void find_unsettled(const Examined& at, judge::Conditions& found) {
   const Database& db = at.db;
-  const auto add = [&](const char* code, std::string text) {
+  const auto note = [&](const char* code, std::string text) {
     found.push_back({.text = std::move(text), .codes = {code}});
   };
   if (!db.limited_by.empty() && db.limited_by != "workload" && !is_limited_by_space(db))
-    add("throttled", "the transaction rate is limited by " + db.limited_by);
+    note("throttled", "the transaction rate is limited by " + db.limited_by);
   if (const double lag = db.durability_lag_seconds.value_or(0);
       lag > kMostLag && db.data_lag_seconds.value_or(0) <= kMostLag)
-    add("lag", fmt::format("a storage server lags by {:.0f} s", lag));
+    note("lag", fmt::format("a storage server lags by {:.0f} s in writing to its disk", lag));
   if (db.is_available && !db.recovery_state.empty() && db.recovery_state != "fully_recovered")
-    add("recovery-state", "the recovery state is " + db.recovery_state);
+    note("recovery-state", "the recovery state is " + db.recovery_state);
   if (db.degraded_processes > 0)
-    add("status-message",
-        fmt::format("processes that are degraded or report errors: {}", db.degraded_processes));
+    note("status-message",
+         fmt::format("processes that are degraded or report errors: {}", db.degraded_processes));
   if (!db.messages.empty())
-    add("status-message", "the status reports " + joined(db.messages, ", "));
+    note("status-message", "the status reports " + joined(db.messages, ", "));
   add_group_conditions(at.world,
                        {Condition::ProcessHasHighRunLoopBusy, Condition::NodeTaintDetected,
                         Condition::NodeTaintReplacing},

@@ -30,6 +30,10 @@ constexpr auto kProbes = std::to_array<Probe>({
     {"transaction_start_probe_timeout", true},
     {"read_probe_timeout", true},
     {"commit_probe_timeout", false},
+    // The schema of the status has these names for the same probes.
+    {"transaction_start_timeout", true},
+    {"read_timeout", true},
+    {"commit_timeout", false},
 });
 
 void add_reported_outage(const Database& db, Assessment& state) {

@@ -27,8 +27,10 @@ PodHealth read_pod_health(const doc::Tree& pod) {
           !reason.empty() && reason != "ContainerCreating" && reason != "PodInitializing";
     }
   }
-  for (const kube::Condition& one : kube::read_conditions(pod.at({"status", "conditions"})))
+  for (const kube::Condition& one : kube::read_conditions(pod.at({"status", "conditions"}))) {
     health.cannot_start |= one.type == "PodScheduled" && !one.holds;
+    health.is_disruption_target |= one.type == "DisruptionTarget" && one.holds;
+  }
   return health;
 }
 

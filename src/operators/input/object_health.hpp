@@ -20,6 +20,7 @@ struct PodHealth {
   std::optional<std::int64_t> crashed;  ///< when one of its containers last stopped
   bool was_oom_killed = false;
   bool cannot_start = false;  ///< it crashes, lacks its image or fits on no node
+  bool is_disruption_target = false;
 };
 
 enum class OperatorHealth : std::uint8_t {

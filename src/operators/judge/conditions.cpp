@@ -34,11 +34,38 @@ bool hides_health(const report::CodeRow& row, plan::System system) {
          std::ranges::any_of(kChecks, [&](auto check) { return affects(row, system, check); });
 }
 
+/// Why a Ready node is about to lose the pod; empty if it is not. `pod` may be null.
+std::string eviction_cause(const kube::Machine& node, const kube::PodRules* pod) {
+  // The autoscalers set these before they drain a node.
+  constexpr auto kRemovalTaints =
+      std::to_array<std::string_view>({"ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted"});
+  if (node.is_deleted) return fmt::format("node {} is being deleted", node.name);
+  for (const kube::Taint& taint : node.taints) {
+    kube::Machine tainted;
+    tainted.taints = {taint};
+    const bool evicts = taint.effect == "NoExecute" && pod != nullptr &&
+                        kube::untolerated_taint(tainted, pod->tolerations) != nullptr;
+    if (evicts || contains(kRemovalTaints, taint.key))
+      return fmt::format("node {} has the taint {}", node.name, taint.key);
+  }
+  return "";
+}
+
 class SharedKinds {
  public:
   SharedKinds(const State& state, const Question& question)
       : state_(state), question_(question), health_(state.health ? *state.health : kNoHealth) {
     for (const kube::Machine& node : state.objects.nodes) nodes_.emplace(node.name, &node);
+    const auto is_own = [&](const std::string& name_space) {
+      return state.name_space.empty() || name_space == state.name_space;
+    };
+    for (const kube::PodPointer& pod : state.objects.pods) {
+      if (is_own(pod->name_space)) rules_.emplace(pod->name, pod.get());
+    }
+    for (const kube::PersistentVolume& volume : state.objects.volumes) {
+      if (volume.is_deleted && is_own(volume.claim_namespace))
+        deleted_volumes_.insert(volume.claim);
+    }
   }
 
   Conditions find() {
@@ -47,6 +74,7 @@ class SharedKinds {
     for (const Pod& pod : state_.pods) {
       find_in_pod(pod);
       if (!pod.is_leaving) find_in_claims(pod);
+      if (!pod.is_leaving && pod.is_stateful && pod.failure.empty()) find_threat(pod);
     }
     append_all(found_, eviction_conditions(state_, question_));
     find_in_inputs();
@@ -151,10 +179,31 @@ class SharedKinds {
     add(pod.is_leaving ? Kind::Unsettled : kind, {std::move(text), {pod.id}, "", pod.role});
   }
 
+  /// A running pod that Kubernetes is about to stop cannot stand in for another.
+  void find_threat(const Pod& pod) {
+    const operators::PodHealth health = lookup(health_.pods, pod.name);
+    const kube::Machine* node = lookup(nodes_, pod.node);
+    if (health.deleted || (node != nullptr && !node->ready)) return;
+    std::string cause = node == nullptr ? "" : eviction_cause(*node, lookup(rules_, pod.name));
+    if (cause.empty() && health.is_disruption_target) cause = "it is a DisruptionTarget";
+    if (!cause.empty()) {
+      add(Kind::EvictionPending, {fmt::format("pod {} is about to be evicted: {}", pod.name, cause),
+                                  {pod.id},
+                                  "wait until it runs again",
+                                  pod.role});
+    } else if (node != nullptr && !node->pressure.empty()) {
+      add(Kind::NodePressure, {fmt::format("node {} has {}, so it may evict pod {}", node->name,
+                                           node->pressure, pod.name),
+                               {pod.id},
+                               "",
+                               pod.role});
+    }
+  }
+
   void find_in_claims(const Pod& pod) {
     if (pod.lacks_claim)
       add(Kind::VolumeMissing,
-          {"it has no PVC, so its next restart can delete its data", {pod.id}, "", "", {}, pod.id});
+          {pod.id + " has no PVC, so its next restart can delete its data", {pod.id}});
     for (const std::string& claim : pod.claims) {
       if (const std::string fate = lookup(health_.lost_claims, claim); !fate.empty()) {
         add(Kind::VolumeLost, {fmt::format("its PVC {}, so it loses the data when it stops", fate),
@@ -163,14 +212,19 @@ class SharedKinds {
                                "",
                                {},
                                pod.id});
-      } else if (contains(health_.short_claims, claim)) {
-        add(Kind::VolumeShort,
-            {"its PVC is smaller than its request",
+      } else if (deleted_volumes_.contains(claim)) {
+        add(Kind::VolumeLost,
+            {"its PersistentVolume is being deleted, and may not be attached again",
              {pod.id},
-             "if that lasts, the provisioner cannot expand it, or the pod must restart",
+             "move the data away first",
              "",
              {},
              pod.id});
+      } else if (contains(health_.short_claims, claim)) {
+        add(Kind::VolumeShort,
+            {fmt::format("PVC {} is smaller than its request", claim),
+             {pod.id},
+             "if that lasts, the provisioner cannot expand it, or the pod must restart"});
       }
     }
   }
@@ -204,6 +258,8 @@ class SharedKinds {
   const Question& question_;
   const operators::ObjectHealth& health_;
   std::map<std::string, const kube::Machine*> nodes_;
+  std::map<std::string, const kube::PodRules*> rules_;
+  NameSet deleted_volumes_;  ///< their claims
   Conditions found_;
 };
 

@@ -54,6 +54,10 @@ void add_step_effects(const Diagnosis& diagnosis, const plan::Plan& plan, Effect
   for (const plan::Step& step : plan.steps) {
     const auto* row = find_by(kVerbs, step.action, &decltype(kVerbs)::value_type::first);
     if (row == nullptr) continue;
+    // Once the database has healed, it no longer depends on any pod that is down.
+    for (const Pod& pod : step.reason.code == "healing" ? diagnosis.pods : std::vector<Pod>()) {
+      if (!pod.failure.empty()) effects.pods.push_back({Verb::Awaits, pod, step.n});
+    }
     std::vector<plan::Subject> subjects = step.targets;
     subjects.push_back(step.subject);
     for (const plan::Subject& subject : subjects) {

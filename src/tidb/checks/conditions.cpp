@@ -376,29 +376,29 @@ void find_unmatched_servers(const Live& live, const PodNames& pods, judge::Condi
 }
 
 void find_mismatches(const Examined& at, judge::Conditions& found) {
-  const auto add = [&](const std::string& code, std::string text) {
+  const auto note = [&](const std::string& code, std::string text) {
     found.push_back({.text = std::move(text), .codes = {code}});
   };
   PodNames pods;
   for (const LiveSet& set : all_sets(at.live)) {
     for (const LivePod& pod : set.pods) pods.insert(pod.name);
     if (at.spec.find(set.component, set.name) == nullptr)
-      add("set-not-specified", fmt::format("{}: StatefulSet {} exists but is not in the spec",
-                                           name_of(set.component), set.statefulset));
+      note("set-not-specified", fmt::format("{}: StatefulSet {} exists but is not in the spec",
+                                            name_of(set.component), set.statefulset));
   }
   for (const std::string& pod : at.live.pods_without_set)
-    add("pod-without-set", fmt::format("pod {} belongs to no set", pod));
+    note("pod-without-set", fmt::format("pod {} belongs to no set", pod));
   find_unmatched_servers(at.live, pods, found);
   const std::set<std::string> used = used_claims(at.live);
   for (const Claim& claim : at.live.claims) {
     const bool is_ours = claim.name.find("-" + at.spec.name + "-") != std::string::npos;
     if (is_ours && !claim.is_foreign && !used.contains(claim.name))
-      add("claim-left-over", fmt::format("PVC {} is left over, {}marked for deletion", claim.name,
-                                         claim.deferred ? "" : "not "));
+      note("claim-left-over", fmt::format("PVC {} is left over, {}marked for deletion", claim.name,
+                                          claim.deferred ? "" : "not "));
   }
   for (const auto* remarks : {&at.spec.remarks, &at.live.remarks}) {
     for (const Remark& one : *remarks) {
-      if (!one.code.starts_with("A-") && one.code != kPdUnreached) add(one.code, one.text);
+      if (!one.code.starts_with("A-") && one.code != kPdUnreached) note(one.code, one.text);
     }
   }
 }
