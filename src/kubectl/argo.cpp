@@ -82,7 +82,7 @@ HelmRelease application_release(const Tree& object, const Tree& helm,
                                    : std::nullopt;
     const bool exists = path && site.checkout.find(*path) != nullptr;
     if (!path || (!exists && has_any(name, "$ {{ *"))) {
-      origin.unfollowed.push_back("the values in " + name);
+      origin.unfollowed.push_back("the values in " + without_passwords(name));
     } else if (exists || !doc::is_true(helm.find("ignoreMissingValueFiles"))) {
       release.value_files.push_back(*path);
     }
@@ -152,11 +152,13 @@ void add_application_source(const Tree& object, const Tree& source, const Site& 
 using Parameters = std::map<std::string, std::string>;
 
 /// Replaces {{NAME}} and its Go form {{.NAME}}. Anything else, such as a function call, stays.
-Tree filled(Tree node, const Parameters& parameters) {
+Tree filled(Tree node, const Parameters& parameters, Budget& budget) {
+  if (!budget.spend(Budget::Bytes, sizeof(Tree) + node.text().size())) return {};
   if (node.is_list()) {
-    for (Tree& item : node.items()) item = filled(std::move(item), parameters);
+    for (Tree& item : node.items()) item = filled(std::move(item), parameters, budget);
   } else if (node.is_map()) {
-    for (auto& entry : node.entries()) entry.second = filled(std::move(entry.second), parameters);
+    for (auto& entry : node.entries())
+      entry.second = filled(std::move(entry.second), parameters, budget);
   }
   std::string text = node.text();
   for (std::size_t open = text.find("{{"); open != std::string::npos;
@@ -165,6 +167,7 @@ Tree filled(Tree node, const Parameters& parameters) {
     const auto found = parameters.find(
         std::string(trimmed(std::string_view(text).substr(open, close - open), "{ .")));
     const bool is_known = close != std::string::npos && found != parameters.end();
+    if (is_known && !budget.spend(Budget::Bytes, found->second.size())) return {};
     if (is_known) text.replace(open, close + 2 - open, found->second);
     open += is_known ? found->second.size() : 2;
   }
@@ -236,19 +239,25 @@ std::string selected_clusters(const Tree& generator, Checkout& checkout) {
 
 std::vector<Parameters> generated_parameters(const Tree& written, const Parameters& outer,
                                              const Site& site, Deployment& deployment) {
-  const Tree generator = filled(written, outer);
+  const Tree generator = filled(written, outer, site.budget);
   std::vector<Parameters> sets;
+  const auto add = [&](Parameters one) {
+    const auto size_of = [](const auto& entry) { return entry.first.size() + entry.second.size(); };
+    site.budget.spend(Budget::Bytes, sum_of(one, size_of));
+    if (site.budget.spend(Budget::Deployers)) sets.push_back(std::move(one));
+  };
   for (const Tree& element : doc::items_of(generator.at({"list", "elements"})))
-    sets.push_back(with_leaves(outer, element));
+    add(with_leaves(outer, element));
   const Tree& git = doc::value_at(generator, {"git"});
   for (const std::string& directory : git_matches(git, false, site))
-    sets.push_back(with_path(outer, directory));
+    add(with_path(outer, directory));
   for (const std::string& file : git_matches(git, true, site)) {
     deployment.read.push_back(file);
     const Tree& content = site.checkout.find(file)->tree();
     for (const Tree& element : content.is_list() ? content.items() : Objects{content}) {
-      sets.push_back(with_leaves(with_path(outer, directory_of(file)), element));
-      sets.back()["path.filename"] = name_of(file);
+      Parameters one = with_leaves(with_path(outer, directory_of(file)), element);
+      one["path.filename"] = name_of(file);
+      add(std::move(one));
     }
   }
   if (const Objects& factors = doc::items_of(generator.at({"matrix", "generators"}));
@@ -260,7 +269,8 @@ std::vector<Parameters> generated_parameters(const Tree& written, const Paramete
   for (const auto& [kind, settings] : generator.entries()) {
     const bool is_known = is_one_of(kind, "list git matrix");
     if (sets.empty() && !is_known) sets.push_back(outer);
-    for (Parameters& one : sets) one = with_leaves(one, filled(only_keys(settings, "values"), one));
+    for (Parameters& one : sets)
+      one = with_leaves(one, filled(only_keys(settings, "values"), one, site.budget));
     const Tree own = is_known ? only_keys(settings, "template elementsYaml") : settings;
     if (is_known && own.entries().empty()) continue;
     std::string unread = doc::emit_json(own) +
@@ -277,8 +287,8 @@ std::vector<Parameters> generated_parameters(const Tree& written, const Paramete
 void read_application(const Tree& object, const Site& site, Deployment& deployment) {
   const Tree& spec = doc::value_at(object, {"spec"});
   Origin& origin = deployment.origin;
-  const std::string cluster =
-      text_at(spec, {"destination", "name"}) + text_at(spec, {"destination", "server"});
+  const std::string cluster = without_passwords(text_at(spec, {"destination", "name"}) +
+                                                text_at(spec, {"destination", "server"}));
   if (cluster != "in-cluster" && !has_text(cluster, "//kubernetes.default.svc"))
     origin.destination = cluster.substr(has_text(cluster, "://") ? cluster.find("://") + 3 : 0);
   origin.is_pruned = doc::is_true(spec.at({"syncPolicy", "automated", "prune"})) ||
@@ -301,8 +311,10 @@ void read_application_set(const Tree& object, const Site& site, Deployment& depl
   for (const Tree& generator :
        doc::items_of(site.follows_pointers ? spec.find("generators") : nullptr)) {
     for (const Parameters& parameters : generated_parameters(generator, {}, site, deployment)) {
+      if (!site.budget.status()) return;
       Tree& one = deployment.generated.emplace_back(
-          filled(Tree::map(doc::entries_of(spec.find("template"))), parameters));
+          filled(Tree::map(doc::entries_of(spec.find("template"))), parameters, site.budget));
+      if (!one.is_map()) return;
       one.set("apiVersion", doc::value_at(object, {"apiVersion"}));
       one.set("kind", Tree::string("Application"));
       doc::map_at(one, "metadata").set("namespace", Tree::string(object_namespace(object)));

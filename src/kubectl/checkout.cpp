@@ -20,6 +20,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t kMostFileBytes = std::size_t{512} << 20U;
 constexpr auto kKustomizationNames =
     std::to_array<std::string_view>({"kustomization.yaml", "kustomization.yml", "Kustomization"});
+constexpr std::size_t kMostLinkedFiles = 100'000;
 constexpr std::string_view kLinkMode = "120000";
 constexpr std::string_view kSubmoduleMode = "160000";
 constexpr std::string_view kAbsentMode = "000000";
@@ -39,6 +40,18 @@ std::string git_line(const std::string& directory, const Words& arguments) {
   return std::string(trimmed(git(directory, arguments).value_or(""), "\n"));
 }
 
+Error too_many_links() {
+  return {fmt::format("the input has more than {} files behind links", kMostLinkedFiles), {}};
+}
+
+/// Git's own directory counts as outside, because it can hold the token of a CI job.
+bool leads_outside(const fs::path& location, const std::string& top) {
+  std::error_code ignored;
+  const std::string target = fs::weakly_canonical(location, ignored).string();
+  return !top.empty() && (!is_within(target, top) ||
+                          has_text(lower_case(target.substr(top.size())) + "/", "/.git/"));
+}
+
 /// One revision, with its symbolic links still unresolved.
 struct GitFiles {
   Files files;
@@ -50,14 +63,16 @@ struct GitFiles {
   }
 
   /// Makes the targets of the links appear at the paths of the links.
-  Files with_links() && {
+  Result<Files> with_links() && {
+    const std::size_t most = files.size() + kMostLinkedFiles;
     // The limit ends cycles, and keeps links between directories from multiplying the files.
     constexpr int kLongestChain = 4;
     for (int round = 0; round < kLongestChain && !links.empty(); ++round) {
       Files added;
       std::erase_if(links, [&](const auto& link) {
         const auto target = resolved(directory_of(link.first), link.second);
-        if (!target || is_within(link.first, *target)) return false;
+        if (!target || is_within(link.first, *target) || files.size() + added.size() > most)
+          return false;
         const std::size_t before = added.size();
         for (auto one = files.lower_bound(*target);
              one != files.end() && one->first.starts_with(*target); ++one) {
@@ -67,6 +82,7 @@ struct GitFiles {
         return added.size() > before;
       });
       files.merge(added);
+      if (files.size() > most) return fail(too_many_links());
     }
     for (const auto& [path, target] : links) files[path] = File::pointer(target);
     return std::move(files);
@@ -206,6 +222,24 @@ fs::path kustomization_file(const fs::path& directory) {
   return {};
 }
 
+std::string git_top(std::string path) {
+  std::error_code ignored;
+  while (!path.empty() && !fs::exists(path + "/.git", ignored)) path = directory_of(path);
+  return path;
+}
+
+Status check_links(const std::string& path) {
+  std::error_code ignored;
+  fs::path reached;
+  for (const fs::path& part : fs::absolute(path, ignored)) {
+    if (fs::is_symlink(reached / part, ignored) &&
+        leads_outside(reached / part, git_top(reached.string())))
+      return fail("a link leads out of the checkout", Place{path});
+    reached = fs::weakly_canonical(reached / part, ignored);
+  }
+  return {};
+}
+
 std::shared_ptr<File> File::pointer(std::string target) {
   auto file = std::make_shared<File>("");
   file->text_ = std::move(target);
@@ -249,9 +283,10 @@ const doc::Tree& File::tree() {
 
 Checkout::Checkout(const std::string& root) : Checkout(root, {}) { is_listed_ = false; }
 
-Checkout::Checkout(const std::string& root, Files files) : root_(root), files_(std::move(files)) {
+Checkout::Checkout(const std::string& root, Files files)
+    : root_(root), top_(git_top(root)), files_(std::move(files)) {
   std::error_code ignored;
-  shown_root_ = fs::proximate(root, ignored).string();
+  shown_root_ = fs::proximate(root.empty() ? "/" : root, ignored).string();
   if (shown_root_ == ".") shown_root_.clear();
 }
 
@@ -265,8 +300,7 @@ void Checkout::list(const std::string& path) {
   std::error_code error;
   // A directory that is no repository may be made of links, like a mounted ConfigMap.
   const auto leaves_checkout = [&](const fs::path& location) {
-    return !is_within(fs::weakly_canonical(location, error).string(), root_) &&
-           fs::exists(root_ + "/.git", error);
+    return leads_outside(location, top_);
   };
   const auto add = [&](const fs::directory_entry& entry) {
     const std::string location = entry.path().string();
@@ -285,14 +319,21 @@ void Checkout::list(const std::string& path) {
     if (!entry.is_symlink(error)) return true;
     const std::string target = fs::weakly_canonical(entry.path(), error).string();
     const fs::path parent = entry.path().parent_path();
-    return is_within(target, root_) && !is_within(parent.string(), target) &&
-           fs::weakly_canonical(parent, error) == parent;
+    return is_within(target, root_) && !leaves_checkout(target) &&
+           !is_within(parent.string(), target) && fs::weakly_canonical(parent, error) == parent;
   };
+  int link_depth = -1;  // The depth of the link through which the current entry was reached.
   for (fs::recursive_directory_iterator
            entry(start.path(), fs::directory_options::follow_directory_symlink, error),
        end;
        !error && entry != end; entry.increment(error)) {
     const bool is_git = entry->path().filename() == ".git";
+    if (entry.depth() <= link_depth) link_depth = -1;
+    if (link_depth >= 0 && ++linked_files_ > kMostLinkedFiles) {
+      error_ = too_many_links();
+      return;
+    }
+    if (link_depth < 0 && entry->is_symlink(error)) link_depth = entry.depth();
     if (!is_git && entry->is_directory(error) && is_entered(*entry)) continue;
     entry.disable_recursion_pending();
     if (!is_git) add(*entry);
@@ -364,6 +405,13 @@ std::string Checkout::shown(const std::string& path) const {
   return shown_root_.empty() && path.empty() ? "." : path_in(shown_root_, path);
 }
 
+std::optional<std::string> Checkout::path_of(const std::string& shown) const {
+  std::error_code ignored;
+  const std::string path = fs::absolute(shown, ignored).lexically_normal().string();
+  return is_within(path, root_) ? resolved("", trimmed(path.substr(root_.size()), "/"))
+                                : std::nullopt;
+}
+
 Status Checkout::status() const {
   if (error_) return fail(*error_);
   for (const auto& [path, file] : files_) {
@@ -409,8 +457,11 @@ Result<Checkouts> git_checkouts(const std::string& revision) {
   GitReader reader(root);
   if (const Status read = reader.read("", fork.empty() ? tip : fork); !read)
     return fail(read.error());
-  Checkouts both{{root, std::move(reader.base).with_links()},
-                 {root, std::move(reader.head).with_links()},
+  auto base = std::move(reader.base).with_links();
+  auto head = std::move(reader.head).with_links();
+  if (!base || !head) return fail(too_many_links());
+  Checkouts both{{root, std::move(*base)},
+                 {root, std::move(*head)},
                  root,
                  repository_name(git_line(root, {"config", "remote.origin.url"}))};
   // Whoever names a commit has chosen it, but a branch may have moved on.

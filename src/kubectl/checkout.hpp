@@ -78,6 +78,8 @@ class Checkout {
   [[nodiscard]] const Files& files() const { return files_; }
   /// The path from the working directory.
   [[nodiscard]] std::string shown(const std::string& path) const;
+  /// The inverse of shown(). None for a path outside the checkout.
+  [[nodiscard]] std::optional<std::string> path_of(const std::string& shown) const;
   /// Fails if a file or a directory was needed and could not be read.
   [[nodiscard]] Status status() const;
 
@@ -86,8 +88,10 @@ class Checkout {
 
   std::string root_;
   std::string shown_root_;
+  std::string top_;  ///< of the git checkout that has the root; empty if there is none
   Files files_;
   std::set<std::string> listed_;
+  std::size_t linked_files_ = 0;
   bool is_listed_ = true;
   std::optional<Error> error_;
 };
@@ -97,6 +101,11 @@ inline bool is_chart(std::string_view path) { return name_of(path) == "Chart.yam
 
 /// Empty if `directory` is not a kustomization.
 std::filesystem::path kustomization_file(const std::filesystem::path& directory);
+
+/// The top of the git checkout that has this absolute path. Empty if there is none.
+std::string git_top(std::string path);
+/// Fails if a link on the way to `path` lies in a git checkout and leads out of it.
+Status check_links(const std::string& path);
 
 struct Checkouts {
   Checkout base;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "kubectl/renderers.hpp"
+#include "kubectl/secrets.hpp"
 
 namespace ballast::kubectl::repo {
 
@@ -19,7 +20,8 @@ struct Variables {
 
   [[nodiscard]] bool empty() const { return is_complete && known.empty() && encrypted.empty(); }
   /// A variable whose value is not known stays in the text, and is noted in `origin`.
-  [[nodiscard]] std::string substituted(std::string_view text, Origin& origin) const;
+  [[nodiscard]] std::string substituted(std::string_view text, Origin& origin,
+                                        Budget& budget) const;
 };
 
 /// A directory of the checkout, and how it is rendered.
@@ -49,6 +51,8 @@ struct Site {
   Checkout& checkout;
   const Documents& documents;  ///< those of its root
   bool follows_pointers;
+  Budget& budget;
+  Secrets& secrets;
 
   /// The directory for a path of the repository at `address`. None if that is another repository.
   [[nodiscard]] std::optional<std::string> local_directory(const std::string& address,

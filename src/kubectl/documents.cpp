@@ -10,6 +10,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
 #include "ballast/kube/objects.hpp"
+#include "kubectl/secrets.hpp"
 #include "kubectl/signs.hpp"
 
 namespace ballast::kubectl::repo {
@@ -89,7 +90,7 @@ int closeness(const Origin& a, const Origin& b) {
 }
 
 std::vector<Chunk> chunks_of(const Chunk& whole) {
-  std::vector<Chunk> chunks{{"", whole.file, whole.source}};
+  std::vector<Chunk> chunks{{"", whole.file, whole.source, 0, whole.is_committed}};
   std::size_t line_number = 0;
   for (const std::string_view line : split(whole.text, '\n')) {
     ++line_number;
@@ -97,7 +98,7 @@ std::vector<Chunk> chunks_of(const Chunk& whole) {
     if (!line.starts_with("---") || (rest != std::string_view::npos && line[rest] != '#')) {
       chunks.back().text.append(line).push_back('\n');
     } else {
-      chunks.push_back({"", whole.file, whole.source, line_number});
+      chunks.push_back({"", whole.file, whole.source, line_number, whole.is_committed});
     }
   }
   // The last line has no line break of its own.
@@ -108,7 +109,7 @@ std::vector<Chunk> chunks_of(const Chunk& whole) {
 Documents parse_chunk(Chunk chunk) {
   // Helm names the template in the first line of each document.
   if (constexpr std::string_view kLead = "# Source: ";
-      chunk.text.starts_with(kLead) && chunk.source.empty()) {
+      chunk.text.starts_with(kLead) && chunk.source.empty() && !chunk.is_committed) {
     const std::string& text = chunk.text;
     const std::string source = text.substr(kLead.size(), text.find_first_of("\r\n") - kLead.size());
     chunk = {text.substr(std::min(text.find('\n'), text.size() - 1) + 1), "the output of " + source,
@@ -134,7 +135,7 @@ doc::Tree Remote::to_object() const {
   return Tree::map({{"kind", Tree::string(kRemoteKind)},
                     {"metadata", Tree::map({{"name", Tree::string(name)},
                                             {"namespace", Tree::string(name_space)}})},
-                    {"address", Tree::string(address)},
+                    {"address", Tree::string(without_passwords(address))},
                     {"version", Tree::string(version)},
                     {"values", values},
                     {"settings", settings},

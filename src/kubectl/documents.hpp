@@ -13,6 +13,8 @@
 
 namespace ballast::kubectl::repo {
 
+class Checkout;
+
 /// How an object gets from the repository to a Kubernetes cluster.
 struct Origin {
   std::string root{};         ///< the directory at which its deployment starts
@@ -39,7 +41,8 @@ struct Document {
   /// else.
   std::string text{};
   std::vector<Remark> assumptions{};
-  std::string source{};  ///< the kustomization or the template that rendered it
+  std::string source{};          ///< the kustomization or the template that rendered it
+  Checkout* checkout = nullptr;  ///< the only place in which `source` may be looked up
   Origin origin{};
   std::optional<Error> error{};  ///< why the text has no object
   bool is_followed = false;      ///< it is a deployer whose source is in the checkout
@@ -57,6 +60,7 @@ struct Chunk {
   std::string file;
   std::string source{};
   std::size_t lines_before = 0;
+  bool is_committed = false;  ///< it is a file of a checkout, even if it looks like Helm's output
   friend auto operator<=>(const Chunk&, const Chunk&) = default;
 };
 

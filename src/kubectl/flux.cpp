@@ -32,6 +32,8 @@ const Tree& referenced(const Tree& deployer, const Tree& reference, const Site& 
 
 bool is_encrypted(const std::string& value) { return has_text(value, "ENC["); }
 
+bool is_secret(const Tree& reference) { return text_at(reference, {"kind"}) == "Secret"; }
+
 /// The entries of a ConfigMap or a Secret. None if the repository lacks it.
 std::optional<std::map<std::string, std::string>> data_of(const Tree& deployer,
                                                           const Tree& reference, const Site& site,
@@ -65,7 +67,10 @@ Variables variables_of(const Tree& object, const Site& site, Deployment& deploym
     const auto data = data_of(object, reference, site, deployment);
     variables.is_complete = variables.is_complete && data;
     if (!data) continue;
-    for (const auto& [name, value] : *data) set(name, value);
+    for (auto [name, value] : *data) {
+      std::erase(value, '\n');
+      set(name, is_secret(reference) && !is_encrypted(value) ? site.secrets.hidden(value) : value);
+    }
   }
   for (const auto& [name, value] : doc::entries_of(object.at({"spec", "postBuild", "substitute"})))
     set(name, value.text());
@@ -174,10 +179,17 @@ void add_values_from(const Tree& object, const Site& site, Deployment& deploymen
                                            text_at(reference, {"name"}));
       deployment.origin.unfollowed.push_back(what);
       if (data) deployment.origin.opaque[what] += text;
-    } else if (path.empty()) {
-      release.values.push_back(text);
+    } else if (!path.empty()) {
+      release.flags.push_back(fmt::format("--set={}={}", path,
+                                          is_secret(reference) ? site.secrets.hidden(text) : text));
+    } else if (is_secret(reference)) {
+      for (const Document& one : parse_chunk({text, ""})) {
+        // Helm rejects a text that is not a mapping, and the parser's message could quote it.
+        release.values.push_back(one.error ? "invalid"
+                                           : doc::emit_yaml(site.secrets.hidden(one.object)));
+      }
     } else {
-      release.flags.push_back(fmt::format("--set={}={}", path, text));
+      release.values.push_back(text);
     }
   }
 }
@@ -194,7 +206,8 @@ std::size_t closing_brace(std::string_view text, std::size_t open) {
 }
 
 /// `expression` is the text between ${ and }.
-std::string expanded(const Variables& variables, std::string_view expression, Origin& origin) {
+std::string expanded(const Variables& variables, std::string_view expression, Origin& origin,
+                     Budget& budget) {
   const auto is_in_name = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
   };
@@ -216,13 +229,13 @@ std::string expanded(const Variables& variables, std::string_view expression, Or
     if (!has_default) return written;
   }
   return value.empty() && has_default
-             ? variables.substituted(rest.substr(rest.starts_with(':') ? 2 : 1), origin)
+             ? variables.substituted(rest.substr(rest.starts_with(':') ? 2 : 1), origin, budget)
              : value;
 }
 
 }  // namespace
 
-std::string Variables::substituted(std::string_view text, Origin& origin) const {
+std::string Variables::substituted(std::string_view text, Origin& origin, Budget& budget) const {
   if (empty() || contains(values_of(text, "kustomize.toolkit.fluxcd.io/substitute"), "disabled"))
     return std::string(text);
   std::string result;
@@ -235,7 +248,9 @@ std::string Variables::substituted(std::string_view text, Origin& origin) const 
       result += '$';
       text.remove_prefix(text.starts_with("$$") ? 2 : 1);
     } else {
-      result += expanded(*this, text.substr(2, close - 2), origin);
+      const std::string value = expanded(*this, text.substr(2, close - 2), origin, budget);
+      if (!budget.spend(Budget::Bytes, value.size())) return "";
+      result += value;
       text.remove_prefix(close + 1);
     }
   }

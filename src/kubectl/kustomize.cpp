@@ -8,6 +8,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/doc/access.hpp"
 #include "kubectl/renderers.hpp"
+#include "kubectl/secrets.hpp"
 
 namespace ballast::kubectl::repo {
 namespace {
@@ -156,7 +157,7 @@ class KustomizationStager {
 
  private:
   void reject(std::string message, const std::string& path) {
-    if (!error_) error_ = Error{std::move(message), {checkout_.shown(path)}};
+    if (!error_) error_ = Error{without_passwords(std::move(message)), {checkout_.shown(path)}};
   }
 
   Tree read(const std::string& file) {
@@ -219,6 +220,8 @@ class KustomizationStager {
       File* file = path ? checkout_.find(*path) : nullptr;
       if (file != nullptr && !file->is_pointer()) {
         value = Tree::string(key + copy(directory, *path));
+      } else if (job_.may_download && is_download(name)) {
+        return;
       } else if (file != nullptr || has_text(name, "://") || (!path && !name.starts_with('/'))) {
         result_.remotes.push_back(remote_base(name));
         reject(name + " is outside the checkout", directory);
@@ -231,9 +234,11 @@ class KustomizationStager {
     const std::string name = entry.text();
     const std::string path = local_entry(checkout_, directory, name);
     if (path.empty() || checkout_.find(path)->is_pointer()) {
+      if (job_.may_download && is_download(name)) return true;
       if (is_remote_entry(checkout_, directory, name)) {
         result_.remotes.push_back(remote_base(name));
-        if (key == "components") result_.unfollowed.push_back("the remote component " + name);
+        if (key == "components")
+          result_.unfollowed.push_back("the remote component " + without_passwords(name));
       } else if (!job_.skips_missing || job_.includes(resolved(directory, name).value_or(""))) {
         reject(fmt::format("{} is neither a file nor a kustomization", name),
                checkout_.build_file(directory));

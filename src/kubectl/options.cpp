@@ -217,6 +217,17 @@ void add_plan_options(CLI::App& app, Options& options) {
       ->type_name("REVISION")
       ->group(kCommonGroup)
       ->excludes("--previous");
+  auto* release =
+      app.add_option(
+             "--release", options.release,
+             "Render the chart of -f and --previous as this Helm release, with its dependencies")
+          ->type_name("NAME")
+          ->excludes("--base");
+  app.add_option("--values", options.values,
+                 "A values file of --release, from the top of each revision's checkout; repeatable")
+      ->type_name("FILE")
+      ->needs(release)
+      ->allow_extra_args(false);
   app.add_flag("--offline", options.is_offline,
                "Compare with the base revision alone, without a cluster")
       ->group(kCommonGroup);

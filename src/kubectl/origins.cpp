@@ -15,12 +15,12 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
 #include "ballast/kube/objects.hpp"
-#include "kubectl/checkout.hpp"
+#include "kubectl/renderers.hpp"
 
 namespace ballast::kubectl {
 namespace {
 
-using Paths = std::set<std::filesystem::path>;
+using Paths = std::set<std::string>;
 
 constexpr auto kFileContents = std::to_array<std::pair<std::string_view, std::string_view>>({
     {"current.json", "the live object"},
@@ -54,38 +54,23 @@ std::optional<FoundField> field_at(const doc::Tree& node, const doc::Tree* twin,
   return FoundField{key, &node, twin, node.place() != place};
 }
 
-bool is_plain_file(const std::filesystem::path& path) {
-  std::error_code ignored;
-  return std::filesystem::is_regular_file(path, ignored);
+void add_kustomization_files(repo::Checkout& checkout, const std::string& file, Paths& files) {
+  if (!files.insert(file).second || !repo::is_kustomization(file)) return;
+  const repo::BuildInputs inputs = repo::kustomization_inputs(checkout, file);
+  for (const Words& paths : {inputs.resources, inputs.settings}) {
+    for (const std::string& path : paths) add_kustomization_files(checkout, path, files);
+  }
 }
 
-void add_kustomization_files(const std::filesystem::path& directory, Paths& files);
-
-/// Any string of a kustomization may name a file or another kustomization.
-void add_named_files(const doc::Tree& node, const std::filesystem::path& directory, Paths& files) {
-  for (const auto& entry : node.entries()) add_named_files(entry.second, directory, files);
-  for (const doc::Tree& item : node.items()) add_named_files(item, directory, files);
-  if (node.text().empty()) return;
-  const std::filesystem::path path = (directory / node.text()).lexically_normal();
-  if (is_plain_file(path)) files.insert(path);
-  add_kustomization_files(path, files);
-}
-
-void add_kustomization_files(const std::filesystem::path& directory, Paths& files) {
-  const std::filesystem::path file = repo::kustomization_file(directory).lexically_normal();
-  if (file.empty() || !files.insert(file).second) return;
-  const std::string text = read_file(file.string()).value_or("");
-  for (const doc::Tree& one : doc::parse_manifests(text, "").value_or(Objects()))
-    add_named_files(one, directory, files);
-}
-
-Paths source_files(const std::string& source) {
+/// A manifest can name any `source` in a comment, so it is looked up only in the checkout.
+Paths source_files(repo::Checkout& checkout, const std::string& source) {
   Paths files;
-  add_kustomization_files(source, files);
-  if (!files.empty() || !is_plain_file(source)) return files;
-  files.insert(source);
-  const std::string values = source.substr(0, source.rfind("templates/")) + "values.yaml";
-  if (is_plain_file(values)) files.insert(values);
+  const auto path = checkout.path_of(source);
+  if (!path) return files;
+  if (checkout.find(*path) != nullptr)
+    return {*path, path->substr(0, path->rfind("templates/")) + "values.yaml"};
+  if (const std::string file = checkout.build_file(*path); repo::is_kustomization(file))
+    add_kustomization_files(checkout, file, files);
   return files;
 }
 
@@ -102,12 +87,12 @@ bool has_word(std::string_view line, std::string_view word) {
 }
 
 /// The only line that has all the words. Among several, only those of files with `name` count.
-std::optional<Place> only_line_with(const Paths& files, const Words& words,
-                                    const std::string& name) {
+std::optional<Place> only_line_with(repo::Checkout& checkout, const Paths& files,
+                                    const Words& words, const std::string& name) {
   std::vector<Place> all;
   std::vector<Place> named;
   for (const auto& file : files) {
-    const std::string text = read_file(file.string()).value_or("");
+    const std::string& text = checkout.text(file);
     std::size_t number = 0;
     for (std::string_view line : split(text, '\n')) {
       ++number;
@@ -115,7 +100,7 @@ std::optional<Place> only_line_with(const Paths& files, const Words& words,
       if (!std::ranges::all_of(words,
                                [&](const std::string& word) { return has_word(line, word); }))
         continue;
-      all.push_back({file.string(), number});
+      all.push_back({checkout.shown(file), number});
       if (has_word(text, name)) named.push_back(all.back());
     }
   }
@@ -133,7 +118,7 @@ std::optional<Place> manifest_place(const std::vector<Manifest>& manifests, cons
     const auto field = field_at(object, &manifest->object, "", place);
     // Another value than the manifest's comes from the live object or from --set.
     if (!field || field->twin == nullptr || field->twin->text() != field->value->text()) continue;
-    return source_place(manifest->object, manifest->source,
+    return source_place(*manifest,
                         field->is_at_key ? field->twin->key_place() : field->twin->place());
   }
   return std::nullopt;
@@ -141,15 +126,17 @@ std::optional<Place> manifest_place(const std::vector<Manifest>& manifests, cons
 
 }  // namespace
 
-Place source_place(const doc::Tree& object, const std::string& source, const Place& place) {
-  const auto field = source.empty() ? std::nullopt : field_at(object, nullptr, "", place);
+Place source_place(const repo::Document& document, const Place& place) {
+  if (document.source.empty() || document.checkout == nullptr) return place;
+  const auto field = field_at(document.object, nullptr, "", place);
   if (!field) return place;
   // Templates and patches are not manifests, so their text is searched.
-  const Paths files = source_files(source);
+  const Paths files = source_files(*document.checkout, document.source);
   const std::string& value = field->value->text();
   for (const Words& words :
        {Words{field->key, value}, Words{field->is_at_key || value.empty() ? field->key : value}}) {
-    if (auto found = only_line_with(files, words, object_name(object))) return *found;
+    if (auto found = only_line_with(*document.checkout, files, words, object_name(document.object)))
+      return *found;
   }
   return place;
 }

@@ -9,9 +9,9 @@
 
 namespace ballast::kubectl {
 
-/// The line of a kustomization's or a chart's files that has the field at `place` of `object`.
-/// `source` is that of Manifest. Returns `place` if no single line does.
-Place source_place(const doc::Tree& object, const std::string& source, const Place& place);
+/// The line of a kustomization's or a chart's files that has the field at `place`.
+/// Returns `place` if no single line does. It reads only files of the document's checkout.
+Place source_place(const repo::Document& document, const Place& place);
 
 /// For a position in a file of the capture in `directory`: the same field in the manifests, or else
 /// what the file holds, because the user has never seen it. None for other files.

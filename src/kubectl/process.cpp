@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <spawn.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -68,14 +69,16 @@ Result<pid_t> spawn(std::vector<std::string> arguments, const Pipe& output, cons
   return child;
 }
 
-/// Reads both pipes to their ends. False if the time limit passes first.
+/// Reads both pipes to their ends. False if the process must be ended first.
 bool read_pipes(const Process& process, std::array<pollfd, 2> pipes, std::string& errors) {
   constexpr int kPauseMilliseconds = 500;
+  constexpr std::size_t kMostErrorBytes = std::size_t{16} << 20U;
   const auto start = std::chrono::steady_clock::now();
   std::vector<char> buffer(std::size_t{1} << 16U);
   while (pipes[0].fd >= 0 || pipes[1].fd >= 0) {
     if (process.time_limit && std::chrono::steady_clock::now() - start > *process.time_limit)
       return false;
+    if (process.must_stop && process.must_stop()) return false;
     const int ready = ::poll(pipes.data(), pipes.size(), kPauseMilliseconds);
     if (ready == 0 && process.on_pause) process.on_pause(errors);
     for (std::size_t i = 0; ready > 0 && i < pipes.size(); ++i) {
@@ -86,7 +89,7 @@ bool read_pipes(const Process& process, std::array<pollfd, 2> pipes, std::string
       const std::string_view bytes(buffer.data(), static_cast<std::size_t>(count));
       if (i == 0) {
         process.on_output(bytes);
-      } else {
+      } else if (errors.size() < kMostErrorBytes) {
         errors += bytes;
       }
     }
@@ -101,6 +104,10 @@ Result<ProcessEnd> run_process(const Process& process) {
   Pipe errors;
   const auto child = spawn(process.arguments, output, errors);
   if (!child) return fail(child.error());
+#ifdef __linux__
+  const rlimit memory{process.most_memory_bytes, process.most_memory_bytes};
+  if (process.most_memory_bytes > 0) ::prlimit(*child, RLIMIT_DATA, &memory, nullptr);
+#endif
   output.close_writer();
   errors.close_writer();
   ProcessEnd end;
@@ -108,7 +115,8 @@ Result<ProcessEnd> run_process(const Process& process) {
                   end.errors)) {
     ::kill(*child, SIGKILL);
     end.has_timed_out = true;
-    end.errors = fmt::format("no response within {} s", process.time_limit->count());
+    if (process.time_limit)
+      end.errors = fmt::format("no response within {} s", process.time_limit->count());
   }
   int status = 0;
   while (::waitpid(*child, &status, 0) < 0 && errno == EINTR) continue;

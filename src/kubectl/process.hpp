@@ -19,6 +19,9 @@ struct Process {
   /// Called with the standard error so far whenever the process has been silent for a moment.
   std::function<void(std::string_view)> on_pause{};
   std::optional<std::chrono::seconds> time_limit{};
+  /// Asked at least twice a second. The process is killed as soon as it returns true.
+  std::function<bool()> must_stop{};
+  std::size_t most_memory_bytes = 0;  ///< enforced only on Linux; 0 means no limit
 };
 
 struct ProcessEnd {

@@ -20,6 +20,8 @@
 #include "kubectl/manifests.hpp"
 #include "kubectl/origins.hpp"
 #include "kubectl/readers.hpp"
+#include "kubectl/secrets.hpp"
+#include "kubectl/signs.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -210,8 +212,7 @@ class DesiredReader {
       const Manifest& manifest = *edit.written;
       for (const operators::Violation& one :
            new_violations(capture_.crds->schemas.of(manifest.object), {}, manifest.object)) {
-        if (message.find(one.path) != std::string::npos)
-          return source_place(manifest.object, manifest.source, one.place);
+        if (message.find(one.path) != std::string::npos) return source_place(manifest, one.place);
       }
     }
     return std::nullopt;
@@ -247,7 +248,7 @@ class DesiredReader {
     return fail(visible(fmt::format(
                     "{}: {} ({}if your CRD is newer, accept {})", first.path, first.message,
                     found.size() > 1 ? fmt::format("1 of {} errors; ", found.size()) : "", waiver)),
-                source_place(manifest.object, manifest.source, first.place));
+                source_place(manifest, first.place));
   }
 
   /// Adds what the tool does beyond the dry run. `stored` is null if there was none.
@@ -394,6 +395,18 @@ void follow_pause(const Options& options, Capture& capture) {
   }
 }
 
+/// The live object has the real value of each secret that has a stand-in in its manifest. Without
+/// this, the plan would print it as a change.
+void hide_live_secrets(const doc::Tree& written, doc::Tree& live) {
+  if (repo::has_text(written.text(), repo::kStandIn)) live = written;
+  for (const auto& [key, value] : written.entries()) {
+    if (doc::Tree* own = live.find(key)) hide_live_secrets(value, *own);
+  }
+  for (std::size_t i = 0;
+       live.is_list() && i < std::min(written.items().size(), live.items().size()); ++i)
+    hide_live_secrets(written.items()[i], live.items()[i]);
+}
+
 /// CRDs are large, so the planner gets them only if it may meet a field that it does not know.
 Status add_crd_file(const Options& options, Client& client, Capture& capture) {
   Objects objects = capture.current;
@@ -423,6 +436,10 @@ Status read_desired(const Options& options, const std::string& scratch_file, Cli
   client.set_namespace(capture.index.name_space);
   if (Status added = add_crd_file(options, client, capture); !added) return added;
   if (manifests.empty() && options.sets.empty()) return {};
+  for (const Manifest& one : manifests) {
+    if (doc::Tree* live = find_by(capture.current, qualified_name(one.object), qualified_name))
+      hide_live_secrets(one.previous.value_or(one.object), *live);
+  }
   capture.desired = capture.current;
   DesiredReader reader(options, scratch_file, client, capture);
   if (Status applied = reader.apply_manifests(manifests); !applied) return applied;

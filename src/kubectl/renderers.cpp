@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdlib>
 #include <filesystem>
 
@@ -16,6 +17,7 @@
 #include "ballast/doc/manifest.hpp"
 #include "core/portable.hpp"
 #include "core/strings.hpp"
+#include "kubectl/secrets.hpp"
 
 namespace ballast::kubectl::repo {
 namespace {
@@ -36,25 +38,48 @@ std::string renderer_error(std::string_view errors) {
   const auto is_cause = [](std::string_view line) {
     return !line.empty() && !line.starts_with("# Warning") && !line.starts_with("Use --debug");
   };
-  const std::string text = joined(filtered(split(errors, '\n'), is_cause), " ");
+  const std::string text = without_passwords(joined(filtered(split(errors, '\n'), is_cause), " "));
   // Both programs put the cause last.
   return text.size() <= kLongest
              ? text
              : "..." + text.substr(std::min(text.find(' ', text.size() - kLongest), text.size()));
 }
 
+/// Whether a signal that ends the program waits for the copy to be removed.
+bool is_interrupted() {
+  sigset_t pending;
+  ::sigpending(&pending);
+  return std::ranges::any_of(std::array{SIGINT, SIGTERM, SIGHUP}, [&](int number) {
+    struct sigaction action {};
+    ::sigaction(number, nullptr, &action);
+    return sigismember(&pending, number) == 1 && action.sa_handler != SIG_IGN;
+  });
+}
+
 /// The output, and whether none of the programs is installed.
 std::pair<Result<std::string>, bool> run_in(const std::string& root,
-                                            const std::vector<Words>& commands) {
+                                            const std::vector<Words>& commands, Budget& budget) {
   constexpr std::chrono::seconds kTimeLimit{120};
+  constexpr std::size_t kMostMemoryBytes = std::size_t{2} << 30U;
   for (Words words : commands) {
     for (std::string& word : words) {
       if (word.starts_with(Sandbox::kRoot)) word.replace(0, 1, root);
     }
     std::string output;
-    const auto end =
-        run_process({words, [&](std::string_view bytes) { output += bytes; }, {}, kTimeLimit});
+    const auto end = run_process(
+        {.arguments = words,
+         .on_output =
+             [&](std::string_view bytes) {
+               if (budget.spend(Budget::Bytes, bytes.size())) output += bytes;
+             },
+         .time_limit = kTimeLimit,
+         .must_stop = [&] { return is_interrupted() || !budget.spend(Budget::Bytes, 0); },
+         .most_memory_bytes = kMostMemoryBytes});
     if (!end) continue;
+    if (end->has_timed_out || has_any(end->errors, "runtime.throw runtime.sysMap"))
+      budget.refuse(
+          fmt::format("a chart or a kustomization for which {} needs more than {} s or {} GiB",
+                      words.front(), kTimeLimit.count(), kMostMemoryBytes >> 30U));
     if (end->succeeded) return {std::move(output), false};
     return {fail(renderer_error(replaced_all(end->errors, root + "/", ""))), false};
   }
@@ -127,10 +152,11 @@ class ChartStager {
   }
 
   Stage files;
+  bool needs_download = false;
 
  private:
-  /// Returns false if it would have to be downloaded.
-  bool add_dependency(const std::string& chart, const std::string& to, const doc::Tree& dependency,
+  /// Returns false if it is left out.
+  bool add_dependency(const std::string& chart, const std::string& to, doc::Tree& dependency,
                       const doc::Tree& values) {
     const std::string name = text_at(dependency, {"name"});
     const std::string alias =
@@ -144,13 +170,20 @@ class ChartStager {
           fmt::format("{}/charts/{}-*{}.tgz", to, name, is_range ? "" : trimmed(version, "v")),
           one.first);
     };
-    if (const auto local = local_dependency(checkout_, chart, dependency);
-        local || checkout_.is_directory(vendored)) {
+    const auto local = local_dependency(checkout_, chart, dependency);
+    const std::string address = text_at(dependency, {"repository"});
+    const bool may_download = release_.may_download && parents_.size() == 1 && is_download(address);
+    // Helm would follow a file:// address out of the copy.
+    if (!may_download && dependency.is_map()) dependency.erase("repository");
+    if (local || checkout_.is_directory(vendored)) {
+      if (dependency.is_map()) dependency.erase("repository");
       std::erase_if(files, is_archive);
       add(local.value_or(vendored), to + "/charts/" + name, own);
       return true;
     }
     if (std::ranges::any_of(files, is_archive)) return true;
+    needs_download = needs_download || may_download;
+    if (may_download) return true;
     if (!is_disabled(dependency, values))
       result_.remotes.push_back(
           {"chart/" + alias, release_.name_space, name, version, own, {}, true});
@@ -174,10 +207,23 @@ std::string with_template_paths(const std::string& output, const std::string& di
 
 }  // namespace
 
+bool is_download(std::string_view address) {
+  const auto is_its_start = [&](std::string_view start) { return address.starts_with(start); };
+  return !has_text(address, "/..") &&
+         std::ranges::any_of(split("http:// https:// oci:// ssh:// git@ git::http git::ssh "
+                                   "github.com/ github.com: @ alias:",
+                                   ' '),
+                             is_its_start);
+}
+
 void Sandbox::run(const Stage& files, const std::vector<Words>& commands, Rendered& result) {
   std::string all = shown_list(commands.front());
   for (const auto& [path, text] : files) all += fmt::format("{}\n{}\n{}", path, text.size(), text);
   result.fingerprint = sha256_hex(all);
+  if (!budget_.spend(Budget::Bytes, 0)) {
+    result.text = fail(budget_.status().error());
+    return;
+  }
   const auto [entry, is_new] = results_.try_emplace(result.fingerprint);
   if (is_new) {
     // The copy can hold Secrets, so a signal waits until it is removed.
@@ -189,7 +235,7 @@ void Sandbox::run(const Stage& files, const std::vector<Words>& commands, Render
       entry->second = {fail("cannot create a temporary directory; check TMPDIR"), true};
     } else {
       const Status written = write_stage(files, root);
-      entry->second = written ? run_in(root, commands)
+      entry->second = written ? run_in(root, commands, budget_)
                               : std::pair(Result<std::string>(fail(written.error())), true);
       std::filesystem::remove_all(root, error);
     }
@@ -247,8 +293,10 @@ Rendered run_helm(const std::string& directory, const HelmRelease& release, Chec
   // that is inside an archive.
   std::erase_if(stager.files,
                 [](const auto& one) { return name_of(one.first) == "values.schema.json"; });
-  if (std::ranges::any_of(stager.files,
-                          [](const auto& one) { return one.first.ends_with(".tgz"); }))
+  if (stager.needs_download) command.emplace_back("--dependency-update");
+  if (stager.needs_download || std::ranges::any_of(stager.files, [](const auto& one) {
+        return one.first.ends_with(".tgz");
+      }))
     command.emplace_back("--skip-schema-validation");
   // A chart may render a cluster only if its CRD is installed.
   for (const ClusterKind& kind : kClusterKinds) {
@@ -276,6 +324,8 @@ Rendered run_helm(const std::string& directory, const HelmRelease& release, Chec
     if (File* file = checkout.find(path); file == nullptr || file->is_pointer())
       result.text = fail("the checkout has no values file " + path);
   }
+  // Helm prints the progress of a download before the first document.
+  if (result.text && stager.needs_download) result.text->erase(0, result.text->find("---\n"));
   if (result.text) result.text = with_template_paths(*result.text, checkout.shown(directory));
   for (const doc::Tree& edits : release.post_renderers) post_render(edits, sandbox, result);
   return result;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // kustomize and Helm. They run on a copy that holds only files of the checkout and refers to
-// nothing else, so a pull request can make them neither fetch anything nor run a plugin.
+// nothing else, so a pull request can make them neither read another file nor run a plugin. They
+// download only for a chart or a kustomization that the user has named.
 #pragma once
 
 #include <functional>
@@ -9,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "kubectl/budget.hpp"
 #include "kubectl/checkout.hpp"
 #include "kubectl/documents.hpp"
 
@@ -32,12 +34,18 @@ class Sandbox {
   /// In an argument, this stands for the directory of the files.
   static constexpr std::string_view kRoot = "@/";
 
+  explicit Sandbox(Budget& budget) : budget_(budget) {}
+
   /// Runs the first of the commands whose program is installed, and stores its result.
   void run(const Stage& files, const std::vector<Words>& commands, Rendered& result);
 
  private:
+  Budget& budget_;
   std::map<std::string, std::pair<Result<std::string>, bool>> results_;
 };
+
+/// Whether a renderer would fetch this from the network, as opposed to reading it from the disk.
+bool is_download(std::string_view address);
 
 /// The files that a kustomization or a chart uses directly. A directory appears as its build file.
 struct BuildInputs {
@@ -57,6 +65,7 @@ struct KustomizeJob {
   doc::Tree edits{};  ///< the fields that a deployer adds to the kustomization
   std::function<bool(const std::string& file)> includes{};  ///< selects the resources
   bool skips_missing = false;
+  bool may_download = false;
 };
 
 Rendered run_kustomize(const KustomizeJob& job, Checkout& checkout, Sandbox& sandbox);
@@ -71,6 +80,7 @@ struct HelmRelease {
   Words flags{};                ///< such as --set=a=1
   bool skips_defaults = false;  ///< the files replace the chart's values.yaml
   Objects post_renderers{};
+  bool may_download = false;
 
   /// The files and texts as one mapping.
   [[nodiscard]] doc::Tree merged_values(Checkout& checkout) const;

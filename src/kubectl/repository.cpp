@@ -40,33 +40,82 @@ bool has_manifest_files(const fs::path& directory) {
 
 /// What the options name for one revision.
 struct Named {
-  Scope scope;      ///< with absolute paths, until the root is known
-  Words locations;  ///< the absolute directories of all inputs
-  Words skipped;    ///< the subdirectories with manifests that are not read without -R
+  const Request& options;
+  const Kustomizer& kustomize;
+  Sandbox& sandbox;
+  std::deque<Checkout>& checkouts;  ///< the first is around the working directory
+  Scope scope{};                    ///< with absolute paths, until the root is known
+  Words locations{};                ///< the absolute directories of all inputs
+  Words skipped{};  ///< the subdirectories with manifests that are not read without -R
+  Words values{};   ///< the files of --values that this revision has
   bool has_stream = false;
 
-  void add_text(const Chunk& whole) {
+  void add_text(const Chunk& whole, Checkout& checkout) {
     for (const Chunk& chunk : chunks_of(whole)) {
       for (Document& one : parse_chunk(chunk)) {
         one.origin.is_given = true;
+        one.checkout = &checkout;
         scope.given.push_back(std::move(one));
       }
     }
   }
 
-  Status add_kustomization(const std::string& directory, const Kustomizer& kustomize) {
-    const auto text = kustomize(directory);
-    if (!text) return fail(text.error().message, Place{directory});
-    add_text({*text, "the output of kustomize", directory});
-    has_stream = has_stream || !is_directory(directory);
+  /// Without git, there is no checkout that a kustomization or a chart could leave.
+  Checkout& checkout_around(const std::string& directory) {
     locations.push_back(real_path(directory));
+    return checkouts.emplace_back(git_top(locations.back()));
+  }
+
+  Status add_kustomization(const std::string& directory) {
+    Checkout& checkout = checkout_around(directory);
+    has_stream = has_stream || !is_directory(directory);
+    Rendered output;
+    if (options.compares() && !kustomization_file(directory).empty()) {
+      output = run_kustomize({.directory = checkout.path_of(locations.back()).value_or(""),
+                              .includes = [](const std::string&) { return true; },
+                              .may_download = true},
+                             checkout, sandbox);
+    } else {
+      output.text = kustomize(directory);
+    }
+    if (!output.text)
+      return fail(
+          without_passwords(output.text.error().message),
+          output.text.error().place.file.empty() ? Place{directory} : output.text.error().place);
+    if (!output.remotes.empty())
+      return fail(output.remotes.front().name + " is outside the checkout", Place{directory});
+    add_text({*output.text, "the output of kustomize", directory}, checkout);
     return {};
   }
 
+  Status add_chart(const std::string& directory) {
+    Checkout& checkout = checkout_around(directory);
+    if (!options.values.empty() && git_top(locations.back()).empty())
+      return fail("--values needs a chart in a git checkout", Place{directory});
+    has_stream = true;
+    HelmRelease release{
+        .name = options.release, .name_space = options.name_space, .may_download = true};
+    for (const std::string& file : options.values) {
+      const auto path = resolved("", file);
+      if (!path) return fail("--values needs a path from the top of the checkout", Place{file});
+      if (Status inside = check_links(checkout.shown(*path)); !inside) return inside;
+      if (checkout.find(*path) != nullptr) release.value_files.push_back(*path);
+    }
+    append_all(values, release.value_files);
+    const Rendered output =
+        run_helm(checkout.path_of(locations.back()).value_or(""), release, checkout, sandbox);
+    if (!output.text) return fail(output.text.error().message, Place{directory});
+    add_text({*output.text, "the output of Helm"}, checkout);
+    for (const Remote& one : output.remotes)
+      scope.given.push_back({.object = one.to_object(), .origin = {.is_given = true}});
+    return checkout.status();
+  }
+
   Status add_file(const std::string& path) {
+    if (Status inside = options.compares() ? check_links(path) : Status(); !inside) return inside;
     const auto text = read_input(path);
     if (!text) return fail(text.error());
-    add_text({*text, path == "-" ? "standard input" : path});
+    add_text({*text, path == "-" ? "standard input" : path}, checkouts.front());
     if (std::error_code ignored; path != "-" && fs::is_regular_file(path, ignored)) {
       locations.push_back(directory_of(real_path(path)));
     } else if (!text->empty()) {
@@ -77,6 +126,9 @@ struct Named {
 
   Status add(const std::string& path, bool is_recursive) {
     if (!is_directory(path)) return add_file(path);
+    if (std::error_code ignored;
+        !options.release.empty() && fs::exists(path + "/Chart.yaml", ignored))
+      return add_chart(path);
     locations.push_back(real_path(path));
     if (is_recursive) {
       scope.paths.push_back(locations.back());
@@ -107,13 +159,17 @@ struct Named {
   }
 };
 
-Status read_named(const Request& options, const Kustomizer& kustomize, Named& base, Named& head) {
+Status read_named(const Request& options, Named& base, Named& head) {
+  for (const Words& paths : {options.files, options.previous, Words{options.kustomization}}) {
+    for (const std::string& path : options.compares() ? paths : Words()) {
+      if (Status inside = check_links(path); !inside) return inside;
+    }
+  }
   for (const std::string& path : options.files) {
     if (Status added = head.add(path, options.is_recursive); !added) return added;
   }
   if (!options.kustomization.empty()) {
-    if (Status added = head.add_kustomization(options.kustomization, kustomize); !added)
-      return added;
+    if (Status added = head.add_kustomization(options.kustomization); !added) return added;
   }
   // Both revisions of a directory must be read to the same depth, and in the same way.
   const bool is_recursive =
@@ -124,9 +180,13 @@ Status read_named(const Request& options, const Kustomizer& kustomize, Named& ba
         !options.kustomization.empty() && has_text(path, "://") && !is_directory(path);
     const Status added =
         is_remote || (head.scope.paths.empty() && !kustomization_file(path).empty())
-            ? base.add_kustomization(path, kustomize)
+            ? base.add_kustomization(path)
             : base.add(path, is_recursive);
     if (!added) return fail("in the base revision: " + added.error().message, added.error().place);
+  }
+  for (const std::string& file : options.values) {
+    if (!contains(head.values, resolved("", file)) && !contains(base.values, resolved("", file)))
+      return fail("neither revision has a chart and this values file", Place{file});
   }
   return {};
 }
@@ -141,17 +201,13 @@ std::string checkout_root(const Named& own, const Named& other) {
     std::error_code ignored;
     return fs::exists(path + "/.git", ignored);
   };
-  const auto top_of = [&](std::string path) {
-    while (!path.empty() && !has_git(path)) path = directory_of(path);
-    return path;
-  };
-  if (std::string top = top_of(root);
-      !top.empty() && (other.locations.empty() || top != top_of(other.locations.front()))) {
+  if (std::string top = git_top(root);
+      !top.empty() && (other.locations.empty() || top != git_top(other.locations.front()))) {
     // The other revision may be a plain copy of only this directory.
     const auto ends_alike = [&](const std::string& one) {
       return has_text(one, root.substr(top.size()));
     };
-    if (other.locations.empty() || !top_of(other.locations.front()).empty() ||
+    if (other.locations.empty() || !git_top(other.locations.front()).empty() ||
         std::ranges::any_of(other.locations, ends_alike))
       return top;
   }
@@ -203,7 +259,8 @@ class Selector {
     for (std::size_t rendered = std::string::npos;;) {
       add_listed_files();
       add_companions();
-      if (std::exchange(rendered, reach_.selected().size()) == reach_.selected().size())
+      if (std::exchange(rendered, reach_.selected().size()) == reach_.selected().size() ||
+          !space_.budget.status())
         return {changed_.begin(), changed_.end()};
       space_.deployed_in_base.clear();
       reading.base = walk(space_.both.base, base, space_);
@@ -321,12 +378,17 @@ class Selector {
 }  // namespace
 
 Status read_revisions(const Request& options, const Kustomizer& kustomize, Reading& reading) {
-  Named base;
-  Named head;
-  Checkouts both;
+  Budget budget;
+  Sandbox sandbox(budget);
+  const std::string here = real_path(".");
+  reading.named.emplace_back(first_of(git_top(here), here));
+  Named base{options, kustomize, sandbox, reading.named};
+  Named head{options, kustomize, sandbox, reading.named};
+  Checkouts& both = reading.both;
   bool follows_pointers = true;
   if (options.base.empty()) {
-    if (Status read = read_named(options, kustomize, base, head); !read) return read;
+    if (Status read = read_named(options, base, head); !read)
+      return budget.status().and_then([&] { return read; });
     const std::string old_root = checkout_root(base, head);
     both.root = checkout_root(head, base);
     // In a directory that both revisions share, a pointer would lead to files that never change.
@@ -349,9 +411,10 @@ Status read_revisions(const Request& options, const Kustomizer& kustomize, Readi
   }
   Workspace workspace{both, follows_pointers,
                       base.scope.paths.size() <= 1 && head.scope.paths.size() <= 1,
-                      options.name_space};
+                      options.name_space, budget};
   const Words changed =
       Selector(workspace, !options.skips_untouched()).run(base.scope, head.scope, reading);
+  if (Status within = budget.status(); !within) return within;
   account_for_breakages(options, reading);
   reading.changes = changed_objects(reading.base.documents, reading.head.documents);
   account_for_remotes(options, reading);

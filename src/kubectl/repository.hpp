@@ -3,10 +3,12 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <string>
 #include <vector>
 
+#include "kubectl/checkout.hpp"
 #include "kubectl/documents.hpp"
 
 namespace ballast::kubectl::repo {
@@ -18,6 +20,8 @@ struct Request {
   std::string kustomization;
   Words previous;       ///< the files or kustomizations of the base revision
   std::string base;     ///< the base revision in git, instead of `previous`
+  std::string release;  ///< if not empty, a named chart is rendered as this release alone
+  Words values;         ///< for that release, from the top of each revision's checkout
   std::string cluster;  ///< NAME or KIND/NAME; may be empty
   std::string name_space;
   bool is_offline = false;
@@ -33,7 +37,7 @@ struct Request {
   }
 };
 
-/// Builds a kustomization that the user has named, in place.
+/// Builds a kustomization in place. This is not used for a revision that is compared.
 using Kustomizer = std::function<Result<std::string>(const std::string& directory)>;
 
 /// A part of the input whose effect is not known.
@@ -54,6 +58,8 @@ struct Gap {
 
 /// `changes` points into the documents, so a copy would be invalid.
 struct Reading {
+  Checkouts both;
+  std::deque<Checkout> named;  ///< those around the inputs that the user has named
   Revision base;
   Revision head;
   std::vector<ObjectChange> changes;

@@ -88,6 +88,9 @@ class RootWalk {
 
  private:
   void add(Document document) {
+    if (!document.origin.is_given &&
+        !space_->budget.spend(is_database(document) ? Budget::DatabaseObjects : Budget::Objects))
+      return;
     if (is_deployer(document.object)) waiting_.push_back(result.documents.size());
     result.documents.push_back(std::move(document));
   }
@@ -121,7 +124,8 @@ class RootWalk {
       if (!signs.any() && std::ranges::none_of(values_of(chunk.text, "kind"), is_related_kind))
         continue;
       Origin origin = inherited;
-      chunk.text = source.variables.substituted(chunk.text, origin);
+      chunk.text = source.variables.substituted(chunk.text, origin, space_->budget);
+      if (!space_->budget.spend(Budget::Bytes, chunk.text.size())) return;
       const auto [entry, is_new] = space_->parsed.try_emplace(chunk);
       if (is_new) entry->second = parse_chunk(chunk);
       for (Document one : entry->second) {
@@ -152,6 +156,7 @@ class RootWalk {
               origin.deployers.empty() && object_namespace(one.object) == "default")
             doc::map_at(one.object, "metadata").erase("namespace");
           one.origin = origin;
+          one.checkout = checkout_;
           add(std::move(one));
         }
       }
@@ -241,7 +246,7 @@ class RootWalk {
                  declares_database(text) ||
                  (has_text(text, "apiVersion") && has_text(text, "kind"))) {
         result.read.insert(unit);
-        add_text({text, checkout_->shown(unit)}, source, origin);
+        add_text({text, checkout_->shown(unit), "", 0, true}, source, origin);
       }
     }
     return true;
@@ -256,13 +261,15 @@ class RootWalk {
     origin.sync_options.clear();
     find_by(kDeployerKinds, id.kind, &DeployerKind::kind)
         ->read(deployer.object,
-               {space_->both, *checkout_, result.documents, space_->follows_pointers}, deployment);
+               {space_->both, *checkout_, result.documents, space_->follows_pointers,
+                space_->budget, space_->secrets},
+               deployment);
     return deployment;
   }
 
   void follow_deployers() {
     // A deployer waits for values that another one may bring, until all are waiting.
-    for (std::size_t postponed = 0; !waiting_.empty();) {
+    for (std::size_t postponed = 0; !waiting_.empty() && space_->budget.status();) {
       const std::size_t index = waiting_.front();
       waiting_.pop_front();
       const Deployment deployment = deployment_of(result.documents[index]);
@@ -295,6 +302,7 @@ class RootWalk {
     if (contains(deployer.origin.deployers, deployment.origin.deployers.back()) ||
         deployer.origin.deployers.size() > kDeepest)
       return;
+    if (!space_->budget.spend(Budget::Deployers)) return;
     result.read.insert(deployment.read.begin(), deployment.read.end());
     Origin of_remotes = deployment.origin;
     of_remotes.is_given = deployer.origin.is_given;
@@ -465,6 +473,7 @@ bool is_deployer(const doc::Tree& object) {
 }
 
 Revision walk(Checkout& checkout, const Scope& scope, Workspace& workspace) {
+  workspace.budget.start_revision();
   return RootFinder(checkout, scope, workspace).run();
 }
 

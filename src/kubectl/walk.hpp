@@ -23,8 +23,10 @@ struct Workspace {
   bool follows_pointers;
   bool has_one_path;  ///< the roots are named from that path on, which may differ between revisions
   std::string name_space;  ///< for charts without a deployer
+  Budget& budget;
   Reach reach{both};
-  Sandbox sandbox{};
+  Sandbox sandbox{budget};
+  Secrets secrets{};
   std::map<Chunk, Documents> parsed{};
   std::map<Identity, std::set<std::string>> targets{};  ///< the directories of each deployer
   std::set<std::string> deployed_in_base{};             ///< the files that a deployer has taken

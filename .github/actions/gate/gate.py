@@ -26,9 +26,6 @@ Inputs = dict[str, str]
 # The exit statuses of the plugin with --detailed-exit-code.
 UNCHANGED, FAILED, CHANGED, DANGER = 0, 1, 2, 3
 KUSTOMIZATIONS = ("kustomization.yaml", "kustomization.yml", "Kustomization")
-# A chart may render a cluster only if its CRD is installed, and helm template knows of no CRD.
-API_KINDS = {"apps.foundationdb.org/v1beta2": ("FoundationDBCluster",), "pingcap.com/v1alpha1": ("TidbCluster",),
-             "core.pingcap.com/v1alpha1": ("Cluster", "PDGroup", "TiKVGroup", "TiDBGroup", "TiFlashGroup", "TiCDCGroup", "TiProxyGroup")}
 
 
 class GateError(Exception):
@@ -121,27 +118,21 @@ def fetched(commit: str, token: str) -> str:
     return commit
 
 
-def rendered_chart(inputs: Inputs, root: pathlib.Path, chart: str, what: str) -> str:
-    command = ["helm", "template", "--dependency-update"]
-    command += [f"--api-versions={name}" for api, kinds in API_KINDS.items() for name in (api, *(f"{api}/{kind}" for kind in kinds))]
-    command += [f"--namespace={inputs['namespace']}"] if inputs["namespace"] else []
-    command += [f"--values={file}" for file in lines_of(inputs["values"]) if (root / file).exists()]
-    text = run([*command, "--", inputs["release"] or pathlib.Path(chart).resolve().name, os.path.join(".", chart)], root, what)
-    # Helm prints its progress before the first document, and starts the path of a template with the chart's name.
-    documents = text[match.start():] if (match := re.search("^---$", text, re.MULTILINE)) else ""
-    return re.sub(r"^# Source: [^/\n]+/", lambda _: f"# Source: {os.path.normpath(chart)}/", documents, flags=re.MULTILINE)
-
-
 def sources_of(inputs: Inputs, root: pathlib.Path, output: pathlib.Path, title: str) -> list[str]:
     """What the plugin reads for one revision. A path that the revision lacks has no manifests."""
-    paths = [path for path in lines_of(inputs["path"]) if (root / path).exists()]
-    if inputs["command"]:
-        output.write_text(run(["bash", "-euo", "pipefail", "-c", inputs["command"]], root, f"The command for {title}"), encoding="utf-8")
-    elif len(paths) == 1 and (root / paths[0] / "Chart.yaml").is_file():
-        output.write_text(rendered_chart(inputs, root, paths[0], f"helm template for {title}"), encoding="utf-8")
-    else:
-        return [os.path.normpath(root / path) for path in paths] or [os.devnull]
+    if not inputs["command"]:
+        return [os.path.normpath(root / path) for path in lines_of(inputs["path"]) if os.path.lexists(root / path)] or [os.devnull]
+    output.write_text(run(["bash", "-euo", "pipefail", "-c", inputs["command"]], root, f"The command for {title}"), encoding="utf-8")
     return [str(output)]
+
+
+def release_options(inputs: Inputs, sources: list[str], earlier: list[str]) -> list[str]:
+    """The plugin renders a chart itself, because only its sandbox keeps Helm inside the checkout."""
+    charts = [path for path in sources + earlier if os.path.lexists(os.path.join(path, "Chart.yaml"))]
+    if not charts or len(sources) > 1 or len(earlier) > 1:
+        return []
+    name = inputs["release"] or os.path.basename(os.path.abspath(charts[0]))
+    return [f"--release={name}", *(f"--values={file}" for file in lines_of(inputs["values"]))]
 
 
 def check_paths(inputs: Inputs, base: pathlib.Path) -> None:
@@ -149,7 +140,7 @@ def check_paths(inputs: Inputs, base: pathlib.Path) -> None:
         # A path outside the repository would be the same file in both revisions, and so would never change.
         if os.path.isabs(path) or os.path.normpath(path).split(os.sep)[0] == "..":
             raise GateError(f"The path {path} must be relative to the repository, and inside it.")
-        if not os.path.exists(path) and not (base / path).exists():
+        if not os.path.lexists(path) and not os.path.lexists(base / path):
             raise GateError(f"Neither revision has the path {path}.")
 
 
@@ -189,7 +180,7 @@ def compare(inputs: Inputs, commit: str, temporary: pathlib.Path) -> tuple[int, 
         earlier = sources_of(inputs, base, temporary / "base.yaml", "the base revision")
         is_kustomization = len(sources) == len(earlier) == 1 and any(os.path.isfile(os.path.join(sources[0], name)) for name in KUSTOMIZATIONS)
         command += [f"--{'kustomize' if is_kustomization else 'filename'}={source}" for source in sources]
-        return run_plugin(command + [f"--previous={source}" for source in earlier])
+        return run_plugin(command + release_options(inputs, sources, earlier) + [f"--previous={source}" for source in earlier])
     finally:
         git("worktree", "remove", "--force", "--force", str(base))
 
