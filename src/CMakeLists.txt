@@ -40,7 +40,8 @@ ballast_library(tidb_simulation tidb/simulation ballast_tidb_model ballast_opera
 ballast_library(tidb_checks tidb/checks ballast_tidb_simulation ballast_tidb_backend)
 ballast_library(tidb_cli tidb/cli ballast_tidb_checks ballast_operators_cli)
 
-ballast_library(kubectl kubectl ballast_fdb_cli ballast_tidb_cli CLI11::CLI11 yaml-cpp)
+ballast_library(repository repository ballast_kube yaml-cpp)
+ballast_library(kubectl kubectl ballast_repository ballast_fdb_cli ballast_tidb_cli CLI11::CLI11)
 
 # The targets of the API, and those of earlier releases.
 ballast_bundle(ganeti ballast_ganeti_cli)

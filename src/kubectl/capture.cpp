@@ -273,7 +273,7 @@ Status write_capture(const Capture& capture, const std::string& directory) {
 Status write_temporary_capture(const Capture& capture, const std::string& directory) {
   // These files need neither checksums nor a flush to the disk, which cost more than the planning.
   const auto write = [&](std::string_view name, std::string_view text) {
-    return write_scratch_file((Path(directory) / name).string(), text);
+    return repo::write_scratch_file((Path(directory) / name).string(), text);
   };
   // An index without this key counts as one of release 0.2.0, whose invalid values are tolerated.
   doc::Tree index = doc::parse_json(saved_index(capture.index), "")->front();

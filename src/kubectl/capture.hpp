@@ -94,6 +94,7 @@ struct Omitted {
   bool is_removed = false;  ///< the change removes it from the base revision
   bool is_kept = false;     ///< an annotation tells the tool not to delete it
   std::string holder{};     ///< the Namespace or CRD whose removal takes it along, as KIND/NAME
+  std::optional<repo::Deletion> deletion{};  ///< what its deployers in the repository do with it
 };
 
 struct Capture {

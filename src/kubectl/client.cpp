@@ -132,7 +132,7 @@ Words Client::command_line(Words arguments) const {
   return arguments;
 }
 
-Reply<ProcessEnd> Client::run(Process process) {
+Reply<repo::ProcessEnd> Client::run(repo::Process process) {
   // A credential plugin may be waiting for the user to read its instructions.
   std::size_t shown = 0;
   process.on_pause = [&](std::string_view errors) {
@@ -146,7 +146,7 @@ Reply<ProcessEnd> Client::run(Process process) {
     streams_.err_verbatim(errors.substr(shown));
     shown = errors.size();
   };
-  auto end = run_process(process);
+  auto end = repo::run_process(process);
   if (!end) return other_failure(end.error().message);
   // The plan needs the cause of a failed exec even if the user has already seen it.
   const bool is_cause_shown =
@@ -155,7 +155,7 @@ Reply<ProcessEnd> Client::run(Process process) {
   return std::move(*end);
 }
 
-Reply<void> Client::call(Process process, bool forwards_warnings) {
+Reply<void> Client::call(repo::Process process, bool forwards_warnings) {
   const auto end = run(std::move(process));
   if (!end) return tl::unexpected(end.error());
   if (!end->succeeded) return tl::unexpected(failure_of(end->errors));

@@ -18,7 +18,7 @@
 #include "ballast/core/result.hpp"
 #include "ballast/doc/tree.hpp"
 #include "kubectl/cluster_kinds.hpp"
-#include "kubectl/process.hpp"
+#include "repository/process.hpp"
 
 namespace ballast::kubectl {
 
@@ -80,8 +80,8 @@ class Client {
 
  private:
   [[nodiscard]] Words command_line(Words arguments) const;
-  Reply<ProcessEnd> run(Process process);
-  Reply<void> call(Process process, bool forwards_warnings);
+  Reply<repo::ProcessEnd> run(repo::Process process);
+  Reply<void> call(repo::Process process, bool forwards_warnings);
   Reply<Objects> call_for_objects(Words arguments);
 
   Words connection_flags_;

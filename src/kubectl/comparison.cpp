@@ -17,6 +17,7 @@
 #include "kubectl/applier.hpp"
 #include "kubectl/dependencies.hpp"
 #include "kubectl/readers.hpp"
+#include "repository/deletion.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -268,6 +269,14 @@ bool holds(const doc::Tree& holder, const LiveObject& one) {
 
 /// What happens to objects that their tool no longer finds in its input.
 Unplanned pruning_of(const Options& options, const Omitted& omitted, std::string_view them) {
+  if (omitted.deletion == repo::Deletion::Automatic)
+    return {Rank::Deleted, fmt::format("The deployment deletes {} with all pods.", them)};
+  if (omitted.deletion == repo::Deletion::OnRequest)
+    return {Rank::MayBeDeleted, fmt::format("A sync with pruning deletes {} with all pods.", them)};
+  if (omitted.deletion == repo::Deletion::Never)
+    return {Rank::Caution,
+            fmt::format("The deployment keeps {}, but no manifest describes the running cluster.",
+                        them)};
   const std::string_view tool = title_of(omitted.tool);
   if (omitted.is_kept) {
     return {Rank::Caution,
@@ -329,35 +338,45 @@ std::vector<Omitted> find_removed(const Options& options, const Input& input,
   std::set<ObjectKey> before = keys_of(input.base.manifests);
   for (const ObjectKey& key : keys_of(input.head.manifests)) before.erase(key);
   std::vector<Omitted> removed;
-  const auto add = [&](const LiveObject& one, const doc::Tree& deleted) {
+  const auto add = [&](const LiveObject& one, const doc::Tree& deleted,
+                       const repo::Document& written) {
     const Tool tool = choose_applier(options, one.object).tool;
     removed.push_back({qualified_name(one.object), tool, release_of(tool, one.object), true,
                        one.cluster, true, is_protected_from_pruning(tool, deleted),
                        &deleted == &one.object ? "" : qualified_name(deleted)});
+    const auto removal = repo::removal_of(written, nullptr, input.reading->head);
+    if (!removal || removed.back().is_kept) return;
+    removed.back().deletion = removal->deletion;
+    removed.back().is_kept = removal->deletion == repo::Deletion::Never;
   };
   for (const repo::ObjectChange& change : input.reading->changes) {
-    if (change.after != nullptr) continue;
+    if (change.before == nullptr) continue;
     const doc::Tree& holder = change.before->object;
     for (const LiveObject& one : live) {
       if (!holds(holder, one)) continue;
       const Manifest* manifest = find_where(input.base.manifests, [&](const Manifest& old) {
         return cluster_of(old.object, old.name_space) == one.cluster;
       });
-      if (!concerns(*input.reading, change, manifest != nullptr ? *manifest : *change.before))
+      const repo::Document& database = manifest != nullptr ? *manifest : *change.before;
+      if (!is_lost_to(*input.reading, change, database) ||
+          !concerns(*input.reading, change, database))
         continue;
-      add(one, holder);
+      add(one, holder, *change.before);
       if (removed.back().is_kept) removed.pop_back();
     }
   }
   for (const LiveObject& one : live) {
-    if (before.erase({one.cluster.name_space, qualified_name(one.object)}) > 0)
-      add(one, one.object);
+    const ObjectKey key{one.cluster.name_space, qualified_name(one.object)};
+    const auto key_of = [](const Manifest& old) {
+      return ObjectKey{old.name_space, qualified_name(old.object)};
+    };
+    if (before.erase(key) > 0) add(one, one.object, *find_by(input.base.manifests, key, key_of));
   }
   // An object that was not found may still exist, for example in another context.
   for (const Manifest& one : input.base.manifests) {
     if (before.erase({one.name_space, qualified_name(one.object)}) == 0) continue;
     const LiveObject unseen{cluster_of(one.object, one.name_space), one.object};
-    add(unseen, unseen.object);
+    add(unseen, unseen.object, one);
   }
   return removed;
 }
@@ -408,7 +427,7 @@ Unplanned deletion_of(const Options& options, const Capture& capture,
       worst.holder.empty() ? "" : worst.holder + ", which holds ", listed(names), result.summary);
   if (!capture.base.empty() && !capture.base.front().origin.deployers.empty())
     result.summary +=
-        fmt::format(" Its deployer was {}.", capture.base.front().origin.deployers.back());
+        fmt::format(" Its deployer was {}.", capture.base.front().origin.deployers.back().label());
   const ClusterId* successor = find_where(created, [&](const ClusterId& one) {
     return one.kind == capture.kind &&
            (one.name_space == capture.index.name_space || one.name == capture.index.name);

@@ -12,9 +12,10 @@
 #include "ballast/kube/pod_rules.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
-#include "kubectl/signs.hpp"
 #include "operators/input/operator_scope.hpp"
 #include "operators/rules/pods.hpp"
+#include "repository/deletion.hpp"
+#include "repository/text.hpp"
 #include "tidb/model/spec.hpp"
 
 namespace ballast::kubectl {
@@ -221,14 +222,6 @@ std::optional<kube::Selector> pod_selector(const std::string& kind, const doc::T
   return kube::read_selector(&selector);
 }
 
-/// Each is KIND/NAMESPACE/NAME, or KIND/NAME if its namespace is not known.
-bool is_same_deployer(const std::string& a, const std::string& b) {
-  const auto adds_namespace = [](std::string without, const std::string& with) {
-    return has_text(without, "/") && matches_glob(without.insert(without.find('/'), "/*"), with);
-  };
-  return a == b || adds_namespace(a, b) || adds_namespace(b, a);
-}
-
 class DependencyCheck {
  public:
   DependencyCheck(const Options& options, const repo::Reading& reading, Capture& capture)
@@ -245,8 +238,7 @@ class DependencyCheck {
       const auto is_same = [&](const Manifest& one) {
         return qualified_name(one.object) == qualified_name(old.object);
       };
-      if (const Manifest* now = find_where(capture_.manifests, is_same))
-        check_origin(old, now->origin);
+      if (const Manifest* now = find_where(capture_.manifests, is_same)) check_origin(old, *now);
     }
     if (!related_.empty())
       add("W-RELATED-CHANGE", plan::Severity::Warning,
@@ -352,6 +344,10 @@ class DependencyCheck {
     }
     if (id.kind == "CustomResourceDefinition") return related_if(id.name.ends_with(domain));
     if (id.kind == "Namespace") return related_if(id.name == after_.name_space);
+    if (id.kind == "PersistentVolume")
+      return related_if(
+          contains(used_, "StorageClass/" + text_at(object, {"spec", "storageClassName"})) ||
+          has_text(text_at(object, {"spec", "claimRef", "name"}), capture_.index.name));
     if (id.kind.ends_with("Role")) return related_if(has_text(doc::emit_json(object), domain));
     if (has_text(text_at(object, {"apiVersion"}), domain))
       return related_if(!is_database(document) &&
@@ -370,6 +366,12 @@ class DependencyCheck {
                       (selector && may_select(*selector, capture_)));
   }
 
+  [[nodiscard]] bool stays_near(const repo::ObjectChange& move) const {
+    const repo::Origin& now = move.after->origin;
+    return repo::is_within(now.root, after_.origin.root) ||
+           closeness(now, after_.origin) >= closeness(move.before->origin, before_.origin);
+  }
+
   void check_objects() {
     used_ = used_objects(capture_);
     Words removed;
@@ -379,7 +381,9 @@ class DependencyCheck {
       if (tie == Tie::None ||
           !concerns(reading_, change, change.before == nullptr ? after_ : before_))
         continue;
-      if (tie == Tie::Needed && change.after == nullptr) {
+      const bool is_lost = is_lost_to(reading_, change, before_);
+      if (!is_lost && !change.is_edited() && stays_near(change)) continue;
+      if (tie == Tie::Needed && is_lost) {
         append_once(removed, label_of(change.latest()));
       } else {
         append_once(related_, fmt::format("{} {}", change.verb(), label_of(change.latest())));
@@ -390,41 +394,59 @@ class DependencyCheck {
           fmt::format("The change removes {}, which this cluster uses.", listed(removed)));
   }
 
-  void check_origin(const Manifest& manifest, const repo::Origin& now) {
-    const repo::Origin& old = manifest.origin;
-    if (old.is_given || now.is_given) return;
-    Words unread;
+  void add_danger_once(const char* code, std::string text) {
+    if (!contains(capture_.findings, code, &plan::Warning::code))
+      add(code, plan::Severity::Danger, std::move(text));
+  }
+
+  void check_opaque_inputs(const repo::Origin& old, const repo::Origin& now) {
     for (const auto* inputs : {&old.opaque, &now.opaque}) {
-      for (const auto& entry : *inputs) {
-        if (lookup(old.opaque, entry.first) != lookup(now.opaque, entry.first))
-          append_once(unread, entry.first);
+      for (const auto& [what, text] : *inputs) {
+        if (lookup(old.opaque, what) == lookup(now.opaque, what)) continue;
+        if (now.unknown_sources.contains(what) && !old.unknown_sources.contains(what) &&
+            !old.deployers.empty()) {
+          add_danger_once(
+              "U-NOT-READ",
+              fmt::format(
+                  "The change alters {}, so this repository no longer shows what the cluster gets.",
+                  what));
+        } else {
+          append_once(related_, fmt::format("alters {} (not read)", what));
+        }
       }
     }
-    if (!unread.empty() && !contains(capture_.findings, "U-NOT-READ", &plan::Warning::code))
-      add("U-NOT-READ", plan::Severity::Danger,
-          fmt::format("The change alters {}, and the effect on this cluster cannot be read.",
-                      listed(unread)));
+  }
+
+  void check_origin(const Manifest& before, const Manifest& after) {
+    const repo::Origin& old = before.origin;
+    const repo::Origin& now = after.origin;
+    if (old.is_given || now.is_given) return;
+    check_opaque_inputs(old, now);
     const auto owner = [](const repo::Origin& one) {
-      return one.deployers.empty() ? "the directory " + (one.root.empty() ? "." : one.root)
-                                   : one.deployers.back();
+      return one.deployers.empty() ? "the directory " + repo::first_of(one.root, ".")
+                                   : one.deployers.back().label();
     };
-    const auto lost = std::ranges::find_if(old.deployers, [&](const std::string& one) {
-      return std::ranges::none_of(
-          now.deployers, [&](const std::string& other) { return is_same_deployer(one, other); });
-    });
-    const Tool tool = tool_of_deployer(owner(old).substr(0, owner(old).find('/')));
-    if (lost != old.deployers.end() && old.is_pruned &&
-        !is_protected_from_pruning(tool, manifest.object)) {
-      if (!contains(capture_.findings, "U-DEPLOYER-CHANGES", &plan::Warning::code))
-        add("U-DEPLOYER-CHANGES", plan::Severity::Danger,
-            fmt::format(
-                "The change takes this cluster away from {}, which can then delete it. {}", *lost,
-                now.deployers.empty()
-                    ? "No deployer of this repository has it afterwards."
-                    : "Make that deployer keep its objects first, in a change of its own."));
-    } else if (old.deployers.empty() ? owner(old) != owner(now)
-                                     : !is_same_deployer(owner(old), owner(now))) {
+    const auto removal = repo::removal_of(before, &after, reading_.head);
+    if (removal && removal->deletion != repo::Deletion::Never) {
+      add_danger_once(
+          "U-DEPLOYER-CHANGES",
+          fmt::format("The change takes this cluster away from {}, which can then delete it. {}",
+                      removal->deployer,
+                      now.deployers.empty()
+                          ? "No deployer of this repository has it afterwards."
+                          : "Make that deployer keep its objects first, in a change of its own."));
+    } else if ((removal || old.deployers.empty()) && owner(old) != owner(now)) {
       append_once(related_, fmt::format("moves it from {} to {}", owner(old), owner(now)));
+    } else if (removal || old.root != now.root) {
+      append_once(related_,
+                  fmt::format("moves its deployer from {} to {}", repo::first_of(old.root, "."),
+                              repo::first_of(now.root, ".")));
+    }
+    for (const repo::Owner& one : now.deployers) {
+      const auto* earlier =
+          find_where(old.deployers, [&](const repo::Owner& other) { return other.may_be(one); });
+      if (earlier != nullptr && earlier->is_suspended != one.is_suspended)
+        append_once(related_, (one.is_suspended ? "suspends " : "resumes ") + one.label());
     }
   }
 
@@ -453,6 +475,23 @@ bool concerns(const repo::Reading& reading, const repo::ObjectChange& change,
   return is_visible((change.before != nullptr ? reading.base : reading.head).documents, object,
                     database) &&
          std::ranges::none_of(reading.head.documents, stands_in);
+}
+
+bool is_lost_to(const repo::Reading& reading, const repo::ObjectChange& change,
+                const Document& database) {
+  if (change.before == nullptr || change.after == nullptr) return change.after == nullptr;
+  const repo::Origin& from = change.before->origin;
+  const repo::Origin& to = change.after->origin;
+  const Document* now = find_where(reading.head.documents, [&](const Document& one) {
+    return one.origin.root == database.origin.root &&
+           repo::identity_of(one.object) == repo::identity_of(database.object);
+  });
+  if (from.root == to.root || now == nullptr) return false;
+  // Deployers with one destination share a Kubernetes cluster, but two overlays are two
+  // environments.
+  const bool leaves_overlay =
+      from.root == database.origin.root && from.is_lasting && to.is_lasting && to.deployers.empty();
+  return leaves_overlay || !is_visible(reading.head.documents, *change.after, *now);
 }
 
 void add_dependencies(const Options& options, const repo::Reading& reading, Capture& capture) {

@@ -15,4 +15,9 @@ bool concerns(const repo::Reading& reading, const repo::ObjectChange& change,
 /// Adds the findings, and tells the planner about the operator.
 void add_dependencies(const Options& options, const repo::Reading& reading, Capture& capture);
 
+/// Whether the object is removed, or moves to another environment than that of this database of the
+/// base revision.
+bool is_lost_to(const repo::Reading& reading, const repo::ObjectChange& change,
+                const repo::Document& database);
+
 }  // namespace ballast::kubectl

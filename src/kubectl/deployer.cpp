@@ -10,7 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
-#include "kubectl/documents.hpp"
+#include "repository/documents.hpp"
 
 namespace ballast::kubectl {
 namespace {

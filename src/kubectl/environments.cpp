@@ -10,8 +10,8 @@
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "kubectl/capture.hpp"
-#include "kubectl/checkout.hpp"
 #include "kubectl/origins.hpp"
+#include "repository/checkout.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -24,8 +24,7 @@ Words origin_parts(const repo::Origin& origin) {
   Words parts =
       mapped(split(origin.root, '/'), [](std::string_view one) { return std::string(one); });
   if (!origin.destination.empty()) parts.push_back(origin.destination);
-  for (const std::string& one : origin.deployers)
-    parts.emplace_back(repo::name_of(one.substr(0, one.find(' '))));
+  for (const repo::Owner& one : origin.deployers) parts.push_back(one.id.name);
   if (origin.deployers.empty() && !origin.sources.empty() && !repo::is_chart(origin.sources.back()))
     parts.emplace_back(repo::name_of(origin.sources.back()));
   return parts;
@@ -159,6 +158,33 @@ void adopt_namespaces(std::vector<Manifest>& base, const std::vector<Manifest>& 
 }
 
 }  // namespace
+
+std::shared_ptr<UserCrds> crds_for(const Input& input, const repo::Origin& database) {
+  const repo::Revision& head = input.reading->head;
+  std::map<std::string, std::pair<int, const doc::Tree*>> nearest;
+  bool is_unique = head.chart_crds.empty();
+  for (const repo::Documents* documents : {&head.documents, &head.chart_crds}) {
+    for (const repo::Document& one : *documents) {
+      if (!operators::is_operator_crd(one.object)) continue;
+      const int own = closeness(one.origin, database);
+      const auto [best, is_new] = nearest.try_emplace(object_name(one.object), own, &one.object);
+      is_unique = is_unique && is_new;
+      if (own > best->second.first) best->second = {own, &one.object};
+      // If two different ones are equally near, the built-in CRD applies.
+      const doc::Tree* rival = best->second.second;
+      if (own == best->second.first && rival != nullptr && *rival != one.object &&
+          !one.origin.is_given)
+        best->second.second = nullptr;
+    }
+  }
+  if (is_unique) return input.crds;
+  auto crds = std::make_shared<UserCrds>();
+  for (const auto& [name, best] : nearest) {
+    // inputs_of() has reported an invalid one.
+    if (best.first >= 0 && best.second != nullptr) static_cast<void>(crds->add(*best.second));
+  }
+  return crds;
+}
 
 std::vector<Input> inputs_of(const Options& options, const repo::Reading& reading) {
   const auto crds = std::make_shared<UserCrds>();

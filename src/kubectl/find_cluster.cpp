@@ -387,6 +387,23 @@ class ClusterFinder {
     return omitted;
   }
 
+  /// Whether a gate has the output of a chart, whose only cluster is new and may replace this one.
+  [[nodiscard]] bool is_renamed_in_chart(const Omitted& old) const {
+    const auto may_replace = [&](const Manifest& one) {
+      const std::string release = object_label(one.object, "app.kubernetes.io/instance");
+      return repo::has_text(one.source, "templates/") &&
+             (release.empty() || release == object_name(one.object) ||
+              release == repo::name_of(old.release));
+    };
+    return options_.fail_on != cli::FailOn::Nothing && !options_.compares() && is_helm(old.tool) &&
+           std::ranges::any_of(captures_, [&](const Capture& other) {
+             return other.kind == old.cluster.kind &&
+                    other.index.name_space == old.cluster.name_space &&
+                    !contains(live_, id_of(other), &LiveObject::cluster) &&
+                    std::ranges::any_of(other.manifests, may_replace);
+           });
+  }
+
   /// A whole cluster gets a row of its own if the change removes it, or if the input is likely to
   /// be the whole release.
   void add_omitted(const Input& input) {
@@ -403,7 +420,7 @@ class ClusterFinder {
                                            other.index.name_space == one.cluster.name_space &&
                                            !contains(live_, id_of(other), &LiveObject::cluster);
                                   });
-      const bool is_whole = one.is_removed || may_be_renamed ||
+      const bool is_whole = one.is_removed || may_be_renamed || is_renamed_in_chart(one) ||
                             (one.is_in_release && (is_helm(one.tool) || !may_be_excerpt));
       if (find_capture(one.cluster) != nullptr || is_asked || (has_rows() && is_whole)) {
         Capture& own = capture_for(one.cluster);
@@ -511,16 +528,18 @@ Result<std::vector<Capture>> find_clusters(const Options& options, Input input, 
   auto wanted = parse_wanted(options);
   if (!wanted) return fail(wanted.error());
   ClusterFinder finder(options, std::move(*wanted), client, streams);
-  const auto crds = input.crds;
+  const Input shared{input.reading, input.crds};
   const std::string environment = input.environment;
   const std::string release = given_operator_release(options.planner_flags);
-  crds->schemas.set_release(release);
   const bool has_manifests = !input.head.manifests.empty() || options.compares();
   auto captures = has_manifests ? finder.in_manifests(std::move(input)) : finder.on_server();
   if (!captures) return captures;
   std::set<const ClusterKind*> kinds;
   for (Capture& capture : *captures) {
-    capture.crds = crds;
+    capture.crds = capture.is_touched && !capture.manifests.empty()
+                       ? crds_for(shared, capture.manifests.front().origin)
+                       : shared.crds;
+    capture.crds->schemas.set_release(release);
     capture.environment = environment;
     if (capture.is_plannable()) kinds.insert(capture.kind);
   }

@@ -11,8 +11,8 @@
 #include "kubectl/client.hpp"
 #include "kubectl/deployer.hpp"
 #include "kubectl/options.hpp"
-#include "kubectl/repository.hpp"
 #include "kubectl/user_crds.hpp"
+#include "repository/repository.hpp"
 
 namespace ballast::kubectl {
 
@@ -49,6 +49,9 @@ struct Input {
 
 /// The first has no environment, and holds all deployers and unreadable documents.
 std::vector<Input> inputs_of(const Options& options, const repo::Reading& reading);
+
+/// A repository can have several versions of a CRD. The one nearest to the database applies.
+std::shared_ptr<UserCrds> crds_for(const Input& input, const repo::Origin& database);
 
 // The mistakes in a manifest that show without an API server.
 

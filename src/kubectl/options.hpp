@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "ballast/cli/plan_output.hpp"
-#include "kubectl/repository.hpp"
+#include "repository/repository.hpp"
 
 namespace ballast::kubectl {
 

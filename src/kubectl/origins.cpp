@@ -15,7 +15,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
 #include "ballast/kube/objects.hpp"
-#include "kubectl/renderers.hpp"
+#include "repository/renderers.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -237,11 +237,17 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
   return rows;
 }
 
-Row no_database_row(const Options& options) {
+Row no_database_row(const Options& options, const repo::Reading& reading) {
   Row row = input_row(
       "Not checked: neither revision has a readable TiDB or FoundationDB cluster. If another tool "
       "generates the manifests, give its output with -f and --previous.");
-  row.rank = Rank::Unchecked;
+  // A gate that was pointed at the wrong input would pass every change. With cluster access, the
+  // live objects have shown that the deployers in the input have no database.
+  const auto is_deployer = [](const repo::Document& one) { return repo::is_deployer(one.object); };
+  const bool is_explained =
+      reading.has_unrendered_database ||
+      (!options.is_offline && std::ranges::any_of(reading.head.documents, is_deployer));
+  row.rank = options.names_inputs() && !is_explained ? Rank::NotRead : Rank::Unchecked;
   row.status = status_of(options, row.rank);
   row.is_change = false;
   return row;

@@ -68,7 +68,7 @@ Row unplanned_row(const Options& options, const Capture& capture, const Unplanne
 Row input_row(std::string message);
 /// The documents that cannot be read, and the other gaps.
 std::vector<Row> input_rows(const Options& options, const Input& input);
-Row no_database_row(const Options& options);
+Row no_database_row(const Options& options, const repo::Reading& reading);
 
 Row plan_row(const Options& options, const Capture& capture, plan::Plan plan,
              const operators::Results& results);

@@ -20,8 +20,8 @@
 #include "kubectl/manifests.hpp"
 #include "kubectl/origins.hpp"
 #include "kubectl/readers.hpp"
-#include "kubectl/secrets.hpp"
-#include "kubectl/signs.hpp"
+#include "repository/secrets.hpp"
+#include "repository/text.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -57,7 +57,7 @@ Status clear_saved_pool(const std::string& directory) {
                 {directory});
   const std::string file = directory + operators::kPoolFile;
   const std::string_view unfinished = R"({"format":"ballast-pool"})";
-  if (!write_scratch_file(file, unfinished)) return fail("cannot write the file", {file});
+  if (!repo::write_scratch_file(file, unfinished)) return fail("cannot write the file", {file});
   return {};
 }
 
@@ -147,8 +147,8 @@ Result<int> run_roll(const Options& options, std::vector<Capture>& captures,
     }
   }
   const std::string file = options.save + operators::kPoolFile;
-  if (saves &&
-      !write_scratch_file(file, operators::saved_pool_text(pool, surroundings.pool_text.text())))
+  if (saves && !repo::write_scratch_file(
+                   file, operators::saved_pool_text(pool, surroundings.pool_text.text())))
     return fail("cannot write the file", {file});
   const auto answer =
       operators::present_roll(kRollProgram, std::move(pool), options.nodes, *settings,

@@ -122,8 +122,8 @@ Status check_has_database(const Options& options, const Input& input) {
   const Rendering& head = input.head;
   if (!head.manifests.empty() || !options.has_manifests() || options.compares()) return {};
   if (!head.unreadable.empty()) return fail(head.unreadable.front().error);
-  if (!input.reading->head.breakages.empty())
-    return fail(input.reading->head.breakages.front().error);
+  if (!input.reading->head.failures.empty())
+    return fail(input.reading->head.failures.front().error);
   Words sources = options.kustomization.empty() ? options.files : Words{options.kustomization};
   std::ranges::replace(sources, std::string("-"), std::string("standard input"));
   return fail(fmt::format(
@@ -196,8 +196,8 @@ class PluginRun {
       });
     };
     if (Status read = repo::read_revisions(options_, kustomize, reading_); !read) return read;
-    if (!reading_.warning.empty())
-      streams_.err(fmt::format("{}: warning: {}\n", kTool, reading_.warning));
+    if (!reading_.both.warning.empty())
+      streams_.err(fmt::format("{}: warning: {}\n", kTool, reading_.both.warning));
     std::vector<Input> inputs = inputs_of(options_, reading_);
     if (Status found = check_has_database(options_, inputs.front()); !found) return found;
     rows_ = input_rows(options_, inputs.front());
@@ -220,7 +220,7 @@ class PluginRun {
       return fail("the manifests have no cluster named " + options_.cluster);
     if (options_.compares() && captures_.empty() && !reading_.has_database &&
         std::ranges::none_of(rows_, &Row::is_change))
-      rows_.push_back(no_database_row(options_));
+      rows_.push_back(no_database_row(options_, reading_));
     if (options_.skips_untouched())
       std::erase_if(captures_, [](const Capture& one) { return !one.is_touched; });
     return {};

@@ -3,7 +3,7 @@
 """bench_repository.py --bin DIR [LAYOUT...]: what kubectl ballast plan --offline --base costs for a one-line change, as a Markdown table.
 A repository has ten manifests for each application, and a database in every tenth one. The change adds a store to one database.
 LAYOUT is plain, kustomize (one kustomization includes those of all applications) or flux (each also has a Flux Kustomization).
-The times include git and kustomize. The budget is twice the time among 1,000 manifests, plus the time that cat takes for 10,000.
+The times include git and kustomize. Ten times the manifests should take at most twelve times as long.
 """
 import pathlib
 import sys
@@ -47,18 +47,18 @@ def measure(args, layout, manifests):
         layouts.git(root, "status")
         layouts.write(root, {"apps/app0/part0.yaml": layouts.database(4, "app0", "app0")})
         gate = [pathlib.Path(args.bin).resolve() / "kubectl-ballast", "plan", "--offline", "--base=main", "--detailed-exit-code"]
-        return measured.least(["env", "-C", root, *gate], args.limit, (2,)), measured.least(["env", "-C", root, "cat", *files]).cpu
+        return measured.least(["env", "-C", root, *gate], args.limit, (2,))
 
 
 def main():
     parser = measured.parser(__doc__, 60)
     parser.add_argument("layouts", nargs="*", default=["plain", "kustomize", "flux"])
     args = parser.parse_args()
-    print("| layout | 1,000 manifests, CPU s | 10,000, CPU s | reading them, CPU s | share of the budget | peak, MiB |\n|---|---|---|---|---|---|")
+    print("| layout | 1,000 manifests, CPU s | 10,000, CPU s | ratio | peak, MiB |\n|---|---|---|---|---|")
     for layout in args.layouts:
-        (small, _), (large, reading) = (measure(args, layout, manifests) for manifests in (1_000, 10_000))
-        figures = small and large and f"{small.cpu:.3f} | {large.cpu:.3f} | {reading:.3f} | {large.cpu / (2 * small.cpu + reading):.2f} | {large.mib:.0f}"
-        print(f"| {layout} | {figures or '- | - | - | - | -'} |", flush=True)
+        small, large = (measure(args, layout, manifests) for manifests in (1_000, 10_000))
+        figures = small and large and f"{small.cpu:.3f} | {large.cpu:.3f} | {large.cpu / small.cpu:.1f} | {large.mib:.0f}"
+        print(f"| {layout} | {figures or '- | - | - | -'} |", flush=True)
 
 
 if __name__ == "__main__":

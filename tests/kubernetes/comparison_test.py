@@ -67,7 +67,7 @@ class Comparison(ReadOnlyTest):
         self.assertEqual(self.offline(ledger, ledger[1:]), [3, "cluster/ledger deleted"])
         self.assertEqual(self.offline(ledger, [*ledger[:2], ledger[3]]), [3, "cluster/ledger blocked"])
         self.assertEqual(self.offline([tidb("shop")], [tidb("shop", "qa")]), [3, "tc/shop deleted", "tc/shop no-danger"])
-        self.assertEqual(self.offline([], []), [0, "- unchecked"])
+        self.assertEqual(self.offline([], []), [3, "- not-read"])
 
     def test_removed_parts_that_the_planner_would_leave_alone(self):
         ledger = example("tidb-v2.yaml")
@@ -264,6 +264,24 @@ class Comparison(ReadOnlyTest):
         self.assertEqual(self.compare(base, [tidb("cart", tikv=1), *base[1:]])[:2], [3, "tc/cart blocked"])
         self.assertEqual(self.compare(base, base[:2])[:2], [3, "tc/wiki may-be-deleted"])
 
+    def test_chart_renames_its_only_cluster_without_a_base_revision(self):
+        self.serve(tidbclusters=[tidb("shop", **HELM)], pods=[])
+        for labels, status in (({}, 3), ({"app.kubernetes.io/instance": "second"}, 0)):
+            self.write("head.yaml", ["# Source: db/templates/cluster.yaml\n" + json.dumps(tidb("cart", labels=labels))])
+            done = self.run_tool("kubectl-ballast", "plan", "-f", "head.yaml", "--no-exec", "--fail-on=danger", cwd=self.directory)
+            self.assertEqual(done.returncode, status, done.stdout + done.stderr)
+
+    def test_live_value_of_a_secret_is_not_shown(self):
+        self.serve(tidbclusters=[edited(tidb("shop", **FLUX), "spec.schedulerName", "canary-old")], pods=[])
+        spec = {"path": "db", "postBuild": {"substituteFrom": [{"kind": "Secret", "name": "values"}]}}
+        for revision in ("old", "new"):
+            (self.directory / revision / "db").mkdir(parents=True)
+            self.write(f"{revision}/db/shop.yaml", [edited(tidb("shop"), "spec.schedulerName", "a-${NAME}")])
+            self.write(f"{revision}/flux.yaml", [resource("Kustomization", "a", "flux", "kustomize.toolkit.fluxcd.io/v1", spec=spec),
+                                                 resource("Secret", "values", "flux", stringData={"NAME": f"canary-{revision}"})])
+        done = self.run_tool("kubectl-ballast", "plan", "-R", "-f", "new", "--previous", "old", "-A", "--no-exec", "-v", cwd=self.directory)
+        self.assertEqual(("schedulerName" in done.stdout, "canary" in done.stdout + done.stderr), (True, False), done.stdout + done.stderr)
+
     def test_drift_that_helm_keeps(self):
         chart = edited(tidb("shop"), "spec.tikv.requests.cpu", "2000m")
         for stores, verdict in ((3, "unchanged"), (4, "drift")):
@@ -307,8 +325,8 @@ class Comparison(ReadOnlyTest):
     def test_deployers(self):
         flux = resource("Kustomization", "a", "flux", "kustomize.toolkit.fluxcd.io/v1", spec={"path": "a"})
         moved = edited(flux, "spec.path", "b")
-        for head, label, status in (([flux], "-", 3), ([moved], "Kustomization/a", 3), ([], "Kustomization/a", 3)):
-            self.assertEqual(self.offline([flux], head, "--fail-on=unchecked"), [status, f"{label} unchecked"])
+        for head, row in (([flux], "- not-read"), ([moved], "Kustomization/a unchecked"), ([], "Kustomization/a unchecked")):
+            self.assertEqual(self.offline([flux], head, "--fail-on=unchecked"), [3, row])
         self.serve(tidbclusters=[tidb("cart", **FLUX), tidb("shop", **ARGO)])
         self.assertEqual(self.compare([flux], []), [3, "tc/cart may-be-deleted"])
         for name, rows in (("a", ["tc/shop unchecked"]), ("{{path.basename}}", ["tc/shop unchecked"]), ("web-{{name}}", ["- unchecked"])):

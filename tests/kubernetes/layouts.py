@@ -33,14 +33,19 @@ def helm_release(name, chart, source=None, about=None, **spec):
                  spec={"chart": {"spec": {"chart": chart, "sourceRef": source or GIT_SOURCE} | (about or {})}} | spec)
 
 
-def application(name, path, namespace="db", cluster="in-cluster", **source):
-    return thing("Application", name, "argocd", "argoproj.io/v1alpha1",
-                 spec={"destination": {"name": cluster, "namespace": namespace}, "source": {"repoURL": ADDRESS, "path": path} | source})
+def application(name, path, namespace="db", cluster="in-cluster", deletes=True, **source):
+    """With `deletes`, it prunes by itself and has the finalizer that deletes its objects."""
+    one = thing("Application", name, "argocd", "argoproj.io/v1alpha1",
+                spec={"destination": {"name": cluster, "namespace": namespace}, "source": {"repoURL": ADDRESS, "path": path} | source})
+    if deletes:
+        one["metadata"]["finalizers"] = ["resources-finalizer.argocd.argoproj.io"]
+        one["spec"]["syncPolicy"] = {"automated": {"prune": True}}
+    return one
 
 
-def application_set(generator, template):
+def application_set(generator, template, **spec):
     return thing("ApplicationSet", "all", "argocd", "argoproj.io/v1alpha1",
-                 spec={"generators": [generator], "template": {key: template[key] for key in ("metadata", "spec")}})
+                 spec={"generators": [generator], "template": {key: template[key] for key in ("metadata", "spec")}} | spec)
 
 
 def bootstrap(directory):
@@ -89,8 +94,9 @@ def commit(directory, files):
 # For each way to package a database and each deployer: the places that can hold the number of stores.
 PLACES = {
     ("plain", "none"): ["manifest"], ("plain", "argo"): ["manifest"], ("plain", "flux"): ["manifest", "deployer", "variable", "config map"],
-    ("overlay", "none"): ["base", "overlay", "patch file", "component"], ("overlay", "argo"): ["base", "patch file", "deployer"],
-    ("overlay", "flux"): ["base", "overlay", "component", "deployer", "variable", "config map"],
+    ("overlay", "none"): ["base", "overlay", "patch file", "component", "replacement"],
+    ("overlay", "argo"): ["base", "patch file", "deployer"],
+    ("overlay", "flux"): ["base", "overlay", "component", "replacement", "deployer", "variable", "config map"],
     ("chart", "none"): ["base", "values file"], ("chart", "argo"): ["base", "values file", "deployer"],
     ("chart", "flux"): ["base", "values file", "deployer", "config map", "post renderer"],
     ("jsonnet", "none"): ["manifest", "values file"], ("jsonnet", "argo"): ["manifest", "values file"],
@@ -144,6 +150,12 @@ class Layout:
         more = {"patch file": {f"{own}/size.yaml": thing("TidbCluster", "shop", None, manifest["apiVersion"], spec={"tikv": {"replicas": stores}})},
                 "component": {f"{own}/size/kustomization.yaml": {"apiVersion": "kustomize.config.k8s.io/v1alpha1", "kind": "Component",
                                                                  "patches": store_patch(stores)}}}
+        source = thing("ConfigMap", "count", data={"stores": str(stores)})
+        source["metadata"]["annotations"] = {"config.kubernetes.io/local-config": "true"}
+        more["replacement"] = {f"{own}/count.yaml": source}
+        edits["replacement"] = {"resources": ["../base", "count.yaml"], "replacements": [{
+            "source": {"kind": "ConfigMap", "name": "count", "fieldPath": "data.stores"},
+            "targets": [{"select": {"kind": "TidbCluster"}, "fieldPaths": ["spec.tikv.replicas"]}]}]}
         overlay = {"resources": []} if harm == "unlisted" else {"resources": ["../base"]} | edits.get(self.place, {})
         return {f"{shared}/db.yaml": manifest, f"{shared}/kustomization.yaml": {"resources": ["db.yaml"]},
                 f"{own}/kustomization.yaml": overlay} | more.get(self.place, {})

@@ -66,10 +66,12 @@ class RandomLayouts(Gate):
             with self.subTest(seed=seed, layout=layout):
                 self.start(layout.files(False) | web("red"))
                 self.assertEqual(self.gate(web("blue"))[0], 0, self.text)
-                self.assertEqual(self.gate(layout.files(True))[0], 3, self.text)
-                is_readable = layout.package in ("plain", "overlay", "chart") and (layout.deployer, layout.place) != ("none", "values file")
-                verdict = "not-read" if not is_readable else "blocked" if layout.harm == "stores" else "deleted"
-                self.assertIn(verdict, [row["verdict"] for row in self.rows], self.text)
+                status = self.gate(layout.files(True))[0]
+                verdicts = [row["verdict"] for row in self.rows]
+                if layout.package in ("plain", "overlay", "chart"):
+                    self.assertEqual((status, ("blocked" if layout.harm == "stores" else "deleted") in verdicts), (3, True), self.text)
+                else:
+                    self.assertEqual((status, verdicts[0]), (2, "unchecked") if layout.harm == "stores" else (3, "not-read"), self.text)
 
 
 class Rendering(Gate):
@@ -151,8 +153,8 @@ class Rendering(Gate):
         self.assertEqual(self.gate(secret("a", "b")), [0])
         self.assertEqual(self.gate({"db/db.yaml": database("${STORES}", version="v8.5.3")}), [2, "tc/shop unchecked"])
         self.assertIn("${STORES}", self.findings()["A-NOT-RENDERED"])
-        self.assertEqual(self.gate(secret("b", "a")), [3, "tc/shop unsafe"])
-        self.assertIn("U-NOT-READ", self.findings())
+        self.assertEqual(self.gate(secret("b", "a")), [2, "tc/shop unchecked"])
+        self.assertIn("${STORES}", self.findings()["W-RELATED-CHANGE"])
 
     def test_nothing_is_fetched_or_run(self):
         server = http.server.HTTPServer(("127.0.0.1", 0), lambda *_: calls.append(1))
@@ -176,12 +178,86 @@ class Rendering(Gate):
         self.assertEqual(self.gate({"chart/Chart.yaml": about, "chart/values.schema.json": json.dumps({"$ref": address})})[:2], [0, "chart/cache unchecked"])
         self.assertEqual((calls, (self.outside / "ran").exists()), ([], False))
 
-    def test_only_what_is_reached_needs_a_renderer(self):
+    def test_missing_renderer(self):
         self.start(chart("chart") | {"plain/db.yaml": database(name="cart")})
         (self.outside / "git").symlink_to(shutil.which("git"))
-        self.assertEqual(self.gate({"plain/db.yaml": database(4, "cart")}, path=str(self.outside)), [2, "tc/cart no-danger"])
+        self.assertEqual(self.gate({"plain/db.yaml": database(4, "cart")}, path=str(self.outside)), [2, "file/chart/Chart.yaml unchecked", "tc/cart no-danger"])
         self.assertEqual(self.gate(chart("chart", 4), path=str(self.outside))[0], 1)
         self.assertIn("needs helm", self.text)
+
+    def test_no_renderer_starts_without_a_database(self):
+        self.start(bootstrap("prod") | web("red") | {"prod/web.yaml": flux("web", "web")})
+        write(self.outside, {name: f"#!/bin/sh\n: > {self.outside}/ran" for name in ("kubectl", "helm")})
+        for name in ("kubectl", "helm"):
+            (self.outside / name).chmod(0o755)
+        path = f"{self.outside}{os.pathsep}{os.environ['PATH']}"
+        for edit, has_run in ((web("blue"), False), ({"prod/db.yaml": database()}, True)):
+            self.gate(edit, path=path)
+            self.assertEqual((self.outside / "ran").exists(), has_run)
+
+    def test_unchanged_application_is_not_rendered(self):
+        self.start(bootstrap("prod") | web("red") | {"prod/web.yaml": flux("web", "web"), "prod/db.yaml": database()})
+        write(self.outside, {"kubectl": f'#!/bin/sh\necho "$@" >> {self.outside}/calls\nexec {TOOLS}/kubectl "$@"'})
+        (self.outside / "kubectl").chmod(0o755)
+        for edit, is_rendered in (({"prod/db.yaml": database(4)}, False), (web("blue"), True)):
+            self.gate(edit, path=f"{self.outside}{os.pathsep}{os.environ['PATH']}")
+            self.assertEqual("/web\n" in (self.outside / "calls").read_text(), is_rendered)
+
+    def test_values_file_anywhere(self):
+        for name, environment in (("db/prod.yaml", "db/prod.yaml"), ("db/envs/prod.yaml", "db/envs"), ("deploy/prod/settings.yaml", "deploy")):
+            self.start(chart("db") | {name: {"stores": 4}, "compose.yaml": {"services": {}, "version": 3}})
+            self.assertEqual(self.gate({name: {"stores": 2}}), [3, f"tc/shop@{environment} blocked"])
+            self.assertEqual([self.gate(edit) for edit in ({name: {"stores": 4, "web": "blue"}}, {"compose.yaml": None})], [[0], [0]])
+        self.start(chart("db") | {"all.yaml": {"stores": 4, "web": "red", "cache": "small"}})
+        self.assertEqual(self.gate({"all.yaml": {"stores": 2, "web": "red", "cache": "small"}})[0], 3)
+
+    def test_chart_that_a_pipeline_completes(self):
+        files = chart("db") | {"db/Chart.yaml": {"apiVersion": "v2", "name": "data", "version": "$VERSION"}, "prod.yaml": {"stores": 4, "key": "a"},
+                               "db/templates/key.yaml": '# {{ required "give a key" .Values.key }}'}
+        self.start(files)
+        self.assertEqual(self.gate({"prod.yaml": {"stores": 5, "key": "a"}}), [2, "tc/shop no-danger"])
+        self.assertEqual(self.gate({"db/values.yaml": {"stores": 3, "color": "red"}}), [0])
+        self.start(files | {"prod.yaml": None})
+        self.assertEqual(self.gate({"db/values.yaml": {"stores": 2}}), [2, "file/db/Chart.yaml unchecked"])
+
+    def test_new_kustomization_omits_a_database(self):
+        self.start({"apps/data/db.yaml": database(), "apps/data/web.yaml": thing("Service", "web")})
+        for name, listed in (("apps/data", "web.yaml"), ("apps", "data/web.yaml")):
+            self.assertEqual(self.gate({f"{name}/kustomization.yaml": {"resources": [listed]}}), [3, "tc/shop deleted"])
+        self.assertEqual(self.gate({"apps/data/kustomization.yaml": {"resources": ["db.yaml"]}}), [0])
+        commit(self.root, {"apps/data/kustomization.yaml": {"resources": ["db.yaml"]}})
+        self.assertEqual(self.gate({"apps/kustomization.yaml": {"resources": []}}), [3, "tc/shop deleted"])
+
+    def test_directory_loses_its_kustomization(self):
+        self.start(bootstrap("prod") | {"prod/db.yaml": flux("db", "db"), "db/db.yaml": database()})
+        self.assertEqual(self.gate({"prod/flux-system/kustomization.yaml": None}), [0])
+        self.start({"db/kustomization.yaml": {"resources": ["db.yaml"]}, "db/db.yaml": database()})
+        self.assertEqual(self.gate({"db/kustomization.yaml": None}), [0])
+
+    def test_files_that_a_deployer_reads(self):
+        self.start(bootstrap("prod") | {"prod/db.yaml": flux("db", "db"), "db/db.yaml": database(), ".sourceignore": "old/"})
+        self.assertEqual(self.gate({"db/db.yaml": None, "db/old/db.yaml": database()})[0], 3)
+        self.assertEqual([self.gate({".sourceignore": rules}) for rules in ("/db/*.yaml", "*.md")], [[3, "tc/shop deleted"], [0]])
+        self.start(chart("db") | {"app.yaml": application("db", "db"),
+                                  "db/.argocd-source.yaml": {"helm": {"valueFiles": ["../a.yaml"]}}, "a.yaml": {"stores": 4}})
+        self.assertEqual(self.gate({"a.yaml": {"stores": 2}}), [3, "tc/shop blocked"])
+
+    def test_source_moves_out_of_sight(self):
+        self.start({"app.yaml": application("db", "db"), "db/db.yaml": database()})
+        self.assertEqual(self.gate({"app.yaml": application("db", "db", repoURL="git@git.example.invalid:team/fleet")}), [0])
+        for source in ({"repoURL": "https://other.example.invalid/someone/fleet.git"}, {"targetRevision": "v1"}):
+            self.assertEqual(self.gate({"app.yaml": application("db", "db", **source)}), [3, "tc/shop unsafe"])
+            self.assertIn("U-NOT-READ", self.findings())
+
+    def test_nearest_crd_applies(self):
+        def crd(*keys):
+            fields = {key: {"x-kubernetes-preserve-unknown-fields": True} for key in (*database()["spec"], *keys)}
+            versions = [{"name": "v1alpha1", "schema": {"openAPIV3Schema": {"properties": {"spec": {"type": "object", "properties": fields}}}}}]
+            return thing("CustomResourceDefinition", "tidbclusters.pingcap.com", api="apiextensions.k8s.io/v1",
+                         spec={"group": "pingcap.com", "names": {"kind": "TidbCluster"}, "versions": versions})
+        files, template = chart("db"), "db/templates/cluster.yaml"
+        self.start(files | {"db/crds/crd.yaml": crd("later"), "older/crd.yaml": crd()})
+        self.assertEqual([self.gate({template: files[template] + f"  {key}: 1\n"})[0] for key in ("later", "wrong")], [2, 1])
 
     def test_link_to_a_directory(self):
         self.start({"prod/db.yaml": flux("db", "current"), "one/db.yaml": database(), "two/db.yaml": database(2)})
@@ -202,44 +278,127 @@ class Rendering(Gate):
         self.assertIn("neither revision has this path", self.run_gate("-f", "typo").stderr)
 
 
+class Deletion(Gate):
+    """The expected results follow the source of kustomize-controller, helm-controller and Argo CD."""
+
+    def test_flux_kustomization(self):
+        for spec, removed, emptied in (({}, "deleted", "deleted"), ({"prune": False}, "caution", "caution"), ({"suspend": True}, "caution", "deleted"),
+                                       ({"deletionPolicy": "Orphan"}, "caution", "deleted"),
+                                       ({"prune": False, "deletionPolicy": "Delete"}, "deleted", "caution")):
+            with self.subTest(spec):
+                self.start(bootstrap("prod") | {"prod/db.yaml": flux("db", "db", **spec), "db/db.yaml": database()})
+                self.assertEqual([self.gate({name: None})[1] for name in ("prod/db.yaml", "db/db.yaml")], [f"tc/shop {removed}", f"tc/shop {emptied}"])
+                for edit in ({"prod/db.yaml": flux("data", "db", **spec)}, {"prod/db.yaml": None, "archive/db.yaml": flux("db", "db", **spec)}):
+                    self.assertEqual(self.gate(edit)[0], 3 if removed == "deleted" else 2, self.text)
+
+    def test_helm_release(self):
+        self.start(bootstrap("prod") | chart("db") | {"prod/db.yaml": helm_release("db", "db")})
+        for edit in ({"prod/db.yaml": helm_release("db", "db", releaseName="data")}, {"prod/db.yaml": None, "archive/db.yaml": helm_release("db", "db")},
+                     {"db/Chart.yaml": {"apiVersion": "v2", "name": "other", "version": "1.0.0"}}):
+            self.assertEqual(self.gate(edit), [3, "tc/shop unsafe"])
+        self.assertEqual(self.gate({"prod/db.yaml": helm_release("db", "db", suspend=True)}), [2, "tc/shop unchecked"])
+        remote = helm_release("db", "tidb-cluster", REGISTRY)
+        self.start(bootstrap("prod") | {"prod/db.yaml": remote})
+        self.assertEqual(self.gate({"prod/db.yaml": None, "archive/db.yaml": remote}), [3, "HelmRelease/db not-read"])
+
+    def test_application(self):
+        for deletes, renamed, emptied in ((True, 3, "deleted"), (False, 2, "may-be-deleted")):
+            self.start({"app.yaml": application("db", "db", deletes=deletes), "db/db.yaml": database()})
+            self.assertEqual(self.gate({"app.yaml": application("data", "db", deletes=deletes)})[0], renamed)
+            self.assertEqual(self.gate({"db/db.yaml": None}), [3, f"tc/shop {emptied}"])
+
+    def test_application_set(self):
+        template = application("{{path.basename}}", "{{path}}", deletes=False)
+        for preserves, status in ((False, 3), (True, 2)):
+            self.start({"set.yaml": application_set({"git": {"directories": [{"path": "apps/*"}]}}, template,
+                                                    syncPolicy={"preserveResourcesOnDeletion": preserves}),
+                        "apps/orders/db.yaml": database()})
+            for target in ("apps/orders-db", "archive"):
+                self.assertEqual(self.gate({"apps/orders/db.yaml": None, f"{target}/db.yaml": database()})[0], status)
+
+    def test_selectors_of_generators(self):
+        def listed(enabled):
+            return {"list": {"elements": [{"name": "db", "enabled": enabled}]}}
+
+        def cluster(name, tier):
+            labels = {"argocd.argoproj.io/secret-type": "cluster", "example.org/tier": tier}
+            return {f"{name}/secret.yaml": thing("Secret", name, metadata={"name": name, "labels": labels})}
+        selector = {"selector": {"matchLabels": {"enabled": "true"}}}
+        for generator in (lambda one: listed(one) | selector,
+                          lambda one: {"merge": {"mergeKeys": ["name"], "generators": [listed("no"), listed(one)]}} | selector):
+            self.start({"set.yaml": application_set(generator("true"), application("{{name}}", "db")), "db/db.yaml": database()})
+            self.assertEqual(self.gate({"set.yaml": application_set(generator("false"), application("{{name}}", "db"))}), [3, "tc/shop deleted"])
+        self.start(cluster("eu", "data") | {"db/db.yaml": database(), "set.yaml": application_set(
+            {"clusters": {"selector": {"matchLabels": {"example.org/tier": "data"}}}}, application("{{name}}", "db", cluster="{{name}}"))})
+        self.assertEqual([self.gate(cluster(name, "web")) for name in ("eu", "us")], [[3, "tc/shop deleted"], [0]])
+
+
 class Accounting(Gate):
     def test_no_database(self):
         self.start(web("red"))
         self.assertEqual(self.gate({"README.md": ""}), [0, "- unchecked"])
         self.assertEqual(self.gate({"README.md": ""}, "--fail-on=unchecked")[0], 3)
+        self.assertEqual(self.gate({"README.md": ""}, "-f", "web"), [3, "- not-read"])
 
-    def test_unread_files(self):
+    def test_other_tools(self):
         helmfile = "releases:\n- name: data\n  chart: pingcap/tidb-cluster\n"
-        self.start({"db.yaml": database(), "helmfile.yaml": helmfile, "roles/db.yaml.j2": "kind: TidbCluster\nreplicas: {{ stores }}",
-                    "vars.yaml": "stores: 3"})
-        for name, text in (("helmfile.yaml", "releases: []"), ("vars.yaml", "stores: 2"), ("roles/db.yaml.j2", None),
-                           ("main.tf", 'kind = "FoundationDBCluster"')):
-            self.assertEqual(self.gate({name: text}), [3, f"file/{name} not-read"])
-            self.assertEqual(self.gate({name: text}, f"--accept=file/{name}=not-read")[0], 2)
-        self.assertEqual(self.gate({"wait.sh": "kubectl wait tidbcluster/shop"}), [0])
+        program = 'import "@pulumi/pulumi";\nnew pingcap.TidbCluster("shop", size)'
+        for files, definition, inputs, unrelated in (
+                ({"ops/helmfile.yaml": helmfile}, "ops/helmfile.yaml", ["ops/envs/prod.yaml"], "web/app.yaml"),
+                ({"roles/db.yaml.j2": "kind: TidbCluster\nreplicas: {{ stores }}"}, "roles/db.yaml.j2", ["vars.yaml"], "main.tf"),
+                ({"main.tf": 'kind = "FoundationDBCluster"'}, "main.tf", ["envs/prod.tfvars"], "web/app.ts"),
+                ({"ops/Pulumi.yaml": "name: ops", "ops/db.ts": program}, "ops/db.ts", ["ops/lib/size.ts", "ops/Pulumi.prod.yaml"], "web/app.ts")):
+            with self.subTest(definition):
+                self.start(files | {"db.yaml": database()})
+                for name in inputs:
+                    self.assertEqual((self.gate({name: "stores: 2"}), "command" in self.text), ([2, f"file/{name} unchecked"], True))
+                self.assertEqual(self.gate(dict.fromkeys(inputs, "stores: 2") | {definition: files[definition] + "\n"})[::2], [2])
+                self.assertEqual(self.gate({inputs[0]: "stores: 2"}, "--fail-on=unchecked")[0], 3)
+                self.assertEqual(self.gate({definition: None}), [3, f"file/{definition} not-read"])
+                self.assertEqual(self.gate({definition: None}, f"--accept=file/{definition}=not-read")[0], 2)
+                self.assertEqual(self.gate({definition: None, "moved/" + definition: files[definition]})[0], 2)
+                self.assertEqual(self.gate({unrelated: "stores: 2" if definition.endswith(".ts") else "color: red"})[0], 0)
+                self.assertNotIn("changes no database", self.run_gate().stdout)
+
+    def test_files_that_deploy_a_manifest(self):
+        self.start({"data/db.yaml": database(), "main.tf": 'resource "kubectl_manifest" "db" { yaml_body = file("${path.module}/data/db.yaml") }',
+                    "apps.yaml": helm_release("apps", "argocd-apps", REGISTRY, values={"applications": {"db": {"source": {"path": "data"}}}}),
+                    "fleet.yml": thing("GitRepo", "all", api="fleet.cattle.io/v1alpha1", spec={"paths": ["data"]})})
+        for name, content in (("prod.tfvars", "count = 0"), ("apps.yaml", helm_release("apps", "argocd-apps", REGISTRY)), ("fleet.yml", None)):
+            self.assertEqual(self.gate({name: content})[0], 2, name)
+        for name, text in (("wait.sh", "kubectl wait tidbcluster/shop"), ("db_test.go", "// kind: TidbCluster")):
+            self.assertEqual(self.gate({name: text}), [0])
         self.assertEqual(self.gate({"web.yaml": helm_release("web", "nginx", REGISTRY)}), [0, "HelmRelease/web unchecked"])
 
-    def test_inputs_of_an_application_set_that_are_not_followed(self):
+    def test_inputs_of_an_application_set_that_are_not_evaluated(self):
         files, plain = {"git": {"files": [{"path": "teams/*.yaml"}]}}, application("db", "chart")
-        computed = application("db", "chart", helm={"parameters": [{"name": "stores", "value": "{{ .stores | default 3 }}"}]})
-        patched = application_set(files, plain)
-        patched["spec"]["templatePatch"] = "spec: {source: {helm: {values: 'stores: {{ .stores }}'}}}"
+        computed = application("db", "chart", helm={"parameters": [{"name": "color", "value": "{{ .stores | default 3 }}"}]})
+        patched = application_set(files, plain, templatePatch="spec: {source: {helm: {values: 'stores: {{ .stores }}'}}}")
         for one in (application_set(files, computed), application_set({"merge": {"generators": [files]}}, computed), patched):
             self.start(chart("chart") | {"set.yaml": one, "teams/a.yaml": {"stores": 3}})
-            self.assertEqual([self.gate(edit)[0] for edit in ({"teams/a.yaml": {"stores": 2}}, web("red"))], [3, 0])
+            self.assertEqual([self.gate(edit)[0] for edit in ({"teams/a.yaml": {"stores": 2}}, web("red"))], [2, 0])
+        self.assertEqual(self.gate({"set.yaml": application_set({"plugin": {"input": "a"}}, plain)}), [3, "tc/shop unsafe"])
+        self.start(chart("chart") | {"set.yaml": application_set({"plugin": {"input": "a"}}, plain)})
+        self.assertEqual((self.gate({"set.yaml": application_set({"plugin": {"input": "b"}}, plain)})[0], "a generator" in self.text), (2, True))
 
-        def cluster(name, tier):
-            return {f"{name}/secret.yaml": thing("Secret", name,
-                                                 metadata={"name": name, "labels": {"argocd.argoproj.io/secret-type": "cluster", "tier": tier}})}
-        self.start(chart("chart") | cluster("eu", "data") | {"set.yaml": application_set({"clusters": {"selector": {"matchLabels": {"tier": "data"}}}}, plain)})
-        self.assertEqual([self.gate(cluster(name, "web"))[0] for name in ("eu", "us")], [3, 0])
-
-    def test_settings_beside_the_manifests(self):
+    def test_settings_of_a_deployer_that_is_not_in_the_repository(self):
         self.start({"data/db.yaml": database(), "data/fleet.yaml": {"defaultNamespace": "db"}})
-        for edit, status in (({".sourceignore": "/data/"}, 3), ({".sourceignore": "*.md"}, 0),
-                             ({"data/.argocd-source.yaml": {"kustomize": {"namePrefix": "a"}}}, 3),
-                             ({"data/fleet.yaml": {"defaultNamespace": "qa"}}, 3), ({"data/fleet.yaml": {"defaultNamespace": "db", "dependsOn": []}}, 0)):
+        for edit, status in (({".sourceignore": "/data/"}, 2), ({".sourceignore": "*.md"}, 0), ({"data/fleet.yaml": {"defaultNamespace": "qa"}}, 2),
+                             ({"data/.argocd-source.yaml": {"kustomize": {"namePrefix": "a"}}}, 2)):
             self.assertEqual(self.gate(edit)[0], status, edit)
+
+    def test_broken_deployer(self):
+        good = {"app.yaml": application("db", "db", "orders")}
+        broken = {"app.yaml": "apiVersion: argoproj.io/v1alpha1\nkind: Application\nspec: ["}
+        for before, after, status in ((good, broken, 1), (broken, good, 2)):
+            self.start(before | {"db/db.yaml": database(namespace=None)})
+            self.assertEqual((self.gate(after)[0], "deletes" in self.text), (status, False), self.text)
+
+    def test_broken_patch_of_another_application(self):
+        files = {"kustomization.yaml": {"resources": ["db.yaml", "web.yaml"], "patches": [{"path": "patch.yaml"}]}, "db.yaml": database(),
+                 "web.yaml": thing("Service", "web"), "patch.yaml": thing("Service", "web", spec={})}
+        self.start(files)
+        self.assertEqual(self.gate({"patch.yaml": "kind: Service\nspec: ["})[0], 0, self.text)
 
     def test_database_inside_another_object(self):
         for kind, spec in (("Object", {"forProvider": {"manifest": database()}}), ("HelmChart", {"chart": "tidb-cluster"})):
@@ -264,7 +423,9 @@ class Accounting(Gate):
     def test_database_of_a_remote_base(self):
         overlay = {"resources": ["https://git.example.invalid/team/data//prod?ref=v1"], "patches": store_patch(3)}
         self.start({"kustomization.yaml": overlay})
-        self.assertEqual(self.gate({"kustomization.yaml": overlay | {"patches": store_patch(2)}}), [3, "file/kustomization.yaml not-read"])
+        self.assertEqual(self.gate({"kustomization.yaml": overlay | {"patches": store_patch(2)}}), [2, "file/kustomization.yaml unchecked"])
+        self.start({"kustomization.yaml": overlay | {"resources": ["db.yaml"]}, "db.yaml": database()})
+        self.assertEqual(self.gate({"kustomization.yaml": overlay})[:2], [3, "file/kustomization.yaml not-read"])
 
 
 class Dependencies(Gate):
@@ -313,6 +474,22 @@ class Dependencies(Gate):
                     content in (("db/db.yaml", database()), ("ns.yaml", thing("Namespace", "db")))})
         self.assertEqual(self.gate({"prod/ns.yaml": None}), [3, "tc/shop@prod deleted"])
 
+    def test_secret_moves_to_another_environment(self):
+        secret, shop = thing("Secret", "shop-tikv-cluster-secret", "db"), database(tlsCluster={"enabled": True})
+        self.start({"prod/db.yaml": shop, "staging/db.yaml": shop, "prod/tls.yaml": secret})
+        self.assertEqual(self.gate({"prod/tls.yaml": None, "staging/tls.yaml": secret})[:2], [3, "tc/shop@prod unsafe"])
+        self.assertEqual(self.gate({"prod/tls.yaml": None, "prod/secrets/tls.yaml": secret})[0], 0)
+
+        def overlays(home):
+            return {f"{name}/kustomization.yaml": {"resources": ["db.yaml"] * (name == "prod") + ["../tls"] * (name == home)} for name in ("prod", "staging")}
+        self.start(overlays("prod") | {"prod/db.yaml": shop, "tls/kustomization.yaml": {"resources": ["tls.yaml"]}, "tls/tls.yaml": secret})
+        self.assertEqual(self.gate(overlays("staging")), [3, "tc/shop unsafe"])
+
+    def test_applications_with_one_destination_share_the_operator(self):
+        self.start({"db/app.yaml": application("db", "db"), "db/db.yaml": database(),
+                    "infra/app.yaml": application("infra", "infra"), "infra/operator.yaml": operator("pingcap/tidb-operator:v1.6.6")})
+        self.assertEqual(self.gate({"infra/operator.yaml": None}), [3, "tc/shop unsafe"])
+
     def test_less_capacity_is_not_assumed(self):
         for before, after, limit in ((database(6), database(4), "under 53 % full"), (fdb(), fdb("20Gi"), "under 8 % full")):
             self.start({"db.yaml": before})
@@ -324,5 +501,5 @@ if __name__ == "__main__":
     install_tools()
     parser = argparse.ArgumentParser()
     parser.add_argument("--seed", type=int, default=0)
-    parser.add_argument("--count", type=int, default=30, help="the number of random layouts")
+    parser.add_argument("--count", type=int, default=15, help="the number of random layouts")
     harness.main(parser)

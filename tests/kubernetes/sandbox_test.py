@@ -126,7 +126,8 @@ class Plugin(Gate):
         files = chart("db")
         files["db/templates/cluster.yaml"] += "  schedulerName: {{ .Values.name | upper }}\n"
         for reference, form in (({}, "name: {}"), ({"targetPath": "name"}, "{}")):
-            self.start(files | secret(**{"values.yaml": form.format(f"{CANARY}a")}) | {"prod/db.yaml": helm_release("db", "db", valuesFrom=[source[0] | reference])})
+            self.start(files | secret(**{"values.yaml": form.format(f"{CANARY}a")})
+                       | {"prod/db.yaml": helm_release("db", "db", valuesFrom=[source[0] | reference])})
             status, text = self.output(secret(**{"values.yaml": form.format(f"{CANARY}b")}))
             self.assertEqual((status, "schedulerName" in text, CANARY in text.lower()), (2, True, False), text)
 

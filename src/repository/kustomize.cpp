@@ -1,0 +1,419 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The copy of a kustomization that kustomize builds.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/doc/access.hpp"
+#include "repository/renderers.hpp"
+#include "repository/secrets.hpp"
+
+namespace ballast::repo {
+namespace {
+
+using doc::Tree;
+
+// kustomize ignores the case of keys, so these are compared in lower case.
+constexpr std::string_view kResourceKeys = "resources bases components";
+constexpr std::string_view kPluginKeys = "generators transformers validators";
+constexpr std::string_view kFileKeys =
+    "path paths files env envs crds configurations patches patchesstrategicmerge targetfilepath "
+    "valuesfile additionalvaluesfiles";
+constexpr std::string_view kDataKeys =
+    "commonannotations commonlabels labels metadata options generatoroptions valuesinline";
+
+/// Go's JSON reader also takes the long s and the Kelvin sign for the plain letters.
+std::string folded(const std::string& key) {
+  return replaced_all(replaced_all(lower_case(key), "\u017F", "s"), "\u212A", "k");
+}
+
+/// Calls `take` for each value that names a file, with the KEY= that may precede the name.
+template <class Node, class Take>
+void each_file_name(Node& node, const std::string& key, const Take& take) {
+  if (node.is_list()) {
+    for (auto& item : node.items()) each_file_name(item, key, take);
+  } else if (node.is_map() && !is_one_of(key, kDataKeys)) {
+    for (auto& [name, value] : node.entries()) each_file_name(value, folded(name), take);
+  } else if (const std::string& text = node.text(); is_one_of(key, kFileKeys) && !text.empty()) {
+    const bool is_inline_patch = is_one_of(key, "patches patchesstrategicmerge paths") &&
+                                 has_any(text, "\n {") && !lower_case(text).starts_with("http");
+    if (is_inline_patch) return;
+    const std::size_t start = key == "files" ? text.find('=') + 1 : 0;
+    take(node, text.substr(0, start), text.substr(start));
+  }
+}
+
+/// The file, or the build file of the directory. Empty if the checkout has neither.
+std::string local_entry(Checkout& checkout, const std::string& directory,
+                        const std::string& entry) {
+  const auto path = resolved(directory, entry);
+  if (!path) return "";
+  return checkout.find(*path) != nullptr ? *path : checkout.build_file(*path);
+}
+
+/// Whether an entry that the checkout lacks is outside it, as opposed to missing.
+bool is_remote_entry(Checkout& checkout, const std::string& directory, const std::string& entry) {
+  const auto path = resolved(directory, entry);
+  const std::string host = entry.substr(0, entry.find('/'));
+  if (!path || (host != entry && !host.starts_with('.') && has_any(host, ". :"))) return true;
+  for (std::string above = *path; !above.empty(); above = directory_of(above)) {
+    if (const auto file = lookup(checkout.files(), above); file && file->is_external()) return true;
+  }
+  return false;
+}
+
+Remote remote_base(const std::string& address) {
+  // The name must stay the same when the version changes.
+  const std::string path = address.substr(0, address.find('?'));
+  std::string version = has_text(address, "ref=") ? address.substr(address.find("ref=") + 4) : "";
+  Words parts{"base"};
+  for (const std::string_view part : split(path, '/')) {
+    if (matches_glob("v?.*.*", part) || is_one_of(part, "main master")) {
+      version = part;
+    } else if (!part.empty() && !part.ends_with(':')) {
+      parts.emplace_back(part.substr(part.rfind('@') + 1));
+    }
+  }
+  return {join(parts, "/"), "", address, version.substr(0, version.find('&'))};
+}
+
+std::string chart_of(Checkout& checkout, const std::string& directory, const Tree& kustomization,
+                     const Tree& entry) {
+  const std::string home = text_at(kustomization, {"helmGlobals", "chartHome"});
+  return local_entry(
+      checkout, directory,
+      fmt::format("{}/{}/Chart.yaml", home.empty() ? "charts" : home, text_at(entry, {"name"})));
+}
+
+Objects objects_in(const std::string& text) {
+  Objects objects;
+  for (const Chunk& chunk : chunks_of({text, ""}))
+    append_all(objects, mapped(parse_chunk(chunk), &Document::object));
+  return objects;
+}
+
+/// Whether a patch can only edit objects that are neither databases nor deployers.
+bool is_for_other_kinds(const Tree& patch, const std::string& text) {
+  const std::string kinds = patch.find("target") != nullptr ? text_at(patch, {"target", "kind"})
+                                                            : joined(values_of(text, "kind"), " ");
+  return !kinds.empty() &&
+         !has_any(kinds, "Cluster Group Kustomization HelmRelease Application . *");
+}
+
+Objects& list_at(Tree& map, std::string_view key) {
+  if (!doc::value_at(map, {key}).is_list()) map.set(key, Tree::list());
+  return map.find(key)->items();
+}
+
+/// Flux and Argo CD edit the kustomization itself, so a deployer's prefix replaces its own.
+void apply_edits(const Tree& edits, Tree& kustomization) {
+  for (const auto& [key, value] : edits.entries()) {
+    if (value.is_map()) {
+      for (const auto& [name, item] : value.entries())
+        doc::map_at(kustomization, key).set(name, item);
+    } else if (value.is_scalar()) {
+      kustomization.set(key, value);
+    }
+    const bool is_by_name = is_one_of(key, "images replicas");
+    for (const Tree& item : value.items()) {
+      std::erase_if(list_at(kustomization, key), [&](const Tree& old) {
+        return is_by_name && text_at(old, {"name"}) == text_at(item, {"name"});
+      });
+      list_at(kustomization, key).push_back(item);
+    }
+  }
+}
+
+class KustomizationStager {
+ public:
+  KustomizationStager(const KustomizeJob& job, Checkout& checkout, Sandbox& sandbox,
+                      Rendered& result)
+      : job_(job), checkout_(checkout), sandbox_(sandbox), result_(result) {}
+
+  /// `generated` is a text with more resources.
+  void run(const std::string& generated) {
+    const std::string file = checkout_.build_file(job_.directory);
+    Tree top = is_kustomization(file) ? read(file) : Tree::map();
+    for (const std::string& path : job_.resources) {
+      const std::string entry = is_kustomization(path) ? directory_of(path) : path;
+      list_at(top, "resources").push_back(Tree::string("./" + entry.substr(job_.directory.size())));
+    }
+    apply_edits(job_.edits, top);
+    add(job_.directory, std::move(top));
+    if (!generated.empty())
+      add_generated(job_.directory, kustomizations_[job_.directory], generated);
+    for (auto& [directory, one] : kustomizations_) {
+      if (is_incomplete_ || job_.has_only_databases) aim_patches(directory, one);
+      // kustomize rejects a kustomization that is empty.
+      list_at(one, "resources");
+      files_[path_in(directory, "kustomization.yaml")] = doc::emit_yaml(one);
+    }
+    const std::string directory = std::string(Sandbox::kRoot) + job_.directory;
+    if (error_) {
+      result_.fingerprint =
+          joined(result_.read, "", [&](const std::string& path) { return checkout_.text(path); });
+      result_.text = fail(*error_);
+      return;
+    }
+    sandbox_.run(
+        files_,
+        {{"kubectl", "kustomize", "--", directory}, {"kustomize", "build", "--", directory}},
+        result_);
+  }
+
+ private:
+  void reject(std::string message, const std::string& path) {
+    if (!error_) error_ = Error{without_passwords(std::move(message)), {checkout_.shown(path)}};
+  }
+
+  Tree read(const std::string& file) {
+    result_.read.push_back(file);
+    if (const Tree& tree = checkout_.find(file)->tree(); tree.is_map()) return tree;
+    const Documents documents = parse_chunk({checkout_.text(file), checkout_.shown(file)});
+    if (!error_ && !documents.empty()) error_ = documents.front().error;
+    reject("expected a kustomization", file);
+    return Tree::map();
+  }
+
+  void add(const std::string& directory, Tree kustomization) {
+    if (!kustomizations_.try_emplace(directory).second) return;
+    const Words charts = rendered_charts(directory, kustomization);
+    kustomization.erase("helmCharts");
+    kustomization.erase("helmGlobals");
+    copy_files(directory, kustomization);
+    for (auto& [name, entries] : kustomization.entries()) {
+      const std::string key = folded(name);
+      if (!entries.is_list()) continue;
+      const auto is_dropped = [&](Tree& entry) {
+        return is_one_of(key, kResourceKeys)
+                   ? !add_resource(directory, key, entry)
+                   : is_one_of(key, kPluginKeys) && !add_plugin(directory, key, entry);
+      };
+      Objects kept;
+      for (Tree& entry : entries.items()) {
+        if (!is_dropped(entry)) kept.push_back(entry);
+      }
+      is_incomplete_ = is_incomplete_ || kept.size() < entries.items().size();
+      entries.items() = std::move(kept);
+    }
+    for (const std::string& text : charts) add_generated(directory, kustomization, text);
+    kustomizations_[directory] = std::move(kustomization);
+  }
+
+  std::string write_generated(const std::string& directory, const std::string& text) {
+    std::string name = fmt::format(".generated/{}.yaml", ++generated_);
+    files_[path_in(directory, name)] = text;
+    return name;
+  }
+
+  void add_generated(const std::string& directory, Tree& kustomization, const std::string& text) {
+    list_at(kustomization, "resources").push_back(Tree::string(write_generated(directory, text)));
+  }
+
+  /// Flux lets a kustomization use any file of the repository. Such a file is copied below it, so
+  /// that kustomize can keep its own limit on what it loads. Returns the path from `directory`.
+  std::string copy(const std::string& directory, const std::string& path) {
+    const std::string to =
+        is_within(path, directory) ? path : path_in(directory, ".copied/" + path);
+    result_.read.push_back(path);
+    files_[to] = checkout_.text(path);
+    return "./" + to.substr(directory.empty() ? 0 : directory.size() + 1);
+  }
+
+  void copy_files(const std::string& directory, Tree& settings) {
+    each_file_name(settings, "", [&](Tree& value, const std::string& key, const std::string& name) {
+      const auto path = resolved(directory, name);
+      File* file = path ? checkout_.find(*path) : nullptr;
+      if (file != nullptr && !file->is_external()) {
+        value = Tree::string(key + copy(directory, *path));
+      } else if (job_.may_download && is_download(name)) {
+        return;
+      } else if (file != nullptr || has_text(name, "://") || (!path && !name.starts_with('/'))) {
+        result_.remotes.push_back(remote_base(name));
+        reject(name + " is outside the checkout", directory);
+      }
+    });
+  }
+
+  /// Returns whether the entry stays.
+  bool add_resource(const std::string& directory, const std::string& key, Tree& entry) {
+    const std::string name = entry.text();
+    const std::string path = local_entry(checkout_, directory, name);
+    if (path.empty() || checkout_.find(path)->is_external()) {
+      if (job_.may_download && is_download(name)) return true;
+      if (is_remote_entry(checkout_, directory, name)) {
+        result_.remotes.push_back(remote_base(name));
+        if (key == "components")
+          result_.unfollowed.push_back("the remote component " + without_passwords(name));
+      } else if (!job_.has_only_databases ||
+                 job_.includes(resolved(directory, name).value_or(""))) {
+        reject(fmt::format("{} is neither a file nor a kustomization", name),
+               checkout_.build_file(directory));
+      }
+      return false;
+    }
+    if (key != "components" && !job_.includes(path)) return false;
+    // With the leading dot, kustomize cannot take the name for an address.
+    entry = Tree::string(is_kustomization(path) ? "./" + name : copy(directory, path));
+    if (is_kustomization(path)) add(directory_of(path), read(path));
+    return true;
+  }
+
+  bool add_plugin(const std::string& directory, const std::string& key, Tree& entry) {
+    const std::string path = local_entry(checkout_, directory, entry.text());
+    const std::string text = path.empty() ? entry.text() : checkout_.text(path);
+    if (!path.empty()) result_.read.push_back(path);
+    Objects settings = objects_in(text);
+    const auto is_built_in = [](const Tree& one) {
+      return text_at(one, {"apiVersion"}) == "builtin";
+    };
+    if (std::ranges::all_of(settings, is_built_in)) {
+      for (Tree& one : settings) copy_files(directory, one);
+      entry = Tree::string(write_generated(directory, joined(settings, "---\n", doc::emit_yaml)));
+      return true;
+    }
+    const std::string name = path.empty() ? path_in(directory, key) : path;
+    if (key == "transformers") result_.unfollowed.push_back("the plugin " + name);
+    result_.remotes.push_back({"plugin/" + name, "", "", "", Tree::string(text)});
+    return false;
+  }
+
+  Words rendered_charts(const std::string& directory, const Tree& kustomization) {
+    Words texts;
+    for (const Tree& entry : doc::items_of(kustomization.find("helmCharts"))) {
+      const std::string name = text_at(entry, {"name"});
+      HelmRelease release{
+          entry.find("releaseName") != nullptr ? text_at(entry, {"releaseName"}) : "release-name",
+          text_at(entry.find("namespace") != nullptr ? entry : kustomization, {"namespace"})};
+      const auto path_of = [&](const Tree& file) {
+        return resolved(directory, file.text()).value_or("");
+      };
+      if (const Tree* file = entry.find("valuesFile"))
+        release.value_files.push_back(path_of(*file));
+      if (const Tree* values = entry.find("valuesInline"))
+        release.values.push_back(doc::emit_yaml(*values));
+      for (const Tree& file : doc::items_of(entry.find("additionalValuesFiles"))) {
+        release.values.push_back(checkout_.text(path_of(file)));
+        result_.read.push_back(path_of(file));
+      }
+      append_all(result_.read, release.value_files);
+      const std::string chart = chart_of(checkout_, directory, kustomization, entry);
+      if (chart.empty()) {
+        is_incomplete_ = true;
+        result_.remotes.push_back({"chart/" + name, release.name_space, name,
+                                   text_at(entry, {"version"}), release.merged_values(checkout_),
+                                   Tree::string(release.name), true});
+        continue;
+      }
+      const Rendered output = run_helm(directory_of(chart), release, checkout_, sandbox_);
+      append_all(result_.read, output.read);
+      append_all(result_.remotes, output.remotes);
+      result_.lacks_renderer = result_.lacks_renderer || output.lacks_renderer;
+      if (!output.text) reject(output.text.error().message, chart);
+      texts.push_back(output.text.value_or(""));
+    }
+    return texts;
+  }
+
+  /// A count of replicas or a patch fails if its object was left out, unless it has a target. The
+  /// patches of databases stay strict, so that none is lost silently.
+  void aim_patches(const std::string& directory, Tree& kustomization) {
+    const auto text_of_file = [&](const std::string& name) {
+      return lookup(files_, resolved(directory, name).value_or(""), name);
+    };
+    Objects patches = doc::items_of(kustomization.find("patchesStrategicMerge"));
+    append_all(patches, doc::items_of(kustomization.find("patches")));
+    Objects aimed;
+    for (const Tree& patch : patches) {
+      const std::string name = patch.text() + text_at(patch, {"path"});
+      const std::string text = text_of_file(name) + text_at(patch, {"patch"});
+      if (job_.has_only_databases && is_for_other_kinds(patch, text)) continue;
+      if (patch.find("target") != nullptr) {
+        aimed.push_back(patch);
+        continue;
+      }
+      for (const Chunk& chunk : chunks_of({text, ""})) {
+        const Documents documents = parse_chunk(chunk);
+        if (documents.empty()) continue;
+        const Tree& object = documents.front().object;
+        Tree& one = aimed.emplace_back(Tree::map({{"patch", Tree::string(chunk.text)}}));
+        if (const Tree* options = patch.find("options")) one.set("options", *options);
+        if (cluster_kind(object) != nullptr || object_name(object).empty()) continue;
+        one.set("target", Tree::map({{"kind", doc::value_at(object, {"kind"})},
+                                     {"name", Tree::string(object_name(object))},
+                                     {"namespace", Tree::string(object_namespace(object))}}));
+      }
+    }
+    for (const Tree& count : doc::items_of(kustomization.find("replicas"))) {
+      const std::string patch =
+          fmt::format("- {{op: add, path: /spec/replicas, value: {}}}", text_at(count, {"count"}));
+      aimed.push_back(
+          Tree::map({{"patch", Tree::string(patch)},
+                     {"target", Tree::map({{"kind", Tree::string("Deployment")},
+                                           {"name", doc::value_at(count, {"name"})}})}}));
+    }
+    kustomization.erase("replicas");
+    kustomization.erase("patchesStrategicMerge");
+    kustomization.erase("patches");
+    if (!aimed.empty()) kustomization.set("patches", Tree::list(std::move(aimed)));
+  }
+
+  const KustomizeJob& job_;
+  Checkout& checkout_;
+  Sandbox& sandbox_;
+  Rendered& result_;
+  Stage files_;
+  std::map<std::string, Tree> kustomizations_;  ///< by directory
+  std::optional<Error> error_;
+  bool is_incomplete_ = false;
+  int generated_ = 0;
+};
+
+}  // namespace
+
+BuildInputs kustomization_inputs(Checkout& checkout, const std::string& file) {
+  const std::string directory = directory_of(file);
+  const Tree& kustomization = checkout.find(file)->tree();
+  BuildInputs inputs;
+  const auto add_setting = [&](const Tree&, const std::string&, const std::string& name) {
+    inputs.settings.push_back(local_entry(checkout, directory, name));
+  };
+  for (const auto& [name, entries] : kustomization.entries()) {
+    const std::string key = folded(name);
+    const bool is_plugin = is_one_of(key, kPluginKeys);
+    if (!is_plugin && !is_one_of(key, kResourceKeys)) {
+      each_file_name(entries, key, add_setting);
+      continue;
+    }
+    for (const Tree& entry : entries.items()) {
+      const std::string path = local_entry(checkout, directory, entry.text());
+      (is_plugin || key == "components" ? inputs.settings : inputs.resources).push_back(path);
+      if (!is_plugin) continue;
+      for (const Tree& one : objects_in(path.empty() ? entry.text() : checkout.text(path)))
+        each_file_name(one, "", add_setting);
+    }
+  }
+  for (const Tree& entry : doc::items_of(kustomization.find("helmCharts")))
+    inputs.settings.push_back(chart_of(checkout, directory, kustomization, entry));
+  std::erase(inputs.resources, "");
+  std::erase(inputs.settings, "");
+  return inputs;
+}
+
+Rendered run_kustomize(const KustomizeJob& job, Checkout& checkout, Sandbox& sandbox) {
+  Rendered result;
+  KustomizationStager(job, checkout, sandbox, result).run("");
+  return result;
+}
+
+void post_render(const Tree& edits, Sandbox& sandbox, Rendered& rendered) {
+  if (!rendered.text) return;
+  Checkout empty;
+  const KustomizeJob job{.directory = "", .edits = edits};
+  const std::string manifests = std::move(*rendered.text);
+  KustomizationStager(job, empty, sandbox, rendered).run(manifests);
+}
+
+}  // namespace ballast::repo
