@@ -275,6 +275,8 @@ std::string Variables::substituted(std::string_view text, Origin& origin, Budget
 
 void read_flux_kustomization(const Tree& object, const Context& context, Deployment& deployment) {
   const Tree& spec = doc::value_at(object, {"spec"});
+  // Without a path, Flux deploys the whole repository, but not if it has no source either.
+  if (spec.find("path") == nullptr && spec.find("sourceRef") == nullptr) return;
   const Tree& repository =
       referenced(object, doc::value_at(spec, {"sourceRef"}), context, deployment);
   const std::string address = text_at(repository, {"spec", "url"});

@@ -98,6 +98,11 @@ class Rendering(Gate):
         self.start({"prod/db.yaml": flux("db", "db") | {"metadata": {"name": "db"}}, "db/db.yaml": database()})
         self.assertEqual(self.gate({"prod/db.yaml": flux("db", "db")}), [0])
 
+    def test_deployer_without_a_spec_deploys_nothing(self):
+        empty = {key: value for key, value in flux("web", "web").items() if key != "spec"}
+        self.start(web("red") | {"prod/db.yaml": flux("db", "db"), "prod/web.yaml": flux("web", "web"), "db/db.yaml": database()})
+        self.assertEqual(self.gate({"prod/web.yaml": empty}), [0])
+
     def test_new_object_without_steps(self):
         self.start({})
         self.assertEqual(self.gate({"db.yaml": thing("Cluster", "ledger", "db", "core.pingcap.com/v1alpha1", spec={})})[0], 2)
