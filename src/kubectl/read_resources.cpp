@@ -9,9 +9,9 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/scheduling_state.hpp"
 #include "kubectl/readers.hpp"
-#include "kubectl/signs.hpp"
 #include "kubectl/surroundings.hpp"
 #include "operators/input/operator_scope.hpp"
+#include "repository/text.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -261,7 +261,7 @@ class Fdb(Cluster):
         for process in self.status["cluster"]["processes"].values():
             process["roles"] = [role for role in process["roles"] if role["role"] != "coordinator"]
         self.process(self.coordinators[-1])["roles"] = []  # The database has only three logs.
-        for pod, entry in zip(self.coordinators, self.status["client"]["coordinators"]["coordinators"]):
+        for pod, entry in zip(self.coordinators, self.status["client"]["coordinators"]["coordinators"], strict=True):
             self.process(pod)["roles"].append({"role": "coordinator"})
             entry["address"] = self.process(pod)["address"]
         text = "sample_cluster:Xq3Zk9LmT0@" + ",".join(self.process(pod)["address"] for pod in self.coordinators)

@@ -20,8 +20,8 @@ import harness
 
 SOURCE = harness.ROOT / "src"
 EFFECTS = re.findall(r"^  (\w+),", re.search(r"enum class Effect .*?};", (SOURCE / "operators/judge/table.hpp").read_text(), re.DOTALL)[0], re.MULTILINE)
-TABLE = {name: (enumerator, grade, dict(zip(EFFECTS, cells.replace(" ", ""), strict=True)))
-         for enumerator, name, grade, cells in re.findall(r'{(\w+), +"([\w-]+)", +Grade::(\w+), +"([^"]+)"', (SOURCE / "operators/judge/table.cpp").read_text())}
+ROWS = re.findall(r'{(\w+), +"([\w-]+)", +Grade::(\w+), +"([^"]+)"', (SOURCE / "operators/judge/table.cpp").read_text())
+TABLE = {name: (enumerator, grade, dict(zip(EFFECTS, cells.replace(" ", ""), strict=True))) for enumerator, name, grade, cells in ROWS}
 VERDICTS = ["unchanged", "safe", "no-danger", "existing-problem", "unchecked", "caution", "unsafe", "blocked"]
 LEAST_VERDICT = {"U": "unchecked", "E": "existing-problem", "X": "existing-problem", "C": "caution", "D": "unsafe", "B": "blocked"}
 HEALTH = ["healthy", "unchecked", "caution", "unhealthy"]
@@ -451,7 +451,8 @@ class Kinds(unittest.TestCase):
         plugin = EXAMPLES[kind][2]
         verdict, plan, status = commands.ask(*words, is_plugin=bool(plugin))
         # The FoundationDB operator replaces a failed process group by itself.
-        if any(step["action"] == "delete-process-group-resources" and commands.cluster.victim.endswith(step["subject"]["name"]) for step in plan.get("steps", [])):
+        deleted = tuple(step["subject"]["name"] for step in plan.get("steps", []) if step["action"] == "delete-process-group-resources")
+        if commands.cluster.victim.endswith(deleted):
             effects = ["RemovesIt" if effect in ("Edits", "RestartsIt") else effect for effect in effects]
         cells = [TABLE[kind][2][effect] for effect in effects]
         what = f"{name}: {verdict}: {plan.get('checks') or plan}"

@@ -156,8 +156,12 @@ def random_database(rng):
 
 def check_outage(program, layout, model, locality, values):
     """Returns the outcome and the differences."""
-    # The model knows only availability, so a pod that is down already must not block the drain by itself.
-    plan = layout.run(program, "drain", "--temporary", "--allow-unsafe", *(f"--{'node' if locality == 'node' else 'zone'}={value}" for value in values))
+    words = ["drain", "--temporary", *(f"--{'node' if locality == 'node' else 'zone'}={value}" for value in values)]
+    plan = layout.run(program, *words)
+    # The model knows only availability. If that holds, a pod that is down already still blocks the drain of its peers.
+    if {one["code"] for one in plan["blocked"]} == {"B-DEGRADED"}:
+        assert any(pod.is_down for pod in layout.pods), plan["blocked"]
+        plan = layout.run(program, *words, "--allow-unsafe")
     before = {pod for pod in layout.pods if pod.is_down}
     down = before | model.members(locality, values)
     old = coordinators = {pod for pod in layout.pods if pod.is_coordinator}

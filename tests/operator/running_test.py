@@ -140,7 +140,8 @@ class Tidb(Case):
             kube = json.loads((state / "kube.json").read_text())
             for one in (one for one in kube["items"] if one["kind"] == "StatefulSet"):
                 is_rolling = one["status"]["currentRevision"] != one["status"]["updateRevision"]
-                cluster["status"][one["metadata"]["name"].removeprefix("ledger-")] |= {"statefulSet": one["status"], "phase": "Upgrade" if is_rolling else "Normal"}
+                component = one["metadata"]["name"].removeprefix("ledger-")
+                cluster["status"][component] |= {"statefulSet": one["status"], "phase": "Upgrade" if is_rolling else "Normal"}
             yield cluster, kube
 
     def plan(self, cluster, kube, *edit):

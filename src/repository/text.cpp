@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "kubectl/signs.hpp"
+#include "repository/text.hpp"
+
+#include <fnmatch.h>
 
 #include <algorithm>
 #include <cassert>
@@ -7,11 +9,11 @@
 #include <cstring>
 #include <string>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
 #include "core/strings.hpp"
 
-namespace ballast::kubectl::repo {
+namespace ballast::repo {
 namespace {
 
 constexpr std::size_t kNowhere = std::string_view::npos;
@@ -65,37 +67,88 @@ std::string replaced_all(std::string text, std::string_view from, std::string_vi
   return text;
 }
 
+std::string_view extension_of(std::string_view path) {
+  return path.substr(std::min(path.rfind('.'), path.size()));
+}
+
 FileType type_of(std::string_view path) {
-  const std::string_view extension = path.substr(std::min(path.rfind('.'), path.size()));
+  const std::string_view extension = extension_of(path);
   if (is_one_of(extension, ".yaml .yml .json")) return FileType::Manifest;
   if (is_one_of(extension,
                 ".jsonnet .libsonnet .cue .dhall .k .pkl .nix .star .tf .tfvars .tftpl .hcl "
                 ".j2 .jinja .jinja2 .erb .gotmpl .tmpl .tpl .template"))
     return FileType::Template;
+  const std::string_view name = path.substr(path.rfind('/') + 1);
+  if (is_one_of(extension, ".ts .js .mjs .py .go .cs .java .sh") ||
+      is_one_of(name, "Makefile Jenkinsfile"))
+    return has_any(name, "_test. .test. .spec.") ? FileType::Inert : FileType::Code;
   return is_one_of(lower_case(extension),
                    ".md .mdx .rst .adoc .txt .tex .html .log .pdf .svg .png .jpg .jpeg .gif .webp "
-                   ".ico .mp4 .zip .lock .sum")
+                   ".ico .mp4 .zip .lock .sum .snap")
              ? FileType::Inert
              : FileType::Other;
 }
 
-Signs signs_in(std::string_view text) {
-  Signs signs;
-  signs.of_deployer =
-      has_any(text, ".fluxcd.io argoproj.io/v substituteFrom valuesFrom /spec/path /spec/source");
-  if (!has_any(text, "pingcap oundation idb iDB TiKV fdb")) return signs;
-  signs.of_database =
-      has_any(text, kDatabaseApis) || declares_database(text) || has_database_chart(text);
-  signs.of_operator = has_any(text, kOperatorNames) ||
-                      has_any(text, "tidbclusters foundationdbclusters .core.pingcap.com");
-  return signs;
+Mentions mentions_in(std::string_view text) {
+  Mentions found;
+  found.deployer = has_any(text, ".fluxcd.io/v argoproj.io/v");
+  // A chart from a registry cannot lead to the checkout, and neither can the CRDs of the deployers.
+  const std::string apis = found.deployer && has_text(text, "openAPIV3Schema")
+                               ? joined(values_of(text, "apiVersion"), " ")
+                               : std::string(found.deployer ? text : "");
+  found.local_deployer =
+      has_any(apis, "kustomize.toolkit.fluxcd.io/v source.extensions.fluxcd.io/v") ||
+      (has_text(apis, "argoproj.io/v") && has_text(text, "Application")) ||
+      (has_text(apis, ".fluxcd.io/v") && has_any(text, "GitRepository ExternalArtifact HelmChart"));
+  found.cluster_secret = has_text(text, kArgoSecretType);
+  // Every spelling of the names below has one of these parts, and most files have none.
+  if (!has_any(text, "pingcap oundation idb iDB TiKV fdb")) return found;
+  found.database =
+      has_any(text, kDatabaseApis) || has_text(text, "/tidb-cluster") || defines_database(text);
+  found.database_operator = has_any(text, kOperatorNames) ||
+                            has_any(text, "tidbclusters foundationdbclusters .core.pingcap.com");
+  return found;
+}
+
+bool is_ignored(const std::string& path, std::string_view rules) {
+  bool is_excluded = false;
+  for (std::string_view line : split(rules, '\n')) {
+    line = trimmed(line);
+    if (line.empty() || line.starts_with('#')) continue;
+    const bool is_exception = line.starts_with('!');
+    line.remove_prefix(is_exception ? 1 : 0);
+    const std::string pattern(trimmed(line, "/"));
+    const bool is_anchored = line.starts_with('/') || has_text(pattern, "/");
+    const bool is_deep = has_text(pattern, "**");
+    // A rule matches the file or one of the directories above it.
+    for (std::size_t start = 0, end = 0; start <= path.size(); start = end + 1) {
+      end = std::min(path.find('/', start), path.size());
+      if (end == path.size() && line.ends_with('/')) break;
+      const std::string part = is_anchored ? path.substr(0, end) : path.substr(start, end - start);
+      if (::fnmatch(pattern.c_str(), part.c_str(), is_deep ? 0 : FNM_PATHNAME) == 0 ||
+          (is_deep && ::fnmatch(replaced_all(pattern, "**/", "").c_str(), part.c_str(), 0) == 0))
+        is_excluded = !is_exception;
+    }
+  }
+  return is_excluded;
+}
+
+std::vector<std::string_view> words_after(std::string_view text, std::string_view lead) {
+  std::vector<std::string_view> words;
+  occurs(text, lead, [&](std::string_view /*before*/, std::string_view after) {
+    const auto* end =
+        std::ranges::find_if(after, [](char c) { return !is_alphanumeric(c) && c != '_'; });
+    words.emplace_back(after.begin(), end);
+    return false;
+  });
+  return words;
 }
 
 std::vector<std::string_view> values_of(std::string_view text, std::string_view key) {
   std::vector<std::string_view> values;
   occurs(text, key, [&](std::string_view before, std::string_view after) {
     const std::size_t colon = after.find_first_not_of("\\\"' ");
-    if (colon == kNowhere || after[colon] != ':' ||
+    if (colon == kNowhere || (after[colon] != ':' && after[colon] != '=') ||
         (!before.empty() && is_alphanumeric(before.back())))
       return false;
     after.remove_prefix(std::min(after.find_first_not_of("\\\"' \n>|-", colon + 1), after.size()));
@@ -122,10 +175,11 @@ bool declares_database(std::string_view text) {
          (has_text(text, "core.pingcap.com/v1") && occurs(lower, "cluster", is_declaration));
 }
 
-bool has_database_chart(std::string_view text) {
-  return std::ranges::any_of(values_of(text, "chart"), [](std::string_view name) {
-    return names_database(name) && !names_operator(name);
-  });
+bool defines_database(std::string_view text) {
+  return declares_database(text) ||
+         std::ranges::any_of(values_of(text, "chart"), [](std::string_view name) {
+           return names_database(name) && !names_operator(name);
+         });
 }
 
 bool is_object_text(std::string_view text) {
@@ -149,21 +203,13 @@ bool names_operator(std::string_view name) {
          !has_any(name, "/examples/ /samples/cluster tidb-cluster");
 }
 
-bool runs_operator(const doc::Tree& container) {
-  const std::string image = text_at(container, {"image"});
-  const auto& command = doc::items_of(container.find("command"));
-  // The images of TiDB Operator have other programs too.
-  return names_operator(image) &&
-         !has_any(image + (command.empty() ? "" : command.front().text()),
-                  "tidb-scheduler tidb-discovery admission-webhook backup-manager");
-}
-
 bool is_related_kind(std::string_view kind) {
   return is_one_of(
       kind,
       "Namespace CustomResourceDefinition Secret SealedSecret ExternalSecret Certificate ConfigMap "
-      "StorageClass PersistentVolumeClaim ServiceAccount PriorityClass RuntimeClass NetworkPolicy "
+      "StorageClass PersistentVolume PersistentVolumeClaim ServiceAccount PriorityClass "
+      "RuntimeClass NetworkPolicy "
       "CiliumNetworkPolicy PodDisruptionBudget Service ResourceQuota LimitRange");
 }
 
-}  // namespace ballast::kubectl::repo
+}  // namespace ballast::repo

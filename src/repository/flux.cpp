@@ -10,33 +10,33 @@
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "core/strings.hpp"
-#include "kubectl/deployment.hpp"
+#include "repository/deployment.hpp"
 
-namespace ballast::kubectl::repo {
+namespace ballast::repo {
 namespace {
 
 using doc::Tree;
 
 /// The object that a field such as sourceRef names. A null tree if it is not rendered.
-const Tree& referenced(const Tree& deployer, const Tree& reference, const Site& site,
+const Tree& referenced(const Tree& deployer, const Tree& reference, const Context& context,
                        Deployment& deployment) {
   const Identity wanted{text_at(reference, {"kind"}), text_at(reference, {"name"}),
                         first_of(text_at(reference, {"namespace"}), object_namespace(deployer))};
-  const Document* found = find_where(site.documents, [&](const Document& one) {
-    return object_name(one.object) == wanted.name && text_at(one.object, {"kind"}) == wanted.kind &&
-           may_be_equal(object_namespace(one.object), wanted.name_space);
-  });
+  const Tree* found = context.find(wanted);
   if (found == nullptr && !wanted.name.empty()) deployment.missing.push_back(wanted);
-  return doc::or_null(found == nullptr ? nullptr : &found->object);
+  return doc::or_null(found);
 }
 
 bool is_encrypted(const std::string& value) { return has_text(value, "ENC["); }
 
+bool is_secret(const Tree& reference) { return text_at(reference, {"kind"}) == "Secret"; }
+
 /// The entries of a ConfigMap or a Secret. None if the repository lacks it.
 std::optional<std::map<std::string, std::string>> data_of(const Tree& deployer,
-                                                          const Tree& reference, const Site& site,
+                                                          const Tree& reference,
+                                                          const Context& context,
                                                           Deployment& deployment) {
-  const Tree& object = referenced(deployer, reference, site, deployment);
+  const Tree& object = referenced(deployer, reference, context, deployment);
   if (object.is_null()) {
     deployment.origin.needs.push_back(text_at(reference, {"kind"}) + "/" +
                                       text_at(reference, {"name"}));
@@ -54,7 +54,7 @@ std::optional<std::map<std::string, std::string>> data_of(const Tree& deployer,
   return data;
 }
 
-Variables variables_of(const Tree& object, const Site& site, Deployment& deployment) {
+Variables variables_of(const Tree& object, const Context& context, Deployment& deployment) {
   Variables variables;
   const auto set = [&](const std::string& name, std::string value) {
     std::erase(value, '\n');
@@ -62,10 +62,14 @@ Variables variables_of(const Tree& object, const Site& site, Deployment& deploym
     (is_encrypted(value) ? variables.encrypted : variables.known)[name] = value;
   };
   for (const Tree& reference : doc::items_of(object.at({"spec", "postBuild", "substituteFrom"}))) {
-    const auto data = data_of(object, reference, site, deployment);
+    const auto data = data_of(object, reference, context, deployment);
     variables.is_complete = variables.is_complete && data;
     if (!data) continue;
-    for (const auto& [name, value] : *data) set(name, value);
+    for (auto [name, value] : *data) {
+      std::erase(value, '\n');
+      set(name,
+          is_secret(reference) && !is_encrypted(value) ? context.secrets.hidden(value) : value);
+    }
   }
   for (const auto& [name, value] : doc::entries_of(object.at({"spec", "postBuild", "substitute"})))
     set(name, value.text());
@@ -99,15 +103,30 @@ std::string revision_of(const Tree& repository) {
                 [](const auto& one) { return one.second.text(); });
 }
 
-void note_source(const Tree& spec, const Tree& repository, Origin& origin) {
-  note_revision(revision_of(repository), origin);
-  if (const Tree filters =
-          only_keys(doc::value_at(repository, {"spec"}), "ignore include sparseCheckout");
+void note_repository(const Tree& spec, const Tree& repository, const Context& context,
+                     Origin& origin) {
+  context.note_source(text_at(repository, {"spec", "url"}), revision_of(repository), origin);
+  if (const Tree filters = only_keys(doc::value_at(repository, {"spec"}), "include sparseCheckout");
       !filters.entries().empty())
-    origin.opaque["the files that " + qualified_name(repository) + " includes"] =
-        doc::emit_json(filters);
+    origin.note_unknown_source("the files that " + qualified_name(repository) + " includes",
+                               doc::emit_json(filters));
   for (const auto& entry : doc::entries_of(spec.find("kubeConfig")))
     origin.destination = text_at(entry.second, {"name"});
+}
+
+/// Flux leaves files out of its copy of the repository. The rules of the source come last, so they
+/// win.
+void add_source(Source source, const Tree& repository, Checkout& checkout, Deployment& deployment) {
+  source.is_excluded = [&checkout,
+                        own = text_at(repository, {"spec", "ignore"})](const std::string& file) {
+    for (std::string above = directory_of(file); !above.empty(); above = directory_of(above)) {
+      if (is_ignored(file.substr(above.size() + 1), checkout.text(above + "/.sourceignore")))
+        return true;
+    }
+    return is_ignored(file, checkout.text(".sourceignore") + "\n" + own);
+  };
+  std::erase_if(source.files, source.is_excluded);
+  deployment.sources.push_back(std::move(source));
 }
 
 /// What an ArtifactGenerator copies from the repository into an ExternalArtifact.
@@ -117,7 +136,7 @@ struct ArtifactCopy {
   const Tree* written;
 };
 
-std::vector<ArtifactCopy> artifact_copies(const Tree& reference, const Site& site,
+std::vector<ArtifactCopy> artifact_copies(const Tree& reference, const Context& context,
                                           Deployment& deployment) {
   if (text_at(reference, {"kind"}) != "ExternalArtifact") return {};
   const std::string name = text_at(reference, {"name"});
@@ -125,47 +144,49 @@ std::vector<ArtifactCopy> artifact_copies(const Tree& reference, const Site& sit
   const auto path_of = [](const std::string& text) {
     return resolved("", trimmed(text.substr(text.find('/') + 1), "*/")).value_or("");
   };
-  for (const Document& generator : site.documents) {
+  for (const Document& generator : context.documents) {
     for (const Tree& artifact : doc::items_of(generator.object.at({"spec", "artifacts"}))) {
       if (text_at(artifact, {"name"}) != name) continue;
       for (const Tree& source : doc::items_of(generator.object.at({"spec", "sources"})))
-        note_revision(revision_of(referenced(generator.object, source, site, deployment)),
-                      deployment.origin);
+        note_repository({}, referenced(generator.object, source, context, deployment), context,
+                        deployment.origin);
       return mapped(doc::items_of(artifact.find("copy")), [&](const Tree& one) {
         return ArtifactCopy{path_of(text_at(one, {"from"})), path_of(text_at(one, {"to"})), &one};
       });
     }
   }
   deployment.origin.needs.push_back("ExternalArtifact/" + name);
+  deployment.missing.push_back({"ExternalArtifact", name, ""});
   return {};
 }
 
 /// The directory of the checkout that appears at `path` of the artifact. It is rendered in place,
 /// so what else is copied into it is only compared.
 std::optional<std::string> artifact_directory(const std::vector<ArtifactCopy>& copies,
-                                              const std::string& path, const Site& site,
+                                              const std::string& path, const Context& context,
                                               Origin& origin) {
   const std::string what = "the files that an ArtifactGenerator adds or excludes";
   std::optional<std::string> directory;
   for (const ArtifactCopy& one : copies) {
-    const auto found = is_within(path, one.to)
-                           ? site.local_directory("", one.from + "/" + path.substr(one.to.size()))
-                           : std::nullopt;
+    const auto found =
+        is_within(path, one.to)
+            ? context.local_directory("", one.from + "/" + path.substr(one.to.size()))
+            : std::nullopt;
     const bool is_added = found ? directory.has_value() : is_within(one.to, path);
     if (!directory) directory = found;
     if (!is_added && one.written->find("exclude") == nullptr) continue;
     append_once(origin.unfollowed, what);
-    origin.opaque[what] += doc::emit_json(*one.written) + site.checkout.text(one.from);
-    for (const std::string& file : is_added ? site.checkout.below(one.from) : Words())
-      origin.opaque[what] += site.checkout.text(file);
+    origin.opaque[what] += doc::emit_json(*one.written) + context.checkout.text(one.from);
+    for (const std::string& file : is_added ? context.checkout.below(one.from) : Words())
+      origin.opaque[what] += context.checkout.text(file);
   }
   return directory;
 }
 
-void add_values_from(const Tree& object, const Site& site, Deployment& deployment,
+void add_values_from(const Tree& object, const Context& context, Deployment& deployment,
                      HelmRelease& release) {
   for (const Tree& reference : doc::items_of(object.at({"spec", "valuesFrom"}))) {
-    const auto data = data_of(object, reference, site, deployment);
+    const auto data = data_of(object, reference, context, deployment);
     const std::string text =
         data ? lookup(*data, first_of(text_at(reference, {"valuesKey"}), "values.yaml")) : "";
     const std::string path = text_at(reference, {"targetPath"});
@@ -174,10 +195,17 @@ void add_values_from(const Tree& object, const Site& site, Deployment& deploymen
                                            text_at(reference, {"name"}));
       deployment.origin.unfollowed.push_back(what);
       if (data) deployment.origin.opaque[what] += text;
-    } else if (path.empty()) {
-      release.values.push_back(text);
+    } else if (!path.empty()) {
+      release.flags.push_back(fmt::format(
+          "--set={}={}", path, is_secret(reference) ? context.secrets.hidden(text) : text));
+    } else if (is_secret(reference)) {
+      for (const Document& one : parse_chunk({text, ""})) {
+        // Helm rejects a text that is not a mapping, and the parser's message could quote it.
+        release.values.push_back(one.error ? "invalid"
+                                           : doc::emit_yaml(context.secrets.hidden(one.object)));
+      }
     } else {
-      release.flags.push_back(fmt::format("--set={}={}", path, text));
+      release.values.push_back(text);
     }
   }
 }
@@ -194,7 +222,8 @@ std::size_t closing_brace(std::string_view text, std::size_t open) {
 }
 
 /// `expression` is the text between ${ and }.
-std::string expanded(const Variables& variables, std::string_view expression, Origin& origin) {
+std::string expanded(const Variables& variables, std::string_view expression, Origin& origin,
+                     Budget& budget) {
   const auto is_in_name = [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '_';
   };
@@ -216,13 +245,13 @@ std::string expanded(const Variables& variables, std::string_view expression, Or
     if (!has_default) return written;
   }
   return value.empty() && has_default
-             ? variables.substituted(rest.substr(rest.starts_with(':') ? 2 : 1), origin)
+             ? variables.substituted(rest.substr(rest.starts_with(':') ? 2 : 1), origin, budget)
              : value;
 }
 
 }  // namespace
 
-std::string Variables::substituted(std::string_view text, Origin& origin) const {
+std::string Variables::substituted(std::string_view text, Origin& origin, Budget& budget) const {
   if (empty() || contains(values_of(text, "kustomize.toolkit.fluxcd.io/substitute"), "disabled"))
     return std::string(text);
   std::string result;
@@ -235,27 +264,36 @@ std::string Variables::substituted(std::string_view text, Origin& origin) const 
       result += '$';
       text.remove_prefix(text.starts_with("$$") ? 2 : 1);
     } else {
-      result += expanded(*this, text.substr(2, close - 2), origin);
+      const std::string value = expanded(*this, text.substr(2, close - 2), origin, budget);
+      if (!budget.spend(Budget::Bytes, value.size())) return "";
+      result += value;
       text.remove_prefix(close + 1);
     }
   }
   return result.append(text);
 }
 
-void read_flux_kustomization(const Tree& object, const Site& site, Deployment& deployment) {
+void read_flux_kustomization(const Tree& object, const Context& context, Deployment& deployment) {
   const Tree& spec = doc::value_at(object, {"spec"});
-  const Tree& repository = referenced(object, doc::value_at(spec, {"sourceRef"}), site, deployment);
+  // Without a path, Flux deploys the whole repository, but not if it has no source either.
+  if (spec.find("path") == nullptr && spec.find("sourceRef") == nullptr) return;
+  const Tree& repository =
+      referenced(object, doc::value_at(spec, {"sourceRef"}), context, deployment);
   const std::string address = text_at(repository, {"spec", "url"});
   const std::string path = text_at(spec, {"path"});
-  note_source(spec, repository, deployment.origin);
-  deployment.origin.is_pruned = doc::is_true(spec.find("prune"));
+  note_repository(spec, repository, context, deployment.origin);
+  Owner& owner = deployment.origin.deployers.back();
+  const bool prunes = doc::is_true(spec.find("prune"));
+  const std::string policy = first_of(text_at(spec, {"deletionPolicy"}), "MirrorPrune");
+  owner.pruning = prunes ? Deletion::Automatic : Deletion::Never;
+  owner.cascades = !owner.is_suspended && (policy == "MirrorPrune" ? prunes : policy != "Orphan");
   if (doc::is_true(spec.find("force")))
     deployment.origin.unfollowed.push_back("spec.force of " + qualified_name(object));
-  const auto copies = artifact_copies(doc::value_at(spec, {"sourceRef"}), site, deployment);
+  const auto copies = artifact_copies(doc::value_at(spec, {"sourceRef"}), context, deployment);
   const auto directory =
       text_at(spec, {"sourceRef", "kind"}) == "ExternalArtifact"
-          ? artifact_directory(copies, resolved("", path).value_or(""), site, deployment.origin)
-          : site.local_directory(address, path);
+          ? artifact_directory(copies, resolved("", path).value_or(""), context, deployment.origin)
+          : context.local_directory(address, path);
   if (!directory) {
     return deployment.remotes.push_back({qualified_name(object),
                                          object_namespace(object),
@@ -265,39 +303,39 @@ void read_flux_kustomization(const Tree& object, const Site& site, Deployment& d
                                          spec});
   }
   // Flux generates a kustomization from the YAML files of a directory that has none.
-  const Words units = filtered(site.checkout.units(*directory), [](const std::string& one) {
-    return !one.ends_with(".json") && !is_chart(one);
-  });
-  deployment.sources.push_back(
-      {*directory, units, "", kustomize_edits(spec), {}, variables_of(object, site, deployment)});
+  const Words files =
+      filtered(context.checkout.manifests_in(*directory),
+               [](const std::string& one) { return !one.ends_with(".json") && !is_chart(one); });
+  add_source(
+      {*directory, files, "", kustomize_edits(spec), {}, variables_of(object, context, deployment)},
+      repository, context.checkout, deployment);
 }
 
-void read_helm_release(const Tree& object, const Site& site, Deployment& deployment) {
+void read_helm_release(const Tree& object, const Context& context, Deployment& deployment) {
   const Tree& spec = doc::value_at(object, {"spec"});
   const Tree* direct = spec.find("chartRef");
   const Tree& named = direct == nullptr ? doc::value_at(spec, {"chart"})
-                                        : referenced(object, *direct, site, deployment);
+                                        : referenced(object, *direct, context, deployment);
   const Tree& chart = doc::value_at(named, {"spec"});
   const bool is_in_git = text_at(chart, {"sourceRef", "kind"}) == "GitRepository";
   const Tree& repository =
-      is_in_git ? referenced(object, *chart.find("sourceRef"), site, deployment) : named;
+      is_in_git ? referenced(object, *chart.find("sourceRef"), context, deployment) : named;
   const std::string target = text_at(spec, {"targetNamespace"});
   HelmRelease release{first_of(text_at(spec, {"releaseName"}),
                                (target.empty() ? "" : target + "-") + object_name(object)),
                       first_of(target, object_namespace(object))};
-  add_values_from(object, site, deployment, release);
+  add_values_from(object, context, deployment, release);
   if (const Tree* values = spec.find("values")) release.values.push_back(doc::emit_yaml(*values));
-  note_source(spec, repository, deployment.origin);
-  // Flux uninstalls a release whose name or storage changes.
-  deployment.origin.deployers.back() +=
-      fmt::format(" (release {})", path_in(text_at(spec, {"storageNamespace"}), release.name));
-  deployment.origin.is_pruned = true;
+  note_repository(spec, repository, context, deployment.origin);
+  Owner& owner = deployment.origin.deployers.back();
+  owner.release = path_in(text_at(spec, {"storageNamespace"}), release.name);
+  owner.cascades = !owner.is_suspended;
   const std::string address = text_at(repository, {"spec", "url"});
-  const auto copies = artifact_copies(doc::or_null(direct), site, deployment);
+  const auto copies = artifact_copies(doc::or_null(direct), context, deployment);
   const auto directory = is_in_git
-                             ? site.local_directory(address, text_at(chart, {"chart"}))
+                             ? context.local_directory(address, text_at(chart, {"chart"}))
                              : artifact_directory(copies, copies.empty() ? "" : copies.front().to,
-                                                  site, deployment.origin);
+                                                  context, deployment.origin);
   if (!directory) {
     Tree settings = only_keys(spec, "releaseName postRenderers chartRef");
     for (const auto& [what, text] : deployment.origin.opaque)
@@ -306,25 +344,25 @@ void read_helm_release(const Tree& object, const Site& site, Deployment& deploym
         {qualified_name(object), release.name_space,
          first_of(path_in(address, text_at(chart, {"chart"})), text_at(spec, {"chartRef", "name"})),
          first_of(revision_of(repository), text_at(chart, {"version"})),
-         release.merged_values(site.checkout), settings, true});
+         release.merged_values(context.checkout), settings, true});
   }
   Objects files = doc::items_of(chart.find("valuesFiles"));
   if (const Tree* older = chart.find("valuesFile")) files.insert(files.begin(), *older);
   for (const Tree& file : files) {
     const std::string path = resolved("", file.text()).value_or("");
-    if (site.checkout.find(path) != nullptr ||
+    if (context.checkout.find(path) != nullptr ||
         !doc::is_true(chart.find("ignoreMissingValuesFiles")))
       release.value_files.push_back(path);
   }
   release.skips_defaults = !release.value_files.empty();
   for (const Tree& one : doc::items_of(spec.find("postRenderers")))
     release.post_renderers.push_back(kustomize_edits(doc::value_at(one, {"kustomize"})));
-  const std::string unit = path_in(*directory, "Chart.yaml");
-  deployment.sources.push_back({*directory,
-                                site.checkout.find(unit) == nullptr ? Words() : Words{unit},
-                                release.name_space,
-                                {},
-                                release});
+  const std::string about = path_in(*directory, "Chart.yaml");
+  File* file = context.checkout.find(about);
+  if (file != nullptr) owner.chart = text_at(file->tree(), {"name"});
+  add_source(
+      {*directory, file == nullptr ? Words() : Words{about}, release.name_space, {}, release},
+      repository, context.checkout, deployment);
 }
 
-}  // namespace ballast::kubectl::repo
+}  // namespace ballast::repo

@@ -11,7 +11,7 @@
 
 #include "ballast/core/result.hpp"
 
-namespace ballast::kubectl {
+namespace ballast::repo {
 
 struct Process {
   std::vector<std::string> arguments;  ///< the first is looked up in PATH
@@ -19,6 +19,9 @@ struct Process {
   /// Called with the standard error so far whenever the process has been silent for a moment.
   std::function<void(std::string_view)> on_pause{};
   std::optional<std::chrono::seconds> time_limit{};
+  /// Asked at least twice a second. The process is killed as soon as it returns true.
+  std::function<bool()> must_stop{};
+  std::size_t most_memory_bytes = 0;  ///< enforced only on Linux; 0 means no limit
 };
 
 struct ProcessEnd {
@@ -34,4 +37,4 @@ Result<ProcessEnd> run_process(const Process& process);
 /// Writes the input of a program, without the flush to the disk that write_file() costs.
 bool write_scratch_file(const std::string& path, std::string_view text);
 
-}  // namespace ballast::kubectl
+}  // namespace ballast::repo

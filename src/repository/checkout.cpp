@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "kubectl/checkout.hpp"
+#include "repository/checkout.hpp"
 
 #include <fmt/format.h>
 
@@ -12,7 +12,7 @@
 #include "ballast/doc/manifest.hpp"
 #include "core/strings.hpp"
 
-namespace ballast::kubectl::repo {
+namespace ballast::repo {
 namespace {
 
 namespace fs = std::filesystem;
@@ -20,6 +20,7 @@ namespace fs = std::filesystem;
 constexpr std::size_t kMostFileBytes = std::size_t{512} << 20U;
 constexpr auto kKustomizationNames =
     std::to_array<std::string_view>({"kustomization.yaml", "kustomization.yml", "Kustomization"});
+constexpr std::size_t kMostLinkedFiles = 100'000;
 constexpr std::string_view kLinkMode = "120000";
 constexpr std::string_view kSubmoduleMode = "160000";
 constexpr std::string_view kAbsentMode = "000000";
@@ -39,6 +40,18 @@ std::string git_line(const std::string& directory, const Words& arguments) {
   return std::string(trimmed(git(directory, arguments).value_or(""), "\n"));
 }
 
+Error too_many_links() {
+  return {fmt::format("the input has more than {} files behind links", kMostLinkedFiles), {}};
+}
+
+/// Git's own directory counts as outside, because it can hold the token of a CI job.
+bool leads_outside(const fs::path& location, const std::string& top) {
+  std::error_code ignored;
+  const std::string target = fs::weakly_canonical(location, ignored).string();
+  return !top.empty() && (!is_within(target, top) ||
+                          has_text(lower_case(target.substr(top.size())) + "/", "/.git/"));
+}
+
 /// One revision, with its symbolic links still unresolved.
 struct GitFiles {
   Files files;
@@ -50,14 +63,16 @@ struct GitFiles {
   }
 
   /// Makes the targets of the links appear at the paths of the links.
-  Files with_links() && {
+  Result<Files> with_links() && {
+    const std::size_t most = files.size() + kMostLinkedFiles;
     // The limit ends cycles, and keeps links between directories from multiplying the files.
     constexpr int kLongestChain = 4;
     for (int round = 0; round < kLongestChain && !links.empty(); ++round) {
       Files added;
       std::erase_if(links, [&](const auto& link) {
         const auto target = resolved(directory_of(link.first), link.second);
-        if (!target || is_within(link.first, *target)) return false;
+        if (!target || is_within(link.first, *target) || files.size() + added.size() > most)
+          return false;
         const std::size_t before = added.size();
         for (auto one = files.lower_bound(*target);
              one != files.end() && one->first.starts_with(*target); ++one) {
@@ -67,8 +82,9 @@ struct GitFiles {
         return added.size() > before;
       });
       files.merge(added);
+      if (files.size() > most) return fail(too_many_links());
     }
-    for (const auto& [path, target] : links) files[path] = File::pointer(target);
+    for (const auto& [path, target] : links) files[path] = File::external(target);
     return std::move(files);
   }
 };
@@ -121,7 +137,7 @@ class GitReader {
       add_from_disk(path);
     }
     for (const auto& [path, old] : submodules) {
-      // A submodule that is not checked out, or that lacks its earlier commit, stays a pointer.
+      // A submodule that is not checked out, or that lacks its earlier commit, stays external.
       std::error_code ignored;
       if (!fs::exists(fs::path(root_) / path / ".git", ignored) || !read(path, old)) continue;
       base.erase(path);
@@ -151,7 +167,7 @@ class GitReader {
   static void add_object(GitFiles& revision, const std::string& repository, const std::string& path,
                          std::string_view mode, std::string_view object) {
     const auto file = mode == kSubmoduleMode
-                          ? File::pointer(std::string(object))
+                          ? File::external(std::string(object))
                           : std::make_shared<File>(repository, std::string(object));
     if (mode == kLinkMode) {
       revision.links[path] = file->bytes();
@@ -206,15 +222,33 @@ fs::path kustomization_file(const fs::path& directory) {
   return {};
 }
 
-std::shared_ptr<File> File::pointer(std::string target) {
+std::string git_top(std::string path) {
+  std::error_code ignored;
+  while (!path.empty() && !fs::exists(path + "/.git", ignored)) path = directory_of(path);
+  return path;
+}
+
+Status check_links(const std::string& path) {
+  std::error_code ignored;
+  fs::path reached;
+  for (const fs::path& part : fs::absolute(path, ignored)) {
+    if (fs::is_symlink(reached / part, ignored) &&
+        leads_outside(reached / part, git_top(reached.string())))
+      return fail("a link leads out of the checkout", Place{path});
+    reached = fs::weakly_canonical(reached / part, ignored);
+  }
+  return {};
+}
+
+std::shared_ptr<File> File::external(std::string target) {
   auto file = std::make_shared<File>("");
   file->text_ = std::move(target);
-  file->signs_.emplace();
+  file->mentions_.emplace();
   return file;
 }
 
 std::string File::bytes() {
-  if (is_pointer()) return "";
+  if (is_external()) return "";
   const auto described = [&](const FileError& one) { return describe_file_error(location_, one); };
   auto read = blob_.empty() ? read_file_up_to(location_, kMostFileBytes).map_error(described)
                             : git(location_, {"cat-file", "blob", blob_});
@@ -224,18 +258,19 @@ std::string File::bytes() {
 
 const std::string& File::text() {
   if (text_) return *text_;
-  auto decoded = decode_input(bytes(), kMostFileBytes);
+  constexpr std::size_t kMostUnpackedBytes = std::size_t{64} << 20U;
+  auto decoded = decode_input(bytes(), kMostUnpackedBytes);
   return text_.emplace(decoded ? std::move(*decoded) : bytes());
 }
 
-const Signs& File::signs() {
-  if (signs_) return *signs_;
+const Mentions& File::mentions() {
+  if (mentions_) return *mentions_;
   // A repository can hold much data, which need not stay in memory.
   constexpr std::size_t kLargestKept = 16'000;
   const bool is_in_use = text_.has_value();
-  const Signs found = signs_in(text());
+  const Mentions found = mentions_in(text());
   if (!is_in_use && !found.any() && text().size() > kLargestKept) text_.reset();
-  return signs_.emplace(found);
+  return mentions_.emplace(found);
 }
 
 const doc::Tree& File::tree() {
@@ -249,9 +284,10 @@ const doc::Tree& File::tree() {
 
 Checkout::Checkout(const std::string& root) : Checkout(root, {}) { is_listed_ = false; }
 
-Checkout::Checkout(const std::string& root, Files files) : root_(root), files_(std::move(files)) {
+Checkout::Checkout(const std::string& root, Files files)
+    : root_(root), top_(git_top(root)), files_(std::move(files)) {
   std::error_code ignored;
-  shown_root_ = fs::proximate(root, ignored).string();
+  shown_root_ = fs::proximate(root.empty() ? "/" : root, ignored).string();
   if (shown_root_ == ".") shown_root_.clear();
 }
 
@@ -265,14 +301,13 @@ void Checkout::list(const std::string& path) {
   std::error_code error;
   // A directory that is no repository may be made of links, like a mounted ConfigMap.
   const auto leaves_checkout = [&](const fs::path& location) {
-    return !is_within(fs::weakly_canonical(location, error).string(), root_) &&
-           fs::exists(root_ + "/.git", error);
+    return leads_outside(location, top_);
   };
   const auto add = [&](const fs::directory_entry& entry) {
     const std::string location = entry.path().string();
     const std::string name(trimmed(std::string_view(location).substr(root_.size()), "/"));
     if (entry.is_symlink(error) && (leaves_checkout(location) || !entry.is_regular_file(error))) {
-      files_.emplace(name, File::pointer(fs::read_symlink(location, error).string()));
+      files_.emplace(name, File::external(fs::read_symlink(location, error).string()));
     } else if (entry.is_regular_file(error)) {
       files_.emplace(name, std::make_shared<File>(location));
     }
@@ -285,14 +320,21 @@ void Checkout::list(const std::string& path) {
     if (!entry.is_symlink(error)) return true;
     const std::string target = fs::weakly_canonical(entry.path(), error).string();
     const fs::path parent = entry.path().parent_path();
-    return is_within(target, root_) && !is_within(parent.string(), target) &&
-           fs::weakly_canonical(parent, error) == parent;
+    return is_within(target, root_) && !leaves_checkout(target) &&
+           !is_within(parent.string(), target) && fs::weakly_canonical(parent, error) == parent;
   };
+  int link_depth = -1;  // The depth of the link through which the current entry was reached.
   for (fs::recursive_directory_iterator
            entry(start.path(), fs::directory_options::follow_directory_symlink, error),
        end;
        !error && entry != end; entry.increment(error)) {
     const bool is_git = entry->path().filename() == ".git";
+    if (entry.depth() <= link_depth) link_depth = -1;
+    if (link_depth >= 0 && ++linked_files_ > kMostLinkedFiles) {
+      error_ = too_many_links();
+      return;
+    }
+    if (link_depth < 0 && entry->is_symlink(error)) link_depth = entry.depth();
     if (!is_git && entry->is_directory(error) && is_entered(*entry)) continue;
     entry.disable_recursion_pending();
     if (!is_git) add(*entry);
@@ -340,7 +382,7 @@ std::string Checkout::build_file(const std::string& directory) {
   return find(chart) != nullptr ? chart : "";
 }
 
-Words Checkout::units(const std::string& directory) {
+Words Checkout::manifests_in(const std::string& directory) {
   if (const std::string own = build_file(directory); !own.empty()) return {own};
   list(directory);
   Words found;
@@ -354,7 +396,7 @@ Words Checkout::units(const std::string& directory) {
       continue;
     }
     const std::string child = one->first.substr(0, slash);
-    append_all(found, units(child));
+    append_all(found, manifests_in(child));
     one = files_.lower_bound(child + static_cast<char>('/' + 1));
   }
   return found;
@@ -362,6 +404,13 @@ Words Checkout::units(const std::string& directory) {
 
 std::string Checkout::shown(const std::string& path) const {
   return shown_root_.empty() && path.empty() ? "." : path_in(shown_root_, path);
+}
+
+std::optional<std::string> Checkout::path_of(const std::string& shown) const {
+  std::error_code ignored;
+  const std::string path = fs::absolute(shown, ignored).lexically_normal().string();
+  return is_within(path, root_) ? resolved("", trimmed(path.substr(root_.size()), "/"))
+                                : std::nullopt;
 }
 
 Status Checkout::status() const {
@@ -376,7 +425,7 @@ Words Checkouts::changed_files() const {
   // Media can be large, and it does no harm to count them as changed.
   const auto is_same = [](const std::string& path, File& a, File& b) {
     if (&a == &b || type_of(path) == FileType::Inert) return &a == &b;
-    return a.is_pointer() || b.is_pointer() ? a.text() == b.text() : a.bytes() == b.bytes();
+    return a.is_external() || b.is_external() ? a.text() == b.text() : a.bytes() == b.bytes();
   };
   Words changed;
   auto old = base.files().begin();
@@ -391,10 +440,16 @@ Words Checkouts::changed_files() const {
   return changed;
 }
 
-std::string repository_name(std::string_view address) {
-  std::string name = lower_case(name_of(trimmed(address, "/")));
-  if (name.ends_with(".git")) name.erase(name.rfind('.'));
-  return name;
+std::string repository_id(std::string_view address) {
+  const bool has_scheme = has_text(address, "://");
+  if (has_scheme) address.remove_prefix(address.find("://") + 3);
+  address.remove_prefix(address.substr(0, address.find('/')).rfind('@') + 1);
+  std::string id = lower_case(trimmed(address, "/"));
+  // After the host, a colon starts the port of a URL, or the path of an address for scp.
+  if (const std::size_t colon = id.find(':'); colon < id.find('/'))
+    id.replace(colon, has_scheme ? id.find('/') - colon : 1, has_scheme ? "" : "/");
+  if (id.ends_with(".git")) id.erase(id.rfind('.'));
+  return id;
 }
 
 Result<Checkouts> git_checkouts(const std::string& revision) {
@@ -409,10 +464,13 @@ Result<Checkouts> git_checkouts(const std::string& revision) {
   GitReader reader(root);
   if (const Status read = reader.read("", fork.empty() ? tip : fork); !read)
     return fail(read.error());
-  Checkouts both{{root, std::move(reader.base).with_links()},
-                 {root, std::move(reader.head).with_links()},
+  auto base = std::move(reader.base).with_links();
+  auto head = std::move(reader.head).with_links();
+  if (!base || !head) return fail(too_many_links());
+  Checkouts both{{root, std::move(*base)},
+                 {root, std::move(*head)},
                  root,
-                 repository_name(git_line(root, {"config", "remote.origin.url"}))};
+                 repository_id(git_line(root, {"config", "remote.origin.url"}))};
   // Whoever names a commit has chosen it, but a branch may have moved on.
   if (fork.empty() && tip != revision)
     both.warning = fmt::format(
@@ -422,4 +480,4 @@ Result<Checkouts> git_checkouts(const std::string& revision) {
   return both;
 }
 
-}  // namespace ballast::kubectl::repo
+}  // namespace ballast::repo

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "kubectl/documents.hpp"
+#include "repository/documents.hpp"
 
 #include <algorithm>
 #include <limits>
@@ -10,9 +10,11 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
 #include "ballast/kube/objects.hpp"
-#include "kubectl/signs.hpp"
+#include "repository/checkout.hpp"
+#include "repository/secrets.hpp"
+#include "repository/text.hpp"
 
-namespace ballast::kubectl::repo {
+namespace ballast::repo {
 namespace {
 
 /// No real kind has a space.
@@ -53,6 +55,12 @@ bool shares_content(const Document* a, const Document* b) {
          without_chart_labels(a->object) == without_chart_labels(b->object);
 }
 
+/// Only a remote source needs this, because a database is compared with its deployers anyway.
+bool has_other_deployers(const Document* a, const Document* b) {
+  return text_at(a->object, {"kind"}) == kRemoteKind &&
+         mapped(a->origin.deployers, &Owner::label) != mapped(b->origin.deployers, &Owner::label);
+}
+
 using Namesakes = std::vector<const Document*>;
 
 void add_changes(Namesakes before, Namesakes after, std::vector<ObjectChange>& changes) {
@@ -61,7 +69,9 @@ void add_changes(Namesakes before, Namesakes after, std::vector<ObjectChange>& c
       const auto found =
           std::ranges::find_if(after, [&](const Document* one) { return matches(old, one); });
       if (found == after.end()) return false;
-      if (!shares_content(old, *found)) changes.push_back({old, *found});
+      if (!shares_content(old, *found) || !shares_root(old, *found) ||
+          has_other_deployers(old, *found))
+        changes.push_back({old, *found});
       after.erase(found);
       return true;
     });
@@ -79,17 +89,27 @@ void add_changes(Namesakes before, Namesakes after, std::vector<ObjectChange>& c
 
 }  // namespace
 
+std::string Owner::label() const {
+  return path_in(path_in(id.kind, id.name_space), id.name) +
+         (release.empty() ? "" : " (release " + release + ")");
+}
+
+bool ObjectChange::is_edited() const {
+  return before == nullptr || after == nullptr || !shares_content(before, after);
+}
+
 int closeness(const Origin& a, const Origin& b) {
   if (a.destination != b.destination && !a.deployers.empty() && !b.deployers.empty()) return -1;
   if (a.root == b.root) return std::numeric_limits<int>::max();
-  if (a.is_whole && b.is_whole) return -1;
+  // One Kubernetes cluster cannot have two deployers with the same name.
+  if (!a.bootstrap.empty() && a.bootstrap == b.bootstrap && a.destination.empty()) return -1;
   const auto first = split(a.root, '/');
   const auto second = split(b.root, '/');
   return static_cast<int>(std::ranges::mismatch(first, second).in1 - first.begin());
 }
 
 std::vector<Chunk> chunks_of(const Chunk& whole) {
-  std::vector<Chunk> chunks{{"", whole.file, whole.source}};
+  std::vector<Chunk> chunks{{"", whole.file, whole.source, 0, whole.is_committed}};
   std::size_t line_number = 0;
   for (const std::string_view line : split(whole.text, '\n')) {
     ++line_number;
@@ -97,7 +117,7 @@ std::vector<Chunk> chunks_of(const Chunk& whole) {
     if (!line.starts_with("---") || (rest != std::string_view::npos && line[rest] != '#')) {
       chunks.back().text.append(line).push_back('\n');
     } else {
-      chunks.push_back({"", whole.file, whole.source, line_number});
+      chunks.push_back({"", whole.file, whole.source, line_number, whole.is_committed});
     }
   }
   // The last line has no line break of its own.
@@ -108,7 +128,7 @@ std::vector<Chunk> chunks_of(const Chunk& whole) {
 Documents parse_chunk(Chunk chunk) {
   // Helm names the template in the first line of each document.
   if (constexpr std::string_view kLead = "# Source: ";
-      chunk.text.starts_with(kLead) && chunk.source.empty()) {
+      chunk.text.starts_with(kLead) && chunk.source.empty() && !chunk.is_committed) {
     const std::string& text = chunk.text;
     const std::string source = text.substr(kLead.size(), text.find_first_of("\r\n") - kLead.size());
     chunk = {text.substr(std::min(text.find('\n'), text.size() - 1) + 1), "the output of " + source,
@@ -134,7 +154,7 @@ doc::Tree Remote::to_object() const {
   return Tree::map({{"kind", Tree::string(kRemoteKind)},
                     {"metadata", Tree::map({{"name", Tree::string(name)},
                                             {"namespace", Tree::string(name_space)}})},
-                    {"address", Tree::string(address)},
+                    {"address", Tree::string(without_passwords(address))},
                     {"version", Tree::string(version)},
                     {"values", values},
                     {"settings", settings},
@@ -191,4 +211,4 @@ std::vector<ObjectChange> changed_objects(const Documents& base, const Documents
   return changes;
 }
 
-}  // namespace ballast::kubectl::repo
+}  // namespace ballast::repo

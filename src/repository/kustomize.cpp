@@ -7,9 +7,10 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/doc/access.hpp"
-#include "kubectl/renderers.hpp"
+#include "repository/renderers.hpp"
+#include "repository/secrets.hpp"
 
-namespace ballast::kubectl::repo {
+namespace ballast::repo {
 namespace {
 
 using doc::Tree;
@@ -58,7 +59,7 @@ bool is_remote_entry(Checkout& checkout, const std::string& directory, const std
   const std::string host = entry.substr(0, entry.find('/'));
   if (!path || (host != entry && !host.starts_with('.') && has_any(host, ". :"))) return true;
   for (std::string above = *path; !above.empty(); above = directory_of(above)) {
-    if (const auto file = lookup(checkout.files(), above); file && file->is_pointer()) return true;
+    if (const auto file = lookup(checkout.files(), above); file && file->is_external()) return true;
   }
   return false;
 }
@@ -91,6 +92,14 @@ Objects objects_in(const std::string& text) {
   for (const Chunk& chunk : chunks_of({text, ""}))
     append_all(objects, mapped(parse_chunk(chunk), &Document::object));
   return objects;
+}
+
+/// Whether a patch can only edit objects that are neither databases nor deployers.
+bool is_for_other_kinds(const Tree& patch, const std::string& text) {
+  const std::string kinds = patch.find("target") != nullptr ? text_at(patch, {"target", "kind"})
+                                                            : joined(values_of(text, "kind"), " ");
+  return !kinds.empty() &&
+         !has_any(kinds, "Cluster Group Kustomization HelmRelease Application . *");
 }
 
 Objects& list_at(Tree& map, std::string_view key) {
@@ -136,7 +145,7 @@ class KustomizationStager {
     if (!generated.empty())
       add_generated(job_.directory, kustomizations_[job_.directory], generated);
     for (auto& [directory, one] : kustomizations_) {
-      if (is_incomplete_) aim_patches(directory, one);
+      if (is_incomplete_ || job_.has_only_databases) aim_patches(directory, one);
       // kustomize rejects a kustomization that is empty.
       list_at(one, "resources");
       files_[path_in(directory, "kustomization.yaml")] = doc::emit_yaml(one);
@@ -156,7 +165,7 @@ class KustomizationStager {
 
  private:
   void reject(std::string message, const std::string& path) {
-    if (!error_) error_ = Error{std::move(message), {checkout_.shown(path)}};
+    if (!error_) error_ = Error{without_passwords(std::move(message)), {checkout_.shown(path)}};
   }
 
   Tree read(const std::string& file) {
@@ -217,8 +226,10 @@ class KustomizationStager {
     each_file_name(settings, "", [&](Tree& value, const std::string& key, const std::string& name) {
       const auto path = resolved(directory, name);
       File* file = path ? checkout_.find(*path) : nullptr;
-      if (file != nullptr && !file->is_pointer()) {
+      if (file != nullptr && !file->is_external()) {
         value = Tree::string(key + copy(directory, *path));
+      } else if (job_.may_download && is_download(name)) {
+        return;
       } else if (file != nullptr || has_text(name, "://") || (!path && !name.starts_with('/'))) {
         result_.remotes.push_back(remote_base(name));
         reject(name + " is outside the checkout", directory);
@@ -230,11 +241,14 @@ class KustomizationStager {
   bool add_resource(const std::string& directory, const std::string& key, Tree& entry) {
     const std::string name = entry.text();
     const std::string path = local_entry(checkout_, directory, name);
-    if (path.empty() || checkout_.find(path)->is_pointer()) {
+    if (path.empty() || checkout_.find(path)->is_external()) {
+      if (job_.may_download && is_download(name)) return true;
       if (is_remote_entry(checkout_, directory, name)) {
         result_.remotes.push_back(remote_base(name));
-        if (key == "components") result_.unfollowed.push_back("the remote component " + name);
-      } else if (!job_.skips_missing || job_.includes(resolved(directory, name).value_or(""))) {
+        if (key == "components")
+          result_.unfollowed.push_back("the remote component " + without_passwords(name));
+      } else if (!job_.has_only_databases ||
+                 job_.includes(resolved(directory, name).value_or(""))) {
         reject(fmt::format("{} is neither a file nor a kustomization", name),
                checkout_.build_file(directory));
       }
@@ -313,13 +327,14 @@ class KustomizationStager {
     append_all(patches, doc::items_of(kustomization.find("patches")));
     Objects aimed;
     for (const Tree& patch : patches) {
+      const std::string name = patch.text() + text_at(patch, {"path"});
+      const std::string text = text_of_file(name) + text_at(patch, {"patch"});
+      if (job_.has_only_databases && is_for_other_kinds(patch, text)) continue;
       if (patch.find("target") != nullptr) {
         aimed.push_back(patch);
         continue;
       }
-      for (const Chunk& chunk : chunks_of(
-               {text_of_file(patch.text() + text_at(patch, {"path"})) + text_at(patch, {"patch"}),
-                ""})) {
+      for (const Chunk& chunk : chunks_of({text, ""})) {
         const Documents documents = parse_chunk(chunk);
         if (documents.empty()) continue;
         const Tree& object = documents.front().object;
@@ -341,6 +356,7 @@ class KustomizationStager {
     }
     kustomization.erase("replicas");
     kustomization.erase("patchesStrategicMerge");
+    kustomization.erase("patches");
     if (!aimed.empty()) kustomization.set("patches", Tree::list(std::move(aimed)));
   }
 
@@ -400,4 +416,4 @@ void post_render(const Tree& edits, Sandbox& sandbox, Rendered& rendered) {
   KustomizationStager(job, empty, sandbox, rendered).run(manifests);
 }
 
-}  // namespace ballast::kubectl::repo
+}  // namespace ballast::repo

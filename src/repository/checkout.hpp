@@ -10,11 +10,11 @@
 #include <string>
 #include <string_view>
 
-#include "kubectl/cluster_kinds.hpp"
-#include "kubectl/process.hpp"
-#include "kubectl/signs.hpp"
+#include "repository/cluster_kinds.hpp"
+#include "repository/process.hpp"
+#include "repository/text.hpp"
 
-namespace ballast::kubectl::repo {
+namespace ballast::repo {
 
 std::string path_in(std::string_view directory, std::string_view name);
 std::string directory_of(std::string_view path);
@@ -31,13 +31,13 @@ class File {
   explicit File(std::string location, std::string blob = {})
       : location_(std::move(location)), blob_(std::move(blob)) {}
   /// A link that leaves the checkout, or a submodule that is not there. Its text is its target.
-  static std::shared_ptr<File> pointer(std::string target);
+  static std::shared_ptr<File> external(std::string target);
 
-  [[nodiscard]] bool is_pointer() const { return location_.empty(); }
+  [[nodiscard]] bool is_external() const { return location_.empty(); }
   /// Empty if the file cannot be read, which sets error().
   std::string bytes();
   const std::string& text();
-  const Signs& signs();
+  const Mentions& mentions();
   /// The first document, or null.
   const doc::Tree& tree();
   [[nodiscard]] const Error* error() const { return error_.get(); }
@@ -46,7 +46,7 @@ class File {
   std::string location_;
   std::string blob_;
   std::optional<std::string> text_;
-  std::optional<Signs> signs_;
+  std::optional<Mentions> mentions_;
   std::unique_ptr<doc::Tree> tree_;
   std::unique_ptr<Error> error_;
 };
@@ -70,7 +70,7 @@ class Checkout {
   /// The kustomization file or the Chart.yaml of a directory. Empty if it has neither.
   std::string build_file(const std::string& directory);
   /// The manifests of a directory. A kustomization or a chart appears as its build file.
-  Words units(const std::string& directory);
+  Words manifests_in(const std::string& directory);
 
   /// Lists the same parts, so that a file which only one of them has was added or removed.
   void list_like(const Checkout& other);
@@ -78,6 +78,8 @@ class Checkout {
   [[nodiscard]] const Files& files() const { return files_; }
   /// The path from the working directory.
   [[nodiscard]] std::string shown(const std::string& path) const;
+  /// The inverse of shown(). None for a path outside the checkout.
+  [[nodiscard]] std::optional<std::string> path_of(const std::string& shown) const;
   /// Fails if a file or a directory was needed and could not be read.
   [[nodiscard]] Status status() const;
 
@@ -86,8 +88,10 @@ class Checkout {
 
   std::string root_;
   std::string shown_root_;
+  std::string top_;  ///< of the git checkout that has the root; empty if there is none
   Files files_;
   std::set<std::string> listed_;
+  std::size_t linked_files_ = 0;
   bool is_listed_ = true;
   std::optional<Error> error_;
 };
@@ -98,22 +102,27 @@ inline bool is_chart(std::string_view path) { return name_of(path) == "Chart.yam
 /// Empty if `directory` is not a kustomization.
 std::filesystem::path kustomization_file(const std::filesystem::path& directory);
 
+/// The top of the git checkout that has this absolute path. Empty if there is none.
+std::string git_top(std::string path);
+/// Fails if a link on the way to `path` lies in a git checkout and leads out of it.
+Status check_links(const std::string& path);
+
 struct Checkouts {
   Checkout base;
   Checkout head;
-  std::string root{};           ///< of the head, as an absolute path
-  std::string name{};           ///< of the repository at the remote `origin`; may be empty
-  bool is_name_in_use = false;  ///< some deployer has an address with that name
+  std::string root{};                    ///< of the head, as an absolute path
+  std::string id{};                      ///< of the repository at the remote `origin`; may be empty
+  std::optional<bool> is_name_in_use{};  ///< some deployer's address ends like that one
   std::string warning{};
 
   /// Of those that are listed so far.
   [[nodiscard]] Words changed_files() const;
 };
 
-/// The last part of a git address, in lower case.
-std::string repository_name(std::string_view address);
+/// HOST/OWNER/NAME in lower case, which is the same for all protocols.
+std::string repository_id(std::string_view address);
 
 /// The working tree, and the commit at which its branch left `revision`.
 Result<Checkouts> git_checkouts(const std::string& revision);
 
-}  // namespace ballast::kubectl::repo
+}  // namespace ballast::repo
