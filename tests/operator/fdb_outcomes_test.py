@@ -20,6 +20,8 @@ FALSE_ALARMS = {142047, 142049, 142057, 142063, 142067, 142071, 142075, 142086, 
                 813707, 813727, 813729, 813745, 813755, 813759, 813763}
 # The recovery could have put both logs on the drained pods, as it did for seed 1352998.
 FALSE_ALARMS |= {142073}
+# A storage server was down already. The drain of another one then needs --allow-unsafe, as a roll does.
+FALSE_ALARMS |= {813757, 1352941}
 # The old servers took data before the new one did.
 MISSED_PEAKS = {142056, 142082}
 # A new pod briefly got more than its share.
