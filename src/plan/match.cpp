@@ -275,8 +275,9 @@ Match match_plans(const Plan& planned, const Plan& today) {
   }
   std::ranges::sort(match.added);
   std::ranges::stable_sort(match.pairs, {}, &Match::Pair::planned);
-  match.left = mapped(match.pairs, &Match::Pair::planned);
-  match.left.erase(std::ranges::unique(match.left).begin(), match.left.end());
+  for (const Match::Pair& pair : match.pairs) {
+    if (match.left.empty() || match.left.back() != pair.planned) match.left.push_back(pair.planned);
+  }
   // A new block also keeps steps out of today's plan, so their absence does not show progress.
   const bool is_cut_short = has_new_block(planned, today);
   for (const Step& step : planned.steps) {

@@ -36,6 +36,12 @@ class Comparison(ReadOnlyTest):
         super().setUp()
         self.edit_kubectl("  api-resources*)", "  *--raw=*) last=discovery ;;\n  api-resources*)")
 
+    def serve_operator(self):
+        """Without it, whether the operator runs is an open check."""
+        container = {"name": "tidb-operator", "image": "pingcap/tidb-operator:v1.6.6"}
+        self.serve(deployments=[{"apiVersion": "apps/v1", "kind": "Deployment", "metadata": {"name": "tidb-controller-manager", "namespace": "tidb-admin"},
+                                 "spec": {"template": {"spec": {"containers": [container]}}}}])
+
     def write(self, name, documents):
         (self.directory / name).write_text("".join(f"---\n{one if isinstance(one, str) else json.dumps(one, indent=1)}\n" for one in documents))
         return name
@@ -298,6 +304,8 @@ class Comparison(ReadOnlyTest):
 
     def test_read_only_account_is_told_no_permission(self):
         upgraded = [edited(tidb("shop"), "spec.version", "v8.5.3")]
+        self.assertEqual(self.compare([tidb("shop")], upgraded), [0, "tc/shop unchecked"])
+        self.serve_operator()
         self.assertEqual(self.compare([tidb("shop")], upgraded), [0, "tc/shop no-danger"])
         self.assertEqual(self.compare([tidb("shop")], upgraded, "--fail-on=unchecked"), [3, "tc/shop unchecked"])
         self.assertNotRegex(self.output, "permission|access to (the status|pd-ctl)")
@@ -311,6 +319,7 @@ class Comparison(ReadOnlyTest):
             self.assertEqual([one for one in self.compare(None, example("fdb.yaml")) if not str(one).startswith("fdb/")], expected)
 
     def test_sync_options(self):
+        self.serve_operator()
         self.serve(tidbclusters=[tidb("shop", **ARGO)])
         for words in (["--offline"], []):
             for options, expected in ((["Force=true", "Replace=true"], [3, "tc/shop deleted"]), (["Force=true"], [0, "tc/shop unchecked"]),

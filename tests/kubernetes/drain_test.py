@@ -116,7 +116,7 @@ class Drain(PluginTest):
         plan = self.drain("--zone", "a", "--fail-on", "unchecked")
         self.assertEqual((self.done.returncode, plan["start_commands"][0]), (0, "kubectl cordon -l 'topology.kubernetes.io/zone=a'"))
         self.assertRegex(self.done.stdout, "failure of no other PD member and of no other TiKV store")
-        self.assertEqual(self.blocks("--zone", "a", "--node", "n1"), ["U-PD-QUORUM", "U-REGION-MAJORITY"])
+        self.assertEqual(self.blocks("--zone", "a", "--node", "n1"), ["U-PD-QUORUM", "U-REGION-MAJORITY", "W-SERVICE-EMPTY"])
         self.assertIn("its zones are a, b", self.drain("--zone", "x")["message"])
         self.label_nodes("abad")
         self.assertEqual(self.blocks("--zone", "a"), ["U-PD-QUORUM", "U-REGION-MAJORITY"])
@@ -139,7 +139,8 @@ class Drain(PluginTest):
 
     def test_last_tidb_pods(self):
         self.place("shop-tidb-1", "n0")
-        self.assertEqual([one["code"] for one in self.drain("--node", "n0", "--fail-on", "danger")["warnings"]], ["W-SERVICE-EMPTY"])
+        self.assertEqual(self.blocks("--node", "n0"), ["W-SERVICE-EMPTY"])
+        self.assertEqual([one["code"] for one in self.drain("--node", "n0", "--allow-unsafe", "--fail-on", "danger")["warnings"]], ["W-SERVICE-EMPTY"])
         self.assertEqual(self.done.returncode, 3)
 
     def test_rollout(self):

@@ -77,7 +77,7 @@ class Space(unittest.TestCase):
                 if process["machine_id"] == node:
                     process["disk"]["free_bytes"] = 1000
             self.assertEqual(run(files, "analyze")["summary"]["commits"], commits)
-            self.assertEqual(drain(files, 6)["verdict"], "unsafe")
+            self.assertEqual(drain(files, 6)["verdict"], "unsafe" if commits else "blocked")
 
     def test_data_moves_to_log_pods(self):
         files = state("data-moves-to-log-pods/input")

@@ -117,8 +117,23 @@ judge::Condition with_role(const World& world, judge::Condition condition) {
   return condition;
 }
 
+/// Whether only the address of a coordinator is out of date. A recreated pod gets a new one, and
+/// the operator then needs some minutes to change the coordinators.
+bool awaits_new_coordinators(const Examined& at) {
+  constexpr std::int64_t kRecentSeconds = 600;
+  const auto is_new = [&](const Member& one) {
+    return one.pod && one.pod->created > at.world.now - kRecentSeconds;
+  };
+  if (at.state.missing.empty() || !absent_groups(at).empty() ||
+      std::ranges::none_of(at.world.groups, is_new) || !lacks_fault_tolerance(at.world))
+    return false;
+  World later = at.world;
+  for (CoordinatorState& one : later.db.coordinators) one.is_reachable = true;
+  return !lacks_fault_tolerance(later);
+}
+
 void find_missing_replicas(const Examined& at, judge::Conditions& found) {
-  if (!at.db.is_available) return;
+  if (!at.db.is_available || awaits_new_coordinators(at)) return;
   if (!at.state.missing.empty())
     return found.push_back(with_role(at.world, {at.state.missing, absent_groups(at)}));
   std::vector<std::string> down = at.state.down;
@@ -149,6 +164,8 @@ void find_low_tolerance(const Examined& at, judge::Conditions& found) {
 
 /// A pod that has moved can share its zone with another replica, which no count of replicas shows.
 void find_healing(const Examined& at, judge::Conditions& found) {
+  if (awaits_new_coordinators(at))
+    found.push_back({.text = at.state.missing, .codes = {"replication"}});
   if (!at.db.is_available || !at.state.missing.empty()) return;
   if (at.db.replicas_remaining == std::vector<int>()) {
     found.push_back({"the replication is not known, because the data distributor is starting"});

@@ -157,7 +157,7 @@ Ruling weigh(const Condition& condition, const Effects& effects, const NameSet& 
 
 // The findings in the plan.
 
-std::string with_fix(std::string text, const Condition& condition) {
+std::string with_fix(const std::string& text, const Condition& condition) {
   return condition.fix.empty() ? text : text + ". " + report::capitalized(condition.fix);
 }
 

@@ -203,7 +203,7 @@ class RollPlanner {
       const auto found = kube::stranding_of(*pod, pool_.objects, volumes_);
       if (!found) continue;
       const Obstacle block = eviction_block(judge::condition_of(judge::Kind::PodStranded, *found));
-      add_rule({{pod->node}, [block](const NameSet&) { return block; }});
+      add_rule({{pod->node}, [block](const NameSet&) { return Obstacle(block); }});
     }
   }
 
