@@ -111,6 +111,19 @@ def _(cluster):
     cluster.lose_server(cluster.victim)
 
 
+@example("pod-abandoned")
+def _(cluster):
+    cluster.set_ready(cluster.victim, False, 3600)
+    if cluster.db == "tidb":
+        cluster.store(cluster.victim)["store"]["state_name"] = "Down"
+        cluster.store(cluster.victim)["status"].update(region_count=0, leader_count=0)
+        return
+    lost = cluster.process(cluster.victim)
+    fdb_status(cluster)["processes"] = {key: one for key, one in fdb_status(cluster)["processes"].items() if one is not lost}
+    fdb_status(cluster)["data"]["total_kv_size_bytes"] //= 2  # The other servers hold all of that.
+    cluster.add_condition(cluster.victim, "MissingProcesses", 3600)
+
+
 @example("pod-crashed")
 def _(cluster):
     cluster.pod(cluster.victim)["status"]["containerStatuses"][0]["lastState"] = {"terminated": {"reason": "OOMKilled", "finishedAt": cluster.stamp(300)}}

@@ -91,7 +91,7 @@ class Space(unittest.TestCase):
 
 class Failures(unittest.TestCase):
     def test_a_replica_is_down_until_it_has_been_copied(self):
-        for name, verdict, zones in (("distribution-off", "blocked", 0), ("maintenance-expired", "blocked", 0), ("control", "caution", 1)):
+        for name, verdict, zones in (("distribution-off", "blocked", 0), ("maintenance-expired", "blocked", 0), ("control", "safe", 1)):
             with self.subTest(name):
                 files = state(f"dead-replica-counts-as-healed/{name}")
                 self.assertEqual(drain(files, 3)["verdict"], verdict)

@@ -395,10 +395,22 @@ constexpr auto kFdbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::Mismatch, nullptr, "objects that do not match count as inputs that disagree"},
 });
 
-judge::State judged_state(const World& world) {
+/// Whether the group has no process left, and the database has all its replicas without it.
+bool is_dispensable(const Examined& at, const Member& group) {
+  return at.db.is_given && at.db.is_available && at.db.data_is_healthy && at.state.lack.empty() &&
+         is_stateful(group.process_class) && group.processes.empty() &&
+         !contains(at.state.down, group.id);
+}
+
+judge::State judged_state(const Examined& at) {
+  const World& world = at.world;
   const Cluster& snapshot = *world.snapshot;
   judge::State state{plan::System::Fdb, snapshot.name_space, snapshot.now};
-  state.pods = mapped(world.groups, [&](const Member& one) { return judged_pod(world, one); });
+  state.pods = mapped(world.groups, [&](const Member& one) {
+    judge::Pod pod = judged_pod(world, one);
+    pod.is_dispensable = is_dispensable(at, one);
+    return pod;
+  });
   state.has_pods = snapshot.given.pods;
   state.health = snapshot.object_health;
   if (snapshot.surroundings) state.objects = *snapshot.surroundings;
@@ -415,7 +427,7 @@ judge::State judged_state(const World& world) {
         {"database-assumed", "the coordinators are reachable (the status does not list them)"});
   }
   if (!snapshot.given.pods)
-    state.assumptions.push_back({"pods-assumed", "the pods show no problem (give --kube)"});
+    state.assumptions.push_back({"pods-assumed", "no pod has a problem (give the pods in --kube)"});
   state.survives = [&world,
                     now = std::optional<Availability>()](const judge::NameSet& down) mutable {
     if (!now) now.emplace(world, workers_of(world));
@@ -433,12 +445,12 @@ judge::Diagnosis diagnose(World start, judge::Question question, const Planned* 
   const std::shared_ptr<const Assessment> state = record_state(start).assessment;
   update_status(start);
   if (rest != nullptr) question.rest = &rest->plan;
-  judge::Diagnosis diagnosis = judge::diagnose_with<kFdbDetectors>(
-      Examined{start, start.snapshot->database, *state, rest}, judged_state(start), question);
+  const Examined at{start, start.snapshot->database, *state, rest};
+  judge::Diagnosis diagnosis = judge::diagnose_with<kFdbDetectors>(at, judged_state(at), question);
   if (start.options.assume_healthy) {
     std::erase_if(diagnosis.conditions, [](const judge::Condition& one) {
-      return one.kind == Kind::PodFailed || one.kind == Kind::NodeNotReady ||
-             one.kind == Kind::Locked ||
+      return one.kind == Kind::PodFailed || one.kind == Kind::PodAbandoned ||
+             one.kind == Kind::NodeNotReady || one.kind == Kind::Locked ||
              (one.kind >= Kind::Unavailable && one.kind <= Kind::Healing);
     });
   }

@@ -169,12 +169,13 @@ class SharedKinds {
                               kube::format_time(*health.crashed)),
                   {pod.id}});
     }
-    const Kind kind = absence_of(pod);
+    Kind kind = absence_of(pod);
     if (pod.is_leaving && kind != Kind::PodFailed) return;
     std::string text = fmt::format("pod {} is Terminating", pod.name);
     if (kind == Kind::PodFailed && !pod.failure.empty()) text = pod.failure;
     if (kind == Kind::PodStarting) text = fmt::format("pod {} is starting", pod.name);
     if (kind == Kind::PlannedOutage) text = fmt::format("pod {} is down for maintenance", pod.name);
+    if (kind == Kind::PodFailed && pod.is_dispensable) kind = Kind::PodAbandoned;
     // The database does not need a pod that it has let go, so nothing has failed.
     add(pod.is_leaving ? Kind::Unsettled : kind, {std::move(text), {pod.id}, "", pod.role});
   }

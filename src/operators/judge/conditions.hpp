@@ -73,6 +73,7 @@ struct Pod {
   bool is_given_up = false;  ///< the database no longer waits for it
   std::vector<std::string> claims{};
   bool lacks_claim = false;
+  bool is_dispensable = false;  ///< the database has restored all that it held
 };
 
 /// What a command asks. It selects the kinds that can matter, and never changes their level.

@@ -44,6 +44,7 @@ constexpr auto kKinds = std::to_array<KindRow>({
     {NodesNotGiven,     "nodes-not-given",    Grade::Assumed,   "- - -  A - - -  A - - -  - -", "", {"A-NODES"}},
     {EvictionPending,   "eviction-pending",   Grade::Caution,   "E - -  - C - K  E - B -  - -", "B-DEGRADED", {"W-NOT-SETTLED"}},
     {PodFailed,         "pod-failed",         Grade::Unhealthy, "E - -  C C - K  E - C -  - -", "", {"unhealthy", "", "restart-while-degraded"}, {"pod-not-ready", "W-UNHEALTHY", "W-RESTART-WHILE-UNHEALTHY"}},
+    {PodAbandoned,      "pod-abandoned",      Grade::Unhealthy, "E - -  - - - K  N - - -  - -", "", {"unhealthy"}, {"pod-not-ready", "W-UNHEALTHY"}},
     {PodCrashed,        "pod-crashed",        Grade::Caution,   "E - -  - - - -  E - - -  - -", "", {"W-NOT-SETTLED"}},
     {PodStarting,       "pod-starting",       Grade::Progress,  "N - -  - - - -  N - C -  - -", "", {"W-POD-AWAY"}},
     {PodTerminating,    "pod-terminating",    Grade::Progress,  "E - -  - - - -  E - C -  - -", "", {"W-POD-AWAY"}, {"W-NOT-SETTLED"}},

@@ -25,6 +25,7 @@ enum class Kind : std::uint8_t {
   NodesNotGiven,
   EvictionPending,
   PodFailed,
+  PodAbandoned,
   PodCrashed,
   PodStarting,
   PodTerminating,

@@ -64,6 +64,7 @@ judge::Pod judged_pod(const Examined& at, const LiveSet& set, const LivePod& own
     pod.is_leaving = store->state == StoreState::Tombstone && !keeps_pod(at.spec, set, own);
     pod.is_prepared = is_evicted(at.live, *store) && !set.rolling();
     pod.is_given_up = store->state == StoreState::Down;
+    pod.is_dispensable = pod.is_given_up && store->regions == 0;
   }
   for (const std::string& name : set.spec.claim_templates)
     pod.claims.push_back(claim_name(name, own.name));

@@ -63,6 +63,13 @@ void keep_proven(const Input& input, const Outcome& outcome, const SetSpec& desi
 }  // namespace baselines
 
 void check_against_running(const Input& input, const Outcome& outcome, plan::Plan& plan) {
+  const auto may_differ = [&](const LiveSet& set) {
+    return set.spec.earlier != nullptr || baselines::may_lag(input.live, set);
+  };
+  // Both baselines are then the desired spec, and the copy of a large input is expensive.
+  if (outcome.steps.empty() && (!plan.differences || plan.differences->empty()) &&
+      std::ranges::none_of(all_sets(input.live), may_differ))
+    return;
   Input earlier = input;
   for (const auto baseline : {operators::Baseline::Running, operators::Baseline::Proven}) {
     const bool is_proven = baseline == operators::Baseline::Proven;

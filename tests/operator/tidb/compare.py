@@ -237,7 +237,8 @@ class Case:
 
     def __init__(self, record, plan):
         self.record, self.plan = record, plan
-        self.blocked = list(plan["blocked"])
+        # The operator finishes an edit that it only ignores, although the goal is not reached.
+        self.blocked = [one for one in plan["blocked"] if one.get("gate") != "goal"]
         operator = without_marks_again(events.operator_events(record))
         self.ours = without_idle_ends(operator, list(events.plan_events(plan, record.get("objects"))))
         self.templates = [{e[0] for e in side if e[1] == "template"} for side in (operator, self.ours)]
