@@ -340,7 +340,10 @@ class KustomizationStager {
         const Tree& object = documents.front().object;
         Tree& one = aimed.emplace_back(Tree::map({{"patch", Tree::string(chunk.text)}}));
         if (const Tree* options = patch.find("options")) one.set("options", *options);
-        if (cluster_kind(object) != nullptr || object_name(object).empty()) continue;
+        // The broken patch of a database may have only its kind left.
+        if (cluster_kind(object) != nullptr || object_name(object).empty() ||
+            (object.find("apiVersion") == nullptr && declares_database(chunk.text)))
+          continue;
         one.set("target", Tree::map({{"kind", doc::value_at(object, {"kind"})},
                                      {"name", Tree::string(object_name(object))},
                                      {"namespace", Tree::string(object_namespace(object))}}));
