@@ -300,7 +300,7 @@ void find_unfinished_change(const Examined& at, judge::Conditions& found) {
       at.world,
       {Condition::IncorrectPodSpec, Condition::IncorrectPodMetadata, Condition::IncorrectConfigMap,
        Condition::IncorrectCommandLine, Condition::IncorrectSidecarImage, Condition::MissingPvc,
-       Condition::MissingService},
+       Condition::MissingService, Condition::NodeTaintDetected},
       found);
   if (const auto ids = filtered(at.world.groups, &Member::is_marked, &Member::id); !ids.empty())
     found.push_back({"the operator is removing " + listed(ids)});
@@ -362,10 +362,8 @@ void find_unsettled(const Examined& at, judge::Conditions& found) {
          fmt::format("processes that are degraded or report errors: {}", db.degraded_processes));
   if (!db.messages.empty())
     note("status-message", "the status reports " + joined(db.messages, ", "));
-  add_group_conditions(at.world,
-                       {Condition::ProcessHasHighRunLoopBusy, Condition::NodeTaintDetected,
-                        Condition::NodeTaintReplacing},
-                       found);
+  add_group_conditions(
+      at.world, {Condition::ProcessHasHighRunLoopBusy, Condition::NodeTaintReplacing}, found);
 }
 
 constexpr auto kFdbDetectors = std::to_array<judge::Detector<Examined>>({

@@ -43,6 +43,11 @@ def one_per_node(labels, node_label):
     return {"nodeSelector": {node_label: "yes"}, "affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": [rule]}}}
 
 
+def labels_of(component):
+    return {"app.kubernetes.io/name": "tidb-cluster", "app.kubernetes.io/managed-by": "tidb-operator",
+            "app.kubernetes.io/instance": "shop", "app.kubernetes.io/component": component}
+
+
 def create_objects(server):
     server.install_crds(use_public=False)
     for name in NODES:
@@ -56,16 +61,19 @@ def create_objects(server):
     cluster = documents((EXAMPLES / "tidb.yaml").read_text())[0]
     cluster["metadata"]["namespace"] = server.namespace(NAMESPACE)
     cluster["spec"]["tikv"]["replicas"] = len(NODES)
+    # A spec that differs from the StatefulSets would be a pending rollout, during which no roll is safe.
+    for component in MAX_UNAVAILABLE:
+        del cluster["spec"][component]["requests"]["cpu"]
+    cluster["spec"]["tidb"] |= one_per_node(labels_of("tidb"), "tidb")
     cluster = server.create(cluster)
     for component, most in MAX_UNAVAILABLE.items():
         spec = cluster["spec"][component]
-        labels = {"app.kubernetes.io/name": "tidb-cluster", "app.kubernetes.io/managed-by": "tidb-operator",
-                  "app.kubernetes.io/instance": "shop", "app.kubernetes.io/component": component}
+        labels = labels_of(component)
         item = objects.workload("StatefulSet", f"shop-{component}", NAMESPACE, labels, spec["replicas"],
                                 containers=[{"name": component, "image": f"pingcap/{component}:{cluster['spec']['version']}"}])
         item["metadata"] |= objects.owned_by(cluster)
         item["spec"]["podManagementPolicy"] = "Parallel"
-        if size := spec["requests"].get("storage"):
+        if size := spec.get("requests", {}).get("storage"):
             item["spec"]["volumeClaimTemplates"] = [{"metadata": {"name": component}, "spec": {
                 "accessModes": ["ReadWriteOnce"], "storageClassName": "local", "resources": {"requests": {"storage": size}}}}]
         else:
