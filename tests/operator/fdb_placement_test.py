@@ -192,7 +192,9 @@ class TemporaryDrain(Case):
 
     def test_a_failed_coordinator_is_replaced_first(self):
         layout = changed(database("three_data_hall", 9, logs=9), {"log-1"}, is_down=True)
-        plan = self.drain(layout, "l2", "l5", "l8", "s2", "s5", "s8", "l3")
+        nodes = ("l2", "l5", "l8", "s2", "s5", "s8", "l3")
+        self.assertEqual({one["code"] for one in self.drain(layout, *nodes)["blocked"]}, {"B-DEGRADED"})
+        plan = layout.run(self.program, "drain", "--temporary", "--allow-unsafe", *(f"--node={node}" for node in nodes))
         self.assertIn("change-coordinators", [step["action"] for step in plan["steps"]])
 
     def test_a_cordon_can_start_a_replacement(self):
@@ -208,7 +210,7 @@ class TemporaryDrain(Case):
         layout = database("double", 4)
         self.assert_passes(self.drain(layout, "s1"), "fault-tolerance")
         layout.spec = {"version": "7.4.5"}
-        self.finding(self.drain(layout, "s1"), "outage-overlap", "warning")
+        self.finding(self.drain(layout, "s1"), "outage-overlap", "danger")
 
 
 if __name__ == "__main__":
