@@ -49,7 +49,7 @@ struct RelationRow {
   std::string_view releases;
   std::string_view conditions;
   std::string_view requirement;  ///< In defaults.tsv, the assignment.
-  std::string_view advice;
+  std::string_view advice;       ///< In defaults.tsv, how a message shows the value.
 };
 
 struct SeriesRow {

@@ -108,9 +108,10 @@ const Setting* Reading::find(std::string_view name) const {
 
 const Setting* Reading::source_of(std::string_view name) const {
   if (const Setting* setting = find(name)) return setting;
-  for (const SettingRow& row : setting_rows(catalogue.server())) {
-    const Setting* older = row.successor == name && row.has("alias") ? find(row.name) : nullptr;
-    if (older != nullptr && older->row == &row && older->meaning) return older;
+  for (const auto& [key, older] : settings) {
+    if (older.meaning && older.row != nullptr && older.row->successor == name &&
+        older.row->has("alias"))
+      return &older;
   }
   return nullptr;
 }
@@ -129,6 +130,12 @@ Reading read_configuration(const Configuration& configuration) {
   Reading reading{Catalogue(configuration.server, configuration.version)};
   reading.cpu_limit = as_double(configuration.cpu_milli.value_or(0)) / 1000;
   reading.memory_limit_bytes = as_double(configuration.memory_bytes.value_or(0));
+  if (configuration.mounts) {
+    reading.mounts =
+        doc::emit_json(doc::Tree::list(mapped(*configuration.mounts, [](const std::string& path) {
+          return doc::Tree::string(path.substr(0, path.find_last_not_of('/') + 1));
+        })));
+  }
   (configuration.server == Server::Fdbserver ? read_parameters : read_tables)(
       configuration.settings, reading);
   return reading;

@@ -31,6 +31,7 @@ struct Reading {
   std::map<std::string, Setting, std::less<>> settings = {};
   double cpu_limit = 0;  ///< In cores. Like the next, it is 0 if the container has no limit.
   double memory_limit_bytes = 0;
+  std::optional<Meaning> mounts = {};  ///< A list of paths without a final slash.
 
   [[nodiscard]] const Setting* find(std::string_view name) const;
   /// The setting that supplies the value of `name`: itself, or an older name that still works.

@@ -164,6 +164,23 @@ std::optional<Fault> judge_setting(const std::string& name, const Reading& befor
   return verdict;
 }
 
+void add_relations(const Reading& before, const Reading& after, bool keeps_data,
+                   std::vector<SettingFinding>& findings) {
+  const std::string& doubt = after.catalogue.doubt();
+  for (SettingFinding& found : check_relations(before, after, keeps_data)) {
+    // An open relation adds nothing to a setting that is already rejected or unknown.
+    const auto says_as_much = [&](const SettingFinding& one) {
+      return one.name == found.name &&
+             (one.judgement == Judgement::Rejected || one.judgement == Judgement::Unknown);
+    };
+    if (found.judgement == Judgement::Unknown && std::ranges::any_of(findings, says_as_much))
+      continue;
+    if (!doubt.empty())
+      found = {Judgement::Unknown, found.name, fmt::format("{}, but {}", doubt, found.text)};
+    findings.push_back(std::move(found));
+  }
+}
+
 }  // namespace
 }  // namespace server_settings
 
@@ -182,12 +199,8 @@ std::vector<SettingFinding> compare_settings(const Configuration& before,
       findings.push_back({verdict->judgement, written, std::move(verdict->text)});
   }
   const bool keeps_data = !before.is_sibling && !before.settings.is_null();
-  const std::string& doubt = desired.catalogue.doubt();
-  for (SettingFinding& broken : server_settings::broken_relations(old, desired, keeps_data)) {
-    if (!doubt.empty())
-      broken = {Judgement::Unknown, broken.name, fmt::format("{}, but {}", doubt, broken.text)};
-    findings.push_back(std::move(broken));
-  }
+  // Most plans leave most servers alone, and the relations are expensive.
+  if (before != after) server_settings::add_relations(old, desired, keeps_data, findings);
   return findings;
 }
 

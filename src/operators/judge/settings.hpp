@@ -27,6 +27,10 @@ struct Configuration {
   /// For the earlier side of a comparison: it belongs to another server, so the later one starts
   /// without data.
   bool is_sibling = false;
+  /// The mount paths of the container. None if it can get files in another way, such as its image.
+  std::optional<std::vector<std::string>> mounts{};
+
+  bool operator==(const Configuration&) const = default;
 };
 
 enum class Judgement {
@@ -37,7 +41,7 @@ enum class Judgement {
   Misread,    ///< The server reads a value that differs by orders of magnitude.
   Rejected,   ///< The server exits at start.
   Sensitive,  ///< The value is valid, but changes what the text names, such as storage or ports.
-  Unknown     ///< The tables lack the release, or the value depends on a variable.
+  Unknown     ///< The tables lack the release, or the inputs lack a value that matters.
 };
 
 struct SettingFinding {
@@ -48,9 +52,9 @@ struct SettingFinding {
 
 /// One finding for each setting that is added, removed or changed (also in type), and for each
 /// unchanged one that the new version removes, renames, rejects or starts to read. They are sorted
-/// by name, and followed by the relations that the settings break, among themselves, with the
-/// limits or with `before`. A fault of `before` that gets no worse is not reported again. For a new
-/// cluster, `before` has no settings.
+/// by name, and followed by the relations that the settings break or may break, among themselves,
+/// with the limits or with `before`. A fault of `before` that gets no worse is not reported again.
+/// For a new cluster, `before` has no settings.
 std::vector<SettingFinding> compare_settings(const Configuration& before,
                                              const Configuration& after);
 

@@ -8,6 +8,7 @@
 #include "ballast/core/strings.hpp"
 #include "core/strings.hpp"
 #include "operators/judge/reading.hpp"
+#include "operators/judge/relations.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;
@@ -60,7 +61,8 @@ void check_values(Server server, const SettingRow& row) {
 
 /// Empty for a literal.
 std::string_view operand_type(Server server, std::string_view word) {
-  if (is_one_of(word, "$cpu $cores $memory")) return "float";
+  if (is_one_of(word, "$cpu $cores $memory $open-files $descriptors")) return "float";
+  if (word == "$original") return "bool";
   const auto rows = rows_named(server, word.substr(word.starts_with("old:") ? 4 : 0));
   return rows.empty() ? "" : rows.front().type;
 }
@@ -71,7 +73,7 @@ void check_clause(Server server, std::string_view text) {
   const std::string_view type = operand_type(server, words.at(words.at(0) == "set" ? 1 : 0));
   REQUIRE(!type.empty());
   for (std::size_t i = 1; words[0] != "set" && i < words.size(); i += 2) {
-    CHECK(is_one_of(words[i], i == 1 ? "= != < <= > >= in" : "* / + - min max"));
+    CHECK(is_one_of(words[i], i == 1 ? "= != < <= > >= in under" : "* / + - min max"));
     const std::string_view word = words.at(i + 1);
     if (!is_one_of(type, kNumberTypes)) {
       CHECK(words.size() == 3);
@@ -127,11 +129,40 @@ TEST_CASE("the defaults of each series meet all relations") {
     for (const SeriesRow& series : series_rows(server)) {
       const std::string version = release_text(series.newest);
       INFO(version);
-      // An unknown release has no defaults, so no fault is inherited from it.
-      for (const std::int64_t cores : {1, 6, 64})
-        CHECK(compare_settings({server, "latest", {}},
-                               {server, version, {}, cores * 1000, cores << 32})
-                  .empty());
+      // No fault is inherited from an unknown release.
+      for (const std::int64_t cores : {0, 1, 6, 64}) {
+        for (const SettingFinding& found : compare_settings(
+                 {server, "latest", {}}, {server, version, {}, cores * 1000, cores << 32})) {
+          CHECK(found.name == "rocksdb.max-open-files");
+          CHECK(found.judgement == Judgement::Unknown);
+        }
+      }
+    }
+  }
+}
+
+TEST_CASE("every relation can be evaluated for every release that it covers") {
+  for (const Server server : kServers) {
+    for (const SeriesRow& series : series_rows(server)) {
+      for (Release release = series.newest; release[2] >= 0; --release[2]) {
+        Configuration empty{server, release_text(release), {}};
+        empty.mounts.emplace();
+        for (const std::string_view name : missing_defaults(read_configuration(empty)))
+          FAIL_CHECK(empty.version, " has no value for ", std::string(name));
+      }
+    }
+  }
+}
+
+TEST_CASE("an upgrade with the default settings leaves no relation open") {
+  for (const Server server : kServers) {
+    for (const SeriesRow& series : series_rows(server)) {
+      const auto at = [&](const SeriesRow& row) {
+        return Configuration{server, release_text(row.newest), doc::Tree::map()};
+      };
+      INFO(at(series).version);
+      CHECK(compare_settings(at(series_rows(server).front()), at(series)).empty());
+      CHECK(compare_settings(at(series), at(series_rows(server).back())).empty());
     }
   }
 }

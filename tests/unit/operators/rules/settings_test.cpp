@@ -48,6 +48,11 @@ std::string last_word(const std::string& lines) {
   return line.substr(0, line.find(' '));
 }
 
+/// The last judgement of an edit of a store whose container has no limits.
+std::string restart(const std::string& before, const std::string& after) {
+  return last_word(edit(Server::Tikv, "v8.5.5", before.c_str(), after.c_str()));
+}
+
 Configuration store(const char* toml, std::int64_t cpu_milli, std::int64_t memory_gib = 0,
                     const char* version = "v8.5.5") {
   return {Server::Tikv, version, doc::parse_toml(toml).value(), cpu_milli, memory_gib << 30};
@@ -248,7 +253,8 @@ TEST_CASE("the CPU limit bounds the thread pools of TiKV") {
             .ends_with("(8) to be at most the larger of 4 and the CPU limit (7.5)"));
   CHECK(last_word(findings(store("", 4000), store(pool, 4000))) == "rejected");
   CHECK(findings(store(pool, 16000), store(pool, 8000)).empty());
-  CHECK(findings(store(pool, 8000), store(pool, 0)).empty());
+  CHECK(last_word(findings(store(pool, 8000), store(pool, 0))) == "unknown");
+  CHECK(last_word(findings(store(pool, 0), store(pool, 4000))) == "rejected");
   SUBCASE("a fault is inherited unless it grows") {
     CHECK(findings(store(pool, 5000), store(pool, 6000)).empty());
     CHECK(last_word(findings(store(pool, 6000), store(pool, 5000))) == "rejected");
@@ -304,6 +310,45 @@ TEST_CASE("only a store with data depends on its previous settings") {
   const char* small = "coprocessor.region-max-size = '144MB'";
   CHECK(last_word(upgrade(Server::Tikv, "v8.1.0", "v8.5.2", small)) == "rejected");
   CHECK(upgrade(Server::Tikv, "v8.1.0", "v8.5.3", small).empty());
+}
+
+TEST_CASE("a store keeps the limits of its Regions") {
+  CHECK(restart("", "coprocessor.region-max-keys = 1440000") == "rejected");
+  CHECK(restart("", "coprocessor.region-split-keys = 4000000") == "rejected");
+  CHECK(restart("", "coprocessor.region-max-keys = 4000000") == "tuning");
+  // The maximum is 192 MiB or 384 MiB, depending on the settings with which the store began.
+  CHECK(restart("coprocessor.region-split-size = '128MB'",
+                "coprocessor.region-split-size = '300MB'") == "unknown");
+}
+
+TEST_CASE("a relation with an unknown value is open if the edit touches it") {
+  const auto beside_variable = [](const char* toml) {
+    return last_word(edit(Server::Fdbserver, "7.3.63", "memory = '$LIMIT'", toml));
+  };
+  CHECK(beside_variable("memory = '$LIMIT'\ncache_memory = '4GiB'") == "unknown");
+  CHECK(beside_variable("memory = '$LIMIT'\nknob_max_outstanding = '128'") == "tuning");
+}
+
+TEST_CASE("without limits, a relation is open only if the node decides it") {
+  const std::string pool = "storage.scheduler-worker-pool-size = ";
+  CHECK(restart("", pool + "4") == "tuning");
+  CHECK(restart("", pool + "8") == "unknown");
+  CHECK(restart(pool + "8", pool + "12") == "unknown");
+  CHECK(restart(pool + "12", pool + "8") == "tuning");
+  CHECK(restart("", "raftstore.apply-pool-size = 4") == "tuning");
+  CHECK(restart("", "memory-usage-limit = '24GB'") == "unknown");
+  CHECK(
+      upgrade(Server::Tikv, "v6.1.0", "v8.5.5", "readpool.unified.max-thread-count = 16").empty());
+}
+
+TEST_CASE("a higher need for file descriptors is open") {
+  const char* few = "rocksdb.max-open-files = 256\nraftdb.max-open-files = 256";
+  CHECK(edit(Server::Tikv, "v8.5.5", few, "").find("(123880 with Titan)") != std::string::npos);
+  CHECK(edit(Server::Tikv, "v7.5.0", few, "").find("(82920)") != std::string::npos);
+  CHECK(restart(few, "") == "unknown");
+  CHECK(restart("", few) == "tuning");
+  CHECK(restart("", "rocksdb.titan.enabled = true") == "unknown");
+  CHECK(restart("", "rocksdb.max-open-files = 256\nraftdb.max-open-files = 50000") == "tuning");
 }
 
 TEST_CASE("size_of reads a size as its server does") {
