@@ -10,6 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
+#include "core/strings.hpp"
 #include "operators/judge/reading.hpp"
 
 namespace ballast::operators::server_settings {
@@ -130,13 +131,17 @@ namespace {
 
 using Kind = doc::Tree::Kind;
 
-/// PD's rule for the key of a store label.
+bool is_label_value(std::string_view text) {
+  return std::ranges::all_of(text, [](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           contains(std::string_view("-_./"), c);
+  });
+}
+
+/// The rule of PD and TiKV for the key of a store label.
 bool is_label_key(std::string_view text) {
-  const auto is_plain = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
   if (text.starts_with('$')) text.remove_prefix(1);
-  return !text.empty() && is_plain(text.front()) && is_plain(text.back()) &&
-         std::ranges::all_of(
-             text, [&](char c) { return is_plain(c) || contains(std::string_view("-_./"), c); });
+  return !text.empty() && is_label_value(text) && trimmed(text, "-_./") == text;
 }
 
 bool is_url(std::string_view text) {
@@ -180,6 +185,7 @@ std::optional<Meaning> scalar_meaning(Server server, const SettingRow& row, std:
   if (type == "string") return text_if(is_text);
   if (type == "word") return std::nullopt;
   if (type == "label") return text_if(is_text && is_label_key(text));
+  if (type == "label-value") return text_if(is_text && is_label_value(text));
   if (type == "url") return text_if(is_text && is_url(text));
   if (type == "bool") return text_if(value.kind() == Kind::Bool);
   if (type == "float")
@@ -199,6 +205,7 @@ std::string type_words(const SettingRow& row, std::string_view type) {
       {"string", "a string"},
       {"word", ""},
       {"label", "a label key of letters, digits and -_./"},
+      {"label-value", "a string of letters, digits and -_./"},
       {"url", "a URL with its scheme"},
       {"bool", "true or false"},
       {"float", "a number"},
@@ -245,6 +252,12 @@ void read_toml_value(const Catalogue& catalogue, Setting& setting) {
   const Server server = catalogue.server();
   const bool is_list = row.type.starts_with("[]");
   const std::string_view type = row.type.substr(is_list ? 2 : 0);
+  if (type == "label-value" && !is_label_key(setting.name.substr(row.name.find('*')))) {
+    setting.fault = {Judgement::Rejected,
+                     fmt::format("{} takes only {} that starts and ends with a letter or digit",
+                                 catalogue.name(), type_words(row, "label"))};
+    return;
+  }
   // TiKV has one compression method for each level of RocksDB.
   const bool needs_seven = row.has("seven-items");
   if (!is_list) {

@@ -31,7 +31,7 @@ bool is_number(Server server, std::string_view type, std::string_view cell) {
 void check_vocabulary(Server server, const SettingRow& row) {
   const std::string_view type = row.type.substr(row.type.starts_with("[]") ? 2 : 0);
   CHECK((is_one_of(type, kNumberTypes) ||
-         is_one_of(type, "bool string word label url flag table any")));
+         is_one_of(type, "bool string word label label-value url flag table any")));
   CHECK(is_one_of(
       row.role, "tuning storage durability identity ports security behaviour testing none fatal"));
   for (const std::string_view trait : split(row.traits, ' ')) {

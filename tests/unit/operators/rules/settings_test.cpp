@@ -351,6 +351,49 @@ TEST_CASE("a higher need for file descriptors is open") {
   CHECK(restart("", "rocksdb.max-open-files = 256\nraftdb.max-open-files = 50000") == "tuning");
 }
 
+TEST_CASE("a store cannot drop levels or leave its blob files behind") {
+  for (const std::string family : {"default", "write", "lock", "raft"}) {
+    CHECK(restart("", "rocksdb." + family + "cf.num-levels = 4") == "rejected");
+    CHECK(restart("", "rocksdb." + family + "cf.num-levels = 8") == "sensitive");
+  }
+  CHECK(restart("", "raftdb.defaultcf.num-levels = 4") == "sensitive");
+  const std::string moved = "rocksdb.titan.dirname = '/var/lib/tikv/blobs'\n";
+  const std::string titan = "rocksdb.titan.enabled = ";
+  CHECK(restart(titan + "true", moved + titan + "true") == "rejected");
+  CHECK(restart(titan + "false", moved + titan + "false") == "sensitive");
+  CHECK(restart("", moved) == "unknown");
+}
+
+TEST_CASE("TiKV rejects a malformed label") {
+  for (const std::string label :
+       {"rack = 'rack 1'", "rack = 'a:b'", "'my rack' = 'a'", "rack- = 'a'", "'' = 'a'"})
+    CHECK_MESSAGE(restart("", "server.labels." + label) == "rejected", label);
+  CHECK(restart("", "server.labels = {'$mode' = '', rack = '-a/1'}") == "sensitive");
+}
+
+TEST_CASE("an encrypted store needs its master key") {
+  const std::string table = "[security.encryption]\n";
+  const std::string on = table + "data-encryption-method = 'aes256-ctr'\n";
+  const std::string key = "master-key = {type = 'file', path = '/keys/a'}\n";
+  const std::string other = "master-key = {type = 'file', path = '/keys/b'}\n";
+  const auto mounted = [](const std::string& from, const std::string& to,
+                          const char* path = "/keys/") {
+    Configuration after = store(to.c_str(), 0);
+    after.mounts = std::vector<std::string>{"/var/lib/tikv", path};
+    return last_word(findings(store(from.c_str(), 0), after));
+  };
+  CHECK(mounted("", on) == "rejected");
+  CHECK(mounted("", on + key) == "sensitive");
+  CHECK(mounted("", on + key, "/keys/a") == "sensitive");
+  CHECK(mounted("", on + key, "/key") == "rejected");
+  CHECK(restart("", on + key) == "unknown");
+  CHECK(mounted(on + key, "") == "rejected");
+  CHECK(mounted(on + key, table + key) == "sensitive");
+  CHECK(mounted(on + key, table + "previous-" + key) == "sensitive");
+  CHECK(mounted(on + key, on + other) == "rejected");
+  CHECK(mounted(on + key, on + other + "previous-" + key) == "sensitive");
+}
+
 TEST_CASE("size_of reads a size as its server does") {
   CHECK(size_of(configured(Server::Fdbserver, "7.3.63"), "memory") == std::int64_t{8} << 30);
   CHECK(size_of(configured(Server::Fdbserver, "7.3.63", "cache-memory = '3'"), "cache_memory") ==
