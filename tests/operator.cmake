@@ -2,6 +2,7 @@
 ballast_script_test(operator/fdb operator operator/fdb_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-deletions operator operator/fdb_deletions_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/dangers operator operator/dangers_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/tikv-space operator operator/tikv_space_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/conditions operator operator/conditions_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 # Independent models of the operators' plans; longer with BALLAST_LONG=1.
 foreach(name replay_operator_plans operator_mutants)

@@ -93,10 +93,11 @@ std::vector<std::string_view> differing_parts(const Step& stored, const Step& to
           "changes");
   require(std::ranges::equal(stored.waits_for, today.waits_for, is_same), "waits");
   require(has_same_gates(stored, today, is_same_release), "completion checks");
-  // Only the same model of PD gives the same forecast. Plans up to 0.4.0 do not mark theirs.
+  // Only the same model of PD gives the same forecast. Plans up to 0.5.0 do not name theirs.
+  const Value* model = today.system.find("forecast_model");
+  const Value* stored_model = stored.system.find("forecast_model");
   const bool is_other_forecast =
-      today.system.find("bytes_are_forecast") != nullptr &&
-      (!is_same_release || stored.system.find("bytes_are_forecast") == nullptr);
+      model != nullptr && (!is_same_release || stored_model == nullptr || *stored_model != *model);
   require(stored.cost.bytes == today.cost.bytes || is_other_forecast ||
               (!is_same_release && !stored.cost.bytes),
           "bytes");

@@ -256,7 +256,23 @@ def _(cluster):
     if cluster.db == "fdb":
         fdb_status(cluster).setdefault("qos", {})["performance_limited_by"] = {"name": "storage_server_min_free_space"}
     else:
-        cluster.fill(cluster.victim, 0.97)
+        for pod in cluster.data_pods:
+            cluster.fill(pod, 0.97)
+
+
+@example("server-full")
+def _(cluster):
+    cluster.fill(cluster.victim, 0.97)
+
+
+@example("reserve-near")
+def _(cluster):
+    cluster.fill(cluster.victim, 0.945)
+
+
+@example("space-unknown", is_of_victim=False)
+def _(cluster):
+    cluster.store(cluster.victim)["status"].update(capacity="0B", available="0B")
 
 
 @example("log-space-low", is_of_victim=False)
@@ -504,6 +520,7 @@ class Variants(unittest.TestCase):
     def test_codes_of_dangers(self):
         self.assertIn("W-CLUSTER-DELETED", self.drain(Fdb, EXAMPLES["cluster-deleted"][0])["danger"])
         self.assertIn("W-WRITES-STOP", self.drain(Tidb, EXAMPLES["space-exhausted"][0])["danger"])
+        self.assertIn("W-WRITES-STOP", self.drain(Tidb, EXAMPLES["server-full"][0])["blocked"])
 
     def test_volume_that_is_being_deleted(self):
         def delete(cluster):

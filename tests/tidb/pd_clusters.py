@@ -3,6 +3,8 @@
 from manifests import Htidb, edited, tidb_cluster
 
 MIB = 1 << 20
+# Like the stand-in for TiKV in the recordings, these stores reserve no space.
+NO_RESERVE = {"storage": {"reserve-space": "0MB"}}
 STORE_FIELDS = ("pod", "state", "labels", "capacity_mib", "available_mib", "used_mib", "regions", "region_mib", "leaders", "limit")
 
 
@@ -43,7 +45,7 @@ def inputs(stores, rules=None, more=(), replicas=3, **schedule):
     """The files for Htidb.run. `more` is further output of pd-ctl, and `schedule` has settings of PD."""
     cluster = tidb_cluster()
     counts = {name: sum(one["pod"].startswith(f"{name}-") for one in stores) for name in ("tikv", "tiflash")}
-    cluster["spec"]["tikv"] = {"replicas": counts["tikv"], "maxFailoverCount": 0, "requests": {"storage": "500Gi"}, "config": {}}
+    cluster["spec"]["tikv"] = {"replicas": counts["tikv"], "maxFailoverCount": 0, "requests": {"storage": "500Gi"}, "config": NO_RESERVE}
     if counts["tiflash"]:
         cluster = edited(cluster, "spec.tiflash", {"replicas": counts["tiflash"], "maxFailoverCount": 0,
                                                    "storageClaims": [{"resources": {"requests": {"storage": "500Gi"}}}]})
@@ -89,7 +91,7 @@ def change(stores, added=(), removed=0, labels=("zone", "host"), isolation="", *
     files["pvs"] = {"kind": "StorageClass", "provisioner": "disks.example.org",
                     "metadata": {"name": "standard", "annotations": {"storageclass.kubernetes.io/is-default-class": "true"}}}
     for i, (zone, gib) in enumerate(added):
-        tikv = {"replicas": 1, "requests": {"storage": f"{gib}Gi"}, "config": {}, "nodeSelector": {"kubernetes.io/hostname": f"new-{i}"}}
+        tikv = {"replicas": 1, "requests": {"storage": f"{gib}Gi"}, "config": NO_RESERVE, "nodeSelector": {"kubernetes.io/hostname": f"new-{i}"}}
         files["desired"].append(tidb_cluster(f"new{i}", cluster={"name": "shop"}, tikv=tikv))
         files["nodes"].append(node(f"new-{i}", zone))
     return files

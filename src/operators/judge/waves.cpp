@@ -325,6 +325,7 @@ class RollPlanner {
   void record_wave(const NameSet& nodes,
                    const std::vector<std::pair<const DatabaseFacts*, WavePart>>& parts, int step) {
     Obstacle found = obstacle(nodes);
+    if (found) found->remedies = {{"plan the roll again", {}, {}}};
     for (const auto& [facts, part] : parts) {
       findings_.add_drain(facts->label(), part.drain, step);
       add_known(plan_.totals.restarted, std::ranges::count_if(facts->pods, [&](const auto& pod) {
@@ -344,7 +345,6 @@ class RollPlanner {
     found->subject = {"node", *nodes.begin(), ""};
     found->cause = fmt::format("{} cannot go down: {}", listed(mapped(nodes, std::identity()), 3),
                                found->text);
-    found->remedies = {{"plan the roll again", {}, {}}};
     plan_.blocked.push_back(std::move(*found));
   }
 

@@ -230,6 +230,7 @@ Tree store_of(const Store& store, const Live& live) {
                                                        store.tiflash ? "tiflash" : "tikv", live.ns,
                                                        store.tiflash ? 3930 : 20160))},
                           {"state_name", text(name_of(store.state))}});
+  if (!store.version.empty()) inner.set("version", text(store.version));
   if (Tree labels = labels_of(store); !labels.items().empty())
     inner.set("labels", std::move(labels));
   Tree status = Tree::map();

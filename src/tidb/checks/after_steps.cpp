@@ -4,6 +4,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/simulation/input.hpp"
+#include "tidb/model/spec.hpp"
 
 #include <fmt/format.h>
 
@@ -284,6 +285,9 @@ class Applier {
     pod->updated = true;
     pod->revision = set.update_revision;
     pod->image = set.spec.image;
+    if (Store* store = live_.store_of(set.component, pod->name);
+        store != nullptr && !store->version.empty())
+      store->version = version_in(set.spec);
     pod->evict_begin.reset();
     pod->evict_end.reset();
     pod->asked_eviction.clear();

@@ -28,6 +28,7 @@ struct Examined {
   const ClusterSpec& spec;  ///< the one that the operator works towards
   bool has_work;
   bool is_changing;  ///< the operator has begun to roll or scale a set, and is not done
+  StoreChanges tikv = tikv_stores(input, live);
 };
 
 bool is_changing_set(const Live& live, const LiveSet& set) {
@@ -91,7 +92,7 @@ void find_lost_majorities(const Examined& at, judge::Conditions& found) {
          .codes = {"no-pd-quorum"}});
   }
   if (!at.live.stores_known || failed_stores(at.live).empty()) return;
-  const Quorum regions = assess(at.live, tikv_stores(at.input, at.live)).regions;
+  const Quorum regions = assess(at.live, at.tikv).regions;
   if (regions.holds()) return;
   found.push_back(
       {.text = fmt::format("a Region can have {} of its {} on {}, and then has no "
@@ -160,17 +161,67 @@ void find_full_stores(const Examined& at, judge::Conditions& found) {
   }
 }
 
-/// TiKV reserves at least 5 % of its disk, unless storage.reserve-space is 0.
-void find_stores_within_reserve(const Examined& at, judge::Conditions& found) {
-  for (const Store& store : at.live.stores) {
-    if (!store.tiflash && store.state == StoreState::Up && store.available_bytes &&
-        *store.available_bytes < store.capacity_bytes.value_or(0) / 20)
-      found.push_back({store_text(store) +
-                           " has less than 5 % of its disk free, so by default it rejects writes",
-                       {store.pod},
-                       "grow its volume",
-                       "tikv"});
+/// A store that PD has emptied takes part in no commit.
+bool takes_part(const StoreLoad& store) {
+  return store.state == StoreState::Up || (store.state == StoreState::Offline && store.weight > 0);
+}
+
+void find_unsized_stores(const Examined& at, judge::Conditions& found) {
+  const auto is_unsized = [](const StoreLoad& store) {
+    return takes_part(store) && store.weight > 0 && !store.space;
+  };
+  // Without any list of stores, the missing evidence says more.
+  if (!at.live.stores_known || std::ranges::none_of(at.tikv.stores, is_unsized)) return;
+  found.push_back({.text = "the stores have enough free space to accept writes",
+                   .role = "tikv",
+                   .codes = {at.live.store_labels_known ? "A-STORE-SIZES" : "A-STORE-SPACE"}});
+}
+
+/// Stores usually fill up together, so one condition stands for all, with the values of the worst.
+template <class Predicate>
+void add_space_condition(const Examined& at, Predicate applies, std::string_view effect,
+                         judge::Conditions& found) {
+  std::vector<std::size_t> stores;
+  for (std::size_t i = 0; i < at.tikv.stores.size(); ++i) {
+    const StoreLoad& store = at.tikv.stores[i];
+    if (takes_part(store) && store.space && std::invoke(applies, *store.space)) stores.push_back(i);
   }
+  if (stores.empty()) return;
+  std::ranges::stable_sort(
+      stores, {}, [&](std::size_t i) { return at.tikv.stores[i].space.value().headroom_bytes(); });
+  const auto pods = mapped(stores, [&](std::size_t i) { return at.tikv.stores[i].pod; });
+  const StoreSpace& space = at.tikv.stores[stores.front()].space.value();
+  const LiveSet* set = at.live.find(Component::Tikv, at.tikv.sets[stores.front()]);
+  std::string fix = pods.size() == 1 ? "grow its volume" : "grow the volumes";
+  if (set != nullptr && space.settings().limit_bytes > 0)
+    fix += fmt::format(" and raise {}", limit_field(set->spec));
+  std::string text = fmt::format("{} has {}{}, so {}", pods.front(), space.text(),
+                                 set == nullptr ? " by default" : "", effect);
+  if (pods.size() > 1)
+    text += fmt::format(" (likewise {})", listed(std::vector(pods.begin() + 1, pods.end()), 3));
+  found.push_back({std::move(text), pods, std::move(fix), "tikv"});
+}
+
+void find_stores_near_threshold(const Examined& at, judge::Conditions& found) {
+  const auto is_near = [](const StoreSpace& space) {
+    return space.is_near_threshold() && !space.rejects_writes();
+  };
+  add_space_condition(at, is_near, "a little more data or a restart can stop its writes", found);
+}
+
+void find_rejecting_stores(const Examined& at, judge::Conditions& found) {
+  add_space_condition(at, &StoreSpace::rejects_writes, "it rejects writes", found);
+}
+
+void find_stopped_writes(const Examined& at, judge::Conditions& found) {
+  if (std::ranges::none_of(at.tikv.stores, &StoreLoad::rejects_writes)) return;
+  const Assessment state = assess(at.live, at.tikv);
+  if (state.writes.holds() || !state.regions.holds()) return;
+  found.push_back(
+      {.text = fmt::format("a Region can have {} of its {} on full or failed stores, and "
+                           "then commits no write",
+                           state.writes.lost, counted(state.writes.voters, "voter")),
+       .role = "tikv"});
 }
 
 void find_slow_stores(const Examined& at, judge::Conditions& found) {
@@ -200,6 +251,12 @@ void find_stopped_balancing(const Examined& at, judge::Conditions& found) {
     found.push_back({std::move(text)});
   // A rollout evicts the leaders of each store itself.
   if (at.has_work && at.live.phase_of(Component::Tikv) == "Upgrade") return;
+  const PdScheduling& pd = pd_scheduling_of(at.live);
+  if (pd.has_evictions == true && pd.evicted_stores.empty() && !at.is_changing)
+    found.push_back(
+        {"an evict-leader-scheduler keeps Region leaders away from some store",
+         {},
+         "to see which, give the output of pd-ctl scheduler config evict-leader-scheduler"});
   for (const LiveSet& set : at.live.of(Component::Tikv)) {
     for (const LivePod& pod : set.pods) {
       const Store* store = at.live.store_of(pod.name);
@@ -414,7 +471,10 @@ constexpr auto kTidbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::Maintenance, nullptr, "a store is prepared by the eviction of its leaders"},
     {Kind::PodStuck, find_stuck_pods},
     {Kind::SpaceLow, find_full_stores},
-    {Kind::SpaceExhausted, find_stores_within_reserve},
+    {Kind::SpaceUnknown, find_unsized_stores},
+    {Kind::ReserveNear, find_stores_near_threshold},
+    {Kind::ServerFull, find_rejecting_stores},
+    {Kind::SpaceExhausted, find_stopped_writes},
     {Kind::LogSpaceLow, nullptr, "each store keeps its own Raft log"},
     {Kind::ServerLags, find_slow_stores},
     {Kind::RegionLags, nullptr, "all sites replicate synchronously"},
@@ -478,7 +538,7 @@ judge::Diagnosis diagnose(const Input& input, const judge::Question& question, b
   // Only a health report asks which evictions the budgets should prevent.
   const bool needs_layout =
       question.purpose == judge::Purpose::Health && !state.objects.budgets.empty();
-  const ReplicaLayout layout = layout_of(needs_layout ? tikv_stores(input, live) : StoreChanges{});
+  const ReplicaLayout layout = layout_of(needs_layout ? at.tikv : StoreChanges{});
   state.survives = [&](const PodNames& down) { return outages_of(live, layout, down).empty(); };
   return judge::diagnose_with<kTidbDetectors>(at, state, question);
 }

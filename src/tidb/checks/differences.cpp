@@ -10,7 +10,6 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
-#include "ballast/doc/toml.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/checks/rules.hpp"
@@ -385,13 +384,6 @@ class DifferenceReview {
 
 }  // namespace
 
-doc::Tree config_of(const SetSpec& spec) {
-  const doc::Tree& block = doc::or_null(spec.block.get());
-  const doc::Tree& config =
-      spec.group ? value_at(block, {"template", "spec", "config"}) : value_at(block, {"config"});
-  return config.is_map() ? config : doc::parse_toml(config.text()).value_or(doc::Tree());
-}
-
 std::optional<operators::Configuration> server_settings(const SetSpec& spec) {
   using operators::Server;
   constexpr auto kServers =
@@ -416,6 +408,17 @@ std::optional<operators::Configuration> settings_in_pod(const ClusterSpec& clust
   const operators::DatabasePod pod = database_pod(cluster, spec);
   settings->cpu_milli = pod.amount(pod.main, "limits", "cpu");
   settings->memory_bytes = pod.amount(pod.main, "limits", "memory");
+  // A file can also come with a custom image, or from an injector that an annotation asks for.
+  const auto injects = [](const auto& one) {
+    return one.first.find("inject") != std::string::npos;
+  };
+  if (!pod.has_official_image ||
+      std::ranges::any_of(entries_of(pod.manifest.at({"metadata", "annotations"})), injects))
+    return settings;
+  settings->mounts = mapped(items_of(pod.container(pod.main).find("volumeMounts")),
+                            [](const doc::Tree& mount) { return text_at(mount, {"mountPath"}); });
+  // The pod lacks the operator's optional mounts, of which this one can hold a user's file.
+  settings->mounts->push_back(fmt::format("/var/lib/{}-tls", pod.main));
   return settings;
 }
 

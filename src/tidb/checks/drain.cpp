@@ -156,8 +156,8 @@ class DrainPlanner {
     return {
         plan_, wave_.procedure(),
         pods_.empty() ? std::nullopt
-                      : std::optional(std::min(state_.pd.spare(), state_.regions.spare())),
-        spare_text(state_.pd, "PD member") + " and of " + spare_text(state_.regions, "TiKV store")};
+                      : std::optional(std::min(state_.pd.spare(), state_.writes.spare())),
+        spare_text(state_.pd, "PD member") + " and of " + spare_text(state_.writes, "TiKV store")};
   }
 
  private:
@@ -310,7 +310,7 @@ class DrainPlanner {
     const Store* store = live_.store_of(one.pod->name);
     // An eviction that someone else has started must outlast the maintenance.
     if (store == nullptr || store->state != StoreState::Up ||
-        (store->leaders == 0 && is_evicted(live_, *store)))
+        (store->leaders == 0 && may_be_evicted(live_, *store)))
       return;
     const std::string select = fmt::format(".stores[] | select(.store.address | startswith({}))",
                                            plan::jq_text(one.pod->name + "."));
@@ -325,7 +325,7 @@ class DrainPlanner {
          operators::by_hand(pd_change("scheduler add evict-leader-scheduler " + id)),
          {plan::json_gate(one.pod->name + " leads no Region", stores,
                           fmt::format("[{} | .status.leader_count // 0] | add == 0", select))}});
-    if (is_evicted(live_, *store)) return;
+    if (may_be_evicted(live_, *store)) return;
     // The scheduler ends with its last store.
     const plan::Gate ended{
         one.pod->name + " may lead Regions again",
@@ -489,6 +489,19 @@ class DrainPlanner {
   std::string new_leader_ = live_.leader;
 };
 
+/// A store that lacks its placeholder creates it when it starts, and can then reject writes.
+void restart_stores(Live& live, const operators::NameSet& nodes) {
+  StoreSpaces spaces(live);
+  for (const LivePod& pod : all_pods(live, Component::Tikv)) {
+    Store* store = nodes.contains(pod.node) ? live.store_of(pod.name) : nullptr;
+    const auto before = store == nullptr ? std::nullopt : spaces.of(*store);
+    if (!before) continue;
+    StoreSpace after = *before;
+    after.restart(before->settings());
+    if (after.rejects_writes()) after.report_change(*before, *store);
+  }
+}
+
 }  // namespace
 
 operators::WavePart plan_wave(Input& input, plan::Plan head, const operators::NameSet& nodes) {
@@ -496,7 +509,9 @@ operators::WavePart plan_wave(Input& input, plan::Plan head, const operators::Na
   DrainPlanner planner(input, scope, head);
   planner.run();
   input.live.leader = planner.new_leader();
-  return planner.part();
+  operators::WavePart part = planner.part();
+  restart_stores(input.live, nodes);
+  return part;
 }
 
 Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::Plan& rest,

@@ -27,7 +27,8 @@ struct DrainedPod {
 Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::Plan& rest,
                               const std::vector<std::string>& nodes,
                               const std::vector<std::string>& zones);
-/// The drain of one wave of a roll. Afterwards, `input` has the new leader of PD.
+/// The drain of one wave of a roll. Afterwards, `input` has the new leader of PD, and the stores
+/// that reject writes since their restart.
 operators::WavePart plan_wave(Input& input, plan::Plan head, const operators::NameSet& nodes);
 operators::Pool pool_of(Input input, plan::Plan head, const plan::Plan& rest);
 

@@ -106,11 +106,11 @@ class DrainMargins {
     if (live_.stores_known && !live_.replication_known)
       plan_.assumptions.push_back(assumed_replication(input_));
     assume_rules(stores_, voters);
-    if (regions.needs_isolation) plan_.assumptions.push_back(assumed_isolation());
+    if (state_.writes.needs_isolation) plan_.assumptions.push_back(assumed_isolation());
     if (std::string text = leader_obstacle(input_, stopped_); !text.empty())
       plan_.warnings.push_back(
           {"W-EVICTION-STOPPED", plan::Severity::Warning, std::move(text), {}, {}});
-    tolerated_.push_back(spare_text(regions, "TiKV store"));
+    tolerated_.push_back(spare_text(state_.writes, "TiKV store"));
   }
 
   void assume_rules(const StoreChanges& changes, std::int64_t voters) {
@@ -194,8 +194,17 @@ std::vector<plan::Blocked> outages_of(const Live& live, const ReplicaLayout& lay
   down.merge(failed_stores(live));
   const auto is_down =
       mapped(layout.stores(), [&](const StoreLoad& store) { return down.contains(store.pod); });
-  if (const Quorum regions = region_quorum(layout, is_down); !regions.holds())
+  if (const Quorum regions = region_quorum(layout, is_down); !regions.holds()) {
     found.push_back(lost_majority(regions));
+  } else if (const auto full =
+                 filtered(layout.stores(), &StoreLoad::rejects_writes, &StoreLoad::pod);
+             !full.empty() && !write_quorum(layout, is_down).holds()) {
+    found.push_back(operators::block_with_fix(
+        "W-WRITES-STOP",
+        fmt::format("some Regions could not commit, because {} {} writes for lack of space",
+                    listed(full, 3), of_count(full.size(), "rejects", "reject")),
+        "first give the stores more space"));
+  }
   for (const LiveSet& set : all_sets(live)) {
     // Each set of TiDB servers can have a Service of its own.
     const Component c = set.component;

@@ -95,6 +95,7 @@ class PodLayout {
         changed.emplace(name_of(*line.component));
       }
       if (const Value* stores = fact_at(line, {"forecast", "stores"})) {
+        changed.emplace(name_of(*line.component));
         for (const Value& one : *stores->get<ValueList>())
           fills.emplace(report::value_text(*one.find("pod")),
                         report::number_in(*one.find("percent")));
@@ -167,6 +168,8 @@ std::optional<plan::FaultTolerance> region_tolerance(const Input& input,
   bool restarts = false;
   for (const Line& line : lines) {
     if (line.component != Component::Tikv) continue;
+    // New sizes change which stores count.
+    if (fact_at(line, {"rejecting_stores"}) != nullptr) return std::nullopt;
     moves = moves || changes_pods(line);
     restarts = restarts || line.action == Action::RestartPod;
     if (const Value* value = fact_at(line, {"forecast", "after", "tolerated_failure"}))

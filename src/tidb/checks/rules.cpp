@@ -20,6 +20,7 @@
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "core/notations.hpp"
 #include "tidb/backend/fields.hpp"
+#include "tidb/checks/set_edit.hpp"
 
 namespace ballast::tidb {
 
@@ -28,33 +29,6 @@ namespace {
 using operators::Consequence;
 using operators::Needs;
 using operators::RuleFindings;
-
-/// The subject of the rules: one set of the desired state.
-struct SetEdit {
-  const Input& input;
-  const Outcome& outcome;
-  const ClusterSpec& cluster;  ///< the one that has `spec`
-  const SetSpec& spec;
-  const LiveSet* live;  ///< null for a new set
-  std::vector<const Line*> steps{};
-  std::optional<Capacity>* at_start = nullptr;  ///< a cache that all sets share
-
-  [[nodiscard]] bool has_step(Action action) const {
-    return contains(steps, action, &Line::action);
-  }
-
-  /// The values that the steps give to the fields whose paths match the pattern.
-  [[nodiscard]] std::vector<Value> written(std::string_view patterns) const {
-    std::vector<Value> values;
-    for (const Line* step : steps) {
-      for (const plan::Change& change : step->changes) {
-        if (operators::is_field_of(patterns, operators::without_items(change.path)))
-          values.push_back(change.to);
-      }
-    }
-    return values;
-  }
-};
 
 // Combinations of settings that the CRD and the operator accept, but that do not work.
 
@@ -112,11 +86,6 @@ bool has_tiny_size(const SetSettings& settings) {
 bool own_limit_exceeds_memory(const SetSettings& settings) {
   return reaches_memory_limit(settings, "memory-usage-limit") ||
          reaches_memory_limit(settings, "performance.server-memory-quota");
-}
-
-bool reserve_fills_volume(const SetSettings& settings) {
-  const auto& volume = settings.set.storage_bytes;
-  return volume && size_setting(settings, "storage.reserve-space") >= *volume;
 }
 
 bool capacity_exceeds_volume(const SetSettings& settings) {
@@ -241,17 +210,6 @@ void untried_image(const SetEdit& edit, RuleFindings& found) {
   if (!(is_release && has_official_image(spec)) &&
       std::ranges::none_of(live.of(spec.component), runs_with))
     found.add(fmt::format("the pods of {} start with the image {}", spec.statefulset, spec.image));
-}
-
-void less_capacity(const SetEdit& edit, RuleFindings& found) {
-  const auto capacity = [](const SetSpec& set) {
-    return parse_number<std::int64_t>(lookup(set.pod_template, "limits.storage"));
-  };
-  if (edit.live == nullptr || !capacity(edit.spec)) return;
-  const SetSpec& old = edit.live->spec;
-  // Without the limit, a store uses its whole disk, and a local disk can exceed the request.
-  if (!capacity(old) || capacity(edit.spec) < capacity(old))
-    found.add("the data of each store fits in limits.storage, which becomes its capacity");
 }
 
 void new_time_zone(const SetEdit& edit, RuleFindings& found) {
@@ -406,12 +364,6 @@ void missing_version(const SetEdit& edit, RuleFindings& found) {
     found.add(fmt::format("its pods cannot start with {}: {}", spec.version, row->reason));
 }
 
-/// The major and minor numbers; none if the text is not a version.
-auto series_in(const std::string& text) {
-  const auto version = parse_version(text);
-  return version ? std::optional(std::pair((*version)[0], (*version)[1])) : std::nullopt;
-}
-
 /// Whether both texts are versions, and the first is the older one.
 bool is_older_version(const std::string& a, const std::string& b) {
   return parse_version(a) && parse_version(a) < parse_version(b);
@@ -451,10 +403,12 @@ void unjudged_settings(const SetEdit& edit, RuleFindings& found) {
 void new_series(const SetEdit& edit, RuleFindings& found) { found.add_if(enters_series(edit)); }
 
 /// A component may need features of the new version of those that are upgraded before it.
-void version_skew(const SetEdit& edit, const SetSpec& running, RuleFindings& found) {
+void version_skew(const SetEdit& edit, RuleFindings& found) {
   constexpr std::array kOrder{Component::Pd, Component::Tikv, Component::Tidb};
   const SetSpec& set = edit.spec;
-  if (!contains(kOrder, set.component) || running.version == set.version) return;
+  const bool is_new = edit.live == nullptr ? edit.input.live.exists && set.replicas > 0
+                                           : edit.live->spec.version != set.version;
+  if (!contains(kOrder, set.component) || !is_new || !found.list.empty()) return;
   for (const Component earlier :
        std::span(kOrder.begin(), std::ranges::find(kOrder, set.component))) {
     for (const SetSpec& base : edit.cluster.of(earlier)) {
@@ -487,7 +441,27 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .before = "version: v8.1.0",
       .failing = "tidb: {version: v8.5.3}",
       .passing = "pd: {version: v8.5.3}"},
-     first_set<version_skew>},
+     version_skew},
+    {{.name = "older-new-pods",
+      .summary = "a set joins with an older release series than the stores. It is a warning unless "
+                 "PD is certain to refuse it",
+      .consequence = Consequence::DoesNotStart,
+      .code = "W-VERSION-OLDER",
+      .failing = "tiflash: {replicas: 1, version: v8.1.2, storageClaims: [{resources: {requests: "
+                 "{storage: 9Gi}}}]}",
+      .passing = "tiflash: {replicas: 1, version: v8.5.0, storageClaims: [{resources: {requests: "
+                 "{storage: 9Gi}}}]}"},
+     older_new_pods},
+    {{.name = "uncompared-new-stores",
+      .summary = "the release of new stores cannot be compared with that of the running ones",
+      .consequence = Consequence::Unknown,
+      .code = "A-STORE-RELEASE",
+      .before = "version: latest",
+      .failing = "tiflash: {replicas: 1, version: v8.1.2, storageClaims: [{resources: {requests: "
+                 "{storage: 9Gi}}}]}",
+      .passing =
+          "tiflash: {replicas: 1, storageClaims: [{resources: {requests: {storage: 9Gi}}}]}"},
+     uncompared_new_stores},
     {{.name = "missing-version",
       .summary = "a component does not exist in the new version",
       .consequence = Consequence::DoesNotStart,
@@ -555,14 +529,23 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .passing = "ticdc: {replicas: 1}"},
      untried_image},
     {{.name = "less-capacity",
-      .summary = "limits.storage lowers the capacity of the stores",
+      .summary = "stores of unknown size get a lower capacity or a larger reserve",
       .consequence = Consequence::Unknown,
       .code = "A-STORE-CAPACITY",
       .fields = "limits.storage",
       .before = "tikv: {limits: {storage: 80Gi}}",
-      .failing = "tikv: {limits: {storage: 60Gi}}",
+      .failing = "tikv: {limits: {storage: 60Gi}}\n"
+                 R"(tikv: {config: "[storage]\nreserve-space = '10GB'"})",
       .passing = "tikv: {limits: {storage: 90Gi}}"},
      less_capacity},
+    {{.name = "capped-growth",
+      .summary = "stores get larger volumes, but keep the limit of their capacity",
+      .consequence = Consequence::Degrades,
+      .code = "W-CAPACITY-CAPPED",
+      .before = "tikv: {limits: {storage: 80Gi}}",
+      .failing = "tikv: {requests: {storage: 200Gi}}",
+      .passing = "tikv: {requests: {storage: 200Gi}, limits: {storage: 160Gi}}"},
+     capped_growth},
     {{.name = "new-time-zone",
       .summary = "TiDB keeps the system time zone of its first start. To change the time zone of "
                  "SQL, also run SET GLOBAL time_zone",
@@ -626,13 +609,13 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .passing = R"(tikv: {config: "memory-usage-limit = '12GB'"})"},
      new_conflict<own_limit_exceeds_memory, Component::Tidb, Component::Tikv>},
     {{.name = "oversized-reserve",
-      .summary = "storage.reserve-space is not below the size of the volume, so TiKV may not "
-                 "start. Set it to \"0MB\" for a small test cluster",
-      .consequence = Consequence::Degrades,
+      .summary = "storage.reserve-space leaves no space for data, so the stores reject writes. It "
+                 "is a warning for a new set with the default",
+      .consequence = Consequence::Outage,
       .code = "W-SETTINGS-CONFLICT",
       .failing = R"(tikv: {config: "[storage]\nreserve-space = '100GB'"})",
       .passing = R"(tikv: {config: "[storage]\nreserve-space = '10GB'"})"},
-     new_conflict<reserve_fills_volume, Component::Tikv>},
+     oversized_reserve},
     {{.name = "oversized-capacity",
       .summary = "raftstore.capacity exceeds the size of the volume, so PD overestimates the store",
       .consequence = Consequence::Degrades,
@@ -717,22 +700,18 @@ operators::RuleContext rule_context(const Live& live) {
 
 }  // namespace
 
-std::string version_in(const SetSpec& spec) {
-  const std::string tag = std::string(split_image_name(spec.image).tag.value_or(""));
-  return tag.empty() ? spec.version : tag;
-}
-
 bool has_official_image(const SetSpec& spec) {
   const std::string_view repository = operators::image_repository(spec.image);
   const std::string official = default_image(spec.component);
   return repository == official || repository == "docker.io/" + official;
 }
 
-std::string failing_setting(const Input& input, const SetSpec& running) {
+std::string failing_setting(const Input& input, const RunningStores& stores,
+                            const SetSpec& running) {
   if (!input.current) return "";
   std::vector<plan::Warning> warnings;
   const Outcome no_steps;
-  const SetEdit edit{input, no_steps, *input.current, running, nullptr};
+  const SetEdit edit{input, no_steps, stores, *input.current, running, nullptr};
   run_rules(kSetRules, edit, {plan::System::Tidb}, warnings);
   const operators::PodEdit pod{running.statefulset, {}, database_pod(*input.current, running)};
   operators::check_pods({&pod, 1}, plan::System::Tidb, warnings);
@@ -752,9 +731,10 @@ void check_rules(const Input& input, const Outcome& outcome, plan::Plan& plan) {
   std::map<std::pair<std::optional<Component>, std::string_view>, std::vector<const Line*>> steps;
   for (const Line& step : outcome.steps) steps[{step.component, step.set}].push_back(&step);
   std::optional<Capacity> at_start;
+  const RunningStores stores(input);
   std::vector<SetEdit> edits;
   for (const SetSpec& spec : all_sets(input.desired)) {
-    edits.push_back({input, outcome, input.desired, spec,
+    edits.push_back({input, outcome, stores, input.desired, spec,
                      input.live.find(spec.component, spec.name),
                      std::move(steps[{spec.component, spec.name}]), &at_start});
   }

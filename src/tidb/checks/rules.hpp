@@ -10,6 +10,7 @@
 #include "ballast/tidb/simulation/input.hpp"
 #include "operators/judge/diff.hpp"
 #include "operators/judge/pods.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 
@@ -33,15 +34,8 @@ std::vector<operators::PodEdit> pod_edits(const Input& input, const Outcome& out
 /// What a field of a component or a group is called in the pods of pod_edits().
 std::string field_in_pod(std::string_view field);
 
-/// A setting of a running set that can keep its pods from starting; empty if none is known.
-std::string failing_setting(const Input& input, const SetSpec& running);
-
-/// The tag of the image, or else the version of the spec.
-std::string version_in(const SetSpec& spec);
 /// Whether the image is in PingCAP's own repository for the component.
 bool has_official_image(const SetSpec& spec);
-/// The set's `config` as a mapping. Null if it has none, or if it is not TOML.
-doc::Tree config_of(const SetSpec& spec);
 /// The part of the config that has a table; none if no part has.
 std::optional<operators::Configuration> server_settings(const SetSpec& spec);
 /// The same with the limits of the main container, which an overlay or another container can

@@ -7,7 +7,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "tidb/checks/conditions.hpp"
-#include "tidb/checks/rules.hpp"
+#include "tidb/checks/set_edit.hpp"
 #include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
@@ -116,6 +116,7 @@ std::string unready_cause(const Input& input, const LiveSet& set, const LivePod&
 judge::Conditions stuck_pods(const Input& input) {
   judge::Conditions causes;
   std::optional<Capacity> capacity;
+  std::optional<RunningStores> stores;
   for (const LiveSet& set : all_sets(input.live)) {
     for (const LivePod& pod : set.pods) {
       const bool is_pending = !pod.scheduled || (!pod.running && pod.node.empty());
@@ -123,7 +124,8 @@ judge::Conditions stuck_pods(const Input& input) {
       if (cause.empty() && !pod.ready) cause = unready_cause(input, set, pod);
       if (cause.empty() && is_pending)
         cause = pending_cause(set, pod, capacity ? *capacity : capacity.emplace(input));
-      if (cause.empty() && !pod.ready && pod.updated) cause = failing_setting(input, set.spec);
+      if (cause.empty() && !pod.ready && pod.updated)
+        cause = failing_setting(input, stores ? *stores : stores.emplace(input), set.spec);
       if (!cause.empty())
         causes.push_back({.text = std::move(cause), .pods = {pod.name}, .subject = pod.name});
     }

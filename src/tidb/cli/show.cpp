@@ -81,8 +81,7 @@ std::string add_assessment(const Input& input, const ZoneFinder& zones,
   const StoreChanges stores = tikv_stores(input, live);
   const Assessment state = assess(live, stores);
   if (live.members_known && live.stores_known)
-    document.summary.set("is_fully_replicated",
-                         state.pd.down.empty() && state.regions.down.empty());
+    document.summary.set("is_fully_replicated", state.pd.down.empty() && state.writes.down.empty());
   std::vector<std::string> facts;
   if (live.members_known && state.pd.voters > 0 &&
       !contains(live.assumptions, "A-MEMBER-HEALTH", &Remark::code)) {
@@ -357,8 +356,7 @@ operators::HealthReport health_report(const Input& input, const Outcome& outcome
   // The plugin says itself why it has no output of pd-ctl.
   if (settings.pd.empty() && !settings.is_plugin && input.live.stores_known)
     assumptions.push_back(
-        {"A-NO-DATABASE-STATUS",
-         "the stores have free space, and PD is as the operator last reported (give --pd)"});
+        {"A-NO-DATABASE-STATUS", "PD is as the operator last reported (give --pd)"});
   // A manifest alone describes no running cluster, so its creation is not work that is left.
   const judge::Question question{judge::Purpose::Health, {}, input.live.exists ? &rest : nullptr};
   operators::HealthReport health{

@@ -282,6 +282,10 @@ const PdScheduling& pd_scheduling_of(const Live& live) {
 }
 
 bool is_evicted(const Live& live, const Store& store) {
+  return pd_scheduling_of(live).evicted_stores.contains(store.id);
+}
+
+bool may_be_evicted(const Live& live, const Store& store) {
   const PdScheduling& pd = pd_scheduling_of(live);
   if (!pd.evicted_stores.empty()) return pd.evicted_stores.contains(store.id);
   return pd.has_evictions == true && !store.tiflash && store.leaders == 0 && store.regions != 0;

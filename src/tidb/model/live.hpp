@@ -88,6 +88,8 @@ const PdScheduling& pd_scheduling_of(const Live& live);
 
 /// Whether an evict-leader-scheduler is known to keep Region leaders away from the store.
 bool is_evicted(const Live& live, const Store& store);
+/// Also true for a store without leaders, if no input names the stores of such a scheduler.
+bool may_be_evicted(const Live& live, const Store& store);
 
 /// Those of PdScheduling that have not become members since.
 std::vector<std::string> unstarted_members(const Live& live);

@@ -9,6 +9,8 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/doc/toml.hpp"
 #include "ballast/tidb/model/spec.hpp"
 #include "core/notations.hpp"
 
@@ -178,6 +180,18 @@ std::string release_name(const Release& release) {
 bool predates(const Live& live, const Release& release) {
   return is_modelled_release(live.operator_version, Profile::V16) &&
          parse_release(live.operator_version) < release;
+}
+
+std::string version_in(const SetSpec& spec) {
+  const std::string tag = std::string(split_image_name(spec.image).tag.value_or(""));
+  return tag.empty() ? spec.version : tag;
+}
+
+doc::Tree config_of(const SetSpec& spec) {
+  const doc::Tree& block = doc::or_null(spec.block.get());
+  const doc::Tree& config =
+      spec.group ? value_at(block, {"template", "spec", "config"}) : value_at(block, {"config"});
+  return config.is_map() ? config : doc::parse_toml(config.text()).value_or(doc::Tree());
 }
 
 }  // namespace ballast::tidb

@@ -13,6 +13,10 @@ namespace ballast::tidb {
 
 /// The image without its image_tag(), as `baseImage` has it.
 std::string base_image(std::string_view image);
+/// The tag of the image, or else the version of the spec.
+std::string version_in(const SetSpec& spec);
+/// The set's `config` as a mapping. Null if it has none, or if it is not TOML.
+doc::Tree config_of(const SetSpec& spec);
 
 /// Calls `edit` with each mapping that holds the set's `config` and the fields of its pods.
 template <class Change>

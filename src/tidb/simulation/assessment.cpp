@@ -94,6 +94,12 @@ Quorum region_quorum(const ReplicaLayout& layout, const std::vector<bool>& is_do
   return worst;
 }
 
+Quorum write_quorum(const ReplicaLayout& layout, std::vector<bool> is_down) {
+  for (std::size_t i = 0; i < is_down.size(); ++i)
+    is_down[i] = is_down[i] || layout.stores()[i].rejects_writes();
+  return region_quorum(layout, is_down);
+}
+
 Histograms histograms_of(const ReplicaLayout& layout, const std::vector<RegionGroup>& groups,
                          Counting counting) {
   std::vector<double> totals(layout.set_count());
@@ -125,12 +131,15 @@ Assessment assess(const Live& live, StoreChanges stores, const PodNames& stopped
   const Fullness fullest = fullest_of(stores.stores);
   const PodNames failed = failed_stores(live);
   std::vector<bool> is_down;
+  std::vector<bool> takes_no_writes;
   for (StoreLoad& store : stores.stores) {
     is_down.push_back(failed.contains(store.pod) || stopped.contains(store.pod));
-    if (is_down.back() && store.weight > 0) store.state = StoreState::Disconnected;
+    takes_no_writes.push_back(is_down.back() || store.rejects_writes());
+    if (takes_no_writes.back() && store.weight > 0) store.state = StoreState::Disconnected;
   }
   const ReplicaLayout layout = layout_of(stores);
   return {pd_quorum(live, stopped), region_quorum(layout, is_down),
+          region_quorum(layout, takes_no_writes),
           tolerance_of(layout, layout.sample(divisions_of(layout, stores.regions).front())),
           fullest};
 }
@@ -149,6 +158,12 @@ Value tolerance_value(const Tolerance& tolerance) {
 
 Value fullness_value(const Fullness& fullness) {
   return Value::map().set("pod", fullness.pod).set("percent", percent(fullness.share));
+}
+
+Value state_value(const Fullness& fullest, std::optional<double> share_at_most) {
+  Value store = fullness_value(fullest);
+  if (share_at_most) store.set("percent_at_most", percent(*share_at_most));
+  return Value::map().set("fullest_store", std::move(store));
 }
 
 }  // namespace ballast::tidb

@@ -46,7 +46,8 @@ struct Tolerance {
 struct Assessment {
   Quorum pd;
   Quorum regions;
-  Tolerance tolerance;
+  Quorum writes;        ///< the same without the stores that reject writes
+  Tolerance tolerance;  ///< of the writes
   Fullness fullest;
 };
 
@@ -67,6 +68,8 @@ Quorum pd_quorum(const Live& live, const PodNames& stopped = {});
 /// A zone with at least half of PD's members. Empty if there is none, and none if that is unknown.
 std::optional<std::string> critical_pd_zone(const Live& live, const ZoneFinder& zones);
 Quorum region_quorum(const ReplicaLayout& layout, const std::vector<bool>& is_down);
+/// The voters that can commit a write. A store that rejects writes gets no log entries.
+Quorum write_quorum(const ReplicaLayout& layout, std::vector<bool> is_down);
 
 /// For one rule set and one level, the share of the Regions that has each protection.
 using Histogram = std::map<Protection, double>;
@@ -98,5 +101,7 @@ std::int64_t percent(double share);
 std::string tolerance_text(const Tolerance& tolerance);
 Value tolerance_value(const Tolerance& tolerance);
 Value fullness_value(const Fullness& fullness);
+/// One moment of the fact `forecast`.
+Value state_value(const Fullness& fullest, std::optional<double> share_at_most = {});
 
 }  // namespace ballast::tidb

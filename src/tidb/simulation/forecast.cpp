@@ -71,6 +71,10 @@ class Trial {
     for (const Holder& store : moves.stores) {
       if (store.capacity_bytes > 0 && store.state == StoreState::Up)
         scenario.fills.push_back({store.pod, store.fill()});
+      const StoreLoad& before = changes_.stores[scenario.intakes.size()];
+      scenario.intakes.push_back(
+          {std::max(0.0, store.peak_fill - before.fill()) * store.capacity_bytes,
+           before.available_bytes - store.available_bytes});
     }
     scenario.tolerance = tolerance_of(layout_, moves.groups);
     scenario.loss = loss_in(moves, before_);
@@ -184,12 +188,23 @@ Forecast forecast(const StoreChanges& changes, const ReplicaLayout& layout, bool
     }
   }
   append_all(result.scenarios, close_calls);
+  for (std::size_t i = 0; i < changes.stores.size(); ++i) {
+    double& most = result.scenarios.front().intakes[i].most_bytes;
+    for (const Scenario& one : result.scenarios) most = std::max(most, one.intakes[i].peak_bytes);
+  }
   if (layout.set_count() == 1 && result.possible_harm() == nullptr) return result;
   // Every key range has at least one Region, so here each rule set gets a share.
   const std::vector<double> even(layout.set_count(), 1 / static_cast<double>(layout.set_count()));
   Scenario by_rules = Trial(changes, layout, even).run(Premise::None, {std::nullopt, Outage::Ends});
   if (by_rules.is_harmful()) result.by_rules = std::move(by_rules);
   return result;
+}
+
+std::optional<StoreSpace> near_threshold_with(const StoreLoad& store, double bytes) {
+  std::optional<StoreSpace> space = store.space;
+  if (!space || bytes <= 0) return std::nullopt;
+  space->add_data(bytes);
+  return space->is_near_threshold() ? space : std::nullopt;
 }
 
 }  // namespace ballast::tidb

@@ -23,6 +23,13 @@ struct ProtectionLoss {
   bool lasts = true;  ///< otherwise later moves restore the protection
 };
 
+/// The data that PD's moves add to a store.
+struct Intake {
+  double peak_bytes = 0;
+  double settled_bytes = 0;  ///< negative if the store ends with less than it had
+  double most_bytes = 0;     ///< the highest peak of all scenarios
+};
+
 /// The result for one choice of everything that is open.
 struct Scenario : Course {
   /// What it assumes, beyond the inputs.
@@ -42,6 +49,7 @@ struct Scenario : Course {
   Fullness fullest_old{};  ///< the same, among the stores that run now
   Tolerance tolerance{};
   std::vector<Fullness> fills{};  ///< of each store of known size, once PD has settled
+  std::vector<Intake> intakes{};  ///< of each store; only the first scenario has `most_bytes`
 
   /// To go from two tolerated failures to one is no harm.
   [[nodiscard]] bool loses_protection() const { return loss && loss->after <= kSurvives; }
@@ -67,6 +75,13 @@ struct Forecast {
 /// possible_harm() is meaningful.
 Forecast forecast(const StoreChanges& changes, const ReplicaLayout& layout,
                   bool stops_at_harm = false);
+
+/// The space of the store with that much more data; none unless this brings it near its threshold.
+std::optional<StoreSpace> near_threshold_with(const StoreLoad& store, double bytes);
+/// Warns if the steps or PD's moves make TiKV stores reject writes, and forecasts new sizes.
+/// `intakes` is empty if no moves are known. Returns whether a store rejects writes at any time.
+bool check_writes(const Input& input, Outcome& outcome, const StoreChanges& changes,
+                  std::span<const Intake> intakes);
 
 // How the TiKV stores are spread over the zones after a plan, and what would spread them better.
 

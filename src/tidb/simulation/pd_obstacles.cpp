@@ -32,13 +32,14 @@ Obstacle evicted_from_all(const Input& input, const std::set<std::string>& stopp
   std::vector<const Store*> evicted;
   for (const Store& store : input.live.stores) {
     if (store.tiflash || store.state != StoreState::Up || stopping.contains(store.pod)) continue;
-    if (!is_evicted(input.live, store)) return {};
+    if (!may_be_evicted(input.live, store)) return {};
     evicted.push_back(&store);
   }
   if (evicted.empty()) return {};
-  return {
-      "an evict-leader-scheduler keeps leaders away from " + listed(mapped(evicted, &Store::pod)),
-      pdctl(input, fmt::format("scheduler remove evict-leader-scheduler-{}", evicted[0]->id))};
+  return {fmt::format("an evict-leader-scheduler {} leaders away from {}",
+                      is_evicted(input.live, *evicted[0]) ? "keeps" : "may keep",
+                      listed(mapped(evicted, &Store::pod))),
+          pdctl(input, fmt::format("scheduler remove evict-leader-scheduler-{}", evicted[0]->id))};
 }
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "tidb/model/live.hpp"
+#include "tidb/simulation/store_space.hpp"
 
 namespace ballast::tidb {
 
@@ -37,7 +38,12 @@ struct StoreLoad {
   double region_mib = 0;         ///< before compression
   double remove_peer_limit = 0;  ///< per minute
   double region_weight = 1;      ///< the balancer divides the store's score by this
+  /// Before any step or move. None unless it is a TiKV store of known size.
+  std::optional<StoreSpace> space{};
 
+  [[nodiscard]] bool rejects_writes() const {
+    return space && space->rejects_writes() && !has_failed(state);
+  }
   /// The share of the capacity that is not available; 0 if that is not known.
   [[nodiscard]] double fill() const {
     return capacity_bytes > 0 ? 1 - available_bytes / capacity_bytes : 0;

@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <cassert>
 #include <cmath>
 #include <set>
 #include <utility>
@@ -34,10 +36,15 @@ bool has_current_sizes(const Store& store) {
          store.capacity_bytes > 0 && store.available_bytes <= store.capacity_bytes;
 }
 
+/// It is a part of the used size, but PD does not move it.
+double reported_placeholder(const StoreLoad& load) {
+  return load.space ? load.space->reported_placeholder_bytes() : 0;
+}
+
 class ChangeReader {
  public:
   ChangeReader(const Input& input, const Live& live, Component component)
-      : input_(input), live_(live), component_(component) {
+      : input_(input), live_(live), component_(component), spaces_(live) {
     for (const Store& store : live_.stores) {
       if (store.tiflash == is_tiflash() && store.state != StoreState::Tombstone)
         stores_.push_back(&store);
@@ -132,7 +139,8 @@ class ChangeReader {
         .first->second.complete(labels, node, lookup(nodes_, node));
   }
 
-  StoreLoad& add(std::string pod, StoreLabels labels, std::uint64_t id) {
+  StoreLoad& add(std::string pod, std::string set, StoreLabels labels, std::uint64_t id) {
+    changes_.sets.push_back(std::move(set));
     if (is_tiflash()) labels.emplace("engine", "tiflash");
     index_of_pod_[pod] = changes_.stores.size();
     StoreLoad& load = changes_.stores.emplace_back(StoreLoad{std::move(pod), std::move(labels)});
@@ -151,7 +159,11 @@ class ChangeReader {
     StoreLabels labels = store.labels;
     if (const auto pod = pods_.find(store.pod); pod != pods_.end())
       add_node_labels(labels, pod->second.first->spec, pod->second.second->node);
-    StoreLoad& load = add(store.pod, std::move(labels), store.id);
+    const LiveSet* set = spaces_.set_of(store);
+    StoreLoad& load = add(store.pod, set == nullptr ? "" : set->name, std::move(labels), store.id);
+    load.space = spaces_.of(store);
+    load.data_bytes =
+        std::max(0.0, as_double(store.used_bytes.value_or(0)) - reported_placeholder(load));
     load.state = store.state;
     load.limit_cost = limit_cost(store);
     if (store.available_bytes) {
@@ -159,8 +171,8 @@ class ChangeReader {
       load.available_bytes = static_cast<double>(*store.available_bytes);
     }
     if (has_current_sizes(store)) {
-      const double data_share =
-          static_cast<double>(store.used_bytes.value_or(0)) / load.capacity_bytes;
+      const double placeholder = load.space ? load.space->placeholder_bytes() : 0;
+      const double data_share = (load.data_bytes + placeholder) / load.capacity_bytes;
       overhead_ = std::clamp(load.fill() - data_share, 0.0, overhead_);
     }
     if (store.state == StoreState::Up && !has_current_sizes(store)) changes_.has_sizes = false;
@@ -170,9 +182,10 @@ class ChangeReader {
   [[nodiscard]] double bytes_per(std::optional<std::int64_t> Store::*amount) const {
     double bytes = 0;
     double total = 0;
-    for (const Store* store : stores_) {
+    for (std::size_t i = 0; i < stores_.size(); ++i) {
+      const Store* store = stores_[i];
       if (!has_current_sizes(*store) || store->*amount <= 0) continue;
-      bytes += static_cast<double>(store->used_bytes.value_or(0));
+      bytes += changes_.stores[i].data_bytes;
       total += static_cast<double>((store->*amount).value_or(0));
     }
     return total > 0 ? bytes / total : 0;
@@ -187,7 +200,6 @@ class ChangeReader {
     for (std::size_t i = 0; i < stores_.size(); ++i) {
       const Store& store = *stores_[i];
       double& bytes = changes_.stores[i].data_bytes;
-      bytes = static_cast<double>(store.used_bytes.value_or(0));
       if (has_current_sizes(store)) continue;
       if (store.region_mib && per_mib > 0) {
         bytes = per_mib * static_cast<double>(*store.region_mib);
@@ -237,6 +249,20 @@ class ChangeReader {
     return labels;
   }
 
+  /// None if the size of its volume is not known.
+  std::optional<StoreSpace> empty_store(const SetSpec& spec) {
+    const double volume = as_double(spec.storage_bytes.value_or(0));
+    if (volume <= 0) return std::nullopt;
+    StoreSpace space(spaces_.settings_of(spec), volume);
+    space.add_data(overhead_ * space.capacity_bytes());
+    // A request that is too small to work says nothing if the set gets larger disks anyway.
+    for (std::size_t i = 0; space.rejects_writes() && i < changes_.running; ++i) {
+      if (changes_.sets[i] == spec.name && changes_.stores[i].capacity_bytes > 2 * volume)
+        return std::nullopt;
+    }
+    return space;
+  }
+
   /// Returns whether the line adds a store.
   bool add_stores_of(const Line& line) {
     const SetSpec* spec = input_.desired.find(component_, line.set);
@@ -246,19 +272,20 @@ class ChangeReader {
     if (spec == nullptr || (creates ? line.count == 0 : !adds)) return false;
     if (!labels_of_sets_.contains(line.set)) labels_of_sets_[line.set] = labels_of_set(*spec);
     const StoreLabels& of_set = labels_of_sets_[line.set];
-    const auto limit = parse_count<std::int64_t>(lookup(spec->pod_template, "limits.storage"));
-    const auto bytes = limit > 0 ? std::min(limit, spec->storage_bytes) : spec->storage_bytes;
-    changes_.has_sizes = changes_.has_sizes && bytes > 0;
+    const std::optional<StoreSpace> space = empty_store(*spec);
+    changes_.has_sizes = changes_.has_sizes && space;
     for (std::int64_t i = 0; i < (creates ? line.count : 1); ++i) {
       StoreLabels labels;
       add_node_labels(
           labels, *spec,
           i < std::ssize(line.nodes) ? line.nodes[static_cast<std::size_t>(i)] : line.node);
       labels.insert(of_set.begin(), of_set.end());
-      StoreLoad& load =
-          add(creates ? "a new store of " + line.object : line.object, std::move(labels), 0);
-      load.capacity_bytes = static_cast<double>(bytes.value_or(0));
-      load.available_bytes = (1 - overhead_) * load.capacity_bytes;
+      StoreLoad& load = add(creates ? "a new store of " + line.object : line.object, line.set,
+                            std::move(labels), 0);
+      if (!space) continue;
+      load.capacity_bytes = space->capacity_bytes();
+      load.available_bytes = space->free_bytes();
+      if (changes_.has_sizes && !is_tiflash()) load.space = space;
     }
     return true;
   }
@@ -299,13 +326,15 @@ class ChangeReader {
   const Input& input_;
   const Live& live_;
   Component component_;
+  StoreSpaces spaces_;
   std::vector<const Store*> stores_;
   std::map<std::string, const Machine*> nodes_;
   std::map<std::string, std::pair<const LiveSet*, const LivePod*>> pods_;
   std::map<const SetSpec*, StoreLabeller> labellers_;
   std::map<std::string, std::size_t> index_of_pod_;
   std::map<std::string, StoreLabels> labels_of_sets_;
-  /// The share of every disk that is in use without data. TiKV reserves this much by default.
+  /// The share of every disk that is in use beside the files of TiKV. ext4 keeps this much for
+  /// root.
   double overhead_ = 0.05;
   StoreChanges changes_;
 };
@@ -323,18 +352,18 @@ std::optional<Moves> expected_moves(const StoreChanges& changes, const ReplicaLa
 }
 
 void write_amounts(const StoreLoad& load, bool has_counts, Store& store) {
-  const auto whole = [](double amount) { return std::llround(std::clamp(amount, 0.0, 9e18)); };
-  store.used_bytes = whole(load.data_bytes);
-  store.capacity_bytes = whole(load.capacity_bytes);
+  store.used_bytes = whole_amount(load.data_bytes + reported_placeholder(load));
+  store.capacity_bytes = whole_amount(load.capacity_bytes);
   // A store that has reached the low-space ratio must not be rounded beyond it.
-  store.available_bytes = std::min(whole(load.capacity_bytes), whole(load.available_bytes + 1));
-  if (has_counts) store.regions = whole(load.regions);
+  store.available_bytes =
+      std::min(whole_amount(load.capacity_bytes), whole_amount(load.available_bytes + 1));
+  if (has_counts) store.regions = whole_amount(load.regions);
 }
 
 /// The balance-leader-scheduler gives each store the same number, as far as it has replicas.
 void spread_leaders(double regions, const Live& before, std::vector<Store*> stores) {
   std::erase_if(stores, [&](Store* store) {
-    const bool may_lead = store->state == StoreState::Up && !is_evicted(before, *store);
+    const bool may_lead = store->state == StoreState::Up && !may_be_evicted(before, *store);
     store->leaders = 0;
     return !may_lead;
   });
@@ -364,7 +393,73 @@ std::vector<Store*> stores_after(const StoreChanges& changes, const Live& before
   return stores;
 }
 
+/// Writes what the restarts and the growth of volumes do to the stores that ran before.
+void resize_stores(const Input& input, std::span<const Line> lines, Live& after) {
+  const StoreChanges changes = tikv_stores(input, input.live);
+  StoreCourse course(input, changes);
+  for (const Line& line : lines) {
+    if (const auto store = course.store_of(line)) course.apply(line, *store);
+  }
+  std::map<std::uint64_t, Store*> by_id;
+  for (Store& store : after.stores) by_id[store.id] = &store;
+  for (std::size_t i = 0; i < changes.running; ++i) {
+    const StoreLoad& load = changes.stores[i];
+    Store* store = lookup(by_id, load.id);
+    if (const auto& space = course.spaces[i]; space && load.space && store != nullptr)
+      space->report_change(*load.space, *store);
+  }
+}
+
 }  // namespace
+
+StoreCourse::StoreCourse(const Input& input, const StoreChanges& changes)
+    : spaces(mapped(changes.stores, &StoreLoad::space)), changes_(changes), reader_(input.live) {
+  assert(changes.sets.size() == changes.stores.size());
+  for (const SetSpec& spec : input.desired.of(Component::Tikv)) desired_.emplace(spec.name, &spec);
+  for (std::size_t i = 0; i < spaces.size(); ++i) by_pod_[changes.stores[i].pod] = i;
+}
+
+std::optional<std::size_t> StoreCourse::store_of(const Line& line) {
+  constexpr std::array kFollowed{Action::RestartPod, Action::ExpandVolume, Action::ScaleIn};
+  if (line.component != Component::Tikv || !(contains(kFollowed, line.action) || line.until_ready))
+    return std::nullopt;
+  std::string_view pod = line.object;
+  if (line.action == Action::ExpandVolume) {
+    const std::string prefix = data_claim(*desired_.at(line.set), "");
+    if (!pod.starts_with(prefix)) return std::nullopt;
+    pod.remove_prefix(prefix.size());
+  }
+  if (!pod.ends_with('?')) {
+    const auto named = by_pod_.find(pod);
+    return named == by_pod_.end() ? std::nullopt : std::optional(named->second);
+  }
+  // A guess must not remove or repair the one store that is in trouble.
+  if (line.action == Action::ScaleIn || line.action == Action::Wait) return std::nullopt;
+  for (std::size_t& next = next_unnamed_[{line.set, line.action}]; next < changes_.running;
+       ++next) {
+    if (changes_.sets[next] == line.set) return next++;
+  }
+  return std::nullopt;
+}
+
+void StoreCourse::apply(const Line& line, std::size_t store) {
+  auto& space = spaces[store];
+  if (line.action == Action::ScaleIn) space.reset();
+  const SetSpec* spec = lookup(desired_, line.set);
+  if (!space || spec == nullptr) return;
+  if (line.action == Action::RestartPod) space->restart(reader_.settings_of(*spec));
+  if (line.action == Action::ExpandVolume)
+    space->grow_volume(as_double(spec->storage_bytes.value_or(0)));
+}
+
+bool StoreCourse::restart_if_outdated(std::size_t store) {
+  auto& space = spaces[store];
+  const SetSpec* spec = lookup(desired_, changes_.sets[store]);
+  if (!space || spec == nullptr || space->settings().has_same_sizes(reader_.settings_of(*spec)))
+    return false;
+  space->restart(reader_.settings_of(*spec));
+  return true;
+}
 
 StoreChanges store_changes(const Input& input, std::span<const Line> lines, Component component) {
   return ChangeReader(input, input.live, component).read(lines);
@@ -421,6 +516,7 @@ void move_data(const Input& input, std::span<const Line> lines, std::size_t coun
     }
     if (moves && done.regions) spread_leaders(*done.regions, input.live, stores);
   }
+  resize_stores(input, lines.first(count), after);
 }
 
 }  // namespace ballast::tidb

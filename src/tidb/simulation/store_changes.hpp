@@ -17,7 +17,8 @@ namespace ballast::tidb {
 struct StoreChanges {
   /// Those that the plan adds count from the start, because a removal waits for them.
   std::vector<StoreLoad> stores;
-  std::size_t running = 0;  ///< the stores before this index exist already
+  std::vector<std::string> sets;  ///< of each store; empty if the input lacks its TidbCluster
+  std::size_t running = 0;        ///< the stores before this index exist already
   Waves waves;
   std::map<std::size_t, std::size_t> line_of;  ///< the index of the line that removes a store
   std::vector<std::size_t> adding_lines;
@@ -50,13 +51,35 @@ inline ReplicaLayout layout_of(const StoreChanges& changes) {
   return {changes.stores, changes.rules.sets, changes.labels, changes.has_counts};
 }
 
+/// Applies the steps of a plan to the space of the TiKV stores.
+class StoreCourse {
+ public:
+  StoreCourse(const Input& input, const StoreChanges& changes);
+
+  /// The store that the line restarts, awaits, removes or gives a larger volume. Ask once for each
+  /// line, in order, because pods of unknown name stand for the stores of their set in turn.
+  std::optional<std::size_t> store_of(const Line& line);
+  void apply(const Line& line, std::size_t store);
+  /// Returns false if the store already has the desired sizes.
+  bool restart_if_outdated(std::size_t store);
+
+  std::vector<std::optional<StoreSpace>> spaces;  ///< none if it is unknown or removed
+
+ private:
+  const StoreChanges& changes_;
+  StoreSpaces reader_;
+  std::map<std::string_view, const SetSpec*> desired_;
+  std::map<std::string_view, std::size_t> by_pod_;
+  std::map<std::pair<std::string, Action>, std::size_t> next_unnamed_;
+};
+
 /// What PD does if the inputs are exact.
 MoveOptions expected_options(const StoreChanges& changes);
 
 /// The index of the first line that removes a store whose data PD is not expected to move in full.
 std::optional<std::size_t> stuck_line(const Input& input, std::span<const Line> lines);
 
-/// Gives the stores of `after` the labels and the data that they have after the first `count`
+/// Gives the stores of `after` the labels and the sizes that they have after the first `count`
 /// lines. PD has settled if no later line changes the stores. A stuck store stays Offline.
 void move_data(const Input& input, std::span<const Line> lines, std::size_t count, Live& after);
 

@@ -18,7 +18,8 @@
 namespace ballast::tidb {
 namespace {
 
-std::int64_t rounded(double amount) { return std::llround(std::clamp(amount, 0.0, 1e18)); }
+/// Raise this when the forecast bytes change, so that saved plans stay valid.
+constexpr std::int64_t kForecastModel = 2;
 
 bool needs_replacement(const StoreLoad& store) {
   return store.state != StoreState::Up && store.weight > 0;
@@ -81,12 +82,16 @@ class StoreCheck {
     check_evicted_receivers();
     report_harm();
     report_repairs();
+    const bool has_rejections =
+        is_tikv_ && check_writes(input_, outcome_, changes_,
+                                 changes_.has_sizes ? expected().intakes : std::vector<Intake>());
     if (!changes_.has_changes() || !changes_.has_sizes || is_stopped) return;
     add_bytes();
     if (!expected().stuck.empty() || (forecast_.by_rules && !forecast_.by_rules->stuck.empty()))
       return;
     if (has_times()) add_times();
-    add_end_state();
+    // The tolerance of the forecast counts every store that is Up.
+    add_end_state(is_tikv_ && !has_rejections);
     if (changes_.waves.empty()) check_relief();
   }
 
@@ -225,7 +230,7 @@ class StoreCheck {
         return contains(rule.holders, removal.first);
       });
       const Store* evicted = find_where(input_.live.stores, [&](const Store& store) {
-        return store.state == StoreState::Up && is_evicted(input_.live, store) &&
+        return store.state == StoreState::Up && may_be_evicted(input_.live, store) &&
                matches(rule, store.labels) && removed != changes_.line_of.end() &&
                store.pod != pod_of(removed->first);
       });
@@ -247,9 +252,10 @@ class StoreCheck {
         : stuck.rule->isolation.empty()
             ? ""
             : fmt::format(" with one replica of a Region per {}", stuck.rule->isolation.back());
-    return fmt::format("{} stay on {}, because no store that PD may use{} is below {} % full",
-                       changes_.has_sizes ? "about " + size_text(rounded(stuck.bytes)) : "Regions",
-                       pod_of(stuck.store), rule, percent(changes_.low_space_ratio));
+    return fmt::format(
+        "{} stay on {}, because no store that PD may use{} is below {} % full",
+        changes_.has_sizes ? "about " + size_text(whole_amount(stuck.bytes)) : "Regions",
+        pod_of(stuck.store), rule, percent(changes_.low_space_ratio));
   }
 
   [[nodiscard]] std::string loss_text(const ProtectionLoss& loss) const {
@@ -348,12 +354,14 @@ class StoreCheck {
   /// The last new store stands for all that PD copies apart from the removals.
   void add_bytes() {
     const auto set = [&](std::size_t index, double bytes) {
-      outcome_.steps[index].bytes = rounded(bytes);
-      outcome_.steps[index].facts.set("bytes_are_forecast", true);
+      outcome_.steps[index].bytes = whole_amount(bytes);
+      outcome_.steps[index]
+          .facts.set("bytes_are_forecast", true)
+          .set("forecast_model", kForecastModel);
     };
     for (const auto& [store, removal] : expected().removals) {
       Line& line = outcome_.steps[changes_.line_of.at(store)];
-      if (line.bytes && line.bytes != rounded(removal.bytes))
+      if (line.bytes && line.bytes != whole_amount(removal.bytes))
         line.facts.set("store_bytes", *line.bytes);
       set(changes_.line_of.at(store), removal.bytes);
     }
@@ -375,9 +383,9 @@ class StoreCheck {
       const auto [shortest, longest] = std::ranges::minmax(
           mapped(courses, [&](const Course* one) { return work_of(*one).seconds; }));
       const Work work = work_of(expected());
-      line.facts.set("copy_seconds", rounded(std::ceil(work.seconds)))
-          .set("copy_seconds_at_least", rounded(least_share * shortest))
-          .set("copy_seconds_at_most", rounded(std::ceil(longest)));
+      line.facts.set("copy_seconds", whole_amount(std::ceil(work.seconds)))
+          .set("copy_seconds_at_least", whole_amount(least_share * shortest))
+          .set("copy_seconds_at_most", whole_amount(std::ceil(longest)));
       fastest = std::max(fastest, work.bytes / std::max(1.0, work.seconds));
     };
     for (const auto& removal : changes_.line_of)
@@ -393,20 +401,18 @@ class StoreCheck {
       outcome_.assumptions.push_back(
           {"A-COPY-RATE", fmt::format("the stores copy {} per second in total, as their store "
                                       "limits allow. If they are slower, give --rate",
-                                      size_text(rounded(fastest)))});
+                                      size_text(whole_amount(fastest)))});
     }
   }
 
-  void add_end_state() {
+  void add_end_state(bool has_tolerance) {
     const auto fullness =
         mapped(forecast_.scenarios, [](const auto& one) { return one.fullest.share; });
     const auto [least, most] = std::ranges::minmax(fullness);
     const Fullness& after = expected().fullest;
     if (after.pod.empty()) return;
-    Value before_value =
-        Value::map().set("fullest_store", fullness_value(forecast_.fullest_before));
-    Value after_value = Value::map().set(
-        "fullest_store", fullness_value(after).set("percent_at_most", percent(most)));
+    Value before_value = state_value(forecast_.fullest_before);
+    Value after_value = state_value(after, most);
     std::string text =
         fmt::format("the fullest {} store goes from {} % to {} % ({})",
                     is_tikv_ ? "TiKV" : "TiFlash", percent(forecast_.fullest_before.share),
@@ -418,15 +424,16 @@ class StoreCheck {
     if (percent(peak.share) > percent(std::max(most, forecast_.fullest_before.share)))
       text += fmt::format(", and peaks at {} % on the way ({})", percent(peak.share), peak.pod);
     const Work& settling = expected().settling;
-    Value rebalancing = Value::map().set("bytes", rounded(settling.bytes));
-    if (has_times()) rebalancing.set("seconds", rounded(settling.seconds));
+    Value rebalancing = Value::map().set("bytes", whole_amount(settling.bytes));
+    if (has_times()) rebalancing.set("seconds", whole_amount(settling.seconds));
     if (changes_.waves.empty() && settling.bytes > 0)
       text += ". PD copies the data in the background";
     // No step has these bytes.
     if (const double more = expected().balanced_bytes + settling.bytes;
         !changes_.adds() && more > sum_of(changes_.stores, &StoreLoad::data_bytes) / 20)
-      text += fmt::format(". PD also copies {} between the other stores", size_text(rounded(more)));
-    if (is_tikv_ && (changes_.guessed_label.empty() || !changes_.waves.empty()) &&
+      text += fmt::format(". PD also copies {} between the other stores",
+                          size_text(whole_amount(more)));
+    if (has_tolerance && (changes_.guessed_label.empty() || !changes_.waves.empty()) &&
         (changes_.are_rules_known || input_.live.placement_rules_off)) {
       before_value.set("tolerated_failure", tolerance_value(forecast_.tolerance_before));
       after_value.set("tolerated_failure", tolerance_value(expected().tolerance));
@@ -437,15 +444,13 @@ class StoreCheck {
     outcome_.notes.push_back({"N-PLACEMENT", std::move(text)});
     const double highest = std::ranges::max(
         mapped(forecast_.scenarios, [](const auto& one) { return one.peak.share; }));
-    last_line().facts.set(
-        "forecast", Value::map()
-                        .set("before", std::move(before_value))
-                        .set("peak", Value::map().set("fullest_store",
-                                                      fullness_value(peak).set("percent_at_most",
-                                                                               percent(highest))))
-                        .set("after", std::move(after_value))
-                        .set("rebalancing", std::move(rebalancing))
-                        .set("stores", value_list(expected().fills, fullness_value)));
+    last_line().facts.set("forecast",
+                          Value::map()
+                              .set("before", std::move(before_value))
+                              .set("peak", state_value(peak, highest))
+                              .set("after", std::move(after_value))
+                              .set("rebalancing", std::move(rebalancing))
+                              .set("stores", value_list(expected().fills, fullness_value)));
   }
 
   /// Warns if the fullest store gets far less relief than an even spread would give it.
@@ -590,8 +595,9 @@ void check_stores_of(const Input& input, Outcome& outcome, Component component) 
                  "does not wait for it"});
   }
   if (!is_known || !(changes.has_changes() || is_moving(changes))) {
-    if (is_whole && row_of(component).holds_regions())
-      warn_of_zone_loss(input, outcome, changes, std::nullopt);
+    if (!row_of(component).holds_regions()) return;
+    if (is_whole) warn_of_zone_loss(input, outcome, changes, std::nullopt);
+    check_writes(input, outcome, changes, {});
     return;
   }
   StoreCheck check(input, outcome, component, std::move(changes));
@@ -643,6 +649,10 @@ std::vector<plan::Warning> store_problems(const Input& input) {
     check.report();
     check.report_zones();
   }
+  // These come from the desired settings, so they belong to the plan of the remaining work.
+  std::erase_if(outcome.warnings, [](const plan::Warning& one) {
+    return one.code == "W-WRITES-STOP" || one.code == "W-STORE-TIGHT";
+  });
   return std::move(outcome.warnings);
 }
 

@@ -52,7 +52,12 @@ std::int64_t unevenness(const ZoneCounts& counts) {
 }
 
 bool passes_forecast(const StoreChanges& changes) {
-  return forecast(changes, layout_of(changes), true).possible_harm() == nullptr;
+  const Forecast result = forecast(changes, layout_of(changes), true);
+  for (std::size_t i = 0; i < changes.stores.size(); ++i) {
+    if (near_threshold_with(changes.stores[i], result.scenarios.front().intakes[i].most_bytes))
+      return false;
+  }
+  return result.possible_harm() == nullptr;
 }
 
 struct Slots {
