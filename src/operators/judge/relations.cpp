@@ -187,7 +187,9 @@ class StartValues {
     if (double* number = result.value ? std::get_if<double>(&*result.value) : nullptr)
       *number = std::floor(*number);
     const std::string amount = amount_text(result.value.value_or("unknown"), type_of(name));
-    if (!row.advice.empty()) {
+    if (const Operand earlier = operand(name); earlier.value == result.value) {
+      result.text = earlier.text;
+    } else if (!row.advice.empty()) {
       result.text = fmt::format(fmt::runtime(row.advice), name, amount);
     } else if (result.follows_node) {
       result.text = fmt::format("{} (whose default depends on the node)", name);
