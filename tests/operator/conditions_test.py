@@ -260,6 +260,11 @@ def _(cluster):
             cluster.fill(pod, 0.97)
 
 
+@example("start-fails")
+def _(cluster):
+    cluster.resource["spec"]["tikv"]["config"] = '[storage]\nreserve-space = "2Gi"\n'
+
+
 @example("server-full")
 def _(cluster):
     cluster.fill(cluster.victim, 0.97)

@@ -162,6 +162,7 @@ class Edits(Case):
         grown = plan(cluster(10, 4.5), "tikv.requests.storage=50Gi")
         self.check(grown, "existing-problem")
         self.assertEqual(grown["steps"][-1]["tidb"]["rejecting_stores"], 0)
+        self.assertIn("N-WRITES-RESUME", [note["code"] for note in grown["notes"]])
 
     def test_written_state_has_the_new_sizes(self):
         with tempfile.TemporaryDirectory() as directory:
@@ -176,11 +177,55 @@ class Edits(Case):
         # The placeholder of 1 GiB is in the used size, but it does not move.
         self.check(plan(cluster(10, 7.6), "tikv.replicas=3"), "safe")
 
+    def test_small_new_stores(self):
+        one = cluster(used=1)
+        self.check(plan(one, "+big.tikv.replicas=3", "big.tikv.requests.storage=7Gi"), "caution", "W-STORE-TIGHT")
+        # With the loss of 2 % that the running file systems show, 6,200 MiB are too few.
+        for pod in one.data_pods:
+            one.store(pod)["status"].update(capacity="98GiB", available="97GiB")
+        self.check(plan(one, "+big.tikv.replicas=3", "big.tikv.requests.storage=6200Mi"), "unsafe", "W-WRITES-STOP")
+
     def test_new_set_with_a_large_reserve(self):
         self.check(plan(cluster(free=80), *BIGGER_SET, f"big.{RESERVE}=850GB"), "unsafe", "W-WRITES-STOP")
 
 
+class AppliedEdits(Case):
+    """The manifest has a setting that the processes have not read yet."""
+
+    @staticmethod
+    def halfway(one):
+        one.find("StatefulSet", "ledger-tikv")["status"]["updateRevision"] = "ledger-tikv-new"
+        return one
+
+    def test_outdated_pods_may_have_another_reserve(self):
+        self.assertIn("space-unknown", conditions(self.halfway(cluster(10, 4.5, reserve=1))))
+        self.assertNotIn("space-unknown", conditions(self.halfway(cluster(10, 7, reserve=1))))
+        raised = conditions(self.halfway(cluster(free=40, reserve=45)))
+        self.assertEqual(raised & {"danger-ahead", "server-full"}, {"danger-ahead"})
+
+    def test_reserve_that_was_lowered_in_place(self):
+        one = cluster(10, 4.5, reserve=1)
+        self.check(ask(one, "drain", "--node", "node-4"), "safe")
+        one.resource["spec"]["configUpdateStrategy"] = "InPlace"
+        self.check(ask(one, "drain", "--node", "node-4"), "unchecked", "A-STORE-RESERVE")
+
+    def test_new_pods_read_a_fatal_setting(self):
+        one = cluster()
+        one.resource["spec"]["tikv"]["config"] = '[storage]\nreserve-space = "2Gi"\n'
+        self.check(plan(one, "tikv.replicas=9"), "safe")
+        one.resource["spec"]["configUpdateStrategy"] = "InPlace"
+        self.check(plan(one, "tikv.replicas=9"), "unsafe", "U-SETTING-REJECTED")
+
+    def test_empty_set_proves_no_setting(self):
+        with tempfile.TemporaryDirectory() as directory:
+            plan(cluster(), "+big.tikv.replicas=0", f"big.{RESERVE}=2Gi", f"--write-state={directory}")
+            self.check(harness.plan("htidb", "plan", "--current", f"{directory}/desired.yaml", "--set=big.tikv.replicas=3"), "unsafe", "U-SETTING-REJECTED")
+
+
 class Releases(Case):
+    def test_stores_that_are_newer_than_their_set(self):
+        self.check(plan(cluster(release="9.0.0"), "tikv.replicas=9"), "unsafe", "W-VERSION-OLDER")
+
     def test_new_set(self):
         self.check(plan(cluster(), *BIGGER_SET, "big.version=v8.1.2"), "unsafe", "W-VERSION-OLDER")
         self.check(plan(cluster(), *BIGGER_SET, "big.version=v8.5.1"), "safe")

@@ -374,6 +374,8 @@ constexpr auto kFdbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::Healing, find_healing},
     {Kind::Maintenance, find_maintenance},
     {Kind::PodStuck, find_unschedulable_pods},
+    {Kind::StartFails, nullptr,
+     "the operator restarts for every new setting, which is a danger ahead"},
     {Kind::SpaceLow, find_low_space},
     {Kind::SpaceUnknown, nullptr,
      "the status itself says whether a lack of space limits the writes"},

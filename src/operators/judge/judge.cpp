@@ -204,8 +204,11 @@ class PlanWriter {
     if (contains(kStopsOfOthers, ruling.effect)) text += ". The plan stops other pods meanwhile";
     // A simulation may have found the same, with more detail.
     const auto covers = [&](const plan::Warning& other) {
-      return other.severity >= severity && !kind_named(other.rule) &&
-             (other.text == text || (other.code == code && code != one.codes.plan));
+      if (other.severity < severity) return false;
+      // A danger ahead can repeat a condition.
+      if (kind_named(other.rule))
+        return other.code == code && other.text == text && other.subject.name == one.subject;
+      return other.text == text || (other.code == code && code != one.codes.plan);
     };
     if (std::ranges::any_of(plan_.warnings, covers)) return;
     std::ranges::sort(ruling.steps);

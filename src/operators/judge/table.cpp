@@ -68,6 +68,7 @@ constexpr auto kKinds = std::to_array<KindRow>({
     {Healing,           "healing",            Grade::Progress,  "N - -  = = - -  N - B -  - -", "B-DEGRADED", {"data-unhealthy", "W-REPLICAS-AWAY"}},
     {Maintenance,       "maintenance",        Grade::Progress,  "= - -  - - - -  = - B -  - -", "B-DEGRADED", {"maintenance", "W-REPLICAS-AWAY"}},
     {PodStuck,          "pod-stuck",          Grade::Caution,   "E - -  - - - -  E - - -  - -", "", {"W-POD-STUCK"}},
+    {StartFails,        "start-fails",        Grade::Caution,   "E - -  - - = -  N - - D  - -", "", {"W-NOT-SETTLED", "", "U-SETTING-REJECTED"}},
     {SpaceLow,          "space-low",          Grade::Caution,   "E - =  - - - -  E - - -  - -", "", {"low-space", "tight-space"}, {"W-STORE-FULL"}},
     {SpaceUnknown,      "space-unknown",      Grade::Unseen,    "- - =  - U - -  - - U -  - -"},
     {ReserveNear,       "reserve-near",       Grade::Caution,   "E - =  - - C -  E - - C  - -", "", {"W-STORE-FULL", "", "W-STORE-TIGHT"}},

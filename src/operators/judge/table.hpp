@@ -50,6 +50,7 @@ enum class Kind : std::uint8_t {
   Healing,
   Maintenance,
   PodStuck,
+  StartFails,
   SpaceLow,
   SpaceUnknown,
   ReserveNear,

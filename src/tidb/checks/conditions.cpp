@@ -10,6 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "tidb/checks/drain.hpp"
+#include "tidb/checks/rules.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/review.hpp"
@@ -144,6 +145,23 @@ void find_missing_voters(const Examined& at, judge::Conditions& found) {
 
 void find_stuck_pods(const Examined& at, judge::Conditions& found) { found = stuck_pods(at.input); }
 
+/// Running pods prove nothing about a ConfigMap that is updated in place.
+void find_rejected_settings(const Examined& at, judge::Conditions& found) {
+  for (const LiveSet& set : all_sets(at.live)) {
+    if (set.spec.config_rollout || set.pods.empty() || !at.live.pods_known) continue;
+    const auto settings = settings_in_pod(at.spec, set.spec);
+    if (!settings || settings->settings.entries().empty()) continue;
+    operators::Configuration defaults = *settings;
+    defaults.settings = {};
+    for (const operators::SettingFinding& one : operators::compare_settings(defaults, *settings)) {
+      if (one.judgement == operators::Judgement::Rejected)
+        found.push_back({fmt::format("the pods of {} cannot start again because of {}: {}",
+                                     set.statefulset, one.name, one.text),
+                         mapped(set.pods, &LivePod::name)});
+    }
+  }
+}
+
 void find_full_stores(const Examined& at, judge::Conditions& found) {
   for (const Store& store : at.live.stores) {
     if (store.state == StoreState::Offline || store.state == StoreState::Tombstone ||
@@ -166,7 +184,16 @@ bool takes_part(const StoreLoad& store) {
   return store.state == StoreState::Up || (store.state == StoreState::Offline && store.weight > 0);
 }
 
-void find_unsized_stores(const Examined& at, judge::Conditions& found) {
+void find_unknown_space(const Examined& at, judge::Conditions& found) {
+  const auto is_in_doubt = [](const StoreLoad& store) {
+    return takes_part(store) && store.space && store.space->may_have_larger_reserve;
+  };
+  if (const auto pods = filtered(at.tikv.stores, is_in_doubt, &StoreLoad::pod); !pods.empty())
+    found.push_back(
+        {.text = fmt::format("{} started with a storage.reserve-space that allows writes",
+                             listed(pods, 3)),
+         .role = "tikv",
+         .codes = {"A-STORE-RESERVE"}});
   const auto is_unsized = [](const StoreLoad& store) {
     return takes_part(store) && store.weight > 0 && !store.space;
   };
@@ -218,9 +245,9 @@ void find_stopped_writes(const Examined& at, judge::Conditions& found) {
   const Assessment state = assess(at.live, at.tikv);
   if (state.writes.holds() || !state.regions.holds()) return;
   found.push_back(
-      {.text = fmt::format("a Region can have {} of its {} on full or failed stores, and "
-                           "then commits no write",
-                           state.writes.lost, counted(state.writes.voters, "voter")),
+      {.text = fmt::format(
+           "writes fail, because a Region has up to {} of its {} on full or failed stores",
+           state.writes.lost, counted(state.writes.voters, "voter")),
        .role = "tikv"});
 }
 
@@ -470,8 +497,9 @@ constexpr auto kTidbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::Healing, nullptr, "PD repairs only the replicas of a store that it lists as failed"},
     {Kind::Maintenance, nullptr, "a store is prepared by the eviction of its leaders"},
     {Kind::PodStuck, find_stuck_pods},
+    {Kind::StartFails, find_rejected_settings},
     {Kind::SpaceLow, find_full_stores},
-    {Kind::SpaceUnknown, find_unsized_stores},
+    {Kind::SpaceUnknown, find_unknown_space},
     {Kind::ReserveNear, find_stores_near_threshold},
     {Kind::ServerFull, find_rejecting_stores},
     {Kind::SpaceExhausted, find_stopped_writes},

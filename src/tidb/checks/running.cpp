@@ -26,14 +26,16 @@ bool may_lag(const Live& live, const LiveSet& set) {
 /// Removes from the spec of `set` what the edit changes and what may not run yet.
 void keep_proven(const Input& input, const Outcome& outcome, const SetSpec& desired, LiveSet& set) {
   SetSpec& spec = set.spec;
-  const bool lags = may_lag(input.live, set);
-  const auto restarts = [&](const Line& step) {
-    return step.action == Action::RestartPod && step.component == set.component &&
-           step.set == set.name;
-  };
+  const bool starts_pods = std::ranges::any_of(outcome.steps, [&](const Line& step) {
+    return (step.action == Action::RestartPod || step.action == Action::ScaleOut) &&
+           step.component == set.component && step.set == set.name;
+  });
+  // A set without pods proves nothing, whatever its StatefulSet shows.
+  const bool is_untried = starts_pods && set.pods.empty();
+  if (is_untried) spec.observed.clear();
+  const bool lags = is_untried || may_lag(input.live, set);
   // A ConfigMap that is updated in place has settings that the processes read at their next start.
-  const bool hides_config =
-      !spec.config_rollout && input.live.pods_known && std::ranges::any_of(outcome.steps, restarts);
+  const bool hides_config = !spec.config_rollout && input.live.pods_known && starts_pods;
   const auto is_unproven = [&](const auto& field) {
     const std::string key = field.first.substr(0, field.first.find_first_of(".["));
     if (key == "config" && hides_config) return true;

@@ -133,7 +133,11 @@ void oversized_reserve(const SetEdit& edit, operators::RuleFindings& found) {
 /// The source is checkStoreVersion in PD. PD and TiDB servers have no such check.
 void older_new_pods(const SetEdit& edit, operators::RuleFindings& found) {
   const ComponentRow& row = row_of(edit.spec.component);
-  const std::string tag = joining_tag(edit).value_or("");
+  // A set can also be older than what its own stores report. A downgrade has its own finding.
+  const std::string own = version_in(edit.spec);
+  const bool is_behind = row.is_store() && edit.spec.replicas > 0 && edit.live != nullptr &&
+                         version_in(edit.live->spec) == own && series_in(own) < edit.stores.oldest;
+  const std::string tag = joining_tag(edit).value_or(is_behind ? own : "");
   const auto series = series_in(tag);
   // TiProxy has its own version numbers.
   if (!series || series >= edit.stores.oldest_after || row.component == Component::Tiproxy) return;
@@ -144,7 +148,7 @@ void older_new_pods(const SetEdit& edit, operators::RuleFindings& found) {
   const auto [major, minor] = edit.stores.oldest_after.value_or(Series());
   found.add_possible(
       is_refused, fmt::format("its pods start with {}, but the stores {} v{}.{}, {}. Give the "
-                              "set that version before it gets pods",
+                              "set that version first",
                               tag, edit.stores.oldest == edit.stores.oldest_after ? "run" : "go to",
                               major, minor, effect));
 }

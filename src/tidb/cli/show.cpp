@@ -98,6 +98,8 @@ std::string add_assessment(const Input& input, const ZoneFinder& zones,
     facts.push_back(state.tolerance.count == 0
                         ? "Some Regions tolerate no further failure"
                         : "All Regions tolerate the failure of " + tolerance_text(state.tolerance));
+    if (state.regions.holds() && !state.writes.holds())
+      facts.back() = "Some or all Regions cannot commit writes";
     if (stores.zone_label.empty() && !live.nodes_known)
       facts.emplace_back("The zones are not known (give --nodes)");
   }

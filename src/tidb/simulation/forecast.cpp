@@ -202,7 +202,8 @@ Forecast forecast(const StoreChanges& changes, const ReplicaLayout& layout, bool
 
 std::optional<StoreSpace> near_threshold_with(const StoreLoad& store, double bytes) {
   std::optional<StoreSpace> space = store.space;
-  if (!space || bytes <= 0) return std::nullopt;
+  const bool is_new = store.id == 0;
+  if (!space || (bytes <= 0 && !is_new)) return std::nullopt;
   space->add_data(bytes);
   return space->is_near_threshold() ? space : std::nullopt;
 }

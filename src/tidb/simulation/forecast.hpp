@@ -76,7 +76,8 @@ struct Forecast {
 Forecast forecast(const StoreChanges& changes, const ReplicaLayout& layout,
                   bool stops_at_harm = false);
 
-/// The space of the store with that much more data; none unless this brings it near its threshold.
+/// The space of the store with that much more data; none unless it is then near its threshold. The
+/// judge covers a running store that gets no data.
 std::optional<StoreSpace> near_threshold_with(const StoreLoad& store, double bytes);
 /// Warns if the steps or PD's moves make TiKV stores reject writes, and forecasts new sizes.
 /// `intakes` is empty if no moves are known. Returns whether a store rejects writes at any time.

@@ -162,6 +162,9 @@ class ChangeReader {
     const LiveSet* set = spaces_.set_of(store);
     StoreLoad& load = add(store.pod, set == nullptr ? "" : set->name, std::move(labels), store.id);
     load.space = spaces_.of(store);
+    // No file system loses a tenth, so such a volume has another size than the inputs say.
+    if (load.space && load.space->usable_share() > 0.9)
+      usable_share_ = std::min(usable_share_, load.space->usable_share());
     load.data_bytes =
         std::max(0.0, as_double(store.used_bytes.value_or(0)) - reported_placeholder(load));
     load.state = store.state;
@@ -253,7 +256,7 @@ class ChangeReader {
   std::optional<StoreSpace> empty_store(const SetSpec& spec) {
     const double volume = as_double(spec.storage_bytes.value_or(0));
     if (volume <= 0) return std::nullopt;
-    StoreSpace space(spaces_.settings_of(spec), volume);
+    StoreSpace space(spaces_.settings_of(spec), usable_share_ * volume);
     space.add_data(overhead_ * space.capacity_bytes());
     // A request that is too small to work says nothing if the set gets larger disks anyway.
     for (std::size_t i = 0; space.rejects_writes() && i < changes_.running; ++i) {
@@ -336,6 +339,7 @@ class ChangeReader {
   /// The share of every disk that is in use beside the files of TiKV. ext4 keeps this much for
   /// root.
   double overhead_ = 0.05;
+  double usable_share_ = 1;  ///< the lowest of the running stores
   StoreChanges changes_;
 };
 
@@ -448,7 +452,8 @@ void StoreCourse::apply(const Line& line, std::size_t store) {
   const SetSpec* spec = lookup(desired_, line.set);
   if (!space || spec == nullptr) return;
   if (line.action == Action::RestartPod) space->restart(reader_.settings_of(*spec));
-  if (line.action == Action::ExpandVolume)
+  // A new store has the desired size from the start.
+  if (line.action == Action::ExpandVolume && store < changes_.running)
     space->grow_volume(as_double(spec->storage_bytes.value_or(0)));
 }
 

@@ -7,6 +7,7 @@
 #include <cassert>
 #include <cmath>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/simulation/input.hpp"
@@ -147,7 +148,7 @@ void StoreSpace::grow_volume(double volume_bytes) {
   assert(volume_bytes_ >= disk_bytes_);
   if (volume_bytes <= volume_bytes_) return;
   // The file system keeps the same share of the new space as of the old.
-  const double disk = volume_bytes * (disk_bytes_ / volume_bytes_);
+  const double disk = volume_bytes * usable_share();
   disk_free_bytes_ += disk - disk_bytes_;
   disk_bytes_ = disk;
   volume_bytes_ = volume_bytes;
@@ -172,11 +173,14 @@ StoreSpaces::StoreSpaces(const Live& live) {
   for (const LiveSet& set : all_sets(live)) {
     if (!row_of(set.component).is_store()) continue;
     sets_.emplace(set.statefulset, &set);
-    if (!set.spec.earlier) continue;
+    const SetSpec* earlier = set.spec.earlier.get();
     // Without an outdated pod, the earlier spec is the template of the StatefulSet.
     const bool is_of_all = std::ranges::none_of(set.pods, runs_older_revision);
     for (const LivePod& pod : set.pods) {
-      if (is_of_all || !pod.updated) running_specs_.emplace(pod.name, set.spec.earlier.get());
+      if (earlier != nullptr && (is_of_all || !pod.updated))
+        running_specs_.emplace(pod.name, earlier);
+      if (!pod.updated && (earlier == nullptr || !contains(earlier->observed, "config")))
+        unseen_configs_.insert(pod.name);
     }
   }
   for (const Claim& claim : live.claims) {
@@ -197,7 +201,18 @@ std::optional<StoreSpace> StoreSpaces::of(const Store& store) {
   const SetSpec& spec = *lookup(running_specs_, store.pod, &set->spec);
   const std::int64_t volume =
       lookup(claim_bytes_, data_claim(spec, store.pod), spec.storage_bytes.value_or(0));
-  return StoreSpace::observed(store, settings_of(spec), as_double(volume));
+  StoreSettings settings = settings_of(spec);
+  auto space = StoreSpace::observed(store, settings, as_double(volume));
+  const bool is_outdated = unseen_configs_.contains(store.pod);
+  if (!space || (spec.config_rollout && !is_outdated)) return space;
+  // The process may be older than the setting, and then most likely has the default.
+  settings.reserve_space_bytes = StoreSettings().reserve_space_bytes;
+  const StoreSpace by_default = StoreSpace::observed(store, settings, as_double(volume)).value();
+  if (by_default.rejects_writes() == space->rejects_writes()) return space;
+  // The rest of the rollout then reports the danger.
+  if (space->rejects_writes() && is_outdated) space = by_default;
+  space->may_have_larger_reserve = !space->rejects_writes();
+  return space;
 }
 
 const StoreSettings& StoreSpaces::settings_of(const SetSpec& spec) {

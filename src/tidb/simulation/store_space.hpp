@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -54,6 +55,8 @@ class StoreSpace {
   [[nodiscard]] double capacity_bytes() const;
   [[nodiscard]] double free_bytes() const;
   [[nodiscard]] double fill() const { return 1 - free_bytes() / capacity_bytes(); }
+  /// The share of the volume that its file system offers.
+  [[nodiscard]] double usable_share() const { return disk_bytes_ / volume_bytes_; }
   [[nodiscard]] double placeholder_bytes() const { return placeholder_bytes_; }
   /// The part of the placeholder that is known to be in the used size that PD reports.
   [[nodiscard]] double reported_placeholder_bytes() const;
@@ -73,6 +76,9 @@ class StoreSpace {
   void add_data(double bytes);
   /// Changes PD's sizes of the store by what has happened since `before`.
   void report_change(const StoreSpace& before, Store& store) const;
+
+  /// No input shows the reserve of the running process, and a likely one stops its writes.
+  bool may_have_larger_reserve = false;
 
  private:
   StoreSpace() = default;
@@ -107,6 +113,7 @@ class StoreSpaces {
  private:
   std::map<std::string_view, const LiveSet*> sets_;
   std::map<std::string_view, const SetSpec*> running_specs_;  ///< by pod, if its set has another
+  std::set<std::string_view> unseen_configs_;  ///< the outdated pods whose ConfigMap is not given
   std::map<std::string_view, std::int64_t> claim_bytes_;
   std::map<const SetSpec*, StoreSettings> settings_;
 };

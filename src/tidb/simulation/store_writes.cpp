@@ -26,14 +26,12 @@
 namespace ballast::tidb {
 namespace {
 
-constexpr std::string_view kMoreSpace =
-    "First give the stores more space, or lower storage.reserve-space";
-
 class WriteCheck {
  public:
   WriteCheck(const Input& input, Outcome& outcome, const StoreChanges& changes,
              std::span<const Intake> intakes)
-      : outcome_(outcome),
+      : input_(input),
+        outcome_(outcome),
         changes_(changes),
         intakes_(intakes),
         course_(input, changes),
@@ -65,6 +63,15 @@ class WriteCheck {
 
   [[nodiscard]] const std::string& pod_of(std::size_t store) const {
     return changes_.stores[store].pod;
+  }
+
+  [[nodiscard]] std::string advice(std::size_t store, const StoreSpace& space) const {
+    const SetSpec* spec = input_.desired.find(Component::Tikv, changes_.sets[store]);
+    if (spec != nullptr && space.capacity_bytes() == space.settings().limit_bytes)
+      return fmt::format("It needs a higher {}", limit_field(*spec));
+    return space.threshold_bytes() > space.capacity_bytes() / 10
+               ? "It needs a larger volume, or a lower storage.reserve-space"
+               : "It needs a larger volume first";
   }
 
   void update(std::size_t store) {
@@ -109,11 +116,12 @@ class WriteCheck {
     const auto full = filtered(rejecting_, [&](std::size_t i) { return i != stopped; });
     if (full.empty() || commits(stopped)) return;
     is_reported_ = true;
+    const StoreSpace& space = course_.spaces[full.front()].value();
     add_warning(
         outcome_, "W-WRITES-STOP", "tikv",
         fmt::format("{}, some Regions cannot commit, because {} {} writes: {} has {}. {}", moment,
                     counted(full.size(), "store"), of_count(full.size(), "rejects", "reject"),
-                    pod_of(full.front()), course_.spaces[full.front()].value().text(), kMoreSpace));
+                    pod_of(full.front()), space.text(), advice(full.front(), space)));
   }
 
   void note_tight(std::size_t store, const StoreSpace& space, const std::string& moment) {
@@ -175,7 +183,7 @@ class WriteCheck {
     if (space.rejects_writes()) effect = "it rejects writes";
     add_warning(outcome_, code, pod_of(store),
                 fmt::format("{}, the store can be {} % full, with {}, so {}. {}", moment,
-                            percent(space.fill()), space.text(), effect, kMoreSpace));
+                            percent(space.fill()), space.text(), effect, advice(store, space)));
     tightest_.reset();
   }
 
@@ -204,6 +212,9 @@ class WriteCheck {
     // The forecast of the moves has the old sizes, and a plan has only one in its facts.
     if (changes_.has_changes()) text.insert(0, "with the new sizes, ");
     outcome_.notes.push_back({"N-STORE-SPACE", std::move(text)});
+    if (has_rejections_ && !tightest->is_near_threshold())
+      outcome_.notes.push_back(
+          {"N-WRITES-RESUME", "After the change, every store accepts writes."});
     if (changes_.has_changes()) return;
     const Fullness peak = std::ranges::max(before, after, {}, &Fullness::share);
     line.facts.set("forecast", Value::map()
@@ -214,6 +225,7 @@ class WriteCheck {
     if (has_rejections_) line.facts.set("rejecting_stores", std::ssize(rejecting_));
   }
 
+  const Input& input_;
   Outcome& outcome_;
   const StoreChanges& changes_;
   std::span<const Intake> intakes_;
