@@ -218,8 +218,9 @@ void apply_row(const Catalogue& catalogue, Setting& setting) {
   if (const double* number = std::get_if<double>(&*setting.meaning)) {
     wanted = unmet_bound(catalogue.server(), row, *number);
     if (const std::string how = misreading(catalogue.server(), setting, *number); !how.empty()) {
-      setting.fault = {Judgement::Misread, fmt::format("{} reads {} as {}", catalogue.name(),
-                                                       setting.written.text(), how)};
+      setting.fault = {
+          row.has("minor") ? Judgement::Unusual : Judgement::Misread,
+          fmt::format("{} reads {} as {}", catalogue.name(), setting.written.text(), how)};
     }
   } else if (const auto words = allowed_words(row); row.type == "string" && !words.empty()) {
     setting.meaning = allowed_word(row, std::get<std::string>(*setting.meaning));
@@ -284,6 +285,7 @@ std::optional<double> tikv_size(std::string_view text) {
   std::string_view unit = trimmed(text);
   const double power = take_power(unit, "KMGTP");
   if (!number || !(unit.empty() || unit == "B" || (unit == "iB" && power > 0))) return std::nullopt;
+  if (power == 0 && *number > 0x1p64) return std::nullopt;
   return std::floor(std::max(*number, 0.0) * std::pow(1024, power));
 }
 

@@ -129,6 +129,7 @@ class StartValues {
       for (const std::string_view word : split(cell, ' ')) {
         const std::string_view name = trimmed(word, ",");
         if (is_name(name)) append_once(names, name);
+        if (name.ends_with(".*") && is_name(set_name(name))) append_once(names, set_name(name));
         if (computed_.contains(name)) append_all(indirect, computed_.at(name).inputs);
       }
     }
@@ -204,6 +205,15 @@ class StartValues {
     return word.starts_with('$') || !rows_named(catalogue_.server(), word).empty();
   }
 
+  /// The name if it is set, or for `TABLE.*` the first one that is set in that table; else empty.
+  [[nodiscard]] std::string_view set_name(std::string_view name) const {
+    if (!name.ends_with('*')) return reading_.source_of(name) == nullptr ? "" : name;
+    name.remove_suffix(1);
+    const auto first = reading_.settings.lower_bound(name);
+    if (first == reading_.settings.end() || !first->first.starts_with(name)) return "";
+    return first->first;
+  }
+
   [[nodiscard]] std::string_view type_of(std::string_view name) const {
     const SettingRow* row = catalogue_.find(name);
     return row == nullptr ? "float" : row->type;
@@ -246,7 +256,7 @@ class StartValues {
 
   [[nodiscard]] Truth evaluate(Clause clause) const {
     if (clause[0] == "not") return negated(evaluate(clause.subspan(1)));
-    if (clause[0] == "set") return truth_of(reading_.source_of(clause[1]) != nullptr);
+    if (clause[0] == "set") return truth_of(!set_name(clause[1]).empty());
     const auto left = operand(clause[0]).value;
     const auto right = right_side(clause).value;
     if (!left || !right) return Truth::Unknown;

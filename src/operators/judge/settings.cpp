@@ -199,8 +199,10 @@ std::vector<SettingFinding> compare_settings(const Configuration& before,
       findings.push_back({verdict->judgement, written, std::move(verdict->text)});
   }
   const bool keeps_data = !before.is_sibling && !before.settings.is_null();
-  // Most plans leave most servers alone, and the relations are expensive.
-  if (before != after) server_settings::add_relations(old, desired, keeps_data, findings);
+  // The relations are expensive, and most servers are unchanged or copy a sibling.
+  Configuration same = before;
+  same.is_sibling = after.is_sibling;
+  if (same != after) server_settings::add_relations(old, desired, keeps_data, findings);
   return findings;
 }
 

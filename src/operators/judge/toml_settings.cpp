@@ -131,7 +131,7 @@ namespace {
 
 using Kind = doc::Tree::Kind;
 
-bool is_label_value(std::string_view text) {
+bool has_only_label_characters(std::string_view text) {
   return std::ranges::all_of(text, [](char c) {
     return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
            contains(std::string_view("-_./"), c);
@@ -141,7 +141,7 @@ bool is_label_value(std::string_view text) {
 /// The rule of PD and TiKV for the key of a store label.
 bool is_label_key(std::string_view text) {
   if (text.starts_with('$')) text.remove_prefix(1);
-  return !text.empty() && is_label_value(text) && trimmed(text, "-_./") == text;
+  return !text.empty() && has_only_label_characters(text) && trimmed(text, "-_./") == text;
 }
 
 bool is_url(std::string_view text) {
@@ -185,7 +185,7 @@ std::optional<Meaning> scalar_meaning(Server server, const SettingRow& row, std:
   if (type == "string") return text_if(is_text);
   if (type == "word") return std::nullopt;
   if (type == "label") return text_if(is_text && is_label_key(text));
-  if (type == "label-value") return text_if(is_text && is_label_value(text));
+  if (type == "label-value") return text_if(is_text && has_only_label_characters(text));
   if (type == "url") return text_if(is_text && is_url(text));
   if (type == "bool") return text_if(value.kind() == Kind::Bool);
   if (type == "float")

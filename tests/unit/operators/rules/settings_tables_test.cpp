@@ -41,7 +41,7 @@ void check_vocabulary(Server server, const SettingRow& row) {
     }
     CHECK(is_one_of(trait,
                     "alias any-case any-number bare-h bare-mb bare-mib bare-ms bare-ns bare-s "
-                    "capacity deprecated lenient "
+                    "capacity deprecated lenient minor "
                     "needs-point percent quoted seven-items zero-is-default zero-is-usual"));
   }
   if (row.has("alias")) CHECK(!rows_named(server, row.successor).empty());
@@ -70,6 +70,10 @@ std::string_view operand_type(Server server, std::string_view word) {
 void check_clause(Server server, std::string_view text) {
   auto words = split(trimmed(text), ' ');
   if (words.at(0) == "not") words.erase(words.begin());
+  if (words.at(0) == "set" && words.at(1).ends_with(".*")) {
+    CHECK(Catalogue(server, "latest").has_table(trimmed(words[1], ".*")));
+    return;
+  }
   const std::string_view type = operand_type(server, words.at(words.at(0) == "set" ? 1 : 0));
   REQUIRE(!type.empty());
   for (std::size_t i = 1; words[0] != "set" && i < words.size(); i += 2) {

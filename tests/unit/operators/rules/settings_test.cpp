@@ -394,6 +394,29 @@ TEST_CASE("an encrypted store needs its master key") {
   CHECK(mounted(on + key, on + other + "previous-" + key) == "sensitive");
 }
 
+TEST_CASE("any Titan setting of the write column family resets its mode, which TiKV rejects") {
+  const std::string ratio = "[rocksdb.writecf.titan]\ndiscardable-ratio = 0.4\n";
+  CHECK(restart("", ratio) == "rejected");
+  CHECK(restart("", ratio + "blob-run-mode = 'read-only'") == "tuning");
+  CHECK(last_word(upgrade(Server::Tikv, "v7.5.0", "v8.5.5", ratio.c_str())) == "rejected");
+}
+
+TEST_CASE("TiKV fails on empty pools and queues, and on numbers out of range") {
+  for (const std::string toml : {"backup.io-thread-size = 0", "rocksdb.max-background-jobs = -2",
+                                 "raftstore.messages-per-tick = 0",
+                                 "server.grpc-memory-pool-quota = '73786976294838206456B'"})
+    CHECK_MESSAGE(restart("", toml) == "rejected", toml);
+}
+
+TEST_CASE("TiKV never validates the settings of load-based splits") {
+  CHECK(restart("", "split.qps-threshold = 0") == "tuning");
+}
+
+TEST_CASE("a misread size is only unusual if clients do not depend on it") {
+  CHECK(restart("", "rocksdb.raftcf.block-cache-size = 3") == "unusual");
+  CHECK(restart("", "rocksdb.writecf.write-buffer-size = 3") == "misread");
+}
+
 TEST_CASE("size_of reads a size as its server does") {
   CHECK(size_of(configured(Server::Fdbserver, "7.3.63"), "memory") == std::int64_t{8} << 30);
   CHECK(size_of(configured(Server::Fdbserver, "7.3.63", "cache-memory = '3'"), "cache_memory") ==
