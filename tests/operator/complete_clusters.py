@@ -349,19 +349,22 @@ class Tidb(Cluster):
             for number, name in enumerate(self.coordinators)
         ]
         self.add_volumes()
+        self.add_controller_manager()
+        self.add_budget(self.labels("tikv"))
+
+    def add_controller_manager(self) -> None:
         labels = {"app.kubernetes.io/name": "tidb-operator", "app.kubernetes.io/component": "controller-manager"}
         self.add_operator("tidb-controller-manager", labels, {"containers": [{
             "name": "tidb-operator", "image": "pingcap/tidb-operator:v1.6.6",
             "command": ["/usr/local/bin/tidb-controller-manager", "-cluster-scoped=true"],
         }]})
-        self.add_budget(self.labels("tikv"))
 
     def labels(self, component: str) -> Json:
         values = {"name": "tidb-cluster", "managed-by": "tidb-operator", "instance": self.name, "component": component}
         return {f"app.kubernetes.io/{key}": value for key, value in values.items()}
 
     def add_set(self, component: str) -> None:
-        wanted, name, labels = self.resource["spec"][component], f"ledger-{component}", self.labels(component)
+        wanted, name, labels = self.resource["spec"][component], f"{self.name}-{component}", self.labels(component)
         owner = {"apiVersion": "pingcap.com/v1alpha1", "kind": "TidbCluster", "name": self.name, "controller": True}
         claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": wanted.get("requests")}}
         self.objects.append({
@@ -372,7 +375,7 @@ class Tidb(Cluster):
                 "replicas": wanted["replicas"], "selector": {"matchLabels": labels},
                 "updateStrategy": {"type": "RollingUpdate", "rollingUpdate": {"partition": 0}},
                 "template": {"metadata": {"labels": labels},
-                             "spec": {"containers": [{"name": component, "image": f"pingcap/{component}:v8.5.5"}]}},
+                             "spec": {"containers": [{"name": component, "image": f"pingcap/{component}:{self.resource['spec']['version']}"}]}},
                 "volumeClaimTemplates": [{"metadata": {"name": component}, "spec": claim}] if "requests" in wanted else [],
             },
             "status": {"observedGeneration": 2, "currentRevision": f"{name}-old", "updateRevision": f"{name}-old"},
@@ -404,22 +407,24 @@ class Tidb(Cluster):
         stores: list[Json] = self.stores["stores"]
         return next(one for one in stores if one["store"]["address"].startswith(pod + "."))
 
+    def set_status(self, owner: Json) -> Json:
+        """Counts the pods of a StatefulSet into its status, and returns the status of its component."""
+        name, state = owner["metadata"]["name"], owner["status"]
+        pods = [one for one in self.of_kind("Pod") if one["metadata"]["name"].startswith(name + "-")]
+        revisions = [one["metadata"]["labels"]["controller-revision-hash"] for one in pods]
+        state.update(
+            replicas=len(pods),
+            readyReplicas=sum(map(is_ready, pods)),
+            currentReplicas=revisions.count(state["currentRevision"]),
+            updatedReplicas=revisions.count(state["updateRevision"]),
+        )
+        phase = "Normal" if state["currentRevision"] == state["updateRevision"] else "Upgrade"
+        return {"phase": phase, "statefulSet": state}
+
     def settle(self) -> None:
         """Also writes the status of the StatefulSets and of the TidbCluster."""
         super().settle()
-        status: Json = {}
-        for owner in self.of_kind("StatefulSet"):
-            name, state = owner["metadata"]["name"], owner["status"]
-            pods = [one for one in self.of_kind("Pod") if one["metadata"]["name"].startswith(name + "-")]
-            revisions = [one["metadata"]["labels"]["controller-revision-hash"] for one in pods]
-            state.update(
-                replicas=len(pods),
-                readyReplicas=sum(map(is_ready, pods)),
-                currentReplicas=revisions.count(state["currentRevision"]),
-                updatedReplicas=revisions.count(state["updateRevision"]),
-            )
-            phase = "Normal" if state["currentRevision"] == state["updateRevision"] else "Upgrade"
-            status[name.removeprefix("ledger-")] = {"phase": phase, "statefulSet": state}
+        status = {owner["metadata"]["name"].removeprefix("ledger-"): self.set_status(owner) for owner in self.of_kind("StatefulSet")}
         status["pd"].update(synced=True, leader={"name": self.members[0]["name"]}, members={
             one["name"]: {"name": one["name"], "id": str(one["member_id"]), "health": one["health"],
                           "lastTransitionTime": self.stamp(10 * DAY if one["health"] else 90)}
