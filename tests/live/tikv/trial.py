@@ -2,10 +2,12 @@
 """Runs one scenario inside its namespaces, and returns its record.
 
 A snapshot has htidb's inputs at one moment, with the facts that its health report must agree with. The first one is the input of the plan."""
+import concurrent.futures
 import contextlib
 import dataclasses
 import json
 import os
+import re
 import time
 
 from . import objects, perform, recording, stage
@@ -23,15 +25,13 @@ class Trial:
         return [pod.name for pod in self.cluster.serving() if pod.rejects_writes()]
 
     def snapshot(self, writes_work):
-        files = {query.replace(" ", "-") + ".json": self.cluster.pd.ctl(*query.split()) for query in QUERIES}
+        with concurrent.futures.ThreadPoolExecutor(len(QUERIES)) as pool:
+            files = dict(pool.map(lambda query: (query.replace(" ", "-") + ".json", self.cluster.pd.ctl(*query.split())), QUERIES))
         self.cluster.stores = {entry["store"]["id"]: entry for entry in json.loads(files["store.json"])["stores"]}
         # Without the scheduler, pd-ctl prints an error that a user would not save.
         if "store-id-ranges" not in files[recording.EVICTIONS]:
             del files[recording.EVICTIONS]
-        members = json.loads(files["member.json"])
-        files["member.json"] = files["member.json"].replace(json.dumps(members["members"][0].get("deploy_path", "/")), '"/"')
-        for entry in self.cluster.stores.values():
-            files["store.json"] = files["store.json"].replace(json.dumps(entry["store"].get("deploy_path", "/")), '"/"')
+        files = {name: re.sub(r'"deploy_path": ".*"', '"deploy_path": "/"', text) for name, text in files.items()}
         files |= {name: json.dumps(document) for name, document in objects.files(self.cluster).items()}
         return {"now": int(time.time()), "files": files, "writes_work": writes_work, "full_stores": self.full_stores(),
                 "evicted": sorted(self.cluster.evicted), "sizes": self.cluster.sizes()}

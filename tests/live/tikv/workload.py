@@ -8,8 +8,10 @@ import time
 
 from . import client
 
-REGIONS = 8
-PREFIXES = [f"key{number}".encode() for number in range(REGIONS)]
+SPLIT_KEYS = [b"b", b"c", b"d"]
+# PD creates the last four Regions itself, at the bounds of the default keyspace.
+PREFIXES = [b"a", *SPLIT_KEYS, b"r\0\0\0", b"s", b"x\0\0\0", b"y"]
+REGIONS = len(PREFIXES)
 INTERVAL_SECONDS = 2
 
 
