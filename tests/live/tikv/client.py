@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""A client of TiKV's raw key-value API, version 1.
+"""A client of TiKV's transactional API, which TiDB uses. The raw API would hide a full store, because it accepts writes until half of the
+reserve is used up. Each write is a transaction of its own, with a timestamp from the clock that PD shares.
 
-It caches the Regions and stores from PD's HTTP API, and sends each request to the leader of the key's Region. If that store is unreachable or
-is not the leader, it tries the other peers, as TiDB does; this also wakes a hibernating Region. The field numbers are those of kvrpcpb.proto,
+The client caches the Regions and stores from PD's HTTP API, and sends each request to the leader of the key's Region. If that store is unreachable
+or is not the leader, it tries the other peers, as TiDB does; this also wakes a hibernating Region. The field numbers are those of kvrpcpb.proto,
 errorpb.proto and metapb.proto. Keys and values are bytes. Each thread needs its own client."""
 import time
 
@@ -11,6 +12,7 @@ from . import wire
 REGION_ERRORS = {2: "not_leader", 3: "region_not_found", 4: "key_not_in_region", 5: "epoch_not_match", 6: "server_is_busy", 7: "stale_command",
                  9: "raft_entry_too_large", 15: "disk_full"}
 TRY_NEXT_PEER = ("not_leader", "region_not_found", "unreachable", "timeout")
+LATEST_VERSION, LOCK_MILLISECONDS = 2**64 - 1, 3000
 
 
 class RequestFailed(Exception):
@@ -19,6 +21,16 @@ class RequestFailed(Exception):
     def __init__(self, kind, message):
         super().__init__(f"{kind}: {message}")
         self.kind = kind
+
+
+def timestamp():
+    return (time.time_ns() << 18) // 10**6
+
+
+def memcomparable(key):
+    """Returns a key in the encoding that the bounds of Regions have."""
+    groups = [key[start:start + 8] for start in range(0, len(key) + 1, 8)]
+    return b"".join(group.ljust(8, b"\0") + bytes([247 + len(group)]) for group in groups)
 
 
 def contains(region, key):
@@ -33,20 +45,25 @@ class Client:
         self.regions, self.addresses, self.connections = [], {}, {}
 
     def put(self, key, value):
-        self.request("RawPut", key, {2: key, 3: value})
+        start = timestamp()
+        response = self.request("KvPrewrite", key, {2: {2: key, 3: value}, 3: key, 4: start, 5: LOCK_MILLISECONDS, 13: True})
+        # TiKV may decline to commit in one phase.
+        if not response.get(4):
+            self.request("KvCommit", key, {2: start, 3: key, 4: timestamp()})
 
     def get(self, key):
         """Returns None if the key does not exist."""
-        response = self.request("RawGet", key, {2: key})
+        response = self.request("KvGet", key, {2: key, 3: LATEST_VERSION})
         return None if response.get(4) else response.get(3, b"")
 
     def split(self, keys):
         """Starts a new Region at each key. All keys must be in one Region."""
-        self.request("SplitRegion", min(keys), {3: sorted(keys), 4: True})
+        self.request("SplitRegion", min(keys), {3: sorted(keys)})
 
     def compact(self, address):
         """Makes one store write its memtable to SST files and compact them, as `tikv-ctl compact` does."""
-        self.call(address, "/debugpb.Debug/Compact", {1: 1, 2: b"default", 5: 1})
+        for column_family in (b"default", b"write"):
+            self.call(address, "/debugpb.Debug/Compact", {1: 1, 2: column_family, 5: 1})
 
     def close(self):
         while self.connections:
@@ -71,7 +88,7 @@ class Client:
             except OSError as error:
                 raise RequestFailed("no_region", error) from error
         for region in self.regions:
-            if contains(region, key):
+            if contains(region, memcomparable(key)):
                 return region
         raise RequestFailed("no_region", f"PD knows no Region for {key}")
 
@@ -97,7 +114,7 @@ class Client:
             error = wire.decode(response[1])
             kind = next((name for field, name in REGION_ERRORS.items() if field in error), "region_error")
             raise RequestFailed(kind, error.get(1, b"").decode(errors="replace"))
-        if method.startswith("Raw") and response.get(2):
+        if method.startswith("Kv") and response.get(2):
             raise RequestFailed("error", response[2].decode(errors="replace"))
         return response
 
