@@ -136,6 +136,8 @@ class Cluster:
             for pod in self.serving():
                 pod.volume.allocate(PADDING, replicas[pod.store_id] * self.region_bytes)
             self.workload.tick()
+            if failures := self.workload.failures_lasting(judge.STALL_TICKS // 3):
+                self.say(f"the client fails: {', '.join(failures)}")
             if (failures := self.workload.failures_lasting(judge.STALL_TICKS)) and not self.tolerates_stall:
                 raise Stalled(", ".join(failures))
 

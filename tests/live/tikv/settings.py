@@ -34,7 +34,8 @@ TIKV = {
     "log-backup.enable": False,
     "resource-control.enabled": False,
     "rocksdb.max-open-files": 256,
-    # RocksDB allocates its log in advance, which would blur the fill level.
+    # Both logs count with their full size from the start, which would blur the fill level.
+    "raft-engine.target-file-size": "8MB",
     "rocksdb.max-total-wal-size": "16MB",
     "raftdb.max-open-files": 256,
 }

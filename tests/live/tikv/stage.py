@@ -18,14 +18,18 @@ def prepare_namespaces(root):
 
 
 def place(cluster, layout):
-    """`layout` has the pods of each Region, in the order of the keys."""
+    """`layout` has the pods of each Region, in the order of the keys. The first pod leads it."""
     def is_placed(region, pods):
         wanted = sorted(pod.store_id for pod in pods)
-        if sorted(peer["store_id"] for peer in region["peers"]) == wanted and all(peer["role_name"] == "Voter" for peer in region["peers"]):
+        if sorted(peer["store_id"] for peer in region["peers"]) != wanted or any(peer["role_name"] != "Voter" for peer in region["peers"]):
+            operator = {"name": "transfer-region", "to_store_ids": wanted, "peer_roles": ["voter"] * 3}
+        elif region["leader"].get("store_id") != pods[0].store_id:
+            operator = {"name": "transfer-leader", "to_store_id": pods[0].store_id}
+        else:
             return not region.get("pending_peers")
         # PD rejects the request while the previous one runs.
         with contextlib.suppress(urllib.error.HTTPError):
-            cluster.pd.api("operators", {"name": "transfer-region", "region_id": region["id"], "to_store_ids": wanted, "peer_roles": ["voter"] * 3})
+            cluster.pd.api("operators", operator | {"region_id": region["id"]})
         return False
 
     def are_placed():
@@ -39,11 +43,12 @@ def create(cluster):
     cluster.pd.start()
     # Until the Regions are in place, PD must not move them.
     defaults = cluster.pd.api("config/schedule")
-    limits = {key: defaults[key] for key in ("replica-schedule-limit", "region-schedule-limit")}
+    limits = {key: defaults[key] for key in ("replica-schedule-limit", "region-schedule-limit", "leader-schedule-limit")}
     cluster.pd.api("config", dict.fromkeys(limits, 0))
     pods = cluster.add_pods(MAIN)
     isolated = [group for group in itertools.combinations(pods, 3) if len({pod.zone for pod in group}) == 3]
-    layout = list(itertools.islice(itertools.cycle(isolated), workload.REGIONS))
+    groups = itertools.islice(itertools.cycle(isolated), workload.REGIONS)
+    layout = [group[number % 3:] + group[:number % 3] for number, group in enumerate(groups)]
     # The padding comes first, so that TiKV's first measurement includes it.
     for pod in pods:
         pod.volume.allocate(PADDING, sum(pod in group for group in layout) * cluster.region_bytes)
