@@ -33,7 +33,7 @@ def report_faults(snapshot, report):
         yield "outage-missed"
     if snapshot["writes_work"] and findings("unavailable", "space-exhausted"):
         yield "outage-invented"
-    if snapshot["full_stores"] and not findings("server-full", "space-exhausted"):
+    if set(snapshot["full_stores"]) - pods_named("server-full"):
         yield "full-store-missed"
     if pods_named("server-full") - set(snapshot["full_stores"]):
         yield "full-store-invented"

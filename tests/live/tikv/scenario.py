@@ -94,7 +94,10 @@ def draw_spec(rng, replicas, needs_large_reserve):
 
 def data_for(rng, spec, aim):
     most, margin = spec.data_at_threshold_gib(), rng.uniform(0.3, 0.7) + spec.capacity_gib() / 400
-    return {"near": most - margin, "beyond": most + margin}.get(aim, most * rng.uniform(0.3, 0.65))
+    if aim == "near":
+        # The wider margins reach the range in which htidb stops warning, where a wrong "Safe" is most likely.
+        return most - margin - rng.choice([0, 0.15, 0.3]) * spec.threshold_gib()
+    return most + margin if aim == "beyond" else most * rng.uniform(0.3, 0.65)
 
 
 def draw_reserve(rng, scenario):
@@ -104,7 +107,7 @@ def draw_reserve(rng, scenario):
     scenario.data_gib = spec.capacity_gib() - free - placeholder
     # A restart deletes the placeholder file. It creates the new, larger one only if the free space exceeded the new reserve before that.
     fitting = (free + placeholder) / 1.2
-    low, high = {"near": (fitting - 1, fitting - 0.3), "recreated": (fitting + 0.3, free - 0.3),
+    low, high = {"near": (fitting * 0.85, fitting - 0.3), "recreated": (fitting + 0.3, free - 0.3),
                  "freed": (free + 0.3, free + placeholder - 0.3), "beyond": (free + placeholder + 0.3, free * 1.4)}[scenario.aim]
     scenario.desired = dataclasses.replace(spec, reserve_mib=round(rng.uniform(low, high) * 1024))
 
@@ -150,6 +153,9 @@ def draw(seed):
         {"reserve": draw_reserve, "limit": draw_limit, "grow": draw_growth, "replace": draw_replacement}[change](rng, scenario)
     # PD would empty a full store within seconds if its zone had another one.
     scenario.disturbed = rng.choice([1, 2] if disturbance == "store-full" and replicas == 4 else range(replicas))
+    if (change, aim, disturbance) == ("restart", "ample", "store-down"):
+        # The rollout starts with the last pod, and gets no further if that one is down. The other row of this kind allows that.
+        scenario.disturbed = rng.randrange(replicas - 1)
     # The aim "disturbed" drains the disturbed store itself.
     scenario.drained = rng.choice([one for one in range(replicas) if (one == scenario.disturbed) == (aim == "disturbed")])
     return scenario
