@@ -38,6 +38,7 @@ ballast_script_test(operator/fdb-procedures operator operator/fdb_procedures_tes
 ballast_script_test(operator/fdb-watch operator operator/fdb_watch_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-outage operator operator/fdb_outage_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-outcomes operator operator/fdb_outcomes_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/tikv-outcomes operator operator/tikv_outcomes_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-placement operator operator/fdb_placement_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/coverage operator operator/coverage_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/summaries operator scripts/summaries.py --bin "${CMAKE_BINARY_DIR}/bin")

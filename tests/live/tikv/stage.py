@@ -76,7 +76,7 @@ def disturb(cluster):
     elif scenario.disturbance == "all-full":
         cluster.region_bytes += excess_bytes / workload.REGIONS
     elif scenario.disturbance == "eviction":
-        # A second store leads no Region for another reason, so the counts of leaders do not show which store is evicted.
+        # A second store loses its leaders for another reason, and must not be called evicted. PD may leave it the last one.
         idle = pods[3 - scenario.disturbed if scenario.disturbed in (0, 3) else 0]
         cluster.begin_eviction(pod)
         cluster.command("store", "weight", idle.store_id, 0, 1)
