@@ -35,10 +35,10 @@ def plan(record):
     return run(record, "before", record["arguments"])
 
 
-def reports(record):
+def reports(record, states):
     """Yields each state with its health report, and again without the optional list of evicted stores."""
-    for state, snapshot in record["snapshots"].items():
-        for without in [None, EVICTIONS] if EVICTIONS in snapshot["files"] else [None]:
+    for state in states:
+        for without in [None, EVICTIONS] if EVICTIONS in record["snapshots"][state]["files"] else [None]:
             yield state, without, run(record, state, ["status"], without)
 
 
