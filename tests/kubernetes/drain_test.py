@@ -92,7 +92,8 @@ class Drain(PluginTest):
         self.place("shop-tikv-3", "n0")
         self.add_volume("shop-tikv-3")
         stores = self.pd["store"]["stores"]
-        stores.append({"store": {"id": 4, "address": "shop-tikv-3.shop-tikv-peer.db.svc:20160", "state_name": "Up"}, "status": {}})
+        stores.append({"store": {"id": 4, "address": "shop-tikv-3.shop-tikv-peer.db.svc:20160", "state_name": "Up"},
+                       "status": {"capacity": "100GiB", "available": "60GiB"}})
         self.pd["store"]["count"] = 4
         self.assertEqual(self.blocks("--node", "n0"), ["U-REGION-MAJORITY"])
         self.pd["config"]["replication"]["location-labels"] = "host"
