@@ -216,7 +216,7 @@ class WriteCheck {
       outcome_.notes.push_back(
           {"N-WRITES-RESUME", "After the change, every store accepts writes."});
     if (changes_.has_changes()) return;
-    const Fullness peak = std::ranges::max(before, after, {}, &Fullness::share);
+    const Fullness& peak = std::ranges::max(before, after, {}, &Fullness::share);
     line.facts.set("forecast", Value::map()
                                    .set("before", state_value(before))
                                    .set("peak", state_value(peak, peak.share))
