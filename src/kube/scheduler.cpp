@@ -8,6 +8,7 @@
 #include <cassert>
 #include <map>
 #include <set>
+#include <unordered_map>
 #include <utility>
 
 #include "ballast/core/contains.hpp"
@@ -345,7 +346,7 @@ SpreadOrder::Rank SpreadOrder::rank_of(std::size_t node) const {
 void SpreadOrder::rank_all() {
   // Without a key, all nodes are in one domain. A node that lacks the label is its own domain.
   domain_of_.assign(nodes_.size(), 0);
-  std::map<std::string_view, std::size_t> domains;
+  std::unordered_map<std::string_view, std::size_t> domains(nodes_.size());
   for (std::size_t i = 0; i < nodes_.size() && !spread_key_.empty(); ++i) {
     const auto label = nodes_[i].labels.find(spread_key_);
     const std::string& name = label == nodes_[i].labels.end() ? nodes_[i].name : label->second;
@@ -356,7 +357,6 @@ void SpreadOrder::rank_all() {
   ranks_.reserve(nodes_.size());
   for (std::size_t i = 0; i < nodes_.size(); ++i)
     pods_by_domain_[domain_of_[i]] += ranks_.emplace_back(rank_of(i)).pods;
-  std::stable_sort(ranks_.begin(), ranks_.end());
 }
 
 void SpreadOrder::update(std::size_t node) {
@@ -365,17 +365,30 @@ void SpreadOrder::update(std::size_t node) {
   assert(before != ranks_.end());
   const Rank after = rank_of(node);
   pods_by_domain_[domain_of_[node]] += after.pods - before->pods;
+  if (!is_sorted_) {
+    *before = after;
+    return;
+  }
   ranks_.erase(before);
   ranks_.insert(std::lower_bound(ranks_.begin(), ranks_.end(), after), after);
 }
 
 std::optional<std::size_t> SpreadOrder::best(const std::string& group,
                                              const std::function<bool(std::size_t)>& is_feasible) {
+  if (nodes_.empty()) return std::nullopt;
+  const auto pods_near = [&](std::size_t node) { return pods_by_domain_[domain_of_[node]]; };
   if (ranks_.empty() || group != group_) {
     group_ = group;
     rank_all();
+    is_sorted_ = false;
+    // A run often has one pod, which the best node takes. That needs no order of the others.
+    const auto first = std::ranges::min_element(ranks_, [&](const Rank& a, const Rank& b) {
+      return pods_near(a.node) == pods_near(b.node) ? a < b : pods_near(a.node) < pods_near(b.node);
+    });
+    if (is_feasible(first->node)) return first->node;
   }
-  const auto pods_near = [&](std::size_t node) { return pods_by_domain_[domain_of_[node]]; };
+  if (!is_sorted_) std::stable_sort(ranks_.begin(), ranks_.end());
+  is_sorted_ = true;
   const std::int64_t fewest = std::ranges::min(pods_by_domain_);
   std::optional<std::size_t> chosen;
   for (const Rank& rank : ranks_) {

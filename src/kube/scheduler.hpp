@@ -52,7 +52,8 @@ class SpreadOrder {
   const std::vector<NodeLoad>& loads_;
   const std::string& spread_key_;
   std::string group_;
-  std::vector<Rank> ranks_;  ///< best first; empty until the first call of best()
+  std::vector<Rank> ranks_;  ///< empty until the first call of best()
+  bool is_sorted_ = false;   ///< then the best rank is the first
   std::vector<std::size_t> domain_of_;
   std::vector<std::int64_t> pods_by_domain_;
 };

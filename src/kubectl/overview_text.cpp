@@ -145,7 +145,7 @@ std::string table_text(const Options& options, const std::vector<Row>& rows) {
   return "\n" + (is_for_people(options) ? fitted_columns(lines) : aligned_columns(lines));
 }
 
-/// The plans that the table does not replace, each below a heading.
+/// The plans and commands that the table does not replace, each below a heading.
 std::string plans_text(const Options& options, const std::vector<Row>& rows) {
   std::string text;
   for (const Row& row : rows) {
@@ -156,7 +156,12 @@ std::string plans_text(const Options& options, const std::vector<Row>& rows) {
                                                    : fmt::format("\n=== {} ===\n", title);
     text += cli::display_plan(*row.plan, options.format, options.style);
   }
-  return text;
+  std::vector<Finding> findings;
+  for (const Row& row : rows) {
+    if (row.report) append_all(findings, row.report->findings);
+  }
+  const std::string commands = operators::budget_commands(findings);
+  return commands.empty() || options.format != PlanFormat::Text ? text : text + "\n" + commands;
 }
 
 /// The change of one cluster needs no table.

@@ -218,7 +218,7 @@ class ResourceReader {
                           out_.add_object(name_space, kube::trimmed_object(budget));
                           add_to_pool(budget);
                         });
-    if (options_.command != "analyze" && !listing.failures.empty())
+    if (!listing.failures.empty())
       assume_all("A-NO-BUDGETS",
                  "no PodDisruptionBudget holds up a drain (they could not be listed)");
   }
@@ -313,8 +313,10 @@ class ResourceReader {
       return assume_all("A-NO-NODES", "nodes will be added for the pods (the cluster has none)");
     if (!has_all_pods) read_other_pods();
     // The scheduling model names this assumption itself if a rule selects namespaces by label.
-    read_global({"namespaces"}, {},
-                [&](const doc::Tree& one) { out_.add_object("", kube::trimmed_object(one)); });
+    read_global({"namespaces"}, {}, [&](const doc::Tree& one) {
+      if (object_name(one) == "kube-system") out_.cluster_uid = text_at(one, {"metadata", "uid"});
+      out_.add_object("", kube::trimmed_object(one));
+    });
     if (!read_global(
             {"persistentvolumes", "A-NO-VOLUMES", "every volume can be mounted on every node"}, {},
             [&](const doc::Tree& volume) {

@@ -117,7 +117,7 @@ Result<int> run_roll(const Options& options, std::vector<Capture>& captures,
   const bool saves = !options.save.empty();
   if (Status cleared = saves ? clear_saved_pool(options.save) : Status(); !cleared)
     return fail(cleared.error());
-  operators::Pool pool{{}, {}, surroundings.pool, {}};
+  operators::Pool pool{{}, {}, surroundings.pool, {}, surroundings.cluster_uid};
   for (Capture& listed : captures) {
     Capture capture = std::move(listed);
     operators::UnreadDatabase unread{

@@ -12,6 +12,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "ballast/kube/scheduling_state.hpp"
 #include "ballast/tidb/model/components.hpp"
+#include "report/pool.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -149,6 +150,9 @@ void Surroundings::add_operator(const std::string& name_space, const doc::Tree& 
 void Surroundings::add_node(doc::Tree node) {
   for (const auto& label : doc::entries_of(node.at({"metadata", "labels"})))
     label_keys_.insert(label.first);
+  // Every health report names an unfinished roll, so every sample needs its nodes.
+  if (object_label(node, report::kPreparedLabel) == "true")
+    reaching_nodes_[""].insert(object_name(node));
   node_names.insert(object_name(node));
   nodes_by_zone[zone_of_node(node)].insert(object_name(node));
   node_indexes_[object_name(node)] = nodes_.size();

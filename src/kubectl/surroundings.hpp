@@ -53,6 +53,7 @@ class Surroundings {
   std::map<std::string, std::set<std::string>> nodes_by_zone;  ///< by their topology label
   kube::SchedulingState pool;  ///< for a roll: all objects that decide about evictions
   ListText pool_text;          ///< the same, for --save
+  std::string cluster_uid;     ///< that of the namespace kube-system
 
  private:
   using Indexes = std::vector<std::size_t>;

@@ -54,7 +54,8 @@ class HtmlPrinter {
     print_warnings("warnings", "Warnings", other_warnings_of(plan_));
     // The banner already has all totals of a database.
     if (!has_operator(plan_.system)) print_cards();
-    print_moments();
+    // The picture of a roll already has its margins.
+    if (plan_.system != plan::System::Pool) print_moments();
     out_ += html_pods(plan_) + map + timeline;
     print_figures();
     print_steps();
@@ -287,6 +288,7 @@ std::string settings_list(const plan::Plan& plan) {
 
 std::string html_overview(const PageView& page) {
   if (page.plan.steps.empty()) return "";
+  if (page.plan.system == plan::System::Pool) return html_waves(page.plan);
   if (std::string groups = reboot_groups_table(page); !groups.empty()) return groups;
   std::string text = "<h2 id=\"overview\">Overview</h2>\n" + settings_list(page.plan);
   text += "<dl class=\"outline\">\n";

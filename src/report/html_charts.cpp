@@ -16,6 +16,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/report/words.hpp"
 #include "report/html_page.hpp"
+#include "report/pool.hpp"
 
 namespace ballast::report {
 namespace {
@@ -353,6 +354,57 @@ std::string pod_cell(const plan::PlacedPod& pod, const plan::PodPlace& place,
 }
 
 }  // namespace
+
+std::string html_waves(const plan::Plan& plan) {
+  auto left = selected_zones(plan);
+  std::map<std::string, std::string> no_cells;
+  for (const auto& node : left) no_cells[node.second];
+  // More columns would be too narrow for a name, so the zones then stand beside the nodes.
+  constexpr std::size_t kMostZones = 6;
+  const bool has_columns = no_cells.size() <= kMostZones;
+  if (!has_columns) no_cells = {{"", ""}};
+  std::map<std::string, std::size_t> pods;
+  for (const auto& pod : object_facts(plan, "pod", "node")) ++pods[value_text(pod.second)];
+  const auto row = [&](const std::string& title, const std::vector<std::string>& nodes,
+                       std::string_view look) {
+    auto cells = no_cells;
+    for (const std::string& node : nodes) {
+      const auto entry = left.extract(node);
+      if (entry.empty()) continue;
+      const std::string& zone = entry.mapped();
+      cells[has_columns ? zone : ""] += fmt::format(
+          R"(<li class="{}">{}<div class="faint">{}{}</div></li>)", pods[node] > 0 ? look : "",
+          html_text(node), has_columns || zone.empty() ? "" : html_text(zone) + ", ",
+          counted(pods[node], "pod"));
+    }
+    return fmt::format("<tr><th>{}</th>{}</tr>\n", title, joined(cells, "", [](const auto& one) {
+                         return "<td><ul>" + one.second + "</ul></td>";
+                       }));
+  };
+  std::string rows;
+  std::map<std::string, std::vector<std::string>> margins;
+  for (const PlannedWave& wave : waves_in(plan)) {
+    rows += row(fmt::format(R"(<a href="#s{}">{}</a>)", wave.drain->n, wave.drain->phase),
+                wave.nodes, "new");
+    margins[wave.margin_text()].push_back(std::to_string(wave.drain->phase));
+  }
+  if (!left.empty())
+    rows += row("blocked", mapped(left, [](const auto& one) { return one.first; }), "removed");
+  const auto heading = [&](const auto& zone) {
+    const char* unknown = no_cells.size() == 1 ? "nodes" : "zone not known";
+    return "<th>" + (zone.first.empty() ? unknown : "zone " + html_text(zone.first)) + "</th>";
+  };
+  const auto margin_line = [&](const auto& one) {
+    const std::string some =
+        fmt::format("{} {}", of_count(one.second.size(), "Wave", "Waves"), join(one.second, ", "));
+    return fmt::format("<p>{}: {}.</p>\n", margins.size() == 1 ? "Each wave" : some, one.first);
+  };
+  return fmt::format(
+      "<h2 id=\"overview\">Waves</h2>\n<p class=\"faint\">The nodes of a row go down together. "
+      "Each shows its number of "
+      "database pods.</p>\n<table class=\"pods\">\n<tr><th>wave</th>{}</tr>\n{}</table>\n{}",
+      joined(no_cells, "", heading), rows, joined(margins, "", margin_line));
+}
 
 std::string html_pods(const plan::Plan& plan) {
   if (plan.pods.empty()) return "";

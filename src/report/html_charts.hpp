@@ -21,6 +21,9 @@ std::string html_score(const plan::Plan& plan);
 /// "node") are frames. Empty where the plan has no gauges.
 std::string html_map(const PageView& page);
 
+/// The nodes of a roll, with a row for each wave and a column for each zone.
+std::string html_waves(const plan::Plan& plan);
+
 /// The pods of a database by zone, before and after, with the fill of their disks. Empty if the
 /// plan lists no pods.
 std::string html_pods(const plan::Plan& plan);

@@ -8,6 +8,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/plan/gate.hpp"
@@ -19,21 +20,24 @@
 namespace ballast::report {
 namespace {
 
-constexpr std::string_view kRollFunctions =
-#include "roll.sh.inc"
-    ;
+constexpr std::array kScriptParts{
+#include "roll/processes.sh.inc"
+    ,
+#include "roll/record.sh.inc"
+    ,
+#include "roll/waves.sh.inc"
+    ,
+#include "roll/main.sh.inc"
+};
 
 /// The names of the plan's objects of this kind that have the flag.
 std::vector<std::string> flagged_objects(const plan::Plan& plan, std::string_view kind,
                                          std::string_view flag) {
-  const Value* objects = plan.objects.find(kind);
-  const ValueMap* map = objects == nullptr ? nullptr : objects->get<ValueMap>();
-  if (map == nullptr) return {};
-  const auto has_flag = [&](const auto& one) {
-    const Value* value = one.second.find(flag);
-    return value != nullptr && *value == Value(true);
-  };
-  return filtered(*map, has_flag, &ValueMap::value_type::first);
+  std::vector<std::string> names;
+  for (const auto& [name, value] : object_facts(plan, kind, flag)) {
+    if (value == Value(true)) names.push_back(name);
+  }
+  return names;
 }
 
 void check_availability(Findings& found) {
@@ -93,7 +97,7 @@ std::string kubectl_function(const plan::Plan& plan) {
   if [ "$1" = ballast ]; then
     command kubectl "$@" ${{context:+"--context=$context"}}{0}
   else
-    command kubectl ${{context:+"--context=$context"}}{0} "$@"
+    "$launch" kubectl ${{context:+"--context=$context"}}{0} "$@"
   fi
 }}
 )",
@@ -110,6 +114,37 @@ SystemTable pool_table() {
           .command_word = "run",
           .add_consequences = add_pool_consequences,
           .other_check = "availability"};
+}
+
+std::map<std::string, Value> object_facts(const plan::Plan& plan, std::string_view kind,
+                                          std::string_view key) {
+  std::map<std::string, Value> facts;
+  const Value* objects = plan.objects.find(kind);
+  if (const ValueMap* map = objects == nullptr ? nullptr : objects->get<ValueMap>()) {
+    for (const auto& [name, object] : *map) {
+      if (const Value* value = object.find(key)) facts.emplace(name, *value);
+    }
+  }
+  return facts;
+}
+
+std::map<std::string, std::string> selected_zones(const plan::Plan& plan) {
+  std::map<std::string, std::string> zones;
+  for (const auto& [node, zone] : object_facts(plan, "node", "zone"))
+    zones[node] = zone.is_null() ? "" : value_text(zone);
+  // A plan of release 0.5.0 names its nodes only in the waves and the blocks.
+  for (const PlannedWave& wave : waves_in(plan)) {
+    for (const std::string& node : wave.nodes) zones.try_emplace(node);
+  }
+  for (const plan::Blocked& one : plan.blocked) {
+    if (one.subject.kind == "node") zones.try_emplace(one.subject.name);
+  }
+  return zones;
+}
+
+std::string PlannedWave::margin_text() const {
+  if (!margin) return "no database pod";
+  return *margin < 0 ? "a database is down" : "tolerates " + further_failures(*margin);
 }
 
 std::vector<PlannedWave> waves_in(const plan::Plan& plan) {
@@ -138,13 +173,10 @@ std::string further_failures(std::int64_t margin) {
 Outline wave_outline(const plan::Plan& plan, std::size_t most) {
   Outline outline;
   for (const PlannedWave& wave : waves_in(plan)) {
-    const std::string margin = !wave.margin       ? "no database pod"
-                               : *wave.margin < 0 ? "a database is down"
-                                                  : "tolerates " + further_failures(*wave.margin);
     outline.items.push_back(
         {wave.drain->n, wave.drain->n,
          fmt::format("Wave {}: {} ({}).", wave.drain->phase,
-                     listed(wave.nodes, wave.nodes.size() == 5 ? 5 : 4), margin)});
+                     listed(wave.nodes, wave.nodes.size() == 5 ? 5 : 4), wave.margin_text())});
   }
   if (const std::size_t all = outline.items.size(); all > most) {
     outline.items.resize(most);
@@ -156,9 +188,11 @@ Outline wave_outline(const plan::Plan& plan, std::size_t most) {
 std::string wave_effort(const plan::Plan& plan) {
   std::size_t largest = 0;
   for (const PlannedWave& wave : waves_in(plan)) largest = std::max(largest, wave.nodes.size());
-  return fmt::format("{} to restart, {}{} down at a time.",
+  const auto seconds = plan.totals.seconds_at_least.value_or(0);
+  return fmt::format("{} to restart, {}{} down at a time.{}",
                      counted(plan.totals.restarted.value_or(0), "database pod"),
-                     largest > 1 ? "up to " : "", counted(largest, "node"));
+                     largest > 1 ? "up to " : "", counted(largest, "node"),
+                     seconds > 0 ? fmt::format(" At least {}.", duration_text(seconds)) : "");
 }
 
 std::string wave_lines(const plan::Plan& plan) {
@@ -187,17 +221,35 @@ PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today) {
   return check;
 }
 
-std::string wave_functions(const plan::Plan& plan) {
+std::string roll_script(const plan::Plan& plan) {
   const auto waves = waves_in(plan);
+  const auto word = [](const std::string& text) { return shell_word(one_line(text)); };
   const std::string reviewed =
-      fmt::format(R"({{"databases": {}, "findings": {}}})", plan::jq_list(affected_databases(plan)),
-                  plan::jq_list(flagged_objects(plan, "finding", "is_acceptable")));
+      fmt::format(R"({{"databases": {}, "findings": {}, "identities": {{{}}}}})",
+                  plan::jq_list(affected_databases(plan)),
+                  plan::jq_list(flagged_objects(plan, "finding", "is_acceptable")),
+                  joined(object_facts(plan, "identity", "id"), ", ", [](const auto& one) {
+                    return plan::jq_text(one.first) + ": " + plan::jq_text(value_text(one.second));
+                  }));
+  const Value* selector = plan.options.find("selector");
+  const bool can_grow = plan.options.find("node") == nullptr &&
+                        !contains(plan.assumptions, "A-POOL", &plan::CodedText::code);
   std::string text = fmt::format(
-      "\nset -eu\n\nwaves={}\nreviewed={}\nallow_unsafe={}\n{}{}\n", waves.size(),
-      shell_quoted(reviewed), plan.options.find("allow_unsafe") == nullptr ? "" : "--allow-unsafe",
-      kubectl_function(plan), kRollFunctions.substr(kRollFunctions.find("\n\n") + 1));
-  text += fmt::format("say {}\n", shell_quoted(one_line(verdict_of(plan).assessment)));
-  return text;
+      "\nset "
+      "-euf\n\nwaves={}\nplanned={}\nselector={}\ncan_grow={}\nlabel={}\nreviewed={}\nallow_unsafe="
+      "{}\n{}",
+      waves.size(),
+      shell_quoted(
+          one_line(joined(selected_zones(plan), " ", [](const auto& one) { return one.first; }))),
+      shell_quoted(selector == nullptr ? "" : one_line(value_text(*selector))),
+      can_grow ? "yes" : "no", kPreparedLabel, shell_quoted(reviewed),
+      plan.options.find("allow_unsafe") == nullptr ? "" : "--allow-unsafe", kubectl_function(plan));
+  for (const std::string_view part : kScriptParts) text += part.substr(part.find("\n\n") + 1);
+  if (waves.empty()) return text;
+  text += fmt::format("\nsay {}\n", shell_quoted(one_line(verdict_of(plan).assessment)));
+  for (const PlannedWave& wave : waves)
+    text += fmt::format("wave {} {}\n", wave.drain->phase, joined(wave.nodes, " ", word));
+  return text + "finish\n";
 }
 
 }  // namespace ballast::report

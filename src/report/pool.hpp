@@ -2,6 +2,7 @@
 // The plan of a roll, as the reports see it.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,13 +18,22 @@ namespace ballast::report {
 inline constexpr std::string_view kWaveMargin = "failures";
 /// The code of a note that says what clients notice.
 inline constexpr std::string_view kClientEffect = "N-CLIENTS";
+/// A node has this label, with the value "true", from its preparation until it is restored.
+inline constexpr const char* kPreparedLabel = "ballast/prepared";
 
 struct PlannedWave {
   const plan::Step* drain = nullptr;
   std::vector<std::string> nodes;
   std::optional<std::int64_t> margin;  ///< the lowest of its databases
+
+  [[nodiscard]] std::string margin_text() const;
 };
 
+/// One fact of each of the plan's objects of a kind, by their names.
+std::map<std::string, Value> object_facts(const plan::Plan& plan, std::string_view kind,
+                                          std::string_view key);
+/// All selected nodes, even those without a wave, with their zones. An unknown zone is empty.
+std::map<std::string, std::string> selected_zones(const plan::Plan& plan);
 std::vector<PlannedWave> waves_in(const plan::Plan& plan);
 /// The labels of the databases that have pods on the nodes.
 std::vector<std::string> affected_databases(const plan::Plan& plan);
@@ -39,7 +49,7 @@ std::string wave_lines(const plan::Plan& plan);
 /// `today` has the same waves, judged on the current state.
 PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today);
 
-/// The options and functions of the script, of which `wave NUMBER NODE...` performs one wave.
-std::string wave_functions(const plan::Plan& plan);
+/// The script below its opening comments. The files in report/roll have its functions.
+std::string roll_script(const plan::Plan& plan);
 
 }  // namespace ballast::report

@@ -87,10 +87,11 @@ class ScriptPrinter {
       line(
           "echo 'Warning: this plan is blocked and will not reach its goal. The causes are at the "
           "end of this script.' >&2");
-    if (!is_roll()) {
+    if (is_roll()) {
+      out_ += roll_script(plan_);
+      for (const plan::Step& step : plan_.steps) describe_step(step);
+    } else {
       for (const PhaseRange& range : phases_of(plan_)) print_phase(range);
-    } else if (!plan_.steps.empty()) {
-      print_waves();
     }
     if (!is_watch_) print_rechecks();
     print_end();
@@ -128,15 +129,15 @@ class ScriptPrinter {
     for (const std::string& text : figure_lines(plan_)) comment(text);
     comments("Before and after", change_lines(plan_));
     for (const Section& section : sections_of(plan_)) comments(section.title, section.lines);
-    if (plan_.steps.empty()) return line("set -eu");
     if (is_roll()) {
       line("#");
       comment(
           "This script drains nodes; see its --help. Pods and leaders move meanwhile, so it plans "
           "each wave");
-      return comment(
-          "again and runs those commands. The comments at the end show the expected ones.");
+      comment("again and runs those commands. The comments at the end show the expected ones.");
+      return comment("shellcheck disable=SC2317 # Many functions are called only through eval.");
     }
+    if (plan_.steps.empty()) return line("set -eu");
     if (is_watch_) {
       line("#");
       comment("This script changes nothing. Apply the change yourself; the operator then performs");
@@ -203,16 +204,6 @@ class ScriptPrinter {
                        done_before, quoted_line(subject_text(step.subject)),
                        command.condition.empty() ? "" : " " + quoted_line(command.condition)));
     }
-  }
-
-  void print_waves() {
-    out_ += wave_functions(plan_);
-    for (const PlannedWave& wave : waves_in(plan_))
-      line(fmt::format(
-          "wave {} {}", wave.drain->phase,
-          joined(wave.nodes, " ", [](const auto& node) { return shell_word(one_line(node)); })));
-    line("rm -r \"$state\"");
-    for (const plan::Step& step : plan_.steps) describe_step(step);
   }
 
   /// Prints the comments of a step, and returns its title.

@@ -20,7 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 from databases import NAMESPACE
 from rolls import budgets, objects
-from rolls.pool import MAX_UNAVAILABLE, NODES, POLL, VOLUMES, Pool
+from rolls.pool import LABEL, MAX_UNAVAILABLE, NODES, POLL, VOLUMES, Pool
 from server import HERE, Server, wait_for
 
 ROLL = ["kubectl", "ballast", "roll", "-A"]
@@ -56,28 +56,47 @@ class PoolTest(unittest.TestCase):
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout
 
+    def set_budgets(self, **changes):
+        for name, most in (MAX_UNAVAILABLE | changes).items():
+            server.patch(objects.budget(name, NAMESPACE), {"spec": {"maxUnavailable": most}})
+        objects.settle(server, NAMESPACE)
 
-class Script(PoolTest):
-    def write_script(self, nodes=()):
+    def write_script(self, nodes=(), *options):
         self.nodes = sorted(nodes or NODES)
-        script = self.output_of(*ROLL, *(f"--node={node}" for node in nodes), "-o", "shell")
+        script = self.output_of(*ROLL, *(options or [f"--node={node}" for node in nodes]), "-o", "shell")
         self.assertNotIn("A-QUERY-FAILED", script)
-        self.assertEqual(re.findall(r"^wave \d+ (.+)", script, re.MULTILINE), ["a1 a2", "b1 b2", "c1 c2"][:len(self.nodes) // 2])
         (self.directory / "roll.sh").write_text(script)
+        return re.findall(r"^wave \d+ (.+)", script, re.MULTILINE)
 
-    def run_script(self, *options, status):
-        self.script = subprocess.Popen(["sh", "roll.sh", *options, "--timeout", "120", "--interval", POLL, "upgrade"], cwd=self.directory, text=True,
-                                       env=server.environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, start_new_session=True)
+    def run_script(self, *options, status, command=("upgrade",), environment=None):
+        """The script starts as it would in a terminal, with a process group of its own."""
+        self.script = subprocess.Popen(["sh", "roll.sh", "--timeout", "120", "--interval", POLL, *options, *command], cwd=self.directory, text=True,
+                                       env=server.environment | (environment or {}), stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                                       start_new_session=True)
         try:
             output = self.script.communicate(timeout=600)[0]
         finally:
             if self.script.returncode is None:
                 self.kill()
         self.assertEqual((self.script.returncode, pool.violations, list(pool.hooks)), (status, [], []), output)
+        if status > 0 and "To continue" in output:
+            self.assert_leftovers_are_named(output)
         return output
 
-    def kill(self):
-        os.killpg(self.script.pid, signal.SIGKILL)
+    def assert_leftovers_are_named(self, output):
+        for node in pool.cordoned():
+            self.assertIn(f"kubectl uncordon {node}", output)
+        for node in pool.labelled():
+            self.assertRegex(output, f"kubectl label node .*{node}.* {LABEL}-")
+        for store in pool.pd.evicting:
+            self.assertIn(f"scheduler remove evict-leader-scheduler-{store}", output)
+
+    def kill(self, number=signal.SIGKILL):
+        os.killpg(self.script.pid, number)
+
+    def assert_nothing_is_left(self):
+        self.assertEqual((pool.cordoned(), pool.labelled(), pool.pd.evicting, pool.records()), (set(), set(), set(), []))
+        self.assertFalse((self.directory / "roll.sh.state").exists())
 
     def assert_at_rest_after(self, nodes):
         self.assertEqual(sorted(pool.upgraded), nodes)
@@ -88,11 +107,13 @@ class Script(PoolTest):
         self.run_script(*options, status=0)
         self.assert_at_rest_after(self.nodes)
         self.assertEqual(pool.serving(), {*VOLUMES, "shop-tidb-0", "shop-tidb-1"})
-        self.assertFalse((self.directory / "roll.sh.state").exists())
+        self.assert_nothing_is_left()
 
+
+class Script(PoolTest):
     def test_finishes(self):
         """One command of pd-ctl fails on the way, with the exit status 0."""
-        self.write_script()
+        self.assertEqual(self.write_script(), ["a1 a2", "b1 b2", "c1 c2"])
         pool.hooks["leader transfer"] = lambda: (0, 'Failed to transfer leadership: [500] "no valid pd to transfer etcd leader"\n\n')
         self.finish()
 
@@ -168,11 +189,6 @@ class Script(PoolTest):
 
 
 class Reports(PoolTest):
-    def set_budgets(self, **changes):
-        for name, most in (MAX_UNAVAILABLE | changes).items():
-            server.patch(objects.budget(name, NAMESPACE), {"spec": {"maxUnavailable": most}})
-        objects.settle(server, NAMESPACE)
-
     def tearDown(self):
         self.set_budgets()
 
@@ -220,9 +236,16 @@ class WorkloadBudgets(PoolTest):
                 self.assertEqual(blocked, hanging)
 
 
-if __name__ == "__main__":
+def main():
+    # A test runner in the background ignores these, and so would every script that it starts.
+    signal.signal(signal.SIGINT, signal.default_int_handler)
+    signal.signal(signal.SIGHUP, signal.default_int_handler)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
         harness.main()
     finally:
         unittest.doModuleCleanups()  # An interrupted unittest would leave the control plane running.
+
+
+if __name__ == "__main__":
+    main()

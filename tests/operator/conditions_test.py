@@ -100,6 +100,13 @@ def _(cluster):
     cluster.node_of(cluster.victim)["spec"]["taints"] = [{"key": "retired", "effect": "NoExecute"}]
 
 
+@example("going-down", "roll-unfinished")
+def _(cluster):
+    node = cluster.node_of(cluster.victim)
+    node["spec"]["unschedulable"] = True
+    node["metadata"]["labels"]["ballast/prepared"] = "true"
+
+
 @example("nodes-not-given", plugin=False)
 def _(cluster):
     cluster.withheld.add("nodes")
@@ -170,6 +177,11 @@ def _(cluster):
 @example("budget-blocks")
 def _(cluster):
     cluster.budget["spec"]["minAvailable"] += 1
+
+
+@example("budget-missing")
+def _(cluster):
+    cluster.objects.remove(cluster.budget)
 
 
 @example("budget-too-loose")

@@ -406,6 +406,18 @@ bool is_dispensable(const Examined& at, const Member& group) {
          !contains(at.state.down, group.id);
 }
 
+/// The operator may make any of these pods a coordinator, so the failures of all classes add up.
+judge::PeerGroup stateful_group(const Examined& at, const std::vector<judge::Pod>& pods) {
+  judge::PeerGroup group{at.world.snapshot->name,
+                         {},
+                         at.state.zone_failures,
+                         !knows_all_processes(at.world) || !at.db.foreign.empty()};
+  for (const judge::Pod& pod : pods) {
+    if (pod.is_stateful) group.roles.insert(pod.role);
+  }
+  return group;
+}
+
 judge::State judged_state(const Examined& at) {
   const World& world = at.world;
   const Cluster& snapshot = *world.snapshot;
@@ -415,6 +427,8 @@ judge::State judged_state(const Examined& at) {
     pod.is_dispensable = is_dispensable(at, one);
     return pod;
   });
+  state.groups = {stateful_group(at, state.pods)};
+  state.prepares_one_zone = true;
   state.has_pods = snapshot.given.pods;
   state.health = snapshot.object_health;
   if (snapshot.surroundings) state.objects = *snapshot.surroundings;

@@ -96,6 +96,14 @@ class OutagePlanner {
     return state.recovered().tolerated(FailureUnit::Zone, redundancy_.fault_tolerance);
   }
 
+  /// Other coordinators cannot raise such a margin, and the search for them copies the world.
+  [[nodiscard]] bool is_limited_by_storage(const Availability& down, int margin) const {
+    const bool is_by_zone = !redundancy_.is_three_data_hall &&
+                            live_configuration(world_.db, world_.spec).regions.empty();
+    return is_by_zone && margin >= 0 &&
+           margin + std::ssize(down.degraded_zones()) >= redundancy_.fault_tolerance;
+  }
+
   /// An earlier outage may have moved the coordinators, and the original ones may be better here.
   [[nodiscard]] std::optional<World> best_other_world() const {
     std::optional<World> best;
@@ -119,7 +127,7 @@ class OutagePlanner {
   void plan_steps() {
     Availability down = during(world_);
     int margin = margin_of(down);
-    const auto moved = best_other_world();
+    const auto moved = is_limited_by_storage(down, margin) ? std::nullopt : best_other_world();
     // A change of the coordinators causes a recovery, so it must gain something. If the database is
     // down anyway, the cause that would remain is the one to report.
     const bool moves =
@@ -419,7 +427,9 @@ class OutagePlanner {
 
   /// The checks of the inputs and the states are those of any plan that stops pods.
   void judge_inputs() {
-    Simulation simulation{series_.start, Ending::Reconciled, {}, {}, {}, 0};
+    Simulation& simulation = series_.trace;
+    simulation.steps.clear();
+    simulation.world.states = series_.start.states;
     for (const plan::Step& step : plan_.steps) simulation.steps.emplace_back().serial = step.n;
     for (const plan::Blocked& one : plan_.blocked)
       simulation.steps.push_back(final_block(world_, one.code, one.text));
@@ -435,6 +445,7 @@ class OutagePlanner {
           report::number_in(plan_.weakest.front().left), 0, plan_.tolerance->lowest);
     }
     WarningList list(snapshot_, snapshot_.spec, options_, simulation);
+    list.share_start(series_.start);
     warn_of_space(list);
     warn_of_snapshot(list);
     append_all(plan_.warnings, list.take());
@@ -501,6 +512,7 @@ OutageSeries::OutageSeries(const Cluster& snapshot, const PlanOptions& given)
     : options(given),
       start(make_world(snapshot, snapshot.spec, given)),
       world(start),
+      trace{start, Ending::Reconciled, {}, {}, {}, 0},
       head(empty_plan(snapshot, snapshot.spec, given, snapshot.generation)) {}
 
 operators::WavePart OutageSeries::next(const Outage& outage) {

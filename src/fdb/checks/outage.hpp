@@ -40,6 +40,7 @@ struct OutageSeries {
   const PlanOptions& options;
   const World start;
   World world;
+  Simulation trace;  ///< of the latest outage; it is reused, because a copy of the world is costly
   const plan::Plan head;
 };
 

@@ -30,6 +30,7 @@ class FdbInPool : public operators::PoolDatabase {
     if (!snapshot_.database.foreign.empty())
       facts_.identity = joined(snapshot_.database.coordinators, ",",
                                [](const auto& one) { return to_string(one.address); });
+    facts_.uid = snapshot_.uid;
     facts_.knows_siblings = true;
     facts_.diagnosis = diagnose_for_drain(series_.start, {});
     for (const Worker& worker : workers_of(series_.start)) {
@@ -37,6 +38,8 @@ class FdbInPool : public operators::PoolDatabase {
       if (worker.group == nullptr) continue;
       const std::optional<Pod>& pod = worker.group->pod;
       if (pod && !host_of(*worker.group).empty()) facts_.pods[pod->name] = pod->node;
+      if (pod && pod->is_ready && worker.is_up && worker.owns_disk)
+        facts_.clients.push_back(pod->name);
     }
   }
 

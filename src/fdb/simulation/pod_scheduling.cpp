@@ -170,8 +170,13 @@ void PodScheduling::start(const World& world) {
 }
 
 void PodScheduling::forget_deleted(const World& world) {
+  // Both are sorted by ID, and this runs after each reconcile, so one pass replaces a search for
+  // each group.
+  auto next = world.groups.begin();
   for (auto entry = tracked_.begin(); entry != tracked_.end();) {
-    const Member* group = world.find(entry->first);
+    while (next != world.groups.end() && next->id < entry->first) ++next;
+    const Member* group =
+        next != world.groups.end() && next->id == entry->first ? &*next++ : nullptr;
     Tracked& tracked = entry->second;
     if (group == nullptr || !group->pod || group->pod_created) scheduler_->remove(tracked.pod);
     if ((group == nullptr || !group->volume) && !tracked.claim.empty()) {

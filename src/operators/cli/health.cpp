@@ -110,6 +110,14 @@ std::string short_report(const judge::Conditions& conditions, const judge::Healt
 
 }  // namespace
 
+std::string budget_commands(const std::vector<Finding>& findings) {
+  std::string lines;
+  for (const Finding& finding : findings) {
+    for (const std::string& command : finding.commands) lines += "  " + visible(command) + "\n";
+  }
+  return lines.empty() ? "" : "For suitable PodDisruptionBudgets, run:\n" + lines;
+}
+
 std::optional<Remark> old_input_assumption(const CommonSettings& settings,
                                            std::optional<std::int64_t> collected) {
   if (!is_old_by_clock(settings, collected)) return std::nullopt;
@@ -183,6 +191,7 @@ Answer present_health(const Program& program, const CommonSettings& settings, He
   if (!settings.files.quiet_if_nothing || !settings.output.empty() || fails ||
       verdict.needs_attention()) {
     streams.out(render_answer(settings, document, report_text(health, verdict)));
+    if (settings.format == cli::PlanFormat::Text) streams.out(budget_commands(document.findings));
     streams.err(health.remarks);
   }
   if (fails) return cli::kBlocked;

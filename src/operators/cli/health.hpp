@@ -37,6 +37,9 @@ struct HealthResult {
 Answer present_health(const Program& program, const CommonSettings& settings, HealthReport health,
                       cli::Streams& streams);
 
+/// The commands of the findings of health reports. They must not be wrapped.
+std::string budget_commands(const std::vector<Finding>& findings);
+
 // Without --now, these two compare the time at which the inputs were collected with the clock.
 
 /// The assumption with which a plan states the time of old inputs.

@@ -39,8 +39,9 @@ std::string saved_pool_text(const Pool& pool, const std::string& objects) {
                        plan::jq_text(one.text));
   };
   return fmt::format(
-      "{}\n\"databases\":{},\n\"unread\":[{}],\n\"assumptions\":[{}],\n\"objects\":{}}}\n",
-      kPoolStart,
+      "{}\n\"cluster_uid\":{},\n\"databases\":{},\n\"unread\":[{}],\n\"assumptions\":[{}],"
+      "\n\"objects\":{}}}\n",
+      kPoolStart, plan::jq_text(pool.cluster_uid),
       plan::jq_list(mapped(pool.databases, [](const auto& one) { return one->facts().label(); })),
       joined(pool.unread, ",", unread_json), joined(pool.assumptions, ",", assumption_json),
       objects);
@@ -57,6 +58,7 @@ Result<Pool> read_saved_pool(const std::string& directory, const PoolLoader& loa
                 {file, 1, 1});
   const doc::Tree& index = documents->front();
   Pool pool;
+  pool.cluster_uid = text_at(index, {"cluster_uid"});
   for (const doc::Tree& label : doc::items_of(index.find("databases"))) {
     const std::string path = directory + "/" + saved_name(label.text());
     const auto saved = read_saved_input(path);

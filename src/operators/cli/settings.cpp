@@ -113,6 +113,8 @@ cli::OptionTable roll_rows(CommonSettings& s) {
        "roll only the nodes with these labels, such as pool=db"},
       {"max-nodes", "roll kubectl", cli::common(kRulesHeading), InPlan::Reapplied, cli::field::integer(s.max_nodes, "N", {1, kMost}),
        "take at most N nodes down in a wave"},
+      {"node-minutes", "roll kubectl", cli::common(kRulesHeading), InPlan::Reapplied, cli::field::integer(s.node_minutes, "N", {1, 100'000}),
+       "estimate the duration, if each node takes N minutes"},
   };
 }
 

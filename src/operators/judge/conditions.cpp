@@ -14,8 +14,10 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
+#include "operators/judge/budgets.hpp"
 #include "operators/judge/evictions.hpp"
 #include "report/checks.hpp"
+#include "report/pool.hpp"
 
 namespace ballast::judge {
 namespace {
@@ -71,12 +73,14 @@ class SharedKinds {
   Conditions find() {
     find_operator();
     find_nodes();
+    find_prepared_nodes();
     for (const Pod& pod : state_.pods) {
       find_in_pod(pod);
       if (!pod.is_leaving) find_in_claims(pod);
       if (!pod.is_leaving && pod.is_stateful && pod.failure.empty()) find_threat(pod);
     }
     append_all(found_, eviction_conditions(state_, question_));
+    if (question_.purpose == Purpose::Health) append_all(found_, budget_conditions(state_));
     find_in_inputs();
     if (question_.rest != nullptr) find_ahead(*question_.rest);
     return std::move(found_);
@@ -159,6 +163,54 @@ class SharedKinds {
     }
   }
 
+  /// Empty if pods of other roles stand in for this one too, as the coordinators of FoundationDB
+  /// do.
+  [[nodiscard]] std::string peer_role(const Pod& pod) const {
+    const auto is_mixed = [&](const PeerGroup& one) {
+      return one.roles.size() > 1 && one.roles.contains(pod.role);
+    };
+    return std::ranges::any_of(state_.groups, is_mixed) ? "" : pod.role;
+  }
+
+  /// Whoever has cordoned and prepared a node may drain it at any moment. A cordon alone can stay
+  /// for weeks.
+  void find_prepared_nodes() {
+    NameSet prepared;
+    for (const kube::Machine& node : state_.objects.nodes) {
+      if (lookup(node.labels, report::kPreparedLabel) == "true") prepared.insert(node.name);
+    }
+    if (!prepared.empty()) {
+      add(Kind::RollUnfinished,
+          {fmt::format("a roll has prepared {} (label {}), and has not finished",
+                       listed(mapped(prepared, std::identity()), 5), report::kPreparedLabel),
+           {},
+           "if it has stopped, run its script with --resume, --restore or --abort"});
+    }
+    NameSet known_to_database;
+    for (const Pod& pod : state_.pods) {
+      if (pod.is_prepared) known_to_database.insert(pod.node);
+    }
+    std::map<std::pair<std::string, std::string>, std::vector<std::string>> by_node_and_role;
+    for (const Pod& pod : state_.pods) {
+      const kube::Machine* node = lookup(nodes_, pod.node);
+      if (node != nullptr && node->unschedulable && pod.failure.empty() && !pod.is_leaving &&
+          (prepared.contains(pod.node) || known_to_database.contains(pod.node)))
+        by_node_and_role[{pod.node, peer_role(pod)}].push_back(pod.id);
+    }
+    for (const auto& [key, pods] : by_node_and_role) {
+      Condition one{fmt::format("node {} is cordoned and prepared, so {} may stop at any moment",
+                                key.first, listed(pods, 3)),
+                    pods, "wait until that maintenance has ended, or undo it", key.second};
+      if (state_.prepares_one_zone && known_to_database.contains(key.first)) {
+        for (const Pod& pod : state_.pods) {
+          if (pod.is_prepared) append_once(one.pods, pod.id);
+        }
+      }
+      one.node = key.first;
+      add(Kind::GoingDown, std::move(one));
+    }
+  }
+
   void find_in_pod(const Pod& pod) {
     const operators::PodHealth health = lookup(health_.pods, pod.name);
     if (pod.failure.empty() && !health.deleted) {
@@ -191,7 +243,7 @@ class SharedKinds {
       add(Kind::EvictionPending, {fmt::format("pod {} is about to be evicted: {}", pod.name, cause),
                                   {pod.id},
                                   "wait until it runs again",
-                                  pod.role});
+                                  peer_role(pod)});
     } else if (node != nullptr && !node->pressure.empty()) {
       add(Kind::NodePressure, {fmt::format("node {} has {}, so it may evict pod {}", node->name,
                                            node->pressure, pod.name),

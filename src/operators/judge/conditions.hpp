@@ -52,6 +52,9 @@ struct Condition {
   Codes codes{};          ///< those that are empty come from the table
   std::string subject{};  ///< precedes `text`
   Kind kind{};
+  std::vector<std::string> commands{};  ///< that end it, in order
+  /// Set if only the coming outage of this node matters. A wave with that node counts it itself.
+  std::string node{};
 
   [[nodiscard]] std::string clause() const {
     return subject.empty() ? text : subject + ": " + text;
@@ -74,6 +77,14 @@ struct Pod {
   std::vector<std::string> claims{};
   bool lacks_claim = false;
   bool is_dispensable = false;  ///< the database has restored all that it held
+};
+
+/// Pods whose failures add up, so that one PodDisruptionBudget must cover them all.
+struct PeerGroup {
+  std::string name;  ///< for that budget
+  NameSet roles;
+  std::int64_t tolerated = 0;  ///< how many may be down together, whichever they are
+  bool is_partial = false;     ///< another cluster object has more such pods
 };
 
 /// What a command asks. It selects the kinds that can matter, and never changes their level.
@@ -99,6 +110,8 @@ struct State {
   std::vector<Remark> assumptions{};
   /// Whether the database is available while the pods with these names are down.
   std::function<bool(const NameSet&)> survives{};
+  std::vector<PeerGroup> groups{};
+  bool prepares_one_zone = false;  ///< so all prepared pods together count as one failure
 };
 
 struct Diagnosis {

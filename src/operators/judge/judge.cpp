@@ -46,6 +46,7 @@ struct Effects {
   int step = 0;                   ///< the one that stands for the whole plan
   bool leaves_no_spare = false;
   bool finishes = true;
+  NameSet nodes{};  ///< of a wave
 };
 
 void add_step_effects(const Diagnosis& diagnosis, const plan::Plan& plan, Effects& effects) {
@@ -88,7 +89,8 @@ Effects effects_of_edit(const Diagnosis& diagnosis, const plan::Plan& plan) {
 }
 
 Effects effects_of_wave(const Diagnosis& diagnosis, const Wave& wave, const plan::Plan& drain) {
-  Effects effects{.base = Effect::Drains, .step = static_cast<int>(drain.steps.size())};
+  Effects effects{
+      .base = Effect::Drains, .step = static_cast<int>(drain.steps.size()), .nodes = wave.nodes};
   // A blocked drain has no steps, and a zone can have pods whose node is not known.
   for (const Pod& pod : diagnosis.pods) {
     if (wave.nodes.contains(pod.node)) effects.pods.push_back({Verb::Evicts, pod, effects.step});
@@ -122,6 +124,7 @@ NameSet pods_that_are_down(const Diagnosis& diagnosis) {
 }
 
 Ruling weigh(const Condition& condition, const Effects& effects, const NameSet& down) {
+  if (!condition.node.empty() && effects.nodes.contains(condition.node)) return {};
   const Level base = level_of(condition.kind, effects.base);
   Ruling ruling{base, base};
   const auto apply = [&](Effect effect, int step) {
@@ -299,6 +302,17 @@ std::vector<plan::Blocked> blocks_of(const Diagnosis& diagnosis, const NameSet& 
   return std::move(drain.blocked);
 }
 
+Conditions concurrent_stops(const Diagnosis& diagnosis, const NameSet& nodes) {
+  constexpr std::array kStops{Kind::EvictionPending, Kind::GoingDown, Kind::PodTerminating,
+                              Kind::RolloutRunning};
+  const Effects effects = effects_of_wave(diagnosis, {nodes}, {});
+  const NameSet down = pods_that_are_down(diagnosis);
+  return filtered(diagnosis.conditions, [&](const Condition& one) {
+    return contains(kStops, one.kind) && !effects.pods.empty() &&
+           weigh(one, effects, down).level >= Level::Caution;
+  });
+}
+
 std::optional<plan::Blocked> eviction_block(const Condition& condition) {
   if (level_of(condition.kind, Effect::EvictsIt) != Level::Block) return std::nullopt;
   return block_for(condition);
@@ -321,6 +335,8 @@ Finding finding_of(const Condition& condition) {
   if (grade >= Grade::Progress)
     finding.severity = grade == Grade::Unhealthy ? Severity::Error : Severity::Warning;
   finding.subject.set("condition", name_of(condition.kind));
+  finding.commands = condition.commands;
+  finding.action = joined(condition.commands, " && ");
   return finding;
 }
 

@@ -6,6 +6,7 @@
 #include <array>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/kube/volume_binder.hpp"
 #include "ballast/operators/plan/journal.hpp"
 #include "kube/evictions.hpp"
@@ -42,7 +43,34 @@ NameSet pods_of_databases(const Pool& pool) {
   return owned;
 }
 
+/// Some pods on different nodes, for an undo command whose own pod has failed meanwhile.
+std::vector<std::string> spare_clients(const DatabaseFacts& facts, const NameSet& selected) {
+  constexpr std::size_t kMostClients = 3;
+  std::vector<std::string> clients;
+  NameSet nodes;
+  for (const bool is_selected : {false, true}) {
+    for (const std::string& pod : facts.clients) {
+      const std::string node = lookup(facts.pods, pod);
+      if (clients.size() < kMostClients && selected.contains(node) == is_selected &&
+          nodes.insert(node).second)
+        clients.push_back(pod);
+    }
+  }
+  return clients;
+}
+
 }  // namespace
+
+std::map<std::string, std::string> identities_of(const Pool& pool) {
+  std::map<std::string, std::string> ids{{"kubernetes", pool.cluster_uid}};
+  for (const auto& database : pool.databases) {
+    const DatabaseFacts& facts = database->facts();
+    ids[facts.label()] = facts.uid;
+    ids[facts.label() + " database"] = facts.database_id;
+  }
+  std::erase_if(ids, [](const auto& one) { return one.second.empty(); });
+  return ids;
+}
 
 Value& RollFindings::record(const std::string& database, const std::string& key,
                             const std::string& text, bool is_acceptable) {
@@ -163,45 +191,65 @@ void RollFindings::add_local_volumes(const Pool& pool, const NameSet& nodes) {
                                       is_known && local.size() == 1 ? "its" : "their")});
 }
 
-void RollFindings::add_inventory(const Pool& pool, const NameSet& affected) {
-  Fingerprint print;
-  ValueMap databases;
-  ValueMap pods;
-  const auto add = [&](const std::string& label) {
-    databases.emplace_back(label, ValueMap{{"is_affected", affected.contains(label)}});
-  };
-  // The script looks for these again after the preparation.
+/// The script looks for these again after the preparation.
+void RollFindings::add_failures(const Pool& pool, const NameSet& selected) {
   const auto add_failure = [&](const std::string& label, const std::string& key,
-                               const std::string& text) {
-    record(label, key, text).set("is_failure", true);
+                               const std::string& text, bool is_acceptable = true) {
+    record(label, key, text, is_acceptable).set("is_failure", true);
   };
-  for (const UnreadDatabase& one : pool.unread) {
-    add(one.label);
-    add_failure(one.label, "unread", one.reason);
-  }
+  const auto key_of = [](const judge::Condition& one) {
+    return fmt::format("{} {}", name_of(one.kind), joined(one.pods, ","));
+  };
+  for (const UnreadDatabase& one : pool.unread) add_failure(one.label, "unread", one.reason);
   for (const auto& database : pool.databases) {
     const DatabaseFacts& facts = database->facts();
-    add(facts.label());
-    print.line(facts.fingerprint);
-    plan_.now = std::max(plan_.now, facts.now);
     for (const judge::Condition& one : facts.diagnosis.conditions) {
       // The preparation itself can hold up the operator's remaining work.
       const bool is_ahead =
           one.kind == judge::Kind::ChangeBlocked || one.kind == judge::Kind::DangerAhead;
       if (grade_of(one.kind) == judge::Grade::Unhealthy && !is_ahead)
-        add_failure(facts.label(), fmt::format("{} {}", name_of(one.kind), joined(one.pods, ",")),
-                    one.clause());
+        add_failure(facts.label(), key_of(one), one.clause());
     }
     for (const judge::Pod& pod : facts.diagnosis.pods) {
       if (!pod.failure.empty() && !pod.is_leaving)
         add_failure(facts.label(), "down " + pod.id, pod.id + " is down");
     }
+    for (const judge::Condition& one : judge::concurrent_stops(facts.diagnosis, selected))
+      add_failure(facts.label(), key_of(one), one.clause(), false);
+  }
+}
+
+void RollFindings::add_inventory(const Pool& pool, const NameSet& selected,
+                                 const NameSet& affected) {
+  Fingerprint print;
+  ValueMap databases;
+  ValueMap pods;
+  const auto add = [&](const std::string& label) -> Value& {
+    return databases.emplace_back(label, ValueMap{{"is_affected", affected.contains(label)}})
+        .second;
+  };
+  for (const UnreadDatabase& one : pool.unread) add(one.label);
+  for (const auto& database : pool.databases) {
+    const DatabaseFacts& facts = database->facts();
+    add(facts.label()).set("clients", value_list(spare_clients(facts, selected)));
+    print.line(facts.fingerprint);
+    plan_.now = std::max(plan_.now, facts.now);
     for (const auto& [pod, node] : facts.pods)
       pods.emplace_back(facts.name_space + "/" + pod, ValueMap{{"node", node}});
     print.put_all("pod", facts.pods);
   }
-  for (const kube::Machine& node : pool.objects.nodes)
+  std::map<std::string, Value> zones;
+  for (const kube::Machine& node : pool.objects.nodes) {
     print.put(node.name, fmt::format("{} {}", node.ready, node.unschedulable));
+    if (std::string zone = lookup(node.labels, "topology.kubernetes.io/zone"); !zone.empty())
+      zones[node.name] = std::move(zone);
+  }
+  ValueMap nodes;
+  for (const std::string& node : selected)
+    nodes.emplace_back(node, ValueMap{{"zone", zones[node]}});
+  ValueMap identities;
+  for (const auto& [name, id] : identities_of(pool))
+    identities.emplace_back(name, ValueMap{{"id", id}});
   for (const kube::Allowance& one : evictions_.allowances()) {
     for (const auto& node : one.pods)
       print.put(one.name(), fmt::format("{} {} {}", one.now, node.first, node.second.size()));
@@ -209,10 +257,36 @@ void RollFindings::add_inventory(const Pool& pool, const NameSet& affected) {
   plan_.fingerprint = print.hex();
   plan_.objects = ValueMap{{"database", std::move(databases)},
                            {"pod", std::move(pods)},
-                           {"finding", ValueMap(recorded_.begin(), recorded_.end())}};
+                           {"finding", ValueMap(recorded_.begin(), recorded_.end())},
+                           {"node", std::move(nodes)},
+                           {"identity", std::move(identities)}};
 }
 
-void RollFindings::finish(const Pool& pool, const NameSet& nodes, const NameSet& affected) {
+void RollFindings::add_deadlines(const std::map<std::int64_t, std::string>& deadlines,
+                                 std::optional<std::int64_t> node_minutes) {
+  std::vector<std::string> all;
+  std::vector<std::string> missed;
+  ValueMap objects;
+  for (const auto& [seconds, effect] : deadlines) {
+    all.push_back(fmt::format("{} after {}", effect, duration_text(seconds)));
+    if (node_minutes && 60 * *node_minutes >= seconds) missed.push_back(all.back());
+    objects.emplace_back(std::to_string(seconds), ValueMap{{"seconds", seconds}, {"text", effect}});
+  }
+  plan_.objects.set("deadline", std::move(objects));
+  if (!all.empty())
+    plan_.notes.push_back({"N-TIME-LIMIT", "if pods stay down, " + join(all, "; ")});
+  if (missed.empty()) return;
+  plan_.warnings.push_back(
+      {"W-TIME-LIMIT",
+       plan::Severity::Warning,
+       fmt::format("each node takes {}, but {}", duration_text(60 * node_minutes.value_or(0)),
+                   join(missed, "; ")),
+       {},
+       {}});
+}
+
+void RollFindings::finish(const Pool& pool, const NameSet& selected, const NameSet& nodes,
+                          const NameSet& affected) {
   for (const auto& [index, texts] : other_texts_)
     plan_.warnings[index].text +=
         fmt::format(" ({})", counted(texts.size(), "similar warning") + " omitted");
@@ -233,7 +307,8 @@ void RollFindings::finish(const Pool& pool, const NameSet& nodes, const NameSet&
   }
   add_other_pods(pool, nodes);
   add_local_volumes(pool, nodes);
-  add_inventory(pool, affected);
+  add_failures(pool, selected);
+  add_inventory(pool, selected, affected);
 }
 
 }  // namespace ballast::operators

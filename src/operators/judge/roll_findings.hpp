@@ -13,6 +13,9 @@
 
 namespace ballast::operators {
 
+/// The IDs that tell the Kubernetes cluster and its databases from others with the same names.
+std::map<std::string, std::string> identities_of(const Pool& pool);
+
 class RollFindings {
  public:
   /// The arguments must outlive it.
@@ -22,9 +25,13 @@ class RollFindings {
 
   /// Takes the findings of one database's drain. `step` is the drain of the roll; 0 if it has none.
   void add_drain(const std::string& database, const plan::Plan& drain, int step);
-  /// Adds what concerns all waves. `nodes` are those that go down, and `affected` has the labels of
-  /// the databases on them. Call it last.
-  void finish(const Pool& pool, const NameSet& nodes, const NameSet& affected);
+  /// Adds what concerns all waves, after the last drain. `nodes` are those of the `selected` ones
+  /// that go down, and `affected` has the labels of the databases on them.
+  void finish(const Pool& pool, const NameSet& selected, const NameSet& nodes,
+              const NameSet& affected);
+  /// Takes Procedure::deadlines of all waves. Call it last.
+  void add_deadlines(const std::map<std::int64_t, std::string>& deadlines,
+                     std::optional<std::int64_t> node_minutes);
 
  private:
   Value& record(const std::string& database, const std::string& key, const std::string& text,
@@ -32,7 +39,8 @@ class RollFindings {
   void warn(const std::string& database, plan::Warning warning, int step);
   void add_other_pods(const Pool& pool, const NameSet& nodes);
   void add_local_volumes(const Pool& pool, const NameSet& nodes);
-  void add_inventory(const Pool& pool, const NameSet& affected);
+  void add_failures(const Pool& pool, const NameSet& selected);
+  void add_inventory(const Pool& pool, const NameSet& selected, const NameSet& affected);
 
   plan::Plan& plan_;
   const kube::Evictions& evictions_;

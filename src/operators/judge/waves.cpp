@@ -42,8 +42,11 @@ NameSet common_nodes(const NameSet& a, const NameSet& b) {
 
 class RollPlanner {
  public:
-  RollPlanner(Pool pool, NameSet nodes, bool allows_unsafe)
-      : pool_(std::move(pool)), nodes_(std::move(nodes)), allows_unsafe_(allows_unsafe) {
+  RollPlanner(Pool pool, NameSet nodes, RollSettings settings)
+      : pool_(std::move(pool)),
+        nodes_(std::move(nodes)),
+        allows_unsafe_(settings.allows_unsafe),
+        node_minutes_(settings.node_minutes) {
     plan_.system = plan::System::Pool;
     for (const auto& database : pool_.databases) add_database(*database);
     for (const UnreadDatabase& one : pool_.unread) {
@@ -61,6 +64,7 @@ class RollPlanner {
   }
 
   plan::Plan search(std::size_t most) {
+    if (!is_halted_) halt_for_prepared_nodes(most);
     if (is_halted_) return finish();
     const std::vector<std::string> usable = usable_nodes();
     const auto named = [&](const NodeGroup& group) {
@@ -113,6 +117,19 @@ class RollPlanner {
     blocked.text.insert(0, label + ": ");
     blocked.subject = {"cluster", label, ""};
     plan_.blocked.push_back(std::move(blocked));
+  }
+
+  /// Nodes that somebody has prepared are no obstacle only if they go down with all the others.
+  void halt_for_prepared_nodes(std::size_t most) {
+    for (const PoolDatabase* database : databases_) {
+      const DatabaseFacts& facts = database->facts();
+      NameSet others = nodes_;
+      for (const judge::Condition& one : facts.diagnosis.conditions) others.erase(one.node);
+      if (others == nodes_ || (nodes_.size() <= most && !obstacle(nodes_))) continue;
+      for (plan::Blocked& blocked : judge::blocks_of(facts.diagnosis, others))
+        block_database(facts.label(), std::move(blocked));
+    }
+    is_halted_ = !plan_.blocked.empty();
   }
 
   void add_rule(WaveRule rule) {
@@ -307,6 +324,9 @@ class RollPlanner {
     }
     if (Task wait = budget_wait(nodes); !wait.subjects.empty()) writer.complete(std::move(wait));
     record_wave(nodes, parts, writer.end_with_steps(nodes, join(margins, "; ")));
+    if (node_minutes_)
+      add_known(plan_.totals.seconds_at_least,
+                60 * *node_minutes_ + writer.procedure().settling_seconds);
   }
 
   void add_procedure(const DatabaseFacts& facts, Procedure procedure, WaveWriter& writer) {
@@ -356,14 +376,8 @@ class RollPlanner {
       judge::judge_wave(only.facts().diagnosis, {nodes_}, drain);
       findings_.add_drain(only.facts().label(), drain, 0);
     }
-    findings_.finish(pool_, planned_, affected_);
-    if (!deadlines_.empty()) {
-      plan_.notes.push_back(
-          {"N-TIME-LIMIT", "if pods stay down, " + joined(deadlines_, "; ", [](const auto& one) {
-                             return fmt::format("{} after {}", one.second,
-                                                duration_text(one.first));
-                           })});
-    }
+    findings_.finish(pool_, nodes_, planned_, affected_);
+    findings_.add_deadlines(deadlines_, node_minutes_);
     if (const NameSet kept = common_nodes(planned_, cordoned_); !kept.empty())
       plan_.notes.push_back({"N-STAYS-CORDONED", "nodes that are cordoned already stay so: " +
                                                      listed(mapped(kept, std::identity()), 3)});
@@ -382,6 +396,7 @@ class RollPlanner {
   Pool pool_;
   NameSet nodes_;
   bool allows_unsafe_;
+  std::optional<std::int64_t> node_minutes_;
   kube::Evictions evictions_{pool_.objects};
   kube::VolumeBinder volumes_{std::make_shared<const kube::SchedulingState>(pool_.objects)};
   plan::Plan plan_;
@@ -430,8 +445,8 @@ Pool pool_of(std::unique_ptr<PoolDatabase> database, const kube::SchedulingState
   return pool;
 }
 
-plan::Plan plan_waves(Pool pool, NameSet nodes, std::size_t most, bool allows_unsafe) {
-  return RollPlanner(std::move(pool), std::move(nodes), allows_unsafe).search(most);
+plan::Plan plan_waves(Pool pool, NameSet nodes, std::size_t most, RollSettings settings) {
+  return RollPlanner(std::move(pool), std::move(nodes), settings).search(most);
 }
 
 Result<NameSet> selected_nodes(const Pool& pool, const std::vector<std::string>& names,
@@ -488,8 +503,18 @@ plan::Plan recheck_roll(Pool pool, const plan::Plan& saved) {
                                      "plan the roll again"));
   }
   if (!pool.objects.nodes.empty()) nodes = common_nodes(nodes, known_nodes(pool));
-  return RollPlanner(std::move(pool), nodes, saved.options.find("allow_unsafe") != nullptr)
-      .follow(waves, blocked);
+  const auto identities = identities_of(pool);
+  for (const auto& [name, id] : report::object_facts(saved, "identity", "id")) {
+    if (const std::string today = lookup(identities, name); !today.empty() && id != Value(today))
+      blocked.push_back(block_with_fix(
+          "B-OTHER-CLUSTER",
+          fmt::format("{} has the ID {} instead of {}", name, today, report::value_text(id)),
+          "give the state of the cluster for which the roll was planned"));
+  }
+  RollSettings settings{saved.options.find("allow_unsafe") != nullptr, {}};
+  if (const Value* minutes = saved.options.find("node_minutes"))
+    settings.node_minutes = parse_count<std::int32_t>(report::value_text(*minutes));
+  return RollPlanner(std::move(pool), nodes, settings).follow(waves, blocked);
 }
 
 }  // namespace ballast::operators

@@ -22,7 +22,10 @@ struct DatabaseFacts {
   std::map<std::string, std::string> pods{};  ///< the node of each scheduled pod
   NameSet nodes{};                            ///< also those of its other cluster objects, if known
   bool knows_siblings = false;  ///< it also judges the pods of its other cluster objects on `nodes`
-  judge::Diagnosis diagnosis{};  ///< for a drain of no particular node
+  judge::Diagnosis diagnosis{};        ///< for a drain of no particular node
+  std::string uid{};                   ///< of its custom resource, if known
+  std::string database_id{};           ///< the one that the database itself reports, if any
+  std::vector<std::string> clients{};  ///< the pods in which its command-line client can run
 
   [[nodiscard]] std::string label() const { return name_space + "/" + resource; }
 };
@@ -56,6 +59,7 @@ struct Pool {
   std::vector<UnreadDatabase> unread;
   kube::SchedulingState objects;
   std::vector<plan::CodedText> assumptions;
+  std::string cluster_uid{};  ///< that of the namespace kube-system, if known
 };
 
 /// Without a list of nodes, those of the pods.
@@ -68,8 +72,13 @@ Result<NameSet> selected_nodes(const Pool& pool, const std::vector<std::string>&
 /// The pool of the one database that hfdb or htidb has read from files. `objects` may be null.
 Pool pool_of(std::unique_ptr<PoolDatabase> database, const kube::SchedulingState* objects);
 
+struct RollSettings {
+  bool allows_unsafe = false;
+  std::optional<std::int64_t> node_minutes;  ///< from the drain of a node until its pods are back
+};
+
 /// Groups the nodes into waves of at most `most`. The caller sets the tool and the options.
-plan::Plan plan_waves(Pool pool, NameSet nodes, std::size_t most, bool allows_unsafe);
+plan::Plan plan_waves(Pool pool, NameSet nodes, std::size_t most, RollSettings settings);
 /// Judges the waves of a saved plan on the pool as it is now. A wave that is no longer safe has a
 /// block, and nodes that no longer exist are left out.
 plan::Plan recheck_roll(Pool pool, const plan::Plan& saved);

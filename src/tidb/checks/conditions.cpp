@@ -292,7 +292,10 @@ void find_stopped_balancing(const Examined& at, judge::Conditions& found) {
         found.push_back(
             {fmt::format("an evict-leader-scheduler keeps Region leaders away from store {} on {}",
                          store->id, pod.name),
-             {pod.name}});
+             {pod.name},
+             "after the maintenance, run: " +
+                 pdctl(at.input,
+                       fmt::format("scheduler remove evict-leader-scheduler-{}", store->id))});
       } else if (pod.evict_begin && !pod.scale_in_time) {
         found.push_back(
             {"an unfinished eviction keeps Region leaders off " + pod.name, {pod.name}});
@@ -520,6 +523,32 @@ constexpr auto kTidbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::Mismatch, find_mismatches},
 });
 
+std::vector<judge::PeerGroup> peer_groups(const Examined& at) {
+  std::vector<judge::PeerGroup> groups;
+  for (const ComponentRow& row : kComponentTable) {
+    judge::PeerGroup group{fmt::format("{}-{}", at.spec.name, row.name), {std::string(row.name)}};
+    if (row.is_member()) {
+      group.tolerated = pd_quorum(at.live).spare();
+      group.is_partial = std::ranges::any_of(at.live.members, &Member::peer);
+    } else if (row.holds_regions()) {
+      group.tolerated = (fewest_voters(at.live, at.input.max_replicas) - 1) / 2;
+      group.is_partial = std::ranges::any_of(
+          at.live.stores, [](const Store& one) { return one.peer && !one.tiflash; });
+    } else {
+      // Each set of TiDB servers can have a Service of its own.
+      const auto is_single = [](const LiveSet& set) {
+        return set.component == Component::Tidb && set.pods.size() == 1;
+      };
+      group.tolerated = std::ranges::any_of(at.live.of(row.component), is_single) ? 0 : 1;
+    }
+    // With fewer stores than replicas, a Region has a voter on each of them.
+    const std::int64_t others = std::ssize(all_pods(at.live, row.component)) - 1;
+    group.tolerated = std::min(group.tolerated, row.holds_regions() ? others / 2 : others);
+    if (others >= 0) groups.push_back(std::move(group));
+  }
+  return groups;
+}
+
 void add_evidence(const Input& input, judge::State& state) {
   const Live& live = input.live;
   for (const Remark& one : live.doubts) state.doubts.push_back({one.code, one.text});
@@ -556,6 +585,7 @@ judge::Diagnosis diagnose(const Input& input, const judge::Question& question, b
   }
   for (const std::string& name : live.pods_without_set)
     state.pods.push_back({.id = name, .name = name, .role = "", .is_leaving = true});
+  state.groups = peer_groups(at);
   state.has_pods = live.pods_known;
   state.health = live.object_health;
   state.objects = scheduling_objects(live);

@@ -307,6 +307,9 @@ class DrainPlanner {
   }
 
   void evict_region_leaders(const DrainedPod& one) {
+    // Operator v2 evicts the leaders while the pod terminates, and ends any earlier eviction
+    // (TaskEvictLeader).
+    if (input_.options.profile == Profile::V2) return;
     const Store* store = live_.store_of(one.pod->name);
     // An eviction that someone else has started must outlast the maintenance.
     if (store == nullptr || store->state != StoreState::Up ||

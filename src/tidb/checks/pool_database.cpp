@@ -19,6 +19,9 @@ class TidbInPool : public operators::PoolDatabase {
     facts_ = {namespace_of(input_),
               (input_.options.profile == Profile::V2 ? "cluster/" : "tc/") + input_.desired.name,
               "", head_.fingerprint, head_.now};
+    facts_.uid = live.uid;
+    facts_.database_id = live.cluster_id;
+    facts_.clients = mapped(all_pods(live, Component::Pd), &LivePod::name);
     facts_.diagnosis = diagnose(input_, {judge::Purpose::Drain, {}, &rest}, true);
     for (const LiveSet& set : all_sets(live)) {
       for (const LivePod& pod : set.pods) {

@@ -23,15 +23,17 @@ from .pd_ctl import REGIONS, PdCtl
 NODES = ["a1", "b1", "c1", "a2", "b2", "c2"]  # The letter is the zone.
 VOLUMES = {f"shop-{component}-{i}": NODES[i] for component, count in (("tikv", 6), ("pd", 3)) for i in range(count)}
 MAX_UNAVAILABLE = {"pd": 1, "tikv": 2, "tidb": 1}
-POLL = "1"
+POLL = "3"
+LABEL = "ballast/prepared"
 STAND_IN = """#!/usr/bin/env bash
 ask() {{
   exec 3<>/dev/tcp/127.0.0.1/{port} && echo "${{0##*/}} $*" >&3 && read -r status <&3 && cat <&3 && return "$status"
 }}
 export GOGC=off GOMAXPROCS=1  # kubectl starts hundreds of times, and needs less CPU time this way.
 case "${{0##*/}} $*" in
+  "sleep 1") exec /bin/sleep 0.2 ;;  # The script polls its own processes.
   kubectl*" exec "* | sleep* | upgrade*) ask "$@" ;;
-  "kubectl ballast roll "*) ask "$@" && exec {kubectl} "$@" ;;
+  "kubectl ballast roll "* | kubectl*" drain "*) ask "$@" && exec {kubectl} "$@" ;;
   *disruptionbudgets*) {kubectl} "$@" | ${{BUDGET_FILTER:-cat}} ;;
   *) exec {kubectl} "$@" ;;
 esac
@@ -103,7 +105,7 @@ class Pool:
     def __init__(self, server, programs):
         self.server, self.lock = server, threading.RLock()
         self.hooks, self.deferred, self.violations, self.upgraded, self.ever_cordoned = {}, [], [], [], set()
-        self.stops_slowly = False
+        self.stops_slowly, self.expects_preparation = False, True
         self.pd = PdCtl(NAMESPACE, self.deferred.append, {pod: node[0] for pod, node in VOLUMES.items()})
         listener = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Call)
         listener.pool, listener.daemon_threads = self, True
@@ -137,6 +139,15 @@ class Pool:
 
     def cordoned(self):
         return {node["metadata"]["name"] for node in self.server.list("Node") if node["spec"].get("unschedulable")}
+
+    def labelled(self):
+        return {node["metadata"]["name"] for node in self.server.list("Node", selector=LABEL)}
+
+    def records(self):
+        return [one for one in self.server.list("ConfigMap", "kube-system") if one["metadata"]["name"] == "ballast-roll"]
+
+    def set_node_ready(self, node, is_ready):
+        objects.set_ready(self.server, resource("Node", node), is_ready)
 
     def watch_nodes(self):
         with self.recording_errors():
@@ -177,8 +188,9 @@ class Pool:
 
     def check_eviction(self, pod):
         up = self.serving() - self.pd.lagging
-        self.require(pod != self.pd.leader, f"{pod} stopped as the PD leader")
-        self.require(not self.pd.leader_count(self.pd.store_of(pod)), f"{pod} stopped with Region leaders")
+        if self.expects_preparation:
+            self.require(pod != self.pd.leader, f"{pod} stopped as the PD leader")
+            self.require(not self.pd.leader_count(self.pd.store_of(pod)), f"{pod} stopped with Region leaders")
         for voters in (set(self.pd.members), *({self.pd.stores[store]["pod"] for store in region} for region in REGIONS)):
             self.require(len(voters & up) >= 2, f"{sorted(voters)} had no majority when {pod} stopped")
         self.require(up - VOLUMES.keys(), f"no TiDB server was left when {pod} stopped")
@@ -238,8 +250,10 @@ class Pool:
             return len(servers) == 2 and len(self.serving()) == len(VOLUMES) + 2 and len(self.serving("web")) == 2 and not self.deferred
 
         self.hooks.clear()
-        for node in self.cordoned():
-            self.server.patch(resource("Node", node), {"spec": {"unschedulable": None}})
+        for record in self.records():
+            self.server.delete(record)
+        for node in self.cordoned() | self.labelled():
+            self.server.patch(resource("Node", node), {"metadata": {"labels": {LABEL: None}}, "spec": {"unschedulable": None}})
         self.allow_tidb_on("a1", "b1")
         wait_for("the pool is healthy", is_healthy)
         self.allow_tidb_on("a1", "b1", "c1")

@@ -46,6 +46,8 @@ class WarningList {
     if (!start_) start_ = std::make_shared<const World>(make_world(snapshot, desired, options));
     return *start_;
   }
+  /// Gives start() its result. The world must outlive the list.
+  void share_start(const World& world) { start_ = {std::shared_ptr<const World>(), &world}; }
   /// Number of each step of the trace in the plan; 0 for dead ends.
   [[nodiscard]] const std::vector<int>& numbers() const { return numbers_; }
   /// `step` must be an element of simulation.steps.

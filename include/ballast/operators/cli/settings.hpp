@@ -54,6 +54,7 @@ struct CommonSettings {
   Results* results = nullptr;               ///< set by a program that needs the results as values
   std::string selector{};                   ///< roll: the labels of the nodes
   std::optional<std::int64_t> max_nodes{};  ///< roll: in one wave
+  std::optional<std::int64_t> node_minutes{};  ///< roll: how long each node is away
 
   [[nodiscard]] bool is_json() const { return format == cli::PlanFormat::Json; }
 };
