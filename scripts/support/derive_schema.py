@@ -5,6 +5,7 @@
 Only names, types, enumerations, bounds and required fields are kept. docs/internals/adding-a-release.md describes the format.
 """
 import argparse
+import gc
 import gzip
 import itertools
 import json
@@ -82,6 +83,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("files", nargs="+", type=pathlib.Path, metavar="CRD", help="YAML or JSON, which may be compressed with gzip")
     files = parser.parse_args().files
+    gc.disable()  # The collector would scan the growing tree of a large CRD again and again.
     try:
         print(derive(one for path in files for one in read(path)), end="")
     except KeyError as error:

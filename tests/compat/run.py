@@ -14,9 +14,8 @@ import corrections
 import observe
 
 
-def lost_facts(release, run):
+def lost_facts(release, run, from_source):
     frozen = json.loads((release / "facts.json").read_text())
-    from_source = observe.source_facts(observe.HERE.parents[1])
     for subject, facts in frozen.items():
         is_exact = any(fact.startswith("output of") for fact in facts)
         today = from_source[subject] if subject in from_source else observe.observe(run, subject, is_exact)
@@ -50,9 +49,10 @@ def main():
     parser.add_argument("--bin", type=lambda text: pathlib.Path(text).resolve(), required=True)
     programs = parser.parse_args().bin
     problems = []
+    from_source = observe.source_facts(observe.HERE.parents[1])
     for release in observe.RELEASES:
         with observe.workspace(programs, release / "stored") as (run, directory):
-            problems += [f"{release.name}: {problem}" for problem in (*lost_facts(release, run), *stored_plan_problems(release, run, directory))]
+            problems += [f"{release.name}: {problem}" for problem in (*lost_facts(release, run, from_source), *stored_plan_problems(release, run, directory))]
     for pattern in corrections.CORRECTED:
         corrected = [problem for problem in problems if fnmatch.fnmatchcase(problem, pattern)]
         problems = [problem for problem in problems if problem not in corrected]

@@ -11,6 +11,7 @@ and what is written reads back as the same (a saved text file, a plan). What mas
 """
 import argparse
 import copy
+import functools
 import json
 import os
 import pathlib
@@ -179,7 +180,7 @@ class Fuzzer:
                 self.count(form, number, words, *self.complaint(words))
             return
         mutate, _, commands = FORMATS[form]
-        source = rng.choice(self.sources(form)).read_text(errors="surrogateescape")
+        source = rng.choice(sources(form)).read_text(errors="surrogateescape")
         try:
             text = mutate(rng, source)
         except ValueError:
@@ -199,8 +200,10 @@ class Fuzzer:
             self.faults.append(f"{form} {number}: {' '.join(words)}: {fault}")
             print(self.faults[-1].encode(errors="replace").decode(), file=sys.stderr, flush=True)
 
-    def sources(self, form):
-        return sorted({path.resolve() for pattern in FORMATS[form][1] for path in ROOT.glob(pattern) if path.stat().st_size < 30000})
+
+@functools.cache
+def sources(form):
+    return sorted({path.resolve() for pattern in FORMATS[form][1] for path in ROOT.glob(pattern) if path.stat().st_size < 30000})
 
 
 def main():

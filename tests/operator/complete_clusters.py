@@ -19,6 +19,10 @@ HOST = "kubernetes.io/hostname"
 ZONES = ("east", "west", "north")
 
 
+def read_yaml(path: Path) -> Json:
+    return yaml.load(path.read_text(), getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+
+
 def listed(items: list[Json]) -> str:
     return json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
 
@@ -211,7 +215,7 @@ class Fdb(Cluster):
     def __init__(self, data: Path, seed: int, now: int) -> None:
         super().__init__(now)
         sample = data / "fdb" / "density"
-        self.resource = yaml.safe_load((sample / "cluster.yaml").read_text())
+        self.resource = read_yaml(sample / "cluster.yaml")
         self.objects = json.loads((sample / "pods.json").read_text())["items"]
         self.status: Json = json.loads((sample / "status.json").read_text())
         self.status["client"]["timestamp"] = now
@@ -321,7 +325,7 @@ class Tidb(Cluster):
     def __init__(self, data: Path, seed: int, now: int) -> None:
         super().__init__(now)
         sample = data / "tidb" / "ledger"
-        self.resource = yaml.safe_load((sample / "cluster.yaml").read_text())
+        self.resource = read_yaml(sample / "cluster.yaml")
         self.resource["metadata"].update(uid="7c1f0a52-0000-4000-8000-000000000002", generation=4)
         self.stores, self.config, self.rules, self.limits = json_values((sample / "pd.json").read_text())
         self.schedulers = ["balance-leader-scheduler", "balance-region-scheduler"]
@@ -336,7 +340,7 @@ class Tidb(Cluster):
             self.add_node(f"spare-{zone}", zone)
         for component in ("pd", "tikv", "tidb"):
             self.add_set(component)
-        for pod in yaml.safe_load((sample / "pods.yaml").read_text())["items"]:
+        for pod in read_yaml(sample / "pods.yaml")["items"]:
             self.add_pod(pod["metadata"]["name"], pod["spec"]["nodeName"])
         for name in self.data_pods:
             self.store(name)["store"]["version"] = "8.5.5"

@@ -217,7 +217,8 @@ class Fdb:
             texts = [text.replace("198.1", "10.1").replace(":random@", ":other@") for text in texts]
         if state.site != 1:
             texts = [text.replace("cluster.local", "site2.local") for text in texts]
-        self.resource, self.kube, self.status = yaml.safe_load(texts[0]), json.loads(texts[1]), json.loads(texts[2])
+        self.resource = yaml.load(texts[0], getattr(yaml, "CSafeLoader", yaml.SafeLoader))
+        self.kube, self.status = json.loads(texts[1]), json.loads(texts[2])
         self.groups = {group["processGroupID"]: group for group in self.resource["status"]["processGroups"]}
         self.nodes = {name: state.node(int(name.split("-")[1]) - 1) for name in self.groups}
         self.down = {f"{component}-{index + 1}" for component, index in state.down}

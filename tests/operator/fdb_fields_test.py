@@ -118,7 +118,7 @@ def check_coverage(rows):
         print(f"skipped: {crd} does not exist")
         return SKIPPED
     import yaml
-    version = next(yaml.safe_load_all(gzip.decompress(crd.read_bytes())))["spec"]["versions"][-1]
+    version = next(yaml.load_all(gzip.decompress(crd.read_bytes()), getattr(yaml, "CSafeLoader", yaml.SafeLoader)))["spec"]["versions"][-1]
     paths = {path for path, _ in scalar_paths(version["schema"]["openAPIV3Schema"]["properties"]["spec"])}
     for path in sorted(paths ^ set(rows)):
         print(f"{path}: {'has no row' if path in paths else 'is not in the CRD'}")
