@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # What the scripts need, how each dependency is detected, and how a missing one is installed.
+# shellcheck shell=bash disable=SC2034 # The scripts that source this file use the lists.
 
 # Each entry is DEBIAN-PACKAGE=KIND:WHAT. The probe looks for the thing itself, so any source of it will do.
 library_packages=(libfmt-dev=header:fmt/format.h libexpected-dev=header:tl/expected.hpp librange-v3-dev=header:range/v3/version.hpp
@@ -13,11 +14,15 @@ test_packages=(doctest-dev=header:doctest/doctest.h python3=command:python3 pyth
 htools_package='ganeti-htools-3.*=file:/usr/lib/ganeti/[0-9]*/usr/bin/htools'
 # A test that needs one of these skips with the reason if it is absent.
 optional_test_packages=("$htools_package" mandoc=command:mandoc
-  python3-jsonschema=python:jsonschema openssl=command:openssl zsh=command:zsh "${deb_packages[@]}")
+  python3-jsonschema=python:jsonschema openssl=command:openssl zsh=command:zsh shellcheck=command:shellcheck "${deb_packages[@]}")
 # These depend on packages with services (D-Bus, the man-db timer), so only CI installs them.
 ci_only_packages=(chromium=command:chromium fish=command:fish man-db=command:man)
 check_packages=(clang=command:clang++ clang-tidy=command:clang-tidy clang-format=command:clang-format lld=command:ld.lld
-  "libclang-rt-14-dev=file:/usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer-*.a" python3-venv=python:ensurepip)
+  "libclang-rt-14-dev=file:/usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer-*.a" python3-venv=python:ensurepip
+  shellcheck=command:shellcheck)
+# These only save time. The first two build the plugin of clang-tidy, and the others let scripts/test use Debian's Python.
+speed_packages=("libclang-dev=file:/usr/lib/llvm-*/include/clang/AST/ASTContext.h" "llvm-dev=file:/usr/lib/llvm-*/include/llvm/ADT/StringRef.h"
+  python3-yaml=file:/usr/lib/python3/dist-packages/yaml python3-jsonschema=file:/usr/lib/python3/dist-packages/jsonschema)
 manual_packages=(doxygen=command:doxygen lintian=command:lintian)
 arm64_packages=(g++-aarch64-linux-gnu=command:aarch64-linux-gnu-g++ qemu-user=command:qemu-aarch64)
 release_packages=(mmdebstrap=command:mmdebstrap umoci=command:umoci git=command:git jq=command:jq)

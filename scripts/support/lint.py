@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Runs the linters on the code that CI is responsible for.
 
-tidy:   clang-tidy on every source and header changed since the last release, and on new C++ tests. Lines that are older than the
+tidy:   clang-tidy on every source, header and new C++ test that changed since the last release. Lines that are older than the
         present modules are left out, because many of them predate the checks.
 python: ruff on new Python files, and mypy on those outside tests/.
+shell:  shellcheck on the shell scripts changed since the last release.
 
 A file is new if it was added after these checks were introduced. PATH arguments narrow the selection.
 """
@@ -14,6 +15,7 @@ import os
 import pathlib
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -24,6 +26,8 @@ BEFORE_CHECKS = "5d5f29b4"
 PROGRAMS = ("src/tools", "examples", "tests/property", "tests/fuzz", "tests/bench")
 # At its default depth the analyzer takes hours, mostly inside the standard library.
 SHALLOW_ANALYZER = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=5000"]
+# These hold what the programs print, or fragments of it. tests/scripts/printed_shell.py checks the whole scripts.
+PRINTED_SHELL = ("src/", "tests/golden/", "tests/compat/releases/")
 
 
 def git(*words: str) -> list[str]:
@@ -80,20 +84,40 @@ def directory_of(file: str) -> str:
     return os.path.dirname(file.replace("include/ballast/", "src/", 1))
 
 
-def tidy_unit(unit: str, files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, flags: list[str]) -> bool:
+def scope_plugin(build: pathlib.Path) -> list[str]:
+    """Builds tidy_scope.cpp for the installed clang-tidy. Returns the option that loads it, or no option if it cannot be built."""
+    source = pathlib.Path(__file__).with_name("tidy_scope.cpp")
+    tidy = pathlib.Path(shutil.which("clang-tidy") or sys.exit("lint: clang-tidy is not installed")).resolve()
+    plugin = build.resolve() / "tidy" / f"scope-{tidy.stat().st_mtime_ns}.so"
+    if not plugin.exists() or plugin.stat().st_mtime < source.stat().st_mtime:
+        command = ["clang++", "-std=c++17", "-shared", "-fPIC", f"-isystem{tidy.parents[1]}/include", str(source), "-o", str(plugin)]
+        if subprocess.run(command, check=False).returncode != 0:
+            print("lint: clang-tidy will be slow, because its plugin does not compile. Install libclang-dev and llvm-dev.", flush=True)
+            return []
+    return [f"--load={plugin}"]
+
+
+def tidy_unit(unit: str, files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, flags: list[str], plugin: list[str]) -> bool:
     # The analyzer looks into included sources only if the file's name contains "UnifiedSource".
     joined = build / "tidy" / f"UnifiedSource-{unit.replace('/', '-')}.cpp"
-    joined.parent.mkdir(exist_ok=True)
     joined.write_text("".join(f'#include "{pathlib.Path(file).resolve()}"\n' for file in files))
     only = json.dumps([{"name": file} | ({"lines": lines[file]} if file in lines else {}) for file in files])
     command = ["clang-tidy", "--quiet", "--config-file=.clang-tidy", "--header-filter=.*", f"--line-filter={only}", str(joined)]
-    done = subprocess.run([*command, "--", *flags, *SHALLOW_ANALYZER], capture_output=True, text=True, check=False)
+
+    def run(options: list[str]) -> subprocess.CompletedProcess[str]:
+        return subprocess.run([*command, *options, "--", *flags, *SHALLOW_ANALYZER], capture_output=True, text=True, check=False)
+
+    done = run(plugin)
+    if done.returncode != 0 and plugin:
+        # A check may need the body of a library template to see that our code is right, so the failed checks run again on everything.
+        failed = set(re.findall(r"\[([\w.,-]+),-warnings-as-errors]$", done.stdout, re.MULTILINE))
+        done = run([f"--checks=-*,{','.join(failed)}"] if failed and done.returncode > 0 else [])
     if done.returncode != 0:
         print(f"--- {unit}\n{done.stdout or done.stderr}", flush=True)
     return done.returncode == 0
 
 
-def lint_cpp(files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, jobs: int) -> bool:
+def lint_cpp(files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, jobs: int, skips_system_headers: bool) -> bool:
     """Files that are compiled together are linted together, because most of the time goes into the headers that they share."""
     compiled = compiled_sources(build)
     position = {source: index for index, source in enumerate(compiled)}
@@ -103,8 +127,10 @@ def lint_cpp(files: list[str], lines: dict[str, list[list[int]]], build: pathlib
         unit = file if file.startswith(PROGRAMS) else unit_of.get(file) or unit_of.get(directory_of(file), directory_of(file))
         units.setdefault(unit, []).append(file)
     flags = compiler_flags(build)
+    (build / "tidy").mkdir(exist_ok=True)
+    plugin = scope_plugin(build) if units and skips_system_headers else []
     with ThreadPoolExecutor(jobs) as pool:
-        results = list(pool.map(lambda unit: tidy_unit(unit, units[unit], lines, build, flags), units))
+        results = list(pool.map(lambda unit: tidy_unit(unit, units[unit], lines, build, flags, plugin), units))
     print(f"clang-tidy: {len(files)} files in {len(units)} units, of which {sum(results)} passed")
     return all(results)
 
@@ -116,18 +142,32 @@ def lint_python(files: list[str]) -> bool:
     return all([subprocess.run(command, check=False).returncode == 0 for command in commands])
 
 
+def is_shell_script(file: str) -> bool:
+    if file.startswith(PRINTED_SHELL) or not os.path.isfile(file):
+        return False
+    with open(file, "rb") as content:
+        return file.endswith((".sh", ".bash")) or re.match(rb"#!.*\b(ba|da)?sh\b", content.readline()) is not None
+
+
+def lint_shell(files: list[str]) -> bool:
+    print(f"shellcheck: {len(files)} files", flush=True)
+    return not files or subprocess.run(["shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *files], check=False).returncode == 0
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, default=pathlib.Path("build/release"), help="a finished build")
     parser.add_argument("--jobs", type=int, default=os.cpu_count())
-    parser.add_argument("--all", action="store_true", help="every source and header, changed or not")
-    parser.add_argument("linter", choices=["tidy", "python"])
+    parser.add_argument("--all", action="store_true", help="every source and header, changed or not, without the plugin that skips system headers")
+    parser.add_argument("linter", choices=["tidy", "python", "shell"])
     parser.add_argument("paths", nargs="*", metavar="PATH")
     args = parser.parse_args()
     os.chdir(git("rev-parse", "--show-toplevel")[0])
     lines: dict[str, list[list[int]]] = {}
     if args.linter == "python":
         files = changed(BEFORE_CHECKS, "A", "*.py")
+    elif args.linter == "shell":
+        files = list(filter(is_shell_script, changed(last_release(), "d")))
     else:
         sources = [f"{directory}/*.[ch]pp" for directory in ("src", "include", "examples")]
         files = git("ls-files", *sources) if args.all else changed(last_release(), "d", *sources)
@@ -136,10 +176,13 @@ def main() -> int:
             older = set(git("ls-tree", "-r", "--name-only", moved))
             lines = {file: newer_lines(file, moved) for file in set(changed(moved, "M", *sources)) & older}
             files = [file for file in files if lines.get(file) or file not in older]
-        files += new_cpp_tests()
+        recent = changed(last_release(), "d", "tests/*.[ch]pp")
+        files += [file for file in new_cpp_tests() if args.all or file in recent]
     prefixes = tuple(args.paths) or ("",)
     files = [file for file in files if file.startswith(prefixes) or directory_of(file).startswith(prefixes)]
-    return 0 if (lint_python(files) if args.linter == "python" else lint_cpp(files, lines, args.build, args.jobs)) else 1
+    if args.linter == "tidy":
+        return 0 if lint_cpp(files, lines, args.build, args.jobs, not args.all) else 1
+    return 0 if (lint_python(files) if args.linter == "python" else lint_shell(files)) else 1
 
 
 if __name__ == "__main__":
