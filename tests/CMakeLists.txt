@@ -99,6 +99,11 @@ foreach(seed 7300146 7300224 8400159)
   set_tests_properties(property/fdb_edits-${seed} PROPERTIES LABELS property)
 endforeach()
 
+# These tests have a long form, but `scripts/check seeds` does not select their usual labels.
+set_property(TEST kubernetes/pod-edits kubernetes/spellings tidb/mutations APPEND PROPERTY LABELS seeded)
+# A new build directory has no recorded times. This test needs two slots, so it would run last, when CI has no build left to fill its waits.
+set_tests_properties(kubernetes/control-plane PROPERTIES COST 1000)
+
 # Stand-ins and golden cases start python3 thousands of times. They get the interpreter of the tests, which also bypasses slow
 # launchers such as pyenv's.
 file(GENERATE OUTPUT python/python3 CONTENT "#!/bin/sh\nexec '${Python3_EXECUTABLE}' \"$@\"\n" FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE)

@@ -4,7 +4,7 @@ ballast_script_test(operator/tidb operator operator/tidb/run.py --bin "${CMAKE_B
 ballast_script_test(operator/tidb_groups operator operator/tidb/groups.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/edits golden tidb/edits.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/crd_fields golden tidb/crd_fields.py --bin "${CMAKE_BINARY_DIR}/bin")
-ballast_script_test(tidb/mutations golden tidb/crd_fields.py --bin "${CMAKE_BINARY_DIR}/bin" --mutations 200)
+ballast_script_test(tidb/mutations golden tidb/crd_fields.py --bin "${CMAKE_BINARY_DIR}/bin" --mutations)
 ballast_script_test(tidb/components golden tidb/components.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/several_sets golden tidb/several_sets.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/troubles golden tidb/troubles.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Every format shows the verdict, the checks, the warnings and the consequences that the JSON has.
 
-Renders the plan of every golden case in every format. Then runs the planners themselves in every format, which must not change the plan.
+Renders the plans of the golden cases in every format: all with BALLAST_LONG, and otherwise enough to cover every trait that any of them has.
+Then runs the planners themselves in every format, which must not change the plan.
 """
 import argparse
 import html
@@ -15,7 +16,7 @@ import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
-from summaries import omissions
+from summaries import DISCONNECTS, IRREVERSIBLE, omissions
 from verdict_prose import PLANNERS, golden, plans_of
 
 FULL_FORMATS = {"text -v": ["-v"], "markdown": ["--markdown"], "html": ["--html"], "shell": ["--shell"]}
@@ -30,7 +31,7 @@ COMMANDS = (f"hfdb plan {DENSITY} --set version=7.4.1", f"hfdb drain {DENSITY} -
 
 def letters(text):
     """What remains of a text whatever wraps, escapes or marks it up."""
-    return re.sub(r"[^0-9A-Za-z]", "", re.sub(r"\\(?:x[0-9a-fA-F]{2}|u\{?[0-9a-fA-F]{4}\}?|[nrt](?![a-z]))", "", text))
+    return re.sub(r"[^0-9A-Za-z]+", "", re.sub(r"\\(?:x[0-9a-fA-F]{2}|u\{?[0-9a-fA-F]{4}\}?|[nrt](?![a-z]))", "", text))
 
 
 def visible_text(name, output, plan):
@@ -77,6 +78,28 @@ def format_problems(name, output, plan, overview):
         yield f"numbers its steps {labels}, but the HTML report has {overview}"
 
 
+def traits(plan):
+    """The kinds of content that the formats must show."""
+    found = {("verdict", plan["verdict"], plan["tool"], bool(plan["steps"]))}
+    found |= {("check", one["code"], one["result"], one.get("origin")) for one in plan["checks"]}
+    found |= {("warning", one["code"], one["severity"]) for one in plan["warnings"]}
+    found |= {("block", one.get("code")) for one in plan["blocked"]}
+    found |= {("step", one["action"], bool(IRREVERSIBLE.match(step)), bool(DISCONNECTS.match(step)))
+              for one in plan["steps"] for step in [f"{one['action']} {one['subject'].get('group', '')}"]}
+    # A format may have to escape these.
+    found |= {("character", one) for one in set(json.dumps(plan, ensure_ascii=False)) if not (one.isascii() and one.isalnum())}
+    return {(plan["system"], *trait) for trait in found}
+
+
+def covering(named_plans):
+    """Yields the shortest plan with each trait."""
+    seen = set()
+    for name, plan in sorted(named_plans, key=lambda one: (len(one[1]["steps"]), one[0], one[1]["headline"])):
+        if new := traits(plan) - seen:
+            seen |= new
+            yield name, plan
+
+
 def plan_problems(plan, bin_folder):
     text, overview = json.dumps(plan), []
     if plan["verdict"] != "unchanged" and not plan.get("assessment", "").startswith(OPENINGS[plan["verdict"]]):
@@ -121,12 +144,13 @@ def main():
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         found = pool.map(lambda case: plans_of(case, bin_folder), cases)
         plans = {plan["seal"]: (case.relative_to(golden.GOLDEN), plan) for case, own in zip(cases, found, strict=True) for plan in own}
-        problems = [problem for own in pool.map(lambda one: [f"{one[0]}: {text}" for text in plan_problems(one[1], bin_folder)], plans.values())
+        chosen = list(plans.values() if os.environ.get("BALLAST_LONG") else covering(plans.values()))
+        problems = [problem for own in pool.map(lambda one: [f"{one[0]}: {text}" for text in plan_problems(one[1], bin_folder)], chosen)
                     for problem in own]
     problems += [problem for command in COMMANDS for problem in planner_problems(command, bin_folder)]
     if missing := set(OPENINGS) - {plan["verdict"] for _, plan in plans.values()}:
         problems.append(f"no golden plan has the verdicts {missing}")
-    print("\n".join(problems) or f"{len(plans)} plans have one verdict in all formats")
+    print("\n".join(problems) or f"rendered {len(chosen)} of {len(plans)} plans; each has one verdict in all formats")
     return 1 if problems else 0
 
 

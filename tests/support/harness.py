@@ -24,6 +24,7 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SKIPPED = 77  # CTest reports this exit status as a skipped test.
+IS_LONG = bool(os.environ.get("BALLAST_LONG"))  # `scripts/check seeds` asks for all repetitions.
 OPTIONS = argparse.Namespace(bin=ROOT / "build" / "release" / "bin")
 
 

@@ -11,6 +11,7 @@
 import argparse
 import collections
 import copy
+import gc
 import gzip
 import json
 import os
@@ -45,10 +46,12 @@ VALUES = {"config": "a = 1\n", "proxy": "a = 1\n", "proxyConfig": "a = 1\n", "ve
 
 def load_schemas():
     schemas = {}
+    gc.disable()  # The collector would scan the growing tree again and again.
     for version in ("v1.6.6", "v2.0.0"):
         with gzip.open(SAMPLES / "crds" / f"tidb-{version}.yaml.gz") as file:
             for crd in filter(None, yaml.load_all(file, LOADER)):
                 schemas[crd["spec"]["names"]["kind"]] = crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]
+    gc.enable()
     return schemas
 
 
@@ -273,7 +276,8 @@ def check_mutations(htidb, schemas, count, seed):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--bin", required=True)
-    parser.add_argument("--mutations", type=int, help="run only this many random mutations")
+    parser.add_argument("--mutations", type=int, nargs="?", const=200 if os.environ.get("BALLAST_LONG") else 80,
+                        help="run only this many random mutations (default: 80, or 200 with BALLAST_LONG=1)")
     parser.add_argument("--seed", type=int, default=1)
     options = parser.parse_args()
     if not (SAMPLES / "crds").is_dir():
