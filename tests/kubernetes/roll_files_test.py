@@ -186,6 +186,58 @@ class FoundationDb(Sample):
             self.assertEqual((len(waves(self.ask("roll", "-l", "pool=db"))), self.budget_notes()), (count, notes))
             self.assertEqual("W-BUDGET" in codes(self.ask("drain", "--temporary", "--node", "node-2")["warnings"]), count == 0)
 
+    def budget_commands(self):
+        return " && ".join(one["action"] for one in self.ask("status")["findings"] if "action" in one)
+
+    def test_printed_budget(self):
+        creation = r"^kubectl -n fdb create poddisruptionbudget sample-cluster --min-available=6 --selector='\S+class in \(log,storage\)'"
+        self.assertRegex(self.budget_commands(), creation + "$")
+        self.budget({}, minAvailable=5)
+        self.assertRegex(self.budget_commands(), creation + " && kubectl -n fdb delete poddisruptionbudget b$")
+        self.budget({}, minAvailable=6)
+        self.assertEqual(self.budget_commands(), "")
+
+    def test_budgets_of_two_classes_add_up(self):
+        self.write("budgets", [resource("PodDisruptionBudget", name, "fdb", "policy/v1", spec={
+            "minAvailable": least, "selector": {"matchLabels": {"foundationdb.org/fdb-process-class": name}}}) for name, least in (("log", 3), ("storage", 2))])
+        self.assertEqual(self.budget_notes(), {"N-BUDGET-TOO-LOOSE"})
+
+    def test_prepared_node_counts_only_if_it_is_cordoned(self):
+        """node-4 has a log and node-2 a storage server, and any two stateful pods can be coordinators."""
+        for is_cordoned, label in ((True, "false"), (False, "true"), (True, "true")):
+            self.nodes[3]["spec"] = {"unschedulable": is_cordoned}
+            self.nodes[3]["metadata"]["labels"]["ballast/prepared"] = label
+            self.write("nodes", self.nodes)
+            for words in (["roll"], ["roll", "--node=node-2"], ["drain", "--temporary", "--node=node-2"]):
+                self.assertEqual(self.ask(*words)["steps"] == [], is_cordoned and label == "true", words)
+        self.assertEqual(self.ask("roll", "--node=node-2", "--node=node-4")["blocked"], [])
+
+    def test_duration(self):
+        """Three of the four waves stop a storage server, and then pause for 70 s."""
+        plan = self.ask("roll", "--node-minutes=10", "--save-plan", self.saved)
+        self.assertEqual((plan["verdict"], plan["totals"]["seconds_at_least"]), ("safe", 4 * 600 + 3 * 70))
+        harness.run("hplan", "check", self.saved, "--current", self.inputs)
+        self.assertIn("W-TIME-LIMIT", codes(self.ask("roll", "--node-minutes=60")["warnings"]))
+
+    def test_picture_of_the_waves(self):
+        for i, node in enumerate(self.nodes):
+            node["metadata"]["labels"]["topology.kubernetes.io/zone"] = f"<z{i % 2}>"
+        self.write("nodes", self.nodes)
+        page = harness.run("hfdb", "roll", "--current", self.inputs, "--format=html").stdout
+        head, *rows = re.findall(r"<tr>(.*)</tr>", page.partition('<table class="pods">')[2].partition("</table>")[0])
+        self.assertIn("zone &lt;z0&gt;</th><th>zone &lt;z1&gt;", head)
+        self.assertEqual([[re.findall(r"node-\d+", cell) for cell in row.split("<td>")[1:]] for row in rows],
+                         [[[node for node in wave if int(node[5:]) % 2 == rest] for rest in (1, 0)] for wave in waves(self.ask("roll"))])
+
+    def test_check_notices_another_database_of_the_same_name(self):
+        (cluster,) = documents((self.inputs / "cluster.yaml").read_text())
+        for uid in ("staging", "production"):
+            cluster["metadata"]["uid"] = uid
+            (self.inputs / "cluster.yaml").write_text(json.dumps(cluster, default=str))
+            if not self.saved.exists():
+                self.ask("roll", "--save-plan", self.saved)
+        self.assertIn("staging", harness.run("hplan", "check", self.saved, "--current", self.inputs, status=3).stdout)
+
     def test_unreadable_budget_is_no_permission(self):
         self.budget({}, maxUnavailable="one")
         self.assertEqual(codes(self.ask("roll")["blocked"]), {"B-BUDGET"})

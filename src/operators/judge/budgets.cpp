@@ -71,7 +71,10 @@ class BudgetReview {
 
   Conditions run() {
     for (const kube::Allowance* one : budgets_) check_alone(*one);
-    if (contains(state_.assumptions, "A-NO-BUDGETS", &Remark::code)) return found_;
+    // An export with neither nodes nor budgets has only the database's own objects.
+    const bool lists_budgets = !state_.objects.nodes.empty() || !state_.objects.budgets.empty();
+    if (!lists_budgets || contains(state_.assumptions, "A-NO-BUDGETS", &Remark::code))
+      return found_;
     for (const PeerGroup& group : state_.groups) check_together(group);
     if (!unprotected_.empty())
       add(Kind::BudgetMissing, fmt::format("no PodDisruptionBudget was found for the {} pods",
@@ -203,9 +206,8 @@ class BudgetReview {
       return fmt::format(
           "no budget suits the {} pods, because the database cannot lose just any of them", roles);
     if (selector_for(pods).empty())
-      return fmt::format(
-          "the {} pods need one that allows 1 eviction, but the usual labels do not select them",
-          roles);
+      return "write budgets that allow 1 eviction yourself, because the usual labels do not select "
+             "the pods";
     return "";
   }
 

@@ -302,14 +302,18 @@ std::vector<plan::Blocked> blocks_of(const Diagnosis& diagnosis, const NameSet& 
   return std::move(drain.blocked);
 }
 
-Conditions concurrent_stops(const Diagnosis& diagnosis, const NameSet& nodes) {
+Conditions late_obstacles(const Diagnosis& diagnosis, const NameSet& nodes) {
   constexpr std::array kStops{Kind::EvictionPending, Kind::GoingDown, Kind::PodTerminating,
                               Kind::RolloutRunning};
+  // Maintenance mode and a change of the coordinators can cause these themselves.
+  constexpr std::array kOfPreparation{Kind::Maintenance, Kind::Healing, Kind::LowTolerance,
+                                      Kind::ReplicasAway, Kind::DangerAhead};
   const Effects effects = effects_of_wave(diagnosis, {nodes}, {});
   const NameSet down = pods_that_are_down(diagnosis);
   return filtered(diagnosis.conditions, [&](const Condition& one) {
-    return contains(kStops, one.kind) && !effects.pods.empty() &&
-           weigh(one, effects, down).level >= Level::Caution;
+    const Level least = contains(kStops, one.kind) ? Level::Caution : Level::Danger;
+    return !effects.pods.empty() && !contains(kOfPreparation, one.kind) &&
+           weigh(one, effects, down).level >= least;
   });
 }
 

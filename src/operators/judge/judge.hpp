@@ -28,8 +28,9 @@ void judge_wave(const Diagnosis& diagnosis, const Wave& wave, plan::Plan& drain)
 
 /// The blocks that judge_wave() would add.
 std::vector<plan::Blocked> blocks_of(const Diagnosis& diagnosis, const NameSet& nodes);
-/// The conditions in which somebody else stops pods that a drain of the nodes relies on.
-Conditions concurrent_stops(const Diagnosis& diagnosis, const NameSet& nodes);
+/// The conditions that still forbid a drain once the nodes are prepared: dangers, and stops of
+/// peers by somebody else.
+Conditions late_obstacles(const Diagnosis& diagnosis, const NameSet& nodes);
 /// None unless the table blocks the eviction of the condition's own pods.
 std::optional<plan::Blocked> eviction_block(const Condition& condition);
 

@@ -214,8 +214,9 @@ void RollFindings::add_failures(const Pool& pool, const NameSet& selected) {
       if (!pod.failure.empty() && !pod.is_leaving)
         add_failure(facts.label(), "down " + pod.id, pod.id + " is down");
     }
-    for (const judge::Condition& one : judge::concurrent_stops(facts.diagnosis, selected))
-      add_failure(facts.label(), key_of(one), one.clause(), false);
+    for (const judge::Condition& one : judge::late_obstacles(facts.diagnosis, selected))
+      add_failure(facts.label(), key_of(one), one.clause(),
+                  allows_unsafe_ && grade_of(one.kind) != judge::Grade::Progress);
   }
 }
 

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # report/pool.cpp joins the files of this directory into one script, so they share their variables.
-# shellcheck shell=sh disable=SC2034,SC2154
 
 # The command line, and the loop over the waves.
 
@@ -71,18 +70,25 @@ hook() {
   fi
   "hook_$operation"
 }
+begin_named_wave() {
+  check "$named" false
+  [ -e "$state/live.json" ] || stop 1 "The nodes have left the cluster."
+  begin_wave
+}
 hook_check() {
-  if [ -n "$recorded_nodes" ]; then check "$named" true; else check "$named" false; fi
-  say "$named can go down now."
+  if [ -n "$recorded_nodes" ]; then
+    check "$named" true
+    field wave.json >"$state/wave.json"
+  else
+    begin_named_wave
+  fi
+  perform verify
+  say "$named can go down now, once --prepare has succeeded."
 }
 hook_prepare() {
   say "$named" >"$state/hook"
   lock
-  if [ ! -e "$state/wave.json" ]; then
-    check "$named" false
-    [ -e "$state/live.json" ] || stop 1 "The nodes have left the cluster."
-    begin_wave
-  fi
+  [ -e "$state/wave.json" ] || begin_named_wave
   # A controller calls its hook again and again, also when its own drain has stopped the pods.
   for one in $wave_nodes; do
     if [ -z "$recorded_nodes" ] || ! is_empty "$one"; then prepare; break; fi

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # report/pool.cpp joins the files of this directory into one script, so they share their variables.
-# shellcheck shell=sh disable=SC2034,SC2154
 
 # The record of a run, which is also the lock.
 #

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # report/pool.cpp joins the files of this directory into one script, so they share their variables.
-# shellcheck shell=sh disable=SC2034,SC2154
 
 # The three operations on a set of nodes: check, prepare and restore. They run the commands of a live plan, and know no database.
 
@@ -32,7 +31,8 @@ perform() {
     def through($pod): gsub(" exec \\S+ -c "; @sh " exec \($pod) -c ");
     .objects.database as $databases | first(.steps[] | select(.action == "drain-node").n) as $drain
     | .steps[] | select(.phase == 1) |
-    if .n < $drain then select($stage == "prepare") | title,
+    if $stage == "verify" then select(.n < $drain and .action == "wait").done_when[]? | @sh "verify \(.text) \(.command)"
+    elif .n < $drain then select($stage == "prepare") | title,
       if .action == "cordon-node" then @sh "cordon \(names)" else (commands | @sh "run \(.text) \(.skip_if)"), waits end
     elif .n == $drain then select($stage == "drain") | title, @sh "drain \([commands | .name, .text])"
     elif $stage == "restore" then title, (commands | @sh "run \(.text) \(.skip_if)", (select(.action != "wait") | "note_undone \(.id)")), waits
@@ -77,6 +77,8 @@ check() {
   retry has_no_objection || stop 3 "$rejection:
 $found"
 }
+# verify CONDITION TEST: what the preparation only waits for must hold already.
+verify() { holds "$2" || stop 3 "$rejection: it is not confirmed that $1."; }
 
 # The wave is recorded before its first change, so that it can be undone after any interruption.
 begin_wave() {
