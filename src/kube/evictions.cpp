@@ -63,7 +63,9 @@ bool is_readable(const Budget& budget) {
 Allowance allowance_for(const DisruptionBudget& budget, const std::vector<PodPointer>& pods) {
   const bool needs_scale = !budget.max_unavailable.empty() || budget.min_available.ends_with('%');
   const auto is_unscaled = [](const PodPointer& pod) {
-    return pod->controller == "FoundationDBCluster" || pod->controller == "";
+    // Under TiDB Operator v2, each pod belongs to an instance of its own.
+    return pod->labels.contains("pingcap.com/instance") ||
+           pod->controller == "FoundationDBCluster" || pod->controller == "";
   };
   const std::int64_t all = budget.expected_pods.value_or(std::ssize(pods));
   const std::int64_t ready = std::ranges::count_if(pods, is_serving);

@@ -246,7 +246,8 @@ std::string roll_script(const plan::Plan& plan) {
       plan.options.find("allow_unsafe") == nullptr ? "" : "--allow-unsafe", kubectl_function(plan));
   for (const std::string_view part : kScriptParts) text += part.substr(part.find("\n\n") + 1);
   if (waves.empty()) return text;
-  text += fmt::format("\nsay {}\n", shell_quoted(one_line(verdict_of(plan).assessment)));
+  text += fmt::format("\nsay {}\n",
+                      shell_quoted("As reviewed: " + one_line(verdict_of(plan).assessment)));
   for (const PlannedWave& wave : waves)
     text += fmt::format("wave {} {}\n", wave.drain->phase, joined(wave.nodes, " ", word));
   return text + "finish\n";

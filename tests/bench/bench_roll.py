@@ -8,7 +8,6 @@ the whole plan. In its last rows, the operator has yet to replace every volume, 
 kubectl is replaced by a script that prints prepared files; its CPU time is included. The ratio compares a row with the first.
 There is no other program to compare with; --reference is accepted and not used.
 """
-import hashlib
 import itertools
 import json
 import pathlib
@@ -21,25 +20,13 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "kubernetes
 import bench_plugin
 import measured
 from recorded import owned
-from roll_pools import Fdb, Pool, Tidb, Workload, make_fdb, waves
+from roll_pools import Pool, Tidb, Workload, make_fdb, waves
 
 
 class Deployment(Workload):
     def objects(self):
         for i, node in enumerate(self.nodes):
             yield owned(bench_plugin.pod(f"{self.name}-{i}", "apps", {"app": self.name}, node, "app", "500m"), "ReplicaSet", self.name)
-
-
-class ReconciledFdb(Fdb):
-    """The operator replaces each PVC that lacks the hash of its default template."""
-
-    def objects(self):
-        template = '{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"128G"}}}\n'
-        for item in super().objects():
-            if item["kind"] == "PersistentVolumeClaim":
-                item["metadata"]["annotations"] = {"foundationdb.org/last-applied-spec": hashlib.sha256(template.encode()).hexdigest()}
-                item["spec"]["resources"]["requests"]["storage"] = "128G"
-            yield item
 
 
 def prepare(directory, nodes, count):
@@ -71,8 +58,7 @@ def prepare_one(directory, count, kind):
         database.regions = [(i, (i + 1) % len(data), (i + 2) % len(data)) for i in range(len(data))]
     else:
         database = make_fdb(random.Random(1), "db", zones, {"storage": data, "log": rest[::2], "stateless": rest[1::2]}, "triple")
-    if kind == "FoundationDB":
-        database = ReconciledFdb(database.namespace, database.layout)
+        database.is_reconciled = kind == "FoundationDB"
     Pool(zones, [database], [], [], set(zones)).write(directory)
 
 

@@ -26,7 +26,7 @@ from rolls.pool import NODES
 from server import HERE, resource, wait_for
 
 SEED = int(os.environ.get("BALLAST_SEED", "1"))
-TRIES = 20 if os.environ.get("BALLAST_LONG") else 2
+TRIES = 20 if roll_test.harness.IS_LONG else 2
 STATUS = ["kubectl", "ballast", "status", "-A"]
 FDB = make_fdb(random.Random(SEED), "kv", {node: node[0] for node in NODES}, {"storage": NODES[:3], "log": NODES[3:]}, "double")
 
@@ -126,7 +126,7 @@ class Drainers(PoolTest):
             address = f"127.0.0.1:{free.getsockname()[1]}"
         log = self.start("prometheus", "--config.file=prometheus.yml", "--storage.tsdb.path=data", f"--web.listen-address={address}", cwd=self.directory)
         wait_for("Prometheus is ready", lambda: "ready to receive" in log.read_text())
-        wait_for("the alert has the verdict", lambda: b"unhealthy" in urllib.request.urlopen(f"http://{address}/api/v1/query?query=ALERTS").read())
+        wait_for("the alert has the verdict", lambda: b"verdict" in urllib.request.urlopen(f"http://{address}/api/v1/query?query=ALERTS").read())
         return f"http://{address}"
 
     def start_kured(self, node, prometheus):
@@ -149,13 +149,17 @@ class Drainers(PoolTest):
     @unittest.skipUnless(shutil.which("kured") and shutil.which("prometheus") and os.geteuid() == 0, "it needs kured, prometheus and root")
     def test_kured_waits_while_a_database_is_degraded(self):
         def write_metrics(file):
-            self.output_of("kubectl", "ballast", "status", "shop", "-n", NAMESPACE, "--metrics", file)
+            return self.output_of("kubectl", "ballast", "status", "shop", "-n", NAMESPACE, "--metrics", file)
 
         self.apply_printed_budgets()
         self.addCleanup(pool.set_health, "shop-tikv-5", True)
-        write_metrics("healthy.txt")
+        operator = server.create(objects.workload("Deployment", "operator", server.namespace("admin"), {"app": "operator"}, 1, nodeName="c1", containers=[
+            {"name": "tidb-operator", "image": "pingcap/tidb-operator:v1.6.3", "command": ["/usr/local/bin/tidb-controller-manager"]}]))
+        self.addCleanup(server.delete, operator)
+        objects.settle(server, "admin")
+        self.assertIn("Z: healthy", write_metrics("healthy.txt"))
         pool.pd.stop("shop-tikv-5")  # Its pod stays Ready, so only the alert can hold kured back.
-        write_metrics("health.txt")
+        self.assertNotIn("Z: healthy", write_metrics("health.txt"))
         log = self.start_kured("a2", self.start_prometheus())
         wait_for("kured reports the alert", lambda: log.read_text().count("active alerts") >= 3, 200)
         self.assertEqual(pool.ever_cordoned, set())

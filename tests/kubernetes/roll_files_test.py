@@ -212,6 +212,19 @@ class FoundationDb(Sample):
                 self.assertEqual(self.ask(*words)["steps"] == [], is_cordoned and label == "true", words)
         self.assertEqual(self.ask("roll", "--node=node-2", "--node=node-4")["blocked"], [])
 
+    def test_loss_without_preparation(self):
+        plan = self.ask("roll")
+        for wave in waves(plan):
+            alone = self.ask("roll", *(f"--node={node}" for node in wave))
+            self.assertEqual(alone["objects"]["database"]["fdb/fdb/sample-cluster"]["loss_at_once"], "")
+        self.assertIn("no replica", plan["objects"]["database"]["fdb/fdb/sample-cluster"]["loss_at_once"])
+
+    def test_no_budget_during_a_scale_out(self):
+        (cluster,) = documents((self.inputs / "cluster.yaml").read_text())
+        cluster["spec"].setdefault("processCounts", {})["storage"] = 6
+        (self.inputs / "cluster.yaml").write_text(json.dumps(cluster, default=str))
+        self.assertEqual((self.budget_notes(), self.budget_commands()), ({"N-BUDGET-MISSING"}, ""))
+
     def test_duration(self):
         """Three of the four waves stop a storage server, and then pause for 70 s."""
         plan = self.ask("roll", "--node-minutes=10", "--save-plan", self.saved)

@@ -3,6 +3,7 @@
 import collections
 import dataclasses
 import functools
+import hashlib
 import itertools
 import json
 import math
@@ -17,6 +18,7 @@ from server import READY, as_list, resource
 
 HOST, ZONE = "kubernetes.io/hostname", "topology.kubernetes.io/zone"
 COORDINATORS = {"single": 1, "double": 3, "triple": 5, "three_data_hall": 9}
+DEFAULT_CLAIM = b'{"accessModes":["ReadWriteOnce"],"resources":{"requests":{"storage":"128G"}}}\n'
 KUBECTL = """for word; do case $word in --namespace=*) namespace=${word#*=} ;; -*) ;; *) file=${word%%.*} ;; esac; done
 case "$*" in
   api-resources*) exit ;;
@@ -89,6 +91,7 @@ class Workload:
 class Fdb:
     namespace: str
     layout: Layout
+    is_reconciled: bool = True  # The operator replaces each PVC that lacks the hash of its template.
 
     def budget(self, *limit):
         labels = {"foundationdb.org/fdb-cluster-name": "db", "foundationdb.org/fdb-process-class": "storage"}
@@ -101,7 +104,11 @@ class Fdb:
             item["spec"]["containers"] = [{"name": "foundationdb"}]
             item["status"] |= READY
             owned(item, "FoundationDBCluster", "db", "apps.foundationdb.org/v1beta2")
-            yield from [item] if pod.kind == "stateless" else with_volume(item, f"db-{pod.name}-data")
+            items = [item] if pod.kind == "stateless" else with_volume(item, f"db-{pod.name}-data")
+            if self.is_reconciled and pod.kind != "stateless":
+                items[1]["metadata"]["annotations"] = {"foundationdb.org/last-applied-spec": hashlib.sha256(DEFAULT_CLAIM).hexdigest()}
+                items[1]["spec"]["resources"]["requests"]["storage"] = "128G"
+            yield from items
 
     def responses(self):
         status = self.layout.database()

@@ -1,22 +1,18 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 """The script of a roll with its lock, its hooks, signals, outages and a changing pool, on the control plane of roll_test.py."""
-import os
 import pathlib
 import re
 import shutil
 import signal
 import subprocess
-import unittest
 
 import roll_test
-from roll_test import FIRST_WAVE, ROLL, PoolTest
+from roll_test import FIRST_WAVE, ROLL, PoolTest, long_form
 from rolls import objects
 from rolls.forwarder import Forwarder
 from rolls.pool import POLL
 from server import HERE, resource, wait_for
-
-long_form = unittest.skipUnless(os.environ.get("BALLAST_LONG"), "a further variant; set BALLAST_LONG=1")
 
 
 def setUpModule():
@@ -59,8 +55,8 @@ class Abort(Stop):
         self.addCleanup(pool.set_node_ready, "a2", True)
         pool.set_node_ready("a2", False)
         self.lose_directory()
-        report = " ".join(self.output_of("kubectl", "ballast", "status", "shop", "-n", "db").split())
-        self.assertIn("a roll has prepared a1", report)
+        report = " ".join(self.output_of("kubectl", "ballast", "status", "-A").split())
+        self.assertIn(" roll has prepared a1", report)
         (self.directory / "roll.sh").write_text(self.output_of(*ROLL, "-o", "shell", status=3))
         self.run_script(status=3)
         pool.hooks["scheduler remove"] = failure
@@ -201,6 +197,18 @@ class Hooks(Stop):
         self.hook("restore", "a2")
         self.assertEqual(("shop-tikv-3" in pool.serving(), pool.pd.lagging), (True, set()))
         self.assert_nothing_is_left()
+
+    def test_outage_that_appears_after_the_preparation(self):
+        """With every pod still running, PD moves a store to another zone, so the two stores can share Regions."""
+        self.write_script()
+        self.hook("prepare", *FIRST_WAVE)
+        self.addCleanup(pool.pd.zones.update, dict(pool.pd.zones))
+        pool.pd.zones["shop-tikv-3"] = "d"
+        self.assertIn("can lose 2 of its 3 replicas", self.hook("check", *FIRST_WAVE, status=3))
+        (self.directory / "roll.sh").write_text(self.output_of(*ROLL, "--node=a2", "-o", "shell", status=3))
+        self.assertIn("not in this script's plan", self.run_script("--abort", status=3))
+        server.delete(pool.records()[0])
+        self.assertIn("kubectl uncordon a1 a2", self.hook("restore", *FIRST_WAVE, status=1))
 
 
 class Signals(Stop):

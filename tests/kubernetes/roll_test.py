@@ -25,6 +25,7 @@ from server import HERE, Server, wait_for
 
 ROLL = ["kubectl", "ballast", "roll", "-A"]
 FIRST_WAVE = ["a1", "a2"]
+long_form = unittest.skipUnless(harness.IS_LONG, "further variants run with BALLAST_LONG=1")
 
 
 def setUpModule():

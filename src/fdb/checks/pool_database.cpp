@@ -81,6 +81,12 @@ class FdbInPool : public operators::PoolDatabase {
     return series_.next(outage);
   }
 
+  [[nodiscard]] std::string loss_at_once(const operators::NameSet& nodes) const override {
+    return Availability(series_.start, workers_of(series_.start))
+        .without(Outage{"", nodes, {}})
+        .loss();
+  }
+
  private:
   [[nodiscard]] std::string loss_after_preparation(const Availability& down,
                                                    const Outage& outage) const {

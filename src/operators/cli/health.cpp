@@ -10,6 +10,8 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/object.hpp"
+#include "ballast/report/summary.hpp"
+#include "ballast/report/words.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "operators/cli/planner.hpp"
 #include "operators/cli/progress.hpp"
@@ -103,8 +105,20 @@ std::string short_report(const judge::Conditions& conditions, const judge::Healt
   if (verdict.health() == report::Health::Healthy) text = "No problems were found.";
   if (verdict.health() == report::Health::Unchecked)
     text = "Not checked, but " + listed(with_grade(Grade::Unseen, Grade::Unchecked), 2);
-  for (const std::string& note : with_grade(Grade::Note, Grade::Note))
-    text += fmt::format("{} {}.", text.ends_with('.') ? "" : ".", note);
+  // A graver problem must not hide what a maintenance has left behind.
+  std::vector<std::string> notes;
+  for (const judge::Kind kind :
+       {judge::Kind::RollUnfinished, judge::Kind::Maintenance, judge::Kind::BalancingStopped}) {
+    const judge::Condition* one = find_by(conditions, kind, &judge::Condition::kind);
+    if (one == nullptr) continue;
+    const auto earlier = std::count_if(conditions.data(), one, [&](const auto& other) {
+      return grade_of(other.kind) == verdict.grade();
+    });
+    if (grade_of(kind) != verdict.grade() || earlier >= 2) notes.push_back(finding_of(*one).text);
+  }
+  append_all(notes, with_grade(Grade::Note, Grade::Note));
+  for (const std::string& note : notes)
+    text += fmt::format("{} {}.", text.ends_with('.') ? "" : ".", report::capitalized(note));
   return text;
 }
 

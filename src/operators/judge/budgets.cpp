@@ -59,7 +59,7 @@ constexpr auto kSelectorLabels = std::to_array<std::pair<const char*, const char
 
 class BudgetReview {
  public:
-  explicit BudgetReview(const State& state) : state_(state) {
+  BudgetReview(const State& state, bool has_work) : state_(state), has_work_(has_work) {
     for (const Pod& pod : state.pods) own_.emplace(pod.name, &pod);
     for (const kube::PodPointer& pod : state.objects.pods) {
       if (is_near(pod->name_space)) neighbors_.push_back(pod);
@@ -202,9 +202,13 @@ class BudgetReview {
         state_.pods, [&](const Pod& pod) { return group.roles.contains(pod.role); });
     if (all != std::ssize(pods) || all != std::ranges::count_if(state_.pods, is_running))
       return "status prints the budget when no pod is down, leaving or under maintenance";
+    if (has_work_ && !state_.has_statefulsets)
+      return "the budget depends on the number of pods, so status prints it when the operator has "
+             "finished";
     if (group.tolerated <= 0)
       return fmt::format(
-          "no budget suits the {} pods, because the database cannot lose just any of them", roles);
+          "no budget suits the {} pods, because the loss of one can already cause an outage",
+          roles);
     if (selector_for(pods).empty())
       return "write budgets that allow 1 eviction yourself, because the usual labels do not select "
              "the pods";
@@ -283,6 +287,7 @@ class BudgetReview {
   }
 
   const State& state_;
+  bool has_work_;
   const kube::Evictions evictions_{state_.objects};
   std::map<std::string, const Pod*> own_;
   Pods neighbors_;  ///< all pods of the namespace
@@ -294,6 +299,8 @@ class BudgetReview {
 
 }  // namespace
 
-Conditions budget_conditions(const State& state) { return BudgetReview(state).run(); }
+Conditions budget_conditions(const State& state, const Question& question) {
+  return BudgetReview(state, question.rest != nullptr && !question.rest->steps.empty()).run();
+}
 
 }  // namespace ballast::judge

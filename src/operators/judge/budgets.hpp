@@ -13,6 +13,6 @@ namespace ballast::judge {
 
 /// One condition for each wrong budget, and one for the pods without any. The last one has the
 /// advice and the commands for all.
-Conditions budget_conditions(const State& state);
+Conditions budget_conditions(const State& state, const Question& question);
 
 }  // namespace ballast::judge

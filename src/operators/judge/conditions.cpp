@@ -80,7 +80,8 @@ class SharedKinds {
       if (!pod.is_leaving && pod.is_stateful && pod.failure.empty()) find_threat(pod);
     }
     append_all(found_, eviction_conditions(state_, question_));
-    if (question_.purpose == Purpose::Health) append_all(found_, budget_conditions(state_));
+    if (question_.purpose == Purpose::Health)
+      append_all(found_, budget_conditions(state_, question_));
     find_in_inputs();
     if (question_.rest != nullptr) find_ahead(*question_.rest);
     return std::move(found_);

@@ -296,6 +296,12 @@ void judge_wave(const Diagnosis& diagnosis, const Wave& wave, plan::Plan& drain)
   for (plan::Warning& warning : drain.warnings) warning.steps.clear();
 }
 
+bool needs_tolerance(const Diagnosis& diagnosis) {
+  return std::ranges::any_of(diagnosis.conditions, [](const Condition& one) {
+    return level_of(one.kind, Effect::StopsLastSpare) > Level::Simulated;
+  });
+}
+
 std::vector<plan::Blocked> blocks_of(const Diagnosis& diagnosis, const NameSet& nodes) {
   plan::Plan drain;
   judge_wave(diagnosis, {nodes}, drain);

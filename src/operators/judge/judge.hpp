@@ -26,6 +26,8 @@ struct Wave {
 /// operator stops halfway here, so a blocked drain loses its steps.
 void judge_wave(const Diagnosis& diagnosis, const Wave& wave, plan::Plan& drain);
 
+/// Whether the judge will look at the fault tolerance of a plan.
+bool needs_tolerance(const Diagnosis& diagnosis);
 /// The blocks that judge_wave() would add.
 std::vector<plan::Blocked> blocks_of(const Diagnosis& diagnosis, const NameSet& nodes);
 /// The conditions that still forbid a drain once the nodes are prepared: dangers, and stops of

@@ -232,7 +232,9 @@ void RollFindings::add_inventory(const Pool& pool, const NameSet& selected,
   for (const UnreadDatabase& one : pool.unread) add(one.label);
   for (const auto& database : pool.databases) {
     const DatabaseFacts& facts = database->facts();
-    add(facts.label()).set("clients", value_list(spare_clients(facts, selected)));
+    add(facts.label())
+        .set("clients", value_list(spare_clients(facts, selected)))
+        .set("loss_at_once", losses_[facts.label()]);
     print.line(facts.fingerprint);
     plan_.now = std::max(plan_.now, facts.now);
     for (const auto& [pod, node] : facts.pods)

@@ -25,6 +25,11 @@ class RollFindings {
 
   /// Takes the findings of one database's drain. `step` is the drain of the roll; 0 if it has none.
   void add_drain(const std::string& database, const plan::Plan& drain, int step);
+  /// Takes PoolDatabase::loss_at_once() of all selected nodes, which the script reads just before
+  /// it drains them.
+  void add_loss(const std::string& database, std::string loss) {
+    losses_[database] = std::move(loss);
+  }
   /// Adds what concerns all waves, after the last drain. `nodes` are those of the `selected` ones
   /// that go down, and `affected` has the labels of the databases on them.
   void finish(const Pool& pool, const NameSet& selected, const NameSet& nodes,
@@ -48,6 +53,7 @@ class RollFindings {
   bool allows_unsafe_;
   /// The script stops at a finding that the reviewed plan does not have, so each has a stable key.
   std::map<std::string, Value> recorded_;
+  std::map<std::string, std::string> losses_;
   std::map<std::tuple<std::string, std::string, plan::Severity>, std::size_t> warnings_;
   std::map<std::size_t, NameSet> other_texts_;  ///< of the warnings that one stands for
   std::map<std::pair<std::string, std::string>, NameSet> assumptions_;  ///< with their databases

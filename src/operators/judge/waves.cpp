@@ -141,6 +141,7 @@ class RollPlanner {
     const DatabaseFacts& facts = database.facts();
     if (common_nodes(facts.nodes, nodes_).empty()) return;
     affected_.insert(facts.label());
+    findings_.add_loss(facts.label(), database.loss_at_once(nodes_));
     for (plan::Blocked& blocked : judge::blocks_of(facts.diagnosis, nodes_))
       block_database(facts.label(), std::move(blocked));
     add_rule({facts.nodes, [this, &database](const NameSet& nodes) {

@@ -43,6 +43,8 @@ class PoolDatabase {
   [[nodiscard]] virtual const DatabaseFacts& facts() const = 0;
   /// Why the nodes cannot be down together, whichever waves came before.
   [[nodiscard]] virtual std::optional<plan::Blocked> obstacle(const NameSet& nodes) const = 0;
+  /// What is lost if the nodes go down now, without any preparation; empty if nothing is.
+  [[nodiscard]] virtual std::string loss_at_once(const NameSet& nodes) const = 0;
   /// Plans the temporary drain of the nodes. Later calls see the roles that it has moved.
   virtual WavePart next_wave(const NameSet& nodes) = 0;
 };

@@ -77,8 +77,8 @@ begin_named_wave() {
 }
 hook_check() {
   if [ -n "$recorded_nodes" ]; then
-    check "$named" true
     field wave.json >"$state/wave.json"
+    check "$named" true
   else
     begin_named_wave
   fi
@@ -97,7 +97,7 @@ hook_prepare() {
   say "$named can be drained now. Afterwards, run: sh $0 --restore $named"
 }
 hook_restore() {
-  [ -n "$record" ] || { say "No preparation is recorded for $named."; return; }
+  [ -n "$record" ] || { refuse_unrecorded_labels "$named"; say "No preparation is recorded for $named."; return; }
   lock
   [ ! -e "$state/wave.json" ] || restore
   end_run
@@ -110,6 +110,7 @@ begin_run() {
     [ ! -e "$state" ] || wrong_usage "$state records an unfinished run; add --resume or --abort"
     [ -z "$record" ] || refuse_other_run
   elif [ -z "$record" ]; then
+    [ -d "$state/done" ] || refuse_unrecorded_labels "$planned"
     [ -d "$state/done" ] || refuse 2 "there is no run to $operation, because neither $state nor $record_name exists"
   elif [ ! -e "$state/run" ] && has_progress; then
     # The directory has a run without a record, so the record is that of another run. No lock may hold up an undo.
@@ -128,6 +129,8 @@ finish_interrupted_wave() {
   must_list_nodes
   watch_deadlines "$(kept drained | tr -cd 0-9)"
   for node in $wave_nodes; do
+    # A command that has removed its node cannot be repeated, but the pool still needs the replacement.
+    [ ! -e "$state/drained" ] || has "$present" "$node" || : >"$state/done/$node"
     [ -e "$state/done/$node" ] || ! has "$present" "$node" || is_empty "$node" || rm -f "$state/drained"
   done
   [ ! -e "$state/drained" ] || run_commands
@@ -218,8 +221,9 @@ case $operation:$waves in
     begin_run
     say "$reviewed" | jq -e '.identities != {}' >/dev/null ||
       warn "Warning: the plan has no UIDs, so only the names show that this is the right cluster."
+    [ -z "$(kept upgraded)" ] || say "done earlier: $(paste -s -d ' ' "$state/upgraded")"
     [ ! -e "$state/wave.json" ] || finish_interrupted_wave
-    [ "$waves" -gt 0 ] || stop 3 "This script has no waves, because its plan was blocked. Plan the roll again, and resume the new script." ;;
+    [ "$waves" -gt 0 ] || stop 3 "This script has no waves, because its plan was blocked. First write it again, from a new plan." ;;
   *)
     [ $# -gt 0 ] || wrong_usage "--$operation needs a node"
     for tool in kubectl-ballast jq; do need "$tool"; done

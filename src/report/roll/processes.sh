@@ -41,7 +41,8 @@ retry() {
 }
 # attempt COMMAND SKIP_IF
 attempt() { { [ -n "$2" ] && holds "$2"; } || (eval "$1") </dev/null; }
-run() { retry attempt "$1" "$2" || stop 1 "Failed: $1"; }
+# run COMMAND SKIP_IF TITLE
+run() { retry attempt "$1" "$2" || stop 1 "Failed: $3"; }
 
 # drain_once [NODE COMMAND]...: each drain replaces its subshell, so that a signal to that process reaches kubectl.
 drain_once() {

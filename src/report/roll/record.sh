@@ -103,7 +103,7 @@ refuse_if_running() {
   fi
 }
 refuse_other_run() {
-  advice='Continue it with --resume, or end it with --abort'
+  advice='Continue it with its own script and --resume, or end it with --abort'
   [ -z "$(field hook)" ] || advice='End it with --restore or --abort'
   [ -z "$(field pid)" ] || advice='Wait for it. If its process was killed, use --resume or --abort'
   refuse 3 "another roll is unfinished${recorded_nodes:+, and has prepared $recorded_nodes}. $(field holder) has written $record_name. $advice"
@@ -111,6 +111,11 @@ refuse_other_run() {
 # The script of one pool must not run its command on the nodes of another.
 refuse_other_pool() {
   [ ! -e "$state/run" ] && [ "$force" = no ] || return 0
+  list_nodes || refuse 1 "the nodes cannot be listed"
+  for node in $recorded_nodes; do
+    has "$planned" "$node" || ! has "$present" "$node" ||
+      refuse 3 "the unfinished roll has prepared $node, which is not in this script's plan. Use its own script, or add --force"
+  done
   for node in $(field nodes); do ! has "$planned" "$node" || return 0; done
   refuse 3 "the unfinished roll has none of this script's nodes. Use its own script, or add --force"
 }
@@ -133,6 +138,17 @@ drop_outdated_directory() {
   done
   warn "The run of $state was ended from elsewhere, so that directory is deleted."
   rm -r "$state"
+  [ "$operation" = run ] || exit 2
+}
+# refuse_unrecorded_labels NODES: without a record, only the databases know what was prepared.
+refuse_unrecorded_labels() {
+  list_nodes -l "$label=true" || refuse 1 "the nodes cannot be listed"
+  labelled=''
+  for node in $1; do ! has "$present" "$node" || labelled="$labelled $node"; done
+  [ -z "$labelled" ] || refuse 1 "no record says how these nodes were prepared:$labelled. Unless a roll without the lock still runs, undo it by hand:
+  kubectl uncordon$labelled
+  kubectl label node$labelled $label-
+Then follow the advice of kubectl ballast status -A"
 }
 
 # Reads the record, and changes nothing in the cluster.

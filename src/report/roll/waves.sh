@@ -12,6 +12,7 @@ list_nodes() {
 must_list_nodes() { retry list_nodes "$@" || stop 1 "Failed to list the nodes."; }
 # An autoscaler may remove a node at any time, most likely one that is cordoned or empty.
 on_node() { "$@" || { list_nodes && ! has "$present" "$node"; }; }
+is_pod_down() { ! kubectl -n "$1" get pod "$2" -o json | jq -en 'input | any(.status.conditions[]?; .type == "Ready" and .status == "True")' >/dev/null; }
 is_empty() {
   kubectl get node "$1" -o json | jq -en 'input | .spec.unschedulable' >/dev/null &&
     kubectl get pods -A "--field-selector=spec.nodeName=$1" -o json |
@@ -22,24 +23,26 @@ nodes_of_wave() { jq -r 'first(.steps[] | select(.action == "drain-node")) | [.s
 # perform STAGE: turns the steps of the unfinished wave into calls of the functions here.
 perform() {
   lines=$(jq -r --arg stage "$1" --arg undone "$(kept undone)" '
-    def names: [.subject, .targets[]? | .name];
-    def title: select(.action | IN("wait", "maintain-node") | not) | @sh "say \("  \(.action) \(names | join(" "))")";
-    def waits: .done_when[]? | @sh "await \(.text) \(.command)";
-    def commands: . as $step | .commands // [] | to_entries[]
-      | {skip_if: ""} + .value + {id: "\($step.n).\(.key)", name: ($step | names)[.key], action: $step.action, group: $step.subject.group}
-      | select(.id | IN($undone | splits("\n")) | not);
-    def through($pod): gsub(" exec \\S+ -c "; @sh " exec \($pod) -c ");
     .objects.database as $databases | first(.steps[] | select(.action == "drain-node").n) as $drain
-    | .steps[] | select(.phase == 1) |
+    | .steps[] | select(.phase == 1) | . as $step |
+    def names: [$step | .subject, .targets[]? | .name];
+    def title: select(.action | IN("wait", "maintain-node") | not) | @sh "say \("  \(.action) \(names | join(" "))")";
+    # A command that runs in a pod is repeated in other pods if it fails and the guard agrees.
+    def anywhere($guard): . as $text | (capture("-n (?<space>\\S+) exec (?<pod>\\S+) -c ")
+      | [$databases[$step.subject.group // ""].clients[]? as $pod | $text | "{ \(gsub(" exec \\S+ -c "; @sh " exec \($pod) -c ")); }"] as $others
+      | "{ \($text); } || { \($guard) \(.space) \(.pod) && { \($others + ["false"] | join(" || ")); }; }") // $text;
+    def waits: .done_when[]? | @sh "await \(.text) \(.command | anywhere("is_pod_down"))";
+    def commands: .commands // [] | to_entries[] | .value + {id: "\($step.n).\(.key)", name: names[.key]}
+      | select(.id | IN($undone | splits("\n")) | not);
+    def lines($guard): [(.text | anywhere($guard)), (.skip_if // "" | anywhere("is_pod_down"))];
     if $stage == "verify" then select(.n < $drain and .action == "wait").done_when[]? | @sh "verify \(.text) \(.command)"
     elif .n < $drain then select($stage == "prepare") | title,
-      if .action == "cordon-node" then @sh "cordon \(names)" else (commands | @sh "run \(.text) \(.skip_if)"), waits end
+      if .action == "cordon-node" then @sh "cordon \(names)" else (commands | @sh "run \(lines("is_pod_down")) \(.text)"), waits end
     elif .n == $drain then select($stage == "drain") | title, @sh "drain \([commands | .name, .text])"
-    elif $stage == "restore" then title, (commands | @sh "run \(.text) \(.skip_if)", (select(.action != "wait") | "note_undone \(.id)")), waits
+    elif $stage == "restore" then title, (commands | @sh "run \(lines("is_pod_down")) \(.text)", (select($step.action != "wait") | "note_undone \(.id)")), waits
     elif .action == "wait" then empty
-    elif $stage == "undo" then commands | @sh "undo \([.id, .action, .name, .text, .skip_if,
-      ($databases[.group // ""].clients[]? as $pod | .text, .skip_if | through($pod))])"
-    else select($stage == "list") | commands | @sh "warn \("  \(.action) \(.name): \(.text)")" end' "$state/wave.json")
+    elif $stage == "undo" then commands | @sh "undo \(.id) \($step.action) \(.name) \(lines("true"))"
+    else select($stage == "list") | commands | @sh "warn \("  \($step.action) \(.name): \(.text)")" end' "$state/wave.json")
   eval "$lines"
 }
 
@@ -52,7 +55,13 @@ has_no_objection() {
   rm -f "$state/live.json"
   [ $# -gt 0 ] || return 0
   if kubectl ballast roll -A "$@" ${allow_unsafe:+"$allow_unsafe"} --json >"$state/live.json" 2>"$state/errors" </dev/null || [ $? -eq 3 ]; then
-    found=$(jq -rn --argjson reviewed "$reviewed" --arg split "$split" --argjson prepared "$prepared" 'input | .objects.database as $databases | [
+    found=$({ kept live.json; kept wave.json; } | jq -rn --argjson reviewed "$reviewed" --arg split "$split" --argjson prepared "$prepared" \
+      --arg unsafe "$allow_unsafe" 'input | .objects.database as $databases | [
+      (select($prepared) | input as $wave
+        | ($databases | to_entries[] | select(.value.loss_at_once > "" and ($unsafe == "" or $wave.objects.database[.key].loss_at_once == ""))
+            | "\(.key): \(.value.loss_at_once)"),
+          (.objects | .node as $nodes | .pod | to_entries[] | select($nodes[.value.node] and (.key | IN($wave.pods[]) | not))
+            | "\(.key) has started on \(.value.node) since the first check")),
       (.objects.identity // {} | to_entries[] | select(($reviewed.identities[.key] // .value.id) != .value.id)
         | "\(.key) has the ID \(.value.id) instead of \($reviewed.identities[.key]), so it is not the one of the reviewed plan"),
       (select($prepared | not).blocked[] | .cause // .text),
@@ -71,7 +80,7 @@ has_no_objection() {
   found_before=$found
   return 1
 }
-# check NODES IS_PREPARED. A plan objects to the preparation itself, so only failures count after it.
+# check NODES IS_PREPARED. A plan objects to the preparation itself, so only new dangers and the outage itself count after it.
 check() {
   chosen=$1 prepared=$2 found_before=''
   retry has_no_objection || stop 3 "$rejection:
@@ -84,6 +93,7 @@ verify() { holds "$2" || stop 3 "$rejection: it is not confirmed that $1."; }
 begin_wave() {
   say "$present" | jq -cR --slurpfile plan "$state/live.json" '{present: .} + ($plan[0] | {
     objects: (.objects | {database, identity, deadline}),
+    pods: [.objects | .node as $nodes | .pod | to_entries[] | select($nodes[.value.node]).key],
     steps: [.steps[] | select(.phase == 1) | {n, phase, action, subject, targets, commands, done_when}]})' >"$state/next.json"
   mv "$state/next.json" "$state/wave.json"
   wave_nodes=$(nodes_of_wave <"$state/wave.json")
@@ -177,22 +187,18 @@ restore() {
   end_wave
 }
 
-# undo ID ACTION NAME [COMMAND SKIP_IF]...: the commands do the same through different pods, because the first may be down.
+# undo ID ACTION NAME COMMAND SKIP_IF
 undo() {
-  undo_id=$1 undo_title="$2 $3"
   if [ "$2" = uncordon-node ] && has "$present" "$3" && ! has "$ready" "$3" &&
     ! kubectl get node "$3" -o json | jq -en 'input | .spec.unschedulable | not' >/dev/null; then
     warn "  $3 is not Ready, so it stays cordoned. Repair, delete or uncordon it."
     absent="$absent $3"
-    return
+  elif say "  $2 $3" && attempt "$4" "$5"; then
+    note_undone "$1"
+  else
+    warn "  Failed: $2 $3"
+    has_failed=yes
   fi
-  say "  $undo_title"
-  shift 3
-  until attempt "$1" "$2"; do
-    shift 2
-    [ $# -gt 0 ] || { warn "  Failed: $undo_title"; has_failed=yes; return; }
-  done
-  note_undone "$undo_id"
 }
 # Restores what it can at once. The label stays where `kubectl ballast status` still has something to report.
 undo_wave() {
@@ -212,4 +218,6 @@ list_leftovers() {
   warn "These steps of the wave remain to be undone${context:+, in the context $context}:"
   perform list
   warn "  remove the label: kubectl label node $wave_nodes $label-"
+  [ "$operation" != abort ] ||
+    warn "If these steps are no longer needed, remove the label, delete $state, and run: kubectl -n kube-system delete configmap ballast-roll"
 }

@@ -106,7 +106,7 @@ class DrainPlanner {
     }
   }
 
-  void run() {
+  void run(const RunningStores& stores, bool needs_layout) {
     append_all(unplaced_, live_.pods_without_set);
     if (!unplaced_.empty())
       assume("A-OTHER-NODES", "the drained nodes do not run " + listed(unplaced_, 3));
@@ -142,7 +142,7 @@ class DrainPlanner {
     } else {
       evict_pods();
     }
-    state_ = check_drain_margins(input_, pods_, scope_.zones, plan_);
+    state_ = check_drain_margins(input_, stores, pods_, scope_.zones, needs_layout, plan_);
     if (scope_.is_wave) verify_isolation();
     add_instructions();
     for (plan::Step& step : plan_.steps) step.cost.bytes = 0;
@@ -492,29 +492,15 @@ class DrainPlanner {
   std::string new_leader_ = live_.leader;
 };
 
-/// A store that lacks its placeholder creates it when it starts, and can then reject writes.
-void restart_stores(Live& live, const operators::NameSet& nodes) {
-  StoreSpaces spaces(live);
-  for (const LivePod& pod : all_pods(live, Component::Tikv)) {
-    Store* store = nodes.contains(pod.node) ? live.store_of(pod.name) : nullptr;
-    const auto before = store == nullptr ? std::nullopt : spaces.of(*store);
-    if (!before) continue;
-    StoreSpace after = *before;
-    after.restart(before->settings());
-    if (after.rejects_writes()) after.report_change(*before, *store);
-  }
-}
-
 }  // namespace
 
-operators::WavePart plan_wave(Input& input, plan::Plan head, const operators::NameSet& nodes) {
+operators::WavePart plan_wave(Input& input, const RunningStores& stores, plan::Plan head,
+                              const operators::NameSet& nodes, bool needs_layout) {
   const DrainScope scope{{"the nodes"}, {}, nodes, {}, {}, true};
   DrainPlanner planner(input, scope, head);
-  planner.run();
+  planner.run(stores, needs_layout);
   input.live.leader = planner.new_leader();
-  operators::WavePart part = planner.part();
-  restart_stores(input.live, nodes);
-  return part;
+  return planner.part();
 }
 
 Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::Plan& rest,
@@ -522,7 +508,7 @@ Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::P
                               const std::vector<std::string>& zones) {
   const Result<DrainScope> scope = drain_scope(input.live, nodes, zones);
   if (!scope) return fail(scope.error());
-  DrainPlanner(input, *scope, head).run();
+  DrainPlanner(input, *scope, head).run(RunningStores(input), true);
   judge::judge_wave(diagnose(input, {judge::Purpose::Drain, scope->nodes, &rest}, true),
                     {scope->nodes, false, input.options.allow_unsafe}, head);
   return head;

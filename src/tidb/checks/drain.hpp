@@ -20,6 +20,15 @@ struct DrainedPod {
   const LivePod* pod;
 };
 
+/// The TiKV stores before a drain. The waves of a roll share them, because they are costly to read.
+struct RunningStores {
+  explicit RunningStores(const Input& input)
+      : changes(tikv_stores(input, input.live)), layout(layout_of(changes)) {}
+
+  StoreChanges changes;
+  ReplicaLayout layout;
+};
+
 // In these three, `head` is a plan with only the fields that depend on the input. `rest` is the
 // work that the operator has left.
 
@@ -27,9 +36,10 @@ struct DrainedPod {
 Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::Plan& rest,
                               const std::vector<std::string>& nodes,
                               const std::vector<std::string>& zones);
-/// The drain of one wave of a roll. Afterwards, `input` has the new leader of PD, and the stores
-/// that reject writes since their restart.
-operators::WavePart plan_wave(Input& input, plan::Plan head, const operators::NameSet& nodes);
+/// The drain of one wave of a roll. Afterwards, `input` has the new leader of PD.
+/// The plan has its pods and its fault tolerance only with `needs_layout`.
+operators::WavePart plan_wave(Input& input, const RunningStores& stores, plan::Plan head,
+                              const operators::NameSet& nodes, bool needs_layout);
 operators::Pool pool_of(Input input, plan::Plan head, const plan::Plan& rest);
 
 /// The objects with the nodes, which htidb reads separately.
@@ -53,8 +63,11 @@ std::string spare_text(const Quorum& quorum, const std::string& noun);
 
 /// Adds the margins, blocks and assumptions for the moment when all `pods` are down, and with them
 /// the stores that other TidbClusters have in the `zones`.
-Assessment check_drain_margins(const Input& input, const std::vector<DrainedPod>& pods,
-                               const std::vector<std::string>& zones, plan::Plan& plan);
+/// Of the result, only the quorums are set.
+Assessment check_drain_margins(const Input& input, const RunningStores& stores,
+                               const std::vector<DrainedPod>& pods,
+                               const std::vector<std::string>& zones, bool needs_layout,
+                               plan::Plan& plan);
 
 /// Sets the pods, the fault tolerance and the extra capacity of a plan that has its steps. The pods
 /// in `stopped` are down together for a while.

@@ -15,16 +15,16 @@
 namespace ballast::tidb {
 namespace {
 
+std::vector<bool> stores_down(const Live& live, const ReplicaLayout& layout, PodNames down) {
+  down.merge(failed_stores(live));
+  return mapped(layout.stores(), [&](const StoreLoad& store) { return down.contains(store.pod); });
+}
+
 class DrainMargins {
  public:
-  DrainMargins(const Input& input, const std::vector<DrainedPod>& pods,
+  DrainMargins(const Input& input, const RunningStores& stores, const std::vector<DrainedPod>& pods,
                const std::vector<std::string>& zones, plan::Plan& plan)
-      : input_(input),
-        live_(input.live),
-        pods_(pods),
-        zones_(zones),
-        plan_(plan),
-        stores_(tikv_stores(input, live_)) {
+      : input_(input), live_(input.live), pods_(pods), zones_(zones), plan_(plan), stores_(stores) {
     for (const DrainedPod& one : pods) stopped_.insert(one.pod->name);
     for (const Store& store : live_.stores) {
       if (!store.tiflash && store.state != StoreState::Tombstone &&
@@ -33,10 +33,13 @@ class DrainMargins {
     }
     PodNames down = terminating_pods(live_);
     down.insert(stopped_.begin(), stopped_.end());
-    state_ = assess(live_, stores_, down);
+    state_.pd = pd_quorum(live_, down);
+    const auto is_down = stores_down(live_, stores.layout, std::move(down));
+    state_.regions = region_quorum(stores.layout, is_down);
+    state_.writes = write_quorum(stores.layout, is_down);
   }
 
-  Assessment check() {
+  Assessment check(bool needs_layout) {
     for (const ComponentRow& row : kComponentTable) {
       const auto is_of_row = [&](const DrainedPod& one) {
         return one.set->component == row.component;
@@ -52,7 +55,7 @@ class DrainMargins {
         check_pods(row);
       }
     }
-    const std::vector<plan::Blocked> outages = outages_of(live_, layout_of(stores_), stopped_);
+    const std::vector<plan::Blocked> outages = outages_of(live_, stores_.layout, stopped_);
     for (const plan::Blocked& one : outages) {
       if (input_.options.allow_unsafe) {
         plan_.warnings.push_back({one.code, plan::Severity::Danger, one.text, {}, {}});
@@ -60,7 +63,7 @@ class DrainMargins {
         plan_.blocked.push_back(one);
       }
     }
-    add_layout(input_, {}, stopped_, plan_);
+    if (needs_layout) add_layout(input_, {}, stopped_, plan_);
     if (!zones_.empty() && outages.empty() && !tolerated_.empty()) {
       plan_.notes.push_back(
           {"N-DRAIN-TOLERANCE", "during the drain, the database tolerates the failure of " +
@@ -77,12 +80,12 @@ class DrainMargins {
 
   /// The members and stores of other TidbClusters may run on the drained nodes too.
   void assume_elsewhere(Component component, const std::vector<std::string>& pods) {
-    const auto known = all_pods(live_, component);
-    const auto unplaced = filtered(pods, [&](const std::string& name) {
-      return std::ranges::none_of(known, [&](const LivePod& pod) {
-        return pod.name == name && (!pod.node.empty() || !pod.scheduled);
-      });
-    });
+    std::set<std::string_view> placed;
+    for (const LivePod& pod : all_pods(live_, component)) {
+      if (!pod.node.empty() || !pod.scheduled) placed.insert(pod.name);
+    }
+    const auto unplaced =
+        filtered(pods, [&](const std::string& name) { return !placed.contains(name); });
     if (unplaced.empty()) return;
     plan_.assumptions.push_back(
         {"A-OTHER-NODES", "the drained nodes do not run " + listed(unplaced, 3)});
@@ -105,7 +108,7 @@ class DrainMargins {
     if (!live_.stores_known) plan_.assumptions.push_back({"A-STORES", "all stores are Up"});
     if (live_.stores_known && !live_.replication_known)
       plan_.assumptions.push_back(assumed_replication(input_));
-    assume_rules(stores_, voters);
+    assume_rules(stores_.changes, voters);
     if (state_.writes.needs_isolation) plan_.assumptions.push_back(assumed_isolation());
     if (std::string text = leader_obstacle(input_, stopped_); !text.empty())
       plan_.warnings.push_back(
@@ -141,7 +144,7 @@ class DrainMargins {
   const std::vector<DrainedPod>& pods_;
   const std::vector<std::string>& zones_;
   plan::Plan& plan_;
-  StoreChanges stores_;
+  const RunningStores& stores_;
   PodNames stopped_;
   Assessment state_;
   std::vector<std::string> tolerated_;  ///< the further failures that PD and TiKV survive
@@ -191,9 +194,7 @@ std::vector<plan::Blocked> outages_of(const Live& live, const ReplicaLayout& lay
   down.insert(stopped.begin(), stopped.end());
   if (const Quorum pd = pd_quorum(live, down); pd.voters > 0 && !pd.holds())
     found.push_back(lost_quorum(live, pd));
-  down.merge(failed_stores(live));
-  const auto is_down =
-      mapped(layout.stores(), [&](const StoreLoad& store) { return down.contains(store.pod); });
+  const auto is_down = stores_down(live, layout, std::move(down));
   if (const Quorum regions = region_quorum(layout, is_down); !regions.holds()) {
     found.push_back(lost_majority(regions));
   } else if (const auto full =
@@ -225,9 +226,11 @@ std::string spare_text(const Quorum& quorum, const std::string& noun) {
   return quorum.spare() > 0 ? counted(quorum.spare(), "more " + noun) : "no other " + noun;
 }
 
-Assessment check_drain_margins(const Input& input, const std::vector<DrainedPod>& pods,
-                               const std::vector<std::string>& zones, plan::Plan& plan) {
-  return DrainMargins(input, pods, zones, plan).check();
+Assessment check_drain_margins(const Input& input, const RunningStores& stores,
+                               const std::vector<DrainedPod>& pods,
+                               const std::vector<std::string>& zones, bool needs_layout,
+                               plan::Plan& plan) {
+  return DrainMargins(input, stores, pods, zones, plan).check(needs_layout);
 }
 
 }  // namespace ballast::tidb

@@ -11,6 +11,24 @@
 namespace ballast::tidb {
 namespace {
 
+/// A store that lacks its placeholder creates it when it starts, and can then reject writes.
+/// Returns whether one does.
+bool restart_stores(Live& live, const operators::NameSet& nodes) {
+  StoreSpaces spaces(live);
+  bool has_changed = false;
+  for (const LivePod& pod : all_pods(live, Component::Tikv)) {
+    Store* store = nodes.contains(pod.node) ? live.store_of(pod.name) : nullptr;
+    const auto before = store == nullptr ? std::nullopt : spaces.of(*store);
+    if (!before) continue;
+    StoreSpace after = *before;
+    after.restart(before->settings());
+    if (!after.rejects_writes()) continue;
+    after.report_change(*before, *store);
+    has_changed = true;
+  }
+  return has_changed;
+}
+
 class TidbInPool : public operators::PoolDatabase {
  public:
   TidbInPool(Input input, plan::Plan head, const plan::Plan& rest)
@@ -63,13 +81,21 @@ class TidbInPool : public operators::PoolDatabase {
   }
 
   operators::WavePart next_wave(const operators::NameSet& nodes) override {
-    return plan_wave(input_, head_, nodes);
+    operators::WavePart part =
+        plan_wave(input_, *stores_, head_, nodes, judge::needs_tolerance(facts_.diagnosis));
+    if (restart_stores(input_.live, nodes)) stores_ = std::make_unique<const RunningStores>(input_);
+    return part;
+  }
+
+  [[nodiscard]] std::string loss_at_once(const operators::NameSet& nodes) const override {
+    return obstacle(nodes).value_or(plan::Blocked()).text;
   }
 
  private:
   Input input_;
   const plan::Plan head_;
-  const ReplicaLayout layout_ = layout_of(tikv_stores(input_, input_.live));
+  std::unique_ptr<const RunningStores> stores_ = std::make_unique<const RunningStores>(input_);
+  const ReplicaLayout layout_ = layout_of(stores_->changes);  ///< before the first wave
   operators::DatabaseFacts facts_;
 };
 
