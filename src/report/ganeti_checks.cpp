@@ -11,6 +11,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/estimate.hpp"
+#include "ballast/plan/ganeti_metrics.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "report/facts.hpp"
@@ -203,8 +204,11 @@ void check_storage_units(Findings& found) {
 }
 
 void check_headroom(Findings& found) {
-  constexpr int kNearlyFull = 95;
-  for (const Fullest& one : fullest_nodes(found.plan)) {
+  constexpr int kNearlyFull = ganeti::kNearlyFullPercent;
+  const std::vector<Fullest> fullest = fullest_nodes(found.plan);
+  if (fullest.empty() && contains(found.plan.warnings, "NEARLY_FULL", &plan::Warning::code))
+    found.fail("a storage unit is nearly full").is_preexisting = true;
+  for (const Fullest& one : fullest) {
     if (one.after.percent < kNearlyFull) {
       Judged& passed = found.pass(fmt::format("no node is {} % full afterwards", kNearlyFull));
       passed.is_implied = true;

@@ -543,8 +543,10 @@ std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally,
                            : tally.list_of_groups());
   }
   std::string text = phrase(noun + " " + step.subject.name);
-  if (step.action == "change_tier" && !step.changes.empty())
-    text += fmt::format(" to {}", value_text(step.changes.back().to));
+  if (step.action == "change_tier" && !step.changes.empty()) {
+    const plan::Change* units = find_by(step.changes, "storage", &plan::Change::path);
+    text += fmt::format(" to {}", value_text((units == nullptr ? step.changes.back() : *units).to));
+  }
   if (step.action == "create-statefulset" && !step.detail.empty())
     text += fmt::format(" ({})", detail_text(step));
   return text;

@@ -13,6 +13,7 @@
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/options.hpp"
+#include "ganeti/planning/goals.hpp"
 #include "tools/ganeti_tools.hpp"
 
 #include <fmt/format.h>
@@ -162,7 +163,8 @@ Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
     return ballast::cli::kDone;
   }
   if (!wish.has_other_aim() && !cluster.is_recovering && broken.empty() &&
-      initial.is_good_enough(settings.balance)) {
+      initial.is_good_enough(settings.balance) && !settings.balance.non_redundant_moves &&
+      (!wish.minimized || ganeti::meets_goals(cluster, snapshot.state, part))) {
     output.say(initial.nothing_to_do(settings.balance));
     return deliver(snapshot, part,
                    BalanceReport(snapshot, part, initial.unchanged(snapshot), settings), settings,
@@ -193,6 +195,8 @@ std::string too_many_aims(const HbalSettings& settings, const SearchWish& wish) 
   if (wish.recover) aims.emplace_back("--recover");
   if (wish.repair) aims.emplace_back("--repair");
   if (!wish.only_above.empty()) aims.emplace_back("--only-above");
+  if (!aims.empty() && settings.balance.non_redundant_moves)
+    aims.emplace_back("--move-non-redundant");
   if (wish.asks_for_search()) aims.emplace_back(wish.minimized ? "--minimize" : "--search");
   if (aims.size() < 2) return "";
   return fmt::format("{} and {} cannot be used together", aims[0], aims[1]);
@@ -204,7 +208,8 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   SearchWish wish;
   auto started = start_tool(frame(), hbal_table, invocation, streams, hbal_search_table(wish));
   if (!started) return started.error();
-  if (wish.is_wanted || wish.has_other_aim()) started->settings.load.counts_once = true;
+  if (wish.is_wanted || wish.has_other_aim() || started->settings.balance.non_redundant_moves)
+    started->settings.load.counts_once = true;
   const bool recovers = wish.recover || wish.minimized;
   started->settings.load.recovers = recovers;
   if (!started->settings.tool.by_dependencies) {

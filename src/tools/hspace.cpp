@@ -11,6 +11,7 @@
 #include "ballast/ganeti/driver/load.hpp"
 #include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/cli/hspace.hpp"
 #include "ganeti/driver/options.hpp"
 #include "tools/ganeti_tools.hpp"
 
@@ -82,6 +83,7 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
                       : fmt::format("--format {}", ballast::cli::word_of(settings.output.format))));
   }
 
+  if (settings.tool.wanted_instances) return tell_nodes_needed(settings, output);
   auto snapshot = load_snapshot(settings, output);
   if (!snapshot) return snapshot.error();
   if (const auto limited = apply_limits(*snapshot, settings.limits, output); !limited)

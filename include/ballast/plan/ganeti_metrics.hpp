@@ -260,4 +260,7 @@ static_assert(is_in_order(), "a row of the table stands at another place than it
 
 }  // namespace table
 
+/// From this use on, a resource of a node counts as nearly full.
+inline constexpr int kNearlyFullPercent = 95;
+
 }  // namespace ballast::ganeti

@@ -22,6 +22,34 @@ std::int64_t usable_mib(const Cluster& cluster, const State& state, NodeId node)
   return unallocated_mem(cluster[node], state[node]) - cluster[node].memory_reserve;
 }
 
+/// The conditions for a start besides memory and the places of other instances.
+bool is_suitable_host(const Cluster& cluster, const State& state, InstanceId id, NodeId target) {
+  const Instance& instance = cluster[id];
+  const Node& node = cluster[target];
+  const Placement& now = state[id];
+  if (node.is_offline) return false;
+  if (!instance.rules.empty() &&
+      check_pins(cluster, {id, &instance, now, after(now, failover_to(instance, target))}))
+    return false;
+  if (has_secondary(instance.disk_template)) return target == now.secondary;
+  if (mirroring_of(instance.disk_template) == Mirroring::None || node.takes_nothing) return false;
+  return !cluster.has_storage || std::ranges::all_of(instance.disks, [&](const Disk& disk) {
+    if (disk.unit.is_none()) return true;
+    const StorageUnit* unit = find_unit(node, disk.unit);
+    if (unit == nullptr || unit->is_forbidden) return false;
+    const Capacity& space = state[target].capacities[static_cast<std::size_t>(unit->capacity)];
+    return space.is_shared || space.free_mib >= disk.taken_mib;
+  });
+}
+
+/// Whether the instance runs, and another online node has its disks.
+bool is_taken_over(const Cluster& cluster, const State& state, InstanceId id) {
+  const Mirroring mirroring = mirroring_of(cluster[id].disk_template);
+  const NodeId mirror = mirroring == Mirroring::Internal ? state[id].secondary : NodeId();
+  return cluster[id].uses_memory() &&
+         (mirroring == Mirroring::External || (!mirror.is_none() && !cluster[mirror].is_offline));
+}
+
 /// An assignment of instances to nodes, which may overfill them.
 class Seating {
  public:
@@ -149,6 +177,37 @@ class Seating {
     return std::tuple(broken, penalty, -spare_mib);
   }
 
+  /// How many exclusion tags of the guest another instance on the host has.
+  [[nodiscard]] std::int64_t conflicts(const Guest& guest, const Host& host) const {
+    std::int64_t count = 0;
+    for (const InstanceId id : guest.ids) {
+      for (const TagId tag : cluster_[id].exclusion_tags) {
+        const auto tagged = [&](const Guest* other) {
+          return std::ranges::count_if(other->ids, [&](InstanceId one) {
+            return contains(cluster_[one].exclusion_tags, tag);
+          });
+        };
+        std::int64_t others =
+            primaries_with(state_[host.node], tag) + sum_of(host.arrivals, tagged);
+        for (const Guest* gone : migrated) others -= gone->home == &host ? tagged(gone) : 0;
+        if (others > (guest.at == &host ? tagged(&guest) : 0)) ++count;
+      }
+    }
+    return count;
+  }
+
+  /// Adopts the seats, and returns the exclusion conflicts that they add.
+  std::int64_t added_conflicts(const std::vector<Seat>& order) {
+    adopt({});
+    std::int64_t count = 0;
+    for (const auto& [guest, host] : order) {
+      count += conflicts(*guest, *host);
+      if (guest->home != nullptr) count -= conflicts(*guest, *guest->home);
+      put(*guest, host);
+    }
+    return count;
+  }
+
   /// An upper bound on the memory that the guests which are down can get.
   [[nodiscard]] std::int64_t capacity_mib() const {
     return sum_of(by_node_, [&](const auto& entry) {
@@ -210,24 +269,8 @@ class Seating {
   }
 
   [[nodiscard]] bool can_run(InstanceId id, NodeId target) const {
-    const Instance& instance = cluster_[id];
-    const Node& node = cluster_[target];
-    const Placement& now = state_[id];
-    if (node.is_offline || target == now.primary ||
-        (outage_.may_use && !outage_.may_use(id, target)))
-      return false;
-    if (!instance.rules.empty() &&
-        check_pins(cluster_, {id, &instance, now, after(now, failover_to(instance, target))}))
-      return false;
-    if (has_secondary(instance.disk_template)) return target == now.secondary;
-    if (mirroring_of(instance.disk_template) == Mirroring::None || node.takes_nothing) return false;
-    return !cluster_.has_storage || std::ranges::all_of(instance.disks, [&](const Disk& disk) {
-      if (disk.unit.is_none()) return true;
-      const StorageUnit* unit = find_unit(node, disk.unit);
-      if (unit == nullptr || unit->is_forbidden) return false;
-      const Capacity& space = state_[target].capacities[static_cast<std::size_t>(unit->capacity)];
-      return space.is_shared || space.free_mib >= disk.taken_mib;
-    });
+    return target != state_[id].primary && (!outage_.may_use || outage_.may_use(id, target)) &&
+           is_suitable_host(cluster_, state_, id, target);
   }
 
   [[nodiscard]] NodeId origin(const Guest& guest) const {
@@ -272,7 +315,10 @@ class RestartSearch {
       return guest->mirror == nullptr ? std::pair(1, -guest->mib) : std::pair(0, guest->mib);
     });
     best_ = pack();
-    if (best_.size() == down.size()) return best_;
+    if (best_.size() == down.size()) {
+      separate();
+      return best_;
+    }
     if (outage_.needs_all && sum_of(down, &Guest::mib) > seating_.capacity_mib()) return best_;
     std::ranges::stable_sort(down, {}, &Guest::mib);
     if (auto other = pack(); other.size() > best_.size()) best_ = std::move(other);
@@ -282,6 +328,7 @@ class RestartSearch {
     seating_.allow_migrations();
     if (!outage_.migratable.empty()) grow(outage_.patience);
     shorten(0);
+    separate();
     seating_.uses_minmem = outage_.uses_minmem && sum_of(down, &Guest::optional_mib) > 0;
     if (seating_.uses_minmem) {
       // The migrations so far give instances their full memory, which minmem must not replace.
@@ -369,6 +416,34 @@ class RestartSearch {
     }
   }
 
+  /// Forces one guest at a time onto another host, and keeps the result unless it has more
+  /// exclusion conflicts. As many instances start, and no more migrate.
+  void separate() {
+    if (!outage_.avoids_conflicts) return;
+    std::vector<Seat> result = best_;
+    std::int64_t least = seating_.added_conflicts(best_);
+    const std::size_t migrations = seating_.migrated.size();
+    is_separating_ = true;
+    for (const std::int64_t end = work_ + kPackingPatience; least > 0 && work_ < end;) {
+      work_ += std::ssize(best_);
+      const std::vector<Seat> before = best_;
+      Guest& guest = *before[random_.index(before.size())].first;
+      const auto hosts = seating_.hosts_for(guest);
+      Host* host = hosts[random_.index(hosts.size())];
+      if (host == guest.at) host = guest.home;
+      if (host == nullptr || !seating_.admits(*host, guest)) continue;
+      seating_.put(guest, host);
+      guest.tabu_until = clock_ + 8;
+      if (!settle(migrations)) continue;
+      const std::int64_t conflicts = seating_.added_conflicts(best_);
+      if (conflicts < least) result = best_;
+      if (conflicts > least) seating_.adopt(best_ = before);
+      least = std::min(least, conflicts);
+    }
+    is_separating_ = false;
+    seating_.adopt(best_ = result);
+  }
+
   [[nodiscard]] std::vector<Guest*> waiting() const {
     return filtered(hopeful_, [](const Guest* guest) { return guest->at == nullptr; });
   }
@@ -387,7 +462,9 @@ class RestartSearch {
     const auto offer = [&](Host* host) {
       ++work_;
       if (host == nullptr || host == guest.at || !seating_.admits(*host, guest)) return;
-      const auto added = static_cast<double>(seating_.added_excess(guest, *host));
+      const std::int64_t conflicts = is_separating_ ? seating_.conflicts(guest, *host) : 0;
+      const auto added =
+          static_cast<double>(seating_.added_excess(guest, *host) + conflicts * guest.mib);
       // The fractions of a MiB break ties, against a further migration.
       const double cost = lookup(weights_, host->node, 1) * added - relief +
                           (random_.unit() + (adds_migration ? 1 : 0)) / 2;
@@ -499,6 +576,7 @@ class RestartSearch {
   Random random_{1};
   std::int64_t work_ = 0;
   std::int64_t clock_ = 0;
+  bool is_separating_ = false;
 };
 
 }  // namespace
@@ -553,12 +631,8 @@ void Takeovers::simulate(const State& state, NodeId failed) {
   const auto is_shared = [&](InstanceId id) {
     return mirroring_of(cluster_[id].disk_template) == Mirroring::External;
   };
-  const std::vector<InstanceId> down = filtered(state[failed].primaries, [&](InstanceId id) {
-    const NodeId mirror =
-        has_secondary(cluster_[id].disk_template) ? state[id].secondary : NodeId();
-    return cluster_[id].uses_memory() &&
-           (is_shared(id) || (!mirror.is_none() && !cluster_[mirror].is_offline));
-  });
+  const std::vector<InstanceId> down = filtered(
+      state[failed].primaries, [&](InstanceId id) { return is_taken_over(cluster_, state, id); });
   const auto left_down = [&](std::span<const NodeId> hosts, std::int64_t patience) {
     for (const NodeId host : std::exchange(hosts_of_[failed], {})) promised_[host].erase(failed);
     std::vector<InstanceId> left = down;
@@ -579,6 +653,82 @@ void Takeovers::simulate(const State& state, NodeId failed) {
   const auto others = filtered(online, [&](NodeId node) { return node != failed; });
   if (auto left = left_down(others, Outage{}.patience); !left.empty())
     stranded_[failed] = std::move(left);
+}
+
+TakeoverEstimate::TakeoverEstimate(const Cluster& cluster, std::vector<NodeId> hosts)
+    : cluster_(cluster),
+      hosts_(std::move(hosts)),
+      allowed_(cluster.instances.size()),
+      usable_mib_(cluster.nodes.size()) {}
+
+std::int64_t TakeoverEstimate::shortage_mib(const State& state, std::span<const NodeId> nodes) {
+  if (nodes.empty()) return 0;
+  for (const NodeId node : node_ids(cluster_))
+    usable_mib_[node.index()] = std::max<std::int64_t>(0, usable_mib(cluster_, state, node));
+  return sum_of(nodes, [&](NodeId failed) {
+    const std::int64_t mib = pack(state, failed, true);
+    return mib == 0 ? 0 : std::min(mib, pack(state, failed, false));
+  });
+}
+
+std::int64_t TakeoverEstimate::pooled_shortage_mib(const State& state, NodeId failed) const {
+  std::int64_t mib = sum_of(state[failed].primaries, [&](InstanceId id) {
+    return is_taken_over(cluster_, state, id) ? cluster_[id].memory_mib : 0;
+  });
+  for (const NodeId host : hosts_) {
+    if (host != failed) mib -= std::max<std::int64_t>(0, usable_mib(cluster_, state, host));
+  }
+  return std::max<std::int64_t>(0, mib);
+}
+
+const std::vector<NodeId>& TakeoverEstimate::hosts_for(const State& state, InstanceId id) {
+  auto& known = allowed_[id.index()];
+  if (!known)
+    known =
+        filtered(hosts_, [&](NodeId host) { return is_suitable_host(cluster_, state, id, host); });
+  return *known;
+}
+
+std::int64_t TakeoverEstimate::pack(const State& state, NodeId failed, bool is_best_fit) {
+  left_mib_ = usable_mib_;
+  shared_.clear();
+  std::int64_t shortage = 0;
+  const auto keeps_rules = [&](InstanceId id, NodeId host) {
+    const Instance& one = cluster_[id];
+    return one.rules.empty() ||
+           !check_rules(cluster_,
+                        {id, &one, state[id], after(state[id], failover_to(one, host)), true},
+                        view_of(state));
+  };
+  const auto start = [&](std::int64_t mib, NodeId host) {
+    const std::int64_t taken = host.is_none() ? 0 : std::min(mib, left_mib_[host.index()]);
+    if (taken > 0) left_mib_[host.index()] -= taken;
+    shortage += mib - taken;
+  };
+  for (const InstanceId id : state[failed].primaries) {
+    if (!is_taken_over(cluster_, state, id)) continue;
+    if (has_secondary(cluster_[id].disk_template)) {
+      const NodeId mirror = state[id].secondary;
+      start(cluster_[id].memory_mib, keeps_rules(id, mirror) ? mirror : NodeId());
+    } else {
+      shared_.emplace_back(cluster_[id].memory_mib, id);
+    }
+  }
+  std::ranges::sort(shared_, std::greater{});
+  for (const auto& [mib, id] : shared_) {
+    NodeId best;
+    std::int64_t best_mib = -1;
+    for (const NodeId host : hosts_for(state, id)) {
+      const std::int64_t left = left_mib_[host.index()];
+      const bool is_better =
+          is_best_fit && best_mib >= mib ? left >= mib && left < best_mib : left > best_mib;
+      if (host == failed || !is_better || !keeps_rules(id, host)) continue;
+      best = host;
+      best_mib = left;
+    }
+    start(mib, best);
+  }
+  return shortage;
 }
 
 }  // namespace ballast::ganeti

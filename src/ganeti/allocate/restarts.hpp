@@ -5,6 +5,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <span>
 #include <vector>
 
@@ -24,6 +25,8 @@ struct Outage {
   bool needs_all = false;  ///< The search ends once it is clear that some instance stays down.
   /// The search gives up after this many tried moves without progress.
   std::int64_t patience = 20'000;
+  /// Of the ways that start as many instances, one with few exclusion conflicts is searched.
+  bool avoids_conflicts = false;
 };
 
 struct Restart {
@@ -64,6 +67,31 @@ class Takeovers {
   std::map<NodeId, std::map<NodeId, std::int64_t>> promised_;
   std::map<NodeId, std::vector<NodeId>> hosts_of_;
   Stranded stranded_;
+};
+
+/// Guides a search towards states in which Takeovers strands nothing. It packs greedily on arrays,
+/// and can err in both directions, so it decides nothing.
+class TakeoverEstimate {
+ public:
+  /// `hosts` are the online nodes of one group.
+  TakeoverEstimate(const Cluster& cluster, std::vector<NodeId> hosts);
+
+  /// The MiB by which the other hosts would be overfull, summed over the failures of `nodes`.
+  std::int64_t shortage_mib(const State& state, std::span<const NodeId> nodes);
+  /// The MiB that are missing even if the free memory of the other hosts is pooled. No move
+  /// between the hosts lowers this, because it takes as much memory as it frees.
+  [[nodiscard]] std::int64_t pooled_shortage_mib(const State& state, NodeId failed) const;
+
+ private:
+  std::int64_t pack(const State& state, NodeId failed, bool is_best_fit);
+  const std::vector<NodeId>& hosts_for(const State& state, InstanceId id);
+
+  const Cluster& cluster_;
+  std::vector<NodeId> hosts_;
+  std::vector<std::optional<std::vector<NodeId>>> allowed_;  ///< by InstanceId, once needed
+  std::vector<std::int64_t> usable_mib_;                     ///< by NodeId
+  std::vector<std::int64_t> left_mib_;                       ///< the same, during one failure
+  std::vector<std::pair<std::int64_t, InstanceId>> shared_;
 };
 
 }  // namespace ballast::ganeti

@@ -11,6 +11,7 @@
 #include "ballast/ganeti/allocate/what_if.hpp"
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ganeti/allocate/failure_check.hpp"
+#include "ganeti/allocate/local_disks.hpp"
 #include "ganeti/allocate/what_if.hpp"
 
 namespace ballast::ganeti {
@@ -82,11 +83,27 @@ class LeavingSearch {
     return costs;
   }
 
+  [[nodiscard]] BalanceResult drained(const Part& part) const {
+    if (!options_.non_redundant_moves) return balance(cluster_, state_, part, options_);
+    BalanceResult last;
+    BalanceResult best;
+    search_leaving_room(
+        cluster_, state_, part,
+        [&](const Cluster& cluster, const State& state) {
+          return (last = balance(cluster, state, part, options_)).state;
+        },
+        [&](State end) {
+          best = {last.steps, std::move(end)};
+        });
+    append_non_redundant_moves(cluster_, part, options_, best);
+    return best;
+  }
+
   /// Empties the node; the state afterwards, or why it stays.
   std::optional<LeavingNode> without(NodeId node, State& after, std::vector<KeptNode>& kept) {
     cluster_.nodes[node.index()].is_offline = true;
     const Part part = part_of(cluster_, state_, cluster_[node].group);
-    BalanceResult moved = balance(cluster_, state_, part, options_);
+    BalanceResult moved = drained(part);
     const auto why = why_not(node, moved.state);
     cluster_.nodes[node.index()].is_offline = false;
     if (why) {

@@ -19,7 +19,7 @@ using json::Value;
 constexpr CapacityKeys kRequestKeys{
     "spindle_count", "total_spindles", "free_spindles", "total_memory", "reserved_memory",
     "free_memory",   "total_disk",     "free_disk",     "total_cpus",   "reserved_cpus"};
-constexpr std::array<std::string_view, 3> kNicModes{"bridged", "routed", "openvswitch"};
+constexpr std::array<std::string_view, 4> kNicModes{"bridged", "routed", "openvswitch", "ext"};
 
 Nic read_nic(FieldReader<>& owner, Value value) {
   Nic nic;

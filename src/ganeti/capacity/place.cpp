@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ganeti/capacity/place.hpp"
 
+#include <cmath>
 #include <map>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/ganeti/allocate/allocator.hpp"
 #include "ballast/ganeti/model/node_ops.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
@@ -19,11 +21,19 @@ Instance instance_of(const CapacityOptions& options, const InstanceSize& size) {
   instance.vcpus = size.vcpus;
   instance.spindle_use = options.spindle_use;
   instance.disk_template = options.disk_template;
-  Disk disk;
-  disk.size_mib = size.disk_mib;
-  disk.taken_mib = size.disk_mib;
-  disk.spindles = size.spindles;
-  instance.disks.push_back(std::move(disk));
+  instance.disks = options.disks.empty() ? std::vector<Disk>(1) : options.disks;
+  const auto whole = static_cast<double>(sum_of(options.disks, &Disk::size_mib));
+  std::int64_t left = size.disk_mib;
+  for (Disk& disk : instance.disks) {
+    disk.size_mib =
+        &disk == &instance.disks.back()
+            ? left
+            : std::min<std::int64_t>(left, std::llround(static_cast<double>(disk.size_mib) / whole *
+                                                        static_cast<double>(size.disk_mib)));
+    disk.taken_mib = disk.size_mib;
+    disk.spindles = size.spindles;
+    left -= disk.size_mib;
+  }
   return instance;
 }
 
@@ -96,10 +106,14 @@ Wanted::Wanted(const Cluster& cluster, const CapacityOptions& options, const Ins
     : size_(size), by_group_(cluster.groups.size(), instance_of(options, size)) {
   if (options.units.empty()) return;
   for (std::size_t g = 0; g < by_group_.size(); ++g) {
-    by_group_[g].disks.front().unit = options.units[g];
+    for (Disk& disk : by_group_[g].disks) {
+      if (disk.unit.is_none()) disk.unit = options.units[g];
+    }
     by_group_[g].disks_told = true;
-    // htools counts no DRBD metadata, so it is added only if its unit is known.
-    if (!has_secondary(options.disk_template) || !cluster.groups[g].metadata_unit.is_none())
+    // htools counts no DRBD metadata, so it is added only if its unit is known or the disks are
+    // listed.
+    if (!has_secondary(options.disk_template) || !cluster.groups[g].metadata_unit.is_none() ||
+        !options.disks.empty())
       set_new_takings(cluster, GroupId(g), by_group_[g]);
   }
 }

@@ -27,6 +27,7 @@ constexpr auto kChecks = std::to_array<DoctorCheck>({
     {"locations", doctor::look_at_locations},
     {"placement rules", doctor::look_at_rules},
     {"policies", doctor::look_at_policy},
+    {"takeovers and full units", doctor::look_at_goals},
     {"tag declarations", doctor::look_at_tag_declarations},
     {"undeclared tags", doctor::look_at_undeclared_tags},
     {"immovable instances", doctor::look_at_immovable},

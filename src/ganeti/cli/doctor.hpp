@@ -21,6 +21,7 @@ void look_at_exclusion(const Patient& patient, Findings& findings);
 void look_at_locations(const Patient& patient, Findings& findings);
 void look_at_rules(const Patient& patient, Findings& findings);
 void look_at_policy(const Patient& patient, Findings& findings);
+void look_at_goals(const Patient& patient, Findings& findings);
 void look_at_tag_declarations(const Patient& patient, Findings& findings);
 void look_at_undeclared_tags(const Patient& patient, Findings& findings);
 void look_at_immovable(const Patient& patient, Findings& findings);

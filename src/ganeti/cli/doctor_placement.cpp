@@ -15,6 +15,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/cli/doctor.hpp"
@@ -22,6 +23,7 @@
 #include "ballast/ganeti/model/messages.hpp"
 #include "ganeti/cli/doctor.hpp"
 #include "ganeti/explain/explain.hpp"
+#include "ganeti/planning/goals.hpp"
 
 namespace ballast::ganeti::doctor {
 
@@ -453,6 +455,35 @@ void look_at_rules(const Patient& patient, Findings& findings) {
           price ? "run hbal with the same rules; it fixes this if that lowers the score"
                 : "run hbal --repair with the same rules; it fixes this or explains why it cannot";
       findings.push_back(std::move(finding));
+    }
+  }
+}
+
+void look_at_goals(const Patient& patient, Findings& findings) {
+  const Cluster& cluster = patient.cluster;
+  const auto report = [&](std::string_view code, const Violation& violation) {
+    const Value node(cluster[violation.node].name);
+    // The check of htools may have reported the node already, with more details.
+    Finding* finding = find_where(findings, [&](const Finding& known) {
+      const Value* name = known.subject.find("node");
+      return known.code == code && violation.unit.is_none() && name != nullptr && *name == node;
+    });
+    if (finding == nullptr) {
+      finding = &findings.emplace_back();
+      finding->severity = Severity::Warning;
+      finding->code = code;
+      finding->text = violation.text;
+      finding->subject.set("node", node);
+      if (!violation.unit.is_none())
+        finding->subject.set("unit", to_string(cluster[violation.unit]));
+    }
+    finding->action = "run hbal --repair; it fixes this or explains why it cannot";
+  };
+  for (const Part& part : patient.parts) {
+    for (const GoalRow& goal : goal_table()) {
+      if (goal.finding.empty()) continue;
+      for (const Violation& one : goal.violations(cluster, patient.state, part))
+        report(goal.finding, one);
     }
   }
 }

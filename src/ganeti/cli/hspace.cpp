@@ -6,6 +6,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/ganeti/backend/json.hpp"
 #include "ballast/ganeti/backend/simulate.hpp"
 #include "ballast/ganeti/cli/hspace.hpp"
@@ -15,6 +16,7 @@
 #include "ballast/ganeti/driver/tables.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
+#include "ganeti/driver/sources.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -30,6 +32,23 @@ CapacityOptions capacity_options(const Cluster& cluster, const HspaceSettings& s
   options.no_worse = settings.tool.no_worse;
   options.max_length = settings.balance.max_length;
   options.units = std::move(units);
+  return options;
+}
+
+Result<CapacityOptions> resolved_capacity_options(Cluster& cluster,
+                                                  const HspaceSettings& settings) {
+  CapacityOptions options = capacity_options(cluster, settings, {});
+  auto disks = new_disks(cluster, options.disk_template, settings.tool.disks);
+  if (!disks) return fail(disks.error());
+  options.disks = std::move(*disks);
+  if (!options.disks.empty() && !contains(options.disks, StorageKeyId(), &Disk::unit)) {
+    options.units.assign(cluster.groups.size(), options.disks.front().unit);
+    return options;
+  }
+  auto units =
+      units_of_new_disks(cluster, defaults_for_new_disks(cluster, settings), options.disk_template);
+  if (!units) return fail(units.error());
+  options.units = std::move(*units);
   return options;
 }
 
@@ -81,6 +100,7 @@ Value capacity_shaping(const HspaceSettings& settings, const CapacityOptions& op
   Value shaping = shaping_options(settings);
   shaping.set("disk-template", text_of(options.disk_template));
   shaping.set("spindle-use", options.spindle_use);
+  if (!settings.tool.disks.empty()) shaping.set("disks", disks_text(settings.tool.disks));
   return with_recorded(std::move(shaping), hspace_table, settings);
 }
 
@@ -89,13 +109,13 @@ Value capacity_shaping(const HspaceSettings& settings, const CapacityOptions& op
 class CapacityPresentation::Impl {
  public:
   Impl(const Snapshot& snapshot, const HspaceSettings& settings, Output& output,
-       std::vector<StorageKeyId> units)
+       CapacityOptions options)
       : settings_(settings),
         output_(output),
         found_{snapshot.cluster,
                snapshot.state,
                cluster_totals(snapshot.cluster, snapshot.state),
-               capacity_options(snapshot.cluster, settings, std::move(units)),
+               std::move(options),
                {},
                {},
                std::nullopt,
@@ -253,6 +273,11 @@ class CapacityPresentation::Impl {
     for (std::size_t k = 0; k < cluster.storage_keys.size(); ++k) {
       const StorageKeyId unit(k);
       if (cluster[unit].type != storage_type_of(found_.options.disk_template)) continue;
+      // Disks that name their units go nowhere else.
+      const std::vector<Disk>& disks = found_.options.disks;
+      if (!disks.empty() && !contains(disks, StorageKeyId(), &Disk::unit) &&
+          !contains(disks, unit, &Disk::unit))
+        continue;
       CapacityOptions options = found_.options;
       options.units.assign(options.units.size(), unit);
       CapacityPlanner planner(cluster, found_.state, options);
@@ -282,13 +307,10 @@ CapacityPresentation& CapacityPresentation::operator=(CapacityPresentation&&) no
 OrExit<CapacityPresentation> CapacityPresentation::begin(Snapshot& snapshot,
                                                          const HspaceSettings& settings,
                                                          Output& output) {
-  const DiskTemplate disk_template =
-      settings.tool.disk_template.value_or(snapshot.cluster.policy.disk_templates.front());
-  auto units = units_of_new_disks(
-      snapshot.cluster, defaults_for_new_disks(snapshot.cluster, settings), disk_template);
-  if (!units) return tl::unexpected(output.fail_at(units.error()));
+  auto options = resolved_capacity_options(snapshot.cluster, settings);
+  if (!options) return tl::unexpected(output.fail_at(options.error()));
   return CapacityPresentation(
-      std::make_unique<Impl>(snapshot, settings, output, std::move(*units)));
+      std::make_unique<Impl>(snapshot, settings, output, std::move(*options)));
 }
 
 OrExit<void> CapacityPresentation::tell_scope() { return impl_->tell_scope(); }
@@ -296,6 +318,145 @@ OrExit<void> CapacityPresentation::tell_tiered() { return impl_->tell_tiered(); 
 OrExit<void> CapacityPresentation::tell_standard() { return impl_->tell_standard(); }
 OrExit<void> CapacityPresentation::tell_more() { return impl_->tell_more(); }
 int CapacityPresentation::end() { return impl_->end(); }
+
+// hspace --nodes-for. The greedy allocation does not always place more with more nodes, so each
+// number is tried in turn. A source can be read only once, so it is loaded with all nodes that may
+// be needed, and each trial leaves out the last of them.
+
+namespace {
+
+/// The search ends after so many additions that let no further instance fit.
+constexpr std::size_t kMostIdleAdditions = 24;
+constexpr std::size_t kMostAdditions = 1000;
+
+struct NodeTrial {
+  std::size_t added = 0;
+  std::size_t placed = 0;
+  CapacityWhy why{RunKind::Standard, {}, false, {}};
+};
+
+OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, std::size_t added,
+                                       const CapacityOptions& options, const InstanceSize& size) {
+  snapshot.cluster.nodes.resize(existing + added);
+  snapshot.state.nodes.resize(existing + added);
+  NodeTrial trial{added};
+  trial.why.size = size;
+  CapacityPlanner planner(snapshot.cluster, snapshot.state, options);
+  const auto run = planner.fixed(size);
+  if (!run) {
+    if (run.error() == CapacityFailure::NoOnlineNodes ||
+        run.error() == CapacityFailure::NotEnoughNodes)
+      return trial;
+    return tl::unexpected(run.error());
+  }
+  trial.placed = run->filled.placed();
+  trial.why.is_suppressed = run->is_suppressed;
+  if (std::cmp_less(trial.placed, options.max_length))
+    trial.why.nodes = planner.why_full(*run).value_or(std::vector<FullNode>());
+  return trial;
+}
+
+/// The resource or the storage unit that most nodes lack. Nodes that do not have a unit at all
+/// count only if no other reason exists.
+std::string deciding_resource(const Cluster& cluster, const CapacityWhy& why) {
+  // These are in the order of FailReason.
+  constexpr std::array<std::string_view, kReasonCount> kNames{
+      "memory",     "disk space",      "vCPUs",
+      "N+1",        "placement rules", "migration tags",
+      "disk count", "spindles",        "the number of nodes"};
+  std::map<std::string, std::pair<std::size_t, std::size_t>> counts;
+  for (const FullNode& one : why.nodes) {
+    const Refusal& no = one.refusal;
+    std::string name(kNames.at(static_cast<std::size_t>(no.reason)));
+    if (!no.unit.is_none()) name = to_string(cluster[no.unit]);
+    if (no.rule >= Rule::PolicyMemory && no.rule <= Rule::PolicyTemplate)
+      name = "the instance policy";
+    ++(no.rule == Rule::UnitMissing ? counts[name].second : counts[name].first);
+  }
+  if (counts.empty()) return std::string(kNames.back());
+  return std::ranges::max_element(counts, {}, [](const auto& entry) { return entry.second; })
+      ->first;
+}
+
+Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
+                 const std::vector<NodeTrial>& trials, const HspaceSettings& settings,
+                 Output& output) {
+  const NodeTrial& last = trials.back();
+  const bool is_enough = std::cmp_greater_equal(last.placed, options.max_length);
+  const std::string wanted = counted(options.max_length, "more instance");
+  CapacityFindings findings{snapshot.cluster, snapshot.state, {}, options, {}, {}, {}, {}};
+  std::string headline = fmt::format("No node has to be added for {}.", wanted);
+  std::string resource;
+  if (!is_enough || trials.size() > 1) {
+    const NodeTrial& too_few = is_enough ? trials[trials.size() - 2] : last;
+    resource = deciding_resource(snapshot.cluster, too_few.why);
+    headline = is_enough ? fmt::format("Add {} for {}.", counted(last.added, "node"), wanted)
+                         : fmt::format("No number of such nodes was found for {}.", wanted);
+    headline += fmt::format(" With {}, {} {}; the limit is {}.", counted(too_few.added, "new node"),
+                            too_few.placed, of_count(too_few.placed, "fits", "fit"), resource);
+    if (!too_few.why.nodes.empty()) findings.why.push_back(too_few.why);
+  }
+  output.say(fitted(headline + "\n" +
+                    (findings.why.empty() ? "" : why_text(findings, findings.why.front()))));
+  report::Document document;
+  document.tool = "hspace";
+  document.options = capacity_shaping(settings, options);
+  document.summary.set("nodes_to_add", is_enough ? Value(last.added) : Value())
+      .set("limited_by", resource.empty() ? Value() : Value(resource));
+  document.findings = why_findings(findings);
+  document.tables.push_back(
+      {"added_nodes", {"nodes", "instances"}, mapped(trials, [](const NodeTrial& one) {
+         return ValueList{one.added, one.placed};
+       })});
+  const auto delivered = deliver_document(
+      document,
+      [&] {
+        return report::DocumentPage{headline, "", {}};
+      },
+      settings.output, output);
+  if (!delivered) return delivered.error();
+  return is_enough ? ballast::cli::kDone : ballast::cli::kFailed;
+}
+
+}  // namespace
+
+Exit tell_nodes_needed(const HspaceSettings& settings, Output& output) {
+  const std::vector<std::string>& specs = settings.limits.added_nodes;
+  const std::vector<std::string_view> fields =
+      specs.empty() ? std::vector<std::string_view>() : split(specs.back(), ',');
+  if (fields.empty() || (fields.size() > 1 && fields[1] != "1"))
+    return output.wrong_usage(
+        "--nodes-for needs one node as the model: --add-node NODE, or --add-node "
+        "GROUP,1,DISK,MEMORY,CPUS");
+  if (settings.output.machine_readable)
+    return output.wrong_usage(
+        "--nodes-for cannot be used with --machine-readable; use --json instead");
+  const auto wanted = static_cast<std::size_t>(settings.tool.wanted_instances.value_or(0));
+  const std::size_t most = std::min(kMostAdditions, 2 * wanted + kMostIdleAdditions);
+  HspaceSettings loaded = settings;
+  loaded.limits.added_nodes.resize(specs.size() - 1 + most, specs.back());
+  auto snapshot = load_snapshot(loaded, output);
+  if (!snapshot) return snapshot.error();
+  if (const auto limited = apply_limits(*snapshot, settings.limits, output); !limited)
+    return limited.error();
+  Cluster& cluster = snapshot->cluster;
+  if (cluster.policy.disk_templates.empty())
+    return output.fail_with("the instance policy allows no disk template");
+  auto options = resolved_capacity_options(cluster, settings);
+  if (!options) return output.fail_at(options.error());
+  options->max_length = static_cast<std::int64_t>(wanted);
+  const InstanceSize size = settings.tool.standard_size.value_or(size_of(cluster.policy.standard));
+  std::vector<NodeTrial> trials;
+  for (std::size_t added = 0, best = 0; added <= std::min(most, best + kMostIdleAdditions);
+       ++added) {
+    const auto trial = try_nodes(*snapshot, cluster.nodes.size() - most, added, *options, size);
+    if (!trial) return output.fail(line_of(trial.error(), output));
+    trials.push_back(*trial);
+    if (trial->placed >= wanted || trial->why.is_suppressed) break;
+    if (trial->placed > trials[best].placed) best = added;
+  }
+  return tell_trials(*snapshot, *options, trials, settings, output);
+}
 
 namespace {
 
@@ -314,10 +475,25 @@ Status set_spindle_use(std::optional<std::int64_t>& into, MaybeText value) {
   return {};
 }
 
-Binding instance_size_value(std::optional<InstanceSize>& size, const char* kind,
-                            std::string value_name) {
-  const auto read = [&size, kind](MaybeText value) {
-    return read_instance_size(kind, value.value_or("")).map([&](auto given) { size = given; });
+Binding instance_size_value(HspaceSettings::Own& own, std::optional<InstanceSize>& size,
+                            const char* kind, std::string value_name) {
+  const auto read = [&own, &size, kind](MaybeText value) -> Status {
+    std::string text(value.value_or(""));
+    const std::string first = text.substr(0, text.find(','));
+    const bool has_other =
+        (&size == &own.standard_size ? own.tiered_size : own.standard_size).has_value();
+    if (!has_other) own.disks.clear();
+    if (first.find_first_of("+@", 1) != std::string::npos) {
+      auto disks = parse_disks(first);
+      if (!disks) return fail(disks.error());
+      if (!own.disks.empty() && own.disks != *disks)
+        return fail(
+            "both runs divide their disk size in the same way, so list the disks in only one of "
+            "--standard-alloc and --tiered-alloc");
+      own.disks = std::move(*disks);
+      text.replace(0, first.size(), std::to_string(sum_of(own.disks, &DiskSpec::size_mib)));
+    }
+    return read_instance_size(kind, text).map([&](auto given) { size = given; });
   };
   return field::custom(std::move(value_name), "string", read).as_list(ListKind::Joined);
 }
@@ -339,9 +515,9 @@ OptionTable hspace_table(HspaceSettings& s) {
       {"accept-existing-errors", "hspace:12", kTaskHeading, InPlan::Recorded,
        field::flag(s.tool.accept_existing_errors), "accept existing N+1 violations, but add no new ones"},
       {"standard-alloc", "hspace:19", common(kTaskHeading), InPlan::No,
-       instance_size_value(s.tool.standard_size, "standard", "STDSPEC"), "size of the standard run's instances: disk,memory,vcpus[,spindles]"},
+       instance_size_value(s.tool, s.tool.standard_size, "standard", "STDSPEC"), "size of the standard run's instances: disk,memory,vcpus[,spindles]; several disks as 20g@ssd+1t@hdd"},
       {"tiered-alloc", "hspace:20", common(kTaskHeading), InPlan::No,
-       instance_size_value(s.tool.tiered_size, "tiered", "TSPEC"), "first size of the tiered run's instances: disk,memory,vcpus[,spindles]"},
+       instance_size_value(s.tool, s.tool.tiered_size, "tiered", "TSPEC"), "first size of the tiered run's instances: disk,memory,vcpus[,spindles]"},
       {"no-worse", "hspace", kTaskHeading, InPlan::Recorded,
        field::flag(s.tool.no_worse).then(count_once), "tolerate nodes that already cannot be evacuated, unless allocation makes that worse"},
       {"thorough", "hspace", kTaskHeading, InPlan::Recorded,
@@ -350,6 +526,9 @@ OptionTable hspace_table(HspaceSettings& s) {
        field::flag(s.tool.explain).then([&s] { s.load.speaks_by_name = true; }), "explain what prevents one more instance at the end of each run"},
       {"forecast", "hspace", common(kTaskHeading), InPlan::Recorded,
        field::flag(s.tool.forecast), "estimate when the cluster will be full, from the snapshots OLD... NEW"},
+      TableRow{"nodes-for", "hspace", kTaskHeading, InPlan::Recorded,
+       field::integer(s.tool.wanted_instances, "N", {1, 10'000}), "count the nodes like that of --add-node that N more instances of the standard size need"}
+          .excluding({"forecast", "thorough"}),
       {"dates", "hspace", kTaskHeading, InPlan::No,
        comma_separated(s.tool.dates, "DATE,...", "string"), "with --forecast: the dates of the snapshots, instead of those in their file names"},
   };

@@ -172,14 +172,10 @@ class Forecast {
     for (std::size_t g = 0; g < cluster.groups.size(); ++g) {
       if (GroupId(g) != group) cluster.groups[g].alloc_policy = AllocPolicy::Unallocable;
     }
-    const DiskTemplate disk_template =
-        settings_.tool.disk_template.value_or(cluster.policy.disk_templates.front());
-    auto units =
-        units_of_new_disks(cluster, defaults_for_new_disks(cluster, settings_), disk_template);
-    if (!units) return std::nullopt;
-    CapacityOptions options = capacity_options(cluster, settings_, std::move(*units));
-    options.independent_groups = true;
-    CapacityPlanner planner(cluster, snapshot.state, options);
+    auto options = resolved_capacity_options(cluster, settings_);
+    if (!options) return std::nullopt;
+    options->independent_groups = true;
+    CapacityPlanner planner(cluster, snapshot.state, *options);
     const auto run = planner.fixed(
         settings_.tool.standard_size.value_or(size_of(snapshot.cluster[group].policy.standard)));
     if (!run) return std::nullopt;

@@ -223,7 +223,7 @@ OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& f
 
 void warn_of_lost_redundancy(const Snapshot& before, const SqueezePlan& found, plan::Plan& plan) {
   if (found.action != SqueezeAction::Squeeze || plan.steps.empty()) return;
-  check_takeovers(before.cluster, before.state, whole_part(before.cluster), plan);
+  check_goals(before.cluster, before.state, whole_part(before.cluster), plan);
   for (plan::Warning& warning : plan.warnings) {
     if (warning.code == "NO_TAKEOVER")
       warning.text += ". Raise --target-resources to keep more nodes online";

@@ -20,6 +20,7 @@
 #include "core/terminal_layout.hpp"
 #include "ganeti/cli/what_if.hpp"
 #include "ganeti/driver/options.hpp"
+#include "ganeti/explain/tier.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -218,9 +219,10 @@ SpareNodes what_if_leave(report::Document& document, const Cluster& cluster, con
   if (found > 0) {
     const Node& first = cluster[leaving.nodes.front().node];
     result.text += without_trailing_blanks(fitted_table(table, "  ")) +
-                   fmt::format("To drain the first one{}: hbal -G {} -O {} -E\n",
+                   fmt::format("To drain the first one{}: hbal -G {} -O {} -E{}\n",
                                cluster.rules.empty() ? "" : ", with the same rules",
-                               shell_operand(cluster[first.group].name), shell_operand(first.name));
+                               shell_operand(cluster[first.group].name), shell_operand(first.name),
+                               options.non_redundant_moves ? " --move-non-redundant" : "");
   }
   const std::vector<std::string> reasons = kept_reasons(cluster, state, leaving, options);
   for (std::size_t k = 0; k < reasons.size(); ++k)
@@ -257,9 +259,9 @@ std::string tier_move_lines(const Cluster& cluster, const TierMove& move,
   return text;
 }
 
-std::string tier_text(const Cluster& cluster, const TierWish& wish,
+std::string tier_text(const Cluster& cluster, const TierRequest& wish,
                       const std::vector<TierMove>& moves, std::optional<double> rate_mib) {
-  const std::string where = tier_name(cluster, wish.tier);
+  const std::string& where = wish.target;
   if (moves.empty())
     return fmt::format("No instance that matches {} needs to move to {}.\n", wish.names, where);
   std::int64_t copied = 0;
@@ -278,9 +280,9 @@ std::string tier_text(const Cluster& cluster, const TierWish& wish,
               : "Use --format shell for a script that checks each step and can be resumed.\n");
 }
 
-plan::Plan described(const Snapshot& snapshot, const HcheckSettings& settings, const TierWish& wish,
-                     const std::vector<TierMove>& moves) {
-  plan::Plan plan = tier_plan(snapshot.cluster, snapshot.state, wish, moves);
+plan::Plan described(const Snapshot& snapshot, const HcheckSettings& settings,
+                     const TierRequest& wish, const std::vector<TierMove>& moves) {
+  plan::Plan plan = requested_plan(snapshot.cluster, snapshot.state, wish, moves);
   plan.options = with_recorded(shaping_options(settings), hcheck_table, settings);
   return plan;
 }
@@ -292,14 +294,14 @@ bool asks_for_tier(const std::string& loss) { return std::string_view(loss).star
 Exit answer_tier(const Snapshot& snapshot, const HcheckSettings& settings,
                  const std::string& question, Output& output) {
   const auto wish =
-      read_tier_wish(snapshot.cluster, std::string_view(question).substr(kTier.size()));
+      read_tier_request(snapshot.cluster, std::string_view(question).substr(kTier.size()));
   if (!wish)
     return output.fail_at(Error{"option --what-if: " + wish.error().message, {}, Fault::Input});
-  const auto moves = tier_moves(snapshot.cluster, snapshot.state, *wish);
+  const auto moves = requested_moves(snapshot.cluster, snapshot.state, *wish);
   output.say(tier_text(snapshot.cluster, *wish, moves, settings.output.rate_mib));
   if (output.is_text()) {
     for (const plan::Warning& warning :
-         tier_warnings(snapshot.cluster, snapshot.state, *wish, moves))
+         requested_warnings(snapshot.cluster, snapshot.state, *wish, moves))
       output.say(fitted("Warning: " + warning.text + "\n"));
   }
   const Exit delivered = deliver_plan(

@@ -17,6 +17,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ganeti/model/ganeti_release.hpp"
+#include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti::cli {
@@ -87,11 +88,11 @@ OrExit<void> write_html(const std::string& page, const std::string& file, Output
 
 namespace {
 
-/// A plan without steps is no good news if nodes fail N+1, so cron must still send a mail.
-std::string unfixed_failures(const plan::Plan& plan, const Output& output) {
+/// A plan without steps is no good news if a goal is unmet, so cron must still send a mail.
+std::string unmet_goals(const plan::Plan& plan, const Output& output) {
   std::string lines;
   for (const plan::Warning& warning : plan.warnings) {
-    if (warning.code == "NOT_N_PLUS_ONE" || warning.code == "NO_TAKEOVER_NOW")
+    if (contains(goal_table(), warning.code, &GoalRow::warning))
       lines += fmt::format("{}: warning: {}\n", output.role(), warning.text);
   }
   return lines;
@@ -142,14 +143,15 @@ Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& se
       output.note(fmt::format("{}: {} {}\n", output.role(), verdict.assessment,
                               fmt::join(verdict.details, " ")));
     }
-    unfixed = unfixed_failures(*plan, output);
+    unfixed = unmet_goals(*plan, output);
     if (const auto written = write_files(*plan, how, output); !written) return written.error();
     const ballast::cli::PlanStyle style{.verbose = how.verbosity > 1, .summary = how.summary};
     if (!output.is_text()) output.document(ballast::cli::display_plan(*plan, how.format, style));
   }
   if (how.quiet_if_nothing && !has_steps && !is_blocked && !fails) {
     keep_only_input_warnings(snapshot, output);
-    output.note(unfixed);
+    // A broken rule with a penalty has a warning too, but is not worth a mail.
+    if (!meets_goals(snapshot.cluster, snapshot.state, part)) output.note(unfixed);
   }
   if (fails) return ballast::cli::kBlocked;
   if (!is_detailed) return ballast::cli::kDone;

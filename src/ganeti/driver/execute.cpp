@@ -717,6 +717,12 @@ Opcode migration(const Instance& instance, const std::string& target) {
   return opcode;
 }
 
+Opcode whole_move(const Instance& instance, const std::string& target) {
+  return {{"OP_ID", "OP_INSTANCE_MOVE"}, {"instance_name", instance.name},
+          {"shutdown_timeout", 120},     {"ignore_ipolicy", false},
+          {"ignore_consistency", false}, {"target_node", target}};
+}
+
 Opcode new_secondary(const Instance& instance, const std::string& target) {
   return {{"OP_ID", "OP_INSTANCE_REPLACE_DISKS"},
           {"instance_name", instance.name},
@@ -731,6 +737,9 @@ Opcode new_secondary(const Instance& instance, const std::string& target) {
 
 Job move_job(const Cluster& cluster, const BalanceStep& step) {
   const Instance& instance = cluster[step.instance];
+  if (is_copied_whole(instance, step.move.kind))
+    return {instance.name,
+            std::vector<Opcode>(1, whole_move(instance, cluster[step.move.target].name))};
   Job job{instance.name, {}};
   for (const LegTarget& leg : leg_targets(step.move, step.before)) {
     const std::string& node = cluster[leg.target].name;

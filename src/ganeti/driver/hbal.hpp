@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -16,6 +17,7 @@
 #include "ballast/ganeti/driver/output.hpp"
 #include "ballast/ganeti/optimizer/improve.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
+#include "ganeti/optimizer/minimize.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -34,12 +36,15 @@ class Progress {
   ~Progress();
   void step(double score);
   void search(double score, std::int64_t trials, const ImproveOptions& limits);
+  /// For all searches of --minimize in this run.
+  MinimizeProgress& minimizing() { return minimizing_; }
   /// To standard output at once, above the line.
   void say(std::string_view text);
 
  private:
   [[nodiscard]] double seconds() const;
   [[nodiscard]] bool is_due();
+  void show_share(double done);
   void show(std::string line);
 
   Output& output_;
@@ -48,8 +53,11 @@ class Progress {
   std::chrono::steady_clock::time_point start_;
   double next_second_;
   std::vector<double> scores_;
-  std::vector<double> times_;  ///< seconds, by step
-  std::string line_;           ///< that is shown
+  std::vector<double> times_;        ///< seconds, by step
+  std::string line_;                 ///< that is shown
+  std::int64_t earlier_trials_ = 0;  ///< of the walks that have ended
+  std::int64_t last_trials_ = 0;
+  MinimizeProgress minimizing_{[this](double done) { show_share(done); }};
 };
 
 // The step-by-step plan, printed while it is sought: with thousands of nodes that takes minutes.
@@ -121,19 +129,36 @@ BalanceResult urgent_steps(const Snapshot& snapshot, const Part& part, const Hba
 FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
                          const BalanceResult& urgent, const Part& part,
                          const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
-                         Output& output);
+                         Progress& progress);
 
 /// The warnings about instances that stay down, or start only after a copy.
 std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,
                                            const BalanceResult& result,
                                            const HbalSettings& settings);
 
-// hbal --make-room: the moves after which the allocator takes a new instance.
+// hbal --make-room: the moves after which the allocator takes a new instance, or one can grow.
+
+struct RoomRequest {
+  struct Amount {
+    std::int64_t value = 0;
+    bool is_added = false;  ///< written with "+"
+  };
+
+  RoomSpec room;
+  std::vector<DiskSpec> disks;  ///< empty: the one disk of `room`
+
+  std::string instance;  ///< that grows; empty: the request is for a new one
+  std::optional<Amount> memory;
+  std::optional<Amount> vcpus;
+  std::map<std::optional<std::size_t>, Amount> grown_disks;  ///< by number; none: the only disk
+};
+
+Result<RoomRequest> parse_room_request(std::string_view text);
 
 /// The allocator is asked as Ganeti asks it, global N+1 included. Where it would refuse for global
 /// N+1 alone, the moves that make the room are given all the same, and the remark says so.
 /// Fails where the policy forbids such an instance or no way was found.
 OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                           const RoomSpec& room, Output& output);
+                           const SearchWish& wish, Output& output);
 
 }  // namespace ballast::ganeti::cli

@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/backend/json.hpp"
 #include "ballast/ganeti/backend/simulate.hpp"
@@ -12,7 +13,9 @@
 #include "ballast/ganeti/driver/room_spec.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/plan/estimate.hpp"
+#include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/options.hpp"
+#include "ganeti/driver/sources.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -124,10 +127,11 @@ Status set_thresholds(Thresholds& thresholds, MaybeText value) {
   return {};
 }
 
-Status set_room(std::optional<RoomSpec>& room, MaybeText value) {
-  auto spec = parse_room(value.value_or(""));
-  if (!spec) return fail(spec.error());
-  room = *spec;
+Status set_room(SearchWish& wish, MaybeText value) {
+  const auto request = parse_room_request(value.value_or(""));
+  if (!request) return fail(request.error());
+  wish.room = request->room;
+  wish.room_text = request->disks.empty() && request->instance.empty() ? "" : value.value_or("");
   return {};
 }
 
@@ -157,8 +161,9 @@ OptionTable aim_table(SearchWish& w) {
            .as_list(ListKind::Joined).recorded_as([&w] { return to_string(w.only_above); }),
        "make only the moves that bring nodes below these levels of memory, disk or cpu"},
       {"make-room", "hbal", kTaskHeading, InPlan::Recorded,
-       field::parsed(w.room, "SPEC", "string", set_room).as_list(ListKind::Joined),
-       "find the fewest moves after which a new instance fits: memory=SIZE[,disk=SIZE][,vcpus=N][,template=NAME]"},
+       field::custom("SPEC", "string", std::bind_front(set_room, std::ref(w))).as_list(ListKind::Joined)
+           .recorded_as([&w] { return w.room && w.room_text.empty() ? to_string(*w.room) : w.room_text; }),
+       "find the fewest moves after which a new instance fits, as in memory=8g,disk=20g@ssd+1t@hdd,vcpus=2,template=drbd, or one can grow, as in instance=db,memory=+8g,disk1=2t"},
   };
 }
 
@@ -245,7 +250,56 @@ bool set_part(RoomSpec& room, std::string_view part) {
   return key == "template" && set_template(room.disk_template, text);
 }
 
+bool set_growth(RoomRequest& request, std::string_view part) {
+  const std::string_view key = part.substr(0, part.find('='));
+  std::string_view text = part.substr(std::min(key.size() + 1, part.size()));
+  if (key == "instance")
+    return std::exchange(request.instance, std::string(text)).empty() && !text.empty();
+  RoomRequest::Amount amount{0, text.starts_with('+')};
+  if (amount.is_added) text.remove_prefix(1);
+  if (!(key == "vcpus" ? set_spec_count : set_spec_size)(amount.value, text) ||
+      amount.value > kMostDiskMib)
+    return false;
+  if (key == "memory") return !std::exchange(request.memory, amount);
+  if (key == "vcpus") return !std::exchange(request.vcpus, amount);
+  if (key == "disk") return request.grown_disks.emplace(std::nullopt, amount).second;
+  if (!key.starts_with("disk")) return false;
+  const auto number = parse_int("disk", key.substr(std::string_view("disk").size()));
+  return number && *number >= 0 &&
+         request.grown_disks.emplace(static_cast<std::size_t>(*number), amount).second;
+}
+
 }  // namespace
+
+Result<RoomRequest> parse_room_request(std::string_view text) {
+  RoomRequest request;
+  std::vector<std::string_view> parts = split(text, ',');
+  if (std::ranges::any_of(parts,
+                          [](std::string_view part) { return part.starts_with("instance="); })) {
+    for (const std::string_view part : parts) {
+      if (!set_growth(request, part) || parts.size() == 1)
+        return fail(
+            fmt::format("cannot parse '{}': expected instance=NAME with memory=[+]SIZE, "
+                        "diskN=[+]SIZE or vcpus=[+]N, each at most once",
+                        part));
+    }
+    return request;
+  }
+  const auto is_disk = [](std::string_view part) { return part.starts_with("disk="); };
+  const std::string disks = joined(filtered(parts, is_disk), "+", [](std::string_view part) {
+    return part.substr(part.find('=') + 1);
+  });
+  if (disks.find_first_of("+@") != std::string::npos) {
+    auto specs = parse_disks(disks);
+    if (!specs) return fail(specs.error());
+    request.disks = std::move(*specs);
+    std::erase_if(parts, is_disk);
+  }
+  const auto room = parse_room(joined(parts, ","));
+  if (!room) return fail(room.error());
+  request.room = *room;
+  return request;
+}
 
 Result<RoomSpec> parse_room(std::string_view text) {
   RoomSpec room;

@@ -91,6 +91,7 @@ void Progress::say(std::string_view text) {
 }
 
 void Progress::step(double score) {
+  if (minimizing_.done > 0) return;
   scores_.push_back(score);
   times_.push_back(seconds());
   if (!is_due()) return;
@@ -105,11 +106,21 @@ void Progress::step(double score) {
 }
 
 void Progress::search(double score, std::int64_t trials, const ImproveOptions& limits) {
+  if (trials < last_trials_) earlier_trials_ += last_trials_;
+  last_trials_ = trials;
   if (!is_due()) return;
-  show(fmt::format("{} changes tried, score {}{}", trials, fixed(score, 8),
+  show(fmt::format("{} changes tried, score {}{}", earlier_trials_ + trials, fixed(score, 8),
                    limits.trials == 0 && limits.seconds > 0
                        ? time_left_text("up to", limits.seconds - seconds())
                        : ""));
+}
+
+void Progress::show_share(double done) {
+  if (done <= 0 || !is_due()) return;
+  // The greedy steps came first, and say nothing about the speed of the search.
+  const double spent = seconds() - (times_.empty() ? 0 : times_.back());
+  show(fmt::format("searching, {} % done{}", truncated(100 * done),
+                   time_left_text("roughly", spent * (1 - done) / done)));
 }
 
 bool are_steps_final(const Cluster& cluster, const Settings& settings, const SearchWish& wish) {

@@ -22,12 +22,16 @@
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/ganeti/planning/replay.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/allocate/local_disks.hpp"
 #include "ganeti/backend/master.hpp"
 #include "ganeti/driver/hbal.hpp"
+#include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/minimize.hpp"
+#include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/planning/recovery.hpp"
+#include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -152,8 +156,7 @@ std::int64_t mib_within(const Cluster& cluster, const State& start, const Part& 
 
 FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& part,
                     const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
-                    Output& output) {
-  Progress progress(output, most_steps(part, settings.balance));
+                    Progress& progress) {
   const Window window = window_of(settings, wish);
   const bool is_too_large = is_too_large_to_search(part, wish);
   if (wish.is_wanted && !is_too_large) {
@@ -224,17 +227,21 @@ OrExit<FoundPlan> without_held(const Snapshot& snapshot, const Part& part, const
   return found;
 }
 
+bool keeps_limits(const Cluster& cluster, const std::vector<BalanceStep>& steps,
+                  const HbalSettings& settings, const SearchWish& wish) {
+  const ImproveOptions& limits = wish.improve;
+  return (!limits.max_steps || std::cmp_less_equal(steps.size(), *limits.max_steps)) &&
+         (!limits.max_data_mib || total_copied_mib(cluster, steps) <= *limits.max_data_mib) &&
+         is_within(cluster, steps, window_of(settings, wish));
+}
+
 /// As much of what `mend` finds as the limits of the plan allow; the rest stays wrong, and is
 /// named.
 template <class Mend>
 FoundPlan within_limits(const Snapshot& snapshot, HbalSettings settings, const SearchWish& wish,
                         Mend mend) {
-  const ImproveOptions& limits = wish.improve;
   const auto fits = [&](const std::vector<BalanceStep>& steps) {
-    return (!limits.max_steps || std::cmp_less_equal(steps.size(), *limits.max_steps)) &&
-           (!limits.max_data_mib ||
-            total_copied_mib(snapshot.cluster, steps) <= *limits.max_data_mib) &&
-           is_within(snapshot.cluster, steps, window_of(settings, wish));
+    return keeps_limits(snapshot.cluster, steps, settings, wish);
   };
   for (;;) {
     FoundPlan mended = mend(settings);
@@ -249,7 +256,7 @@ FoundPlan within_limits(const Snapshot& snapshot, HbalSettings settings, const S
 /// The plan that begins with the steps of `urgent`, which count against the limits.
 FoundPlan search_after(const BalanceResult& urgent, const Snapshot& snapshot, const Snapshot& held,
                        const Part& part, const HbalSettings& settings,
-                       const SearchWish& wish_as_given, const Clock& clock, Output& output) {
+                       const SearchWish& wish_as_given, const Clock& clock, Progress& progress) {
   SearchWish wish = wish_as_given;
   HbalSettings rest = settings;
   const auto count = static_cast<std::int64_t>(urgent.steps.size());
@@ -265,9 +272,10 @@ FoundPlan search_after(const BalanceResult& urgent, const Snapshot& snapshot, co
     most = std::max<std::int64_t>(0, *most - used);
   }
   const Window window = window_of(settings, wish_as_given);
-  FoundPlan found = wish.minimized ? minimized_plan(snapshot, held.cluster, urgent, part, rest,
-                                                    wish, clock, output)
-                                   : search_on(held, urgent.state, part, rest, wish, clock, output);
+  FoundPlan found =
+      wish.minimized
+          ? minimized_plan(snapshot, held.cluster, urgent, part, rest, wish, clock, progress)
+          : search_on(held, urgent.state, part, rest, wish, clock, progress);
   if (count > 0) {
     found.result.score_before = urgent.score_before;
     found.result.steps.insert(found.result.steps.begin(), urgent.steps.begin(), urgent.steps.end());
@@ -308,9 +316,9 @@ std::optional<BalanceResult> with_further_starts(const Snapshot& snapshot, const
 /// A recovery and the fixes of broken rules come first, whatever is held. The search may place the
 /// new mirrors, so that no disk is copied twice, unless it then recovers less.
 FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& part,
-                 const HbalSettings& settings, const SearchWish& wish, Output& output) {
+                 const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
+                 Progress& progress) {
   const Cluster& cluster = snapshot.cluster;
-  const Clock clock = started_clock(when_output_closes(settings));
   const auto urgent = [&](bool with_mirrors) {
     const auto mend = [&](const HbalSettings& how) {
       return FoundPlan{urgent_steps(snapshot, part, how, with_mirrors), ""};
@@ -324,15 +332,73 @@ FoundPlan search(const Snapshot& snapshot, const Snapshot& held, const Part& par
                [&](InstanceId id) { return needs_recovery(cluster, id, state[id]); }));
   };
   FoundPlan found =
-      search_after(urgent(false), snapshot, held, part, settings, wish, clock, output);
+      search_after(urgent(false), snapshot, held, part, settings, wish, clock, progress);
   while (const auto first = with_further_starts(snapshot, part, settings.balance, found.result)) {
     if (!is_within(cluster, first->steps, window_of(settings, wish))) break;
-    found = search_after(*first, snapshot, held, part, settings, wish, clock, output);
+    found = search_after(*first, snapshot, held, part, settings, wish, clock, progress);
   }
   if (damage_of(found.result.state).second == 0) return found;
   const BalanceResult whole = urgent(true);
   if (damage_of(found.result.state) <= damage_of(whole.state)) return found;
-  return search_after(whole, snapshot, held, part, settings, wish, clock, output);
+  return search_after(whole, snapshot, held, part, settings, wish, clock, progress);
+}
+
+BalanceResult after_steps(const BalanceResult& first, BalanceResult rest) {
+  rest.steps.insert(rest.steps.begin(), first.steps.begin(), first.steps.end());
+  return rest;
+}
+
+/// The urgent steps, and then the repairs that do no harm and fit into the window.
+BalanceResult routine_repair(const Snapshot& snapshot, const Part& part,
+                             const HbalSettings& settings, const Window& window) {
+  const Cluster& cluster = snapshot.cluster;
+  const BalanceResult urgent = urgent_steps(snapshot, part, settings, true);
+  BalanceOptions options = settings.balance;
+  if (options.max_length >= 0) options.max_length -= std::ssize(urgent.steps);
+  const OrderTask order{cluster, urgent.state, part, options, false, {}, {}};
+  const auto may_make = [&](const State& state, InstanceId id, Move move) {
+    return (!window.seconds || move_time(cluster, id, move, state[id], window.rate_mib).seconds() <=
+                                   *window.seconds) &&
+           harm_of(order, state, id, move) == Harm::None;
+  };
+  BalanceResult repairs =
+      after_steps(urgent, repair_goals({cluster, part, options, true, may_make}, urgent.state));
+  if (!urgent.steps.empty()) repairs.score_before = urgent.score_before;
+  return repairs;
+}
+
+/// The violations that the score does not count.
+std::size_t unscored_violations(const Cluster& cluster, const State& state, const Part& part) {
+  return sum_of(goal_table(), [&](const GoalRow& goal) {
+    return goal.rank == GoalRank::Placement ? 0 : goal.violations(cluster, state, part).size();
+  });
+}
+
+/// The walks of --minimize repair what the score counts, and do that more cheaply than separate
+/// steps. So the plan starts with a repair only for the other goals, or if the walks fall short.
+FoundPlan search_for_goals(const Snapshot& snapshot, const Snapshot& held, const Part& part,
+                           const HbalSettings& settings, const SearchWish& wish,
+                           Progress& progress) {
+  const Cluster& cluster = snapshot.cluster;
+  const Clock clock = started_clock(when_output_closes(settings));
+  const auto walk = [&] { return search(snapshot, held, part, settings, wish, clock, progress); };
+  if (!wish.minimized || settings.balance.evacuation) return walk();
+  const std::size_t unscored = unscored_violations(cluster, snapshot.state, part);
+  std::optional<FoundPlan> found;
+  if (unscored == 0 || left_on_offline_nodes(cluster, part, snapshot.state) > 0) found = walk();
+  if (found && meets_goals(cluster, found->result.state, part)) return *found;
+  const auto repair = [&](const HbalSettings& how) {
+    return FoundPlan{routine_repair(snapshot, part, how, window_of(settings, wish)), ""};
+  };
+  const BalanceResult repairs = within_limits(snapshot, settings, wish, repair).result;
+  const auto falls_short = [&](const FoundPlan& plan) {
+    return !repairs.steps.empty() && is_nearer_to_goals({cluster, part, settings.balance, true},
+                                                        repairs.state, plan.result.state);
+  };
+  if (!found && unscored_violations(cluster, repairs.state, part) >= unscored) found = walk();
+  if (found && !falls_short(*found)) return *found;
+  found = search_after(repairs, snapshot, held, part, settings, wish, clock, progress);
+  return falls_short(*found) ? FoundPlan{repairs, ""} : *found;
 }
 
 OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
@@ -365,8 +431,8 @@ OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const HbalSe
 
 OrExit<FoundPlan> plan_for_aim(const Snapshot& snapshot, const Part& part,
                                const HbalSettings& settings, const SearchWish& wish,
-                               Output& output) {
-  if (wish.room) return room_for(snapshot, part, settings, *wish.room, output);
+                               Progress& progress, Output& output) {
+  if (wish.room) return room_for(snapshot, part, settings, wish, output);
   if (wish.recover) {
     FoundPlan found = within_limits(snapshot, settings, wish, [&](const HbalSettings& how) {
       return FoundPlan{recover(snapshot.cluster, snapshot.state, part, how.balance), ""};
@@ -393,8 +459,80 @@ OrExit<FoundPlan> plan_for_aim(const Snapshot& snapshot, const Part& part,
     });
   }
   return without_held(snapshot, part, wish, output, [&](const Snapshot& held) -> OrExit<FoundPlan> {
-    return search(snapshot, held, part, settings, wish, output);
+    return search_for_goals(snapshot, held, part, settings, wish, progress);
   });
+}
+
+/// The greedy plan of htools knows nothing of plain instances, and a recovery is more urgent.
+bool provides_for_local_disks(const Snapshot& snapshot, const Part& part,
+                              const HbalSettings& settings, const SearchWish& wish) {
+  const bool is_own_search = wish.is_wanted || wish.repair || snapshot.cluster.has_storage ||
+                             settings.balance.non_redundant_moves;
+  return is_own_search && !wish.room && !wish.recover &&
+         !non_redundant_to_drain(snapshot.cluster, snapshot.state, part).empty();
+}
+
+void add_local_disk_moves(const Cluster& cluster, const Part& part, const HbalSettings& settings,
+                          const SearchWish& wish, FoundPlan& found) {
+  std::vector<BalanceStep>& steps = found.result.steps;
+  const std::size_t searched = steps.size();
+  append_non_redundant_moves(
+      cluster, part, settings.balance, found.result,
+      [&](const auto& longer) { return keeps_limits(cluster, longer, settings, wish); });
+  if (steps.size() == searched) return;
+  // The search has compared plans without these steps.
+  std::erase_if(found.notes, [](const auto& note) { return note.code == "MINIMIZED"; });
+  if (!found.remark.empty())
+    found.remark.insert(0, "Without the moves of non-redundant instances:\n");
+  found.is_settled = false;
+  for (BalanceStep& step : std::span(steps).subspan(searched)) {
+    const Instance& instance = cluster[step.instance];
+    step.purpose = fmt::format("leaves {}, which is drained", cluster[step.before.primary].alias);
+    if (!instance.is_running()) continue;
+    const MoveTime time =
+        move_time(cluster, step.instance, step.move, step.before, settings.output.rate_mib);
+    found.notes.push_back(
+        {"MOVE_DOWNTIME",
+         fmt::format("{} is down for about {}, while {} is copied.", instance.name,
+                     duration_text(time.seconds()), size_text(instance.disk_mib * kBytesPerMib))});
+    found.remark += found.notes.back().text + "\n";
+  }
+}
+
+OrExit<FoundPlan> plan_quietly(const Snapshot& snapshot, const Part& part,
+                               const HbalSettings& settings, const SearchWish& wish,
+                               Output& output) {
+  Progress progress(output, most_steps(part, settings.balance));
+  if (!provides_for_local_disks(snapshot, part, settings, wish))
+    return plan_for_aim(snapshot, part, settings, wish, progress, output);
+  OrExit<FoundPlan> last = FoundPlan();
+  FoundPlan best;
+  search_leaving_room(
+      snapshot.cluster, snapshot.state, part,
+      [&](const Cluster& cluster, const State& state) {
+        last = plan_for_aim({cluster, state, {}}, part, settings, wish, progress, output);
+        return last ? last->result.state : state;
+      },
+      [&](State end) {
+        if (last) best = *last;
+        best.result.state = std::move(end);
+      });
+  if (!last) return last;
+  add_local_disk_moves(snapshot.cluster, part, settings, wish, best);
+  return best;
+}
+
+/// The other formats have these as warnings, and the text has its own list of broken rules.
+std::string unmet_goal_lines(const Cluster& cluster, const State& state, const Part& part) {
+  std::string lines;
+  for (const GoalRow& goal : goal_table()) {
+    if (goal.warning == "RULE_BROKEN") continue;
+    const std::vector<Violation> left = goal.violations(cluster, state, part);
+    if (left.empty()) continue;
+    lines += fmt::format("Not fixed: {}{}\n", left.front().text,
+                         left.size() > 1 ? fmt::format(" (and {} more)", left.size() - 1) : "");
+  }
+  return lines;
 }
 
 }  // namespace
@@ -406,9 +544,12 @@ OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
          slow_search_causes(snapshot.cluster, snapshot.state, part, settings.balance))
       output.hint(cause);
   }
-  const bool is_aloud = are_steps_final(snapshot.cluster, settings, wish) && output.is_text();
+  const bool is_aloud = are_steps_final(snapshot.cluster, settings, wish) && output.is_text() &&
+                        !provides_for_local_disks(snapshot, part, settings, wish);
   OrExit<FoundPlan> found = is_aloud ? plan_aloud(snapshot, part, settings, output)
-                                     : plan_for_aim(snapshot, part, settings, wish, output);
+                                     : plan_quietly(snapshot, part, settings, wish, output);
+  if (found && wish.minimized && output.is_text())
+    found->remark.insert(0, unmet_goal_lines(snapshot.cluster, found->result.state, part));
   // A drain must copy what is on its nodes, whatever the plan.
   if (found && !wish.is_wanted && !wish.has_other_aim() && !settings.balance.evacuation &&
       found->result.steps.size() >= kManySteps &&
@@ -433,11 +574,6 @@ OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
 }
 
 namespace {
-
-BalanceResult after_steps(const BalanceResult& first, BalanceResult rest) {
-  rest.steps.insert(rest.steps.begin(), first.steps.begin(), first.steps.end());
-  return rest;
-}
 
 /// "about 2 h 5 min, 420.0 GiB to copy, 12.0 GiB to migrate, score 1.71"
 std::string effort_text(const Cluster& cluster, const BalanceResult& plan, const Window& window) {
@@ -466,7 +602,7 @@ std::string reservations(const Minimization& found, const BalanceResult& greedy,
     text += " The rest does not fit into --max-time.";
   } else if (!found.skips_balance && !is_goal_met && score > greedy.score_after + kRounding) {
     text += weighs_cost
-                ? " More copying would gain too little."
+                ? " More moves would gain too little."
                 : " This plan scores higher, because it puts uptime and N+1 before balance.";
   }
   if (has_goal && !is_goal_met) text += " No plan that reaches --min-score was found.";
@@ -555,20 +691,16 @@ BalanceResult urgent_steps(const Snapshot& snapshot, const Part& part, const Hba
 FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
                          const BalanceResult& urgent, const Part& part,
                          const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
-                         Output& output) {
+                         Progress& progress) {
   const BalanceOptions& options = settings.balance;
-  Progress progress(output, most_steps(part, options));
   const BalanceResult greedy = balance_until(
       cluster, urgent.state, part, options,
       [&](const BalanceStep& step, std::size_t) { progress.step(step.score); },
       when_output_closes(settings));
-  ImproveOptions search = wish.improve;
-  search.seconds = 0;
-  search.seen = [&](double score, std::int64_t trials) { progress.search(score, trials, search); };
   const Window window = window_of(settings, wish);
-  const Minimization best =
-      minimize_within({cluster, urgent.state, part, options, false, {}, {}}, greedy,
-                      wish.minimized.value_or(Minimized::Time), window, search, clock);
+  const Minimization best = minimize_within({cluster, urgent.state, part, options, false, {}, {}},
+                                            greedy, wish.minimized.value_or(Minimized::Time),
+                                            window, wish.improve, clock, progress.minimizing());
   const BalanceResult whole = after_steps(urgent, best.plan);
   FoundPlan found{best.plan, ""};
   const auto add_note = [&](const char* code, const std::string& text) {

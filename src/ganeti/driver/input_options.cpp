@@ -262,7 +262,7 @@ OptionTable model_table(Settings& s) {
        "assume this storage unit for disks of TYPE whose unit is unknown; repeatable"},
       // A plan that needs simulated nodes is valid only once the real ones exist.
       {"add-node", "hbal hcheck hspace", kModelHeading, InPlan::Recorded,
-       any_texts(s.limits.added_nodes, "GROUP,N,DISK,MEMORY,CPUS", "string"), "simulate N more empty nodes; ,SPINDLES and ;SIZE,TYPE,KEY may follow; repeatable"},
+       any_texts(s.limits.added_nodes, "GROUP,N,DISK,MEMORY,CPUS", "string"), "simulate N more empty nodes; ,SPINDLES and ;SIZE,TYPE,KEY may follow; NODE[,N] copies a node; repeatable"},
   };
 }
 

@@ -437,7 +437,9 @@ std::string predicted_rejection(const Cluster& cluster, const BalanceStep& step,
     if (role.is_offline || role.is_drained)
       return fmt::format("{} is {}", target, role.is_offline ? "offline" : "drained");
     if (leg.leg == Leg::Swap && is_degraded) return "its disks are not in sync on " + target;
-    if (leg.leg == Leg::Replace && lookup(layout.nodes, source).is_offline)
+    const bool copies =
+        leg.leg == Leg::Replace || is_copied_whole(cluster[step.instance], step.move.kind);
+    if (copies && lookup(layout.nodes, source).is_offline)
       return fmt::format("its disks cannot be copied from {}, which is offline", source);
     is_degraded = false;
   }

@@ -136,6 +136,8 @@ OptionTable search_table(Settings& s) {
   return {
       {"E,evac-mode", "hbal:5 hcheck:5", common(kTaskHeading), InPlan::Recorded,
        field::flag(balance.evacuation), "drain: move only the instances on offline nodes (see -O)"},
+      {"move-non-redundant", "hbal hcheck", kTaskHeading, InPlan::Recorded,
+       field::flag(balance.non_redundant_moves), "a drain also moves plain and file instances, which are down while they are copied"},
       {"restricted-migration", "hbal:6", kLimitHeading, InPlan::Recorded,
        field::flag(balance.restricted_migration), "do not replace primaries, and migrate instances only away from offline nodes"},
       {"no-disk-moves", "hbal:24 hcheck:2", common(kLimitHeading), InPlan::Recorded,

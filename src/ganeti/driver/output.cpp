@@ -49,7 +49,7 @@ int Output::fail(std::string_view lines, int status) {
 }
 
 int Output::fail_with(std::string_view message, std::string_view detail) {
-  if (detail.empty()) return fail(fmt::format("Error: {}\n", message));
+  if (detail.empty() || !json()) return fail(fmt::format("Error: {}\n", message));
   note(fmt::format("Error: {}\n", message));
   const Error error{fmt::format("{}: {}", message, detail), {}, Fault::Input};
   document(report::error_to_json(error, role_, ballast::cli::kFailed));

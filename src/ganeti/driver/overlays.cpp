@@ -9,6 +9,7 @@
 #include <set>
 #include <unordered_set>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/input.hpp"
@@ -21,6 +22,7 @@
 #include "ballast/ganeti/driver/sources.hpp"
 #include "ballast/ganeti/loading/pipeline.hpp"
 #include "ballast/ganeti/model/lookup.hpp"
+#include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ganeti/driver/sources.hpp"
 
@@ -63,19 +65,44 @@ class Adder {
     const std::vector<std::string_view> parts = split(spec_, ';');
     const std::vector<std::string_view> fields =
         parts.empty() ? std::vector<std::string_view>() : split(parts.front(), ',');
-    if (fields.size() < 5 || fields.size() > 6)
-      return refuse(spec_, "expected GROUP,COUNT,DISK,MEMORY,CPUS[,SPINDLES]");
-    if (Status found = find_group(fields[0]); !found) return found;
-    const auto count = parse_int("count", fields[1]);
+    const bool is_copy = parts.size() == 1 && (fields.size() == 1 || fields.size() == 2);
+    if (!is_copy && (fields.size() < 5 || fields.size() > 6))
+      return refuse(spec_, "expected GROUP,COUNT,DISK,MEMORY,CPUS[,SPINDLES] or NODE[,COUNT]");
+    if (Status found = is_copy ? copy_node(fields[0]) : find_group(fields[0]); !found) return found;
+    const auto count = parse_int("count", fields.size() > 1 ? fields[1] : "1");
     if (!count || *count < 1 || *count > kMostNodes)
       return refuse(spec_, fmt::format("expected a count from 1 to {}", kMostNodes));
-    if (Status read = read_sizes(fields); !read) return read;
-    if (Status read = read_units(std::span(parts).subspan(1)); !read) return read;
+    if (!is_copy) {
+      if (Status read = read_sizes(fields); !read) return read;
+      if (Status read = read_units(std::span(parts).subspan(1)); !read) return read;
+    }
     for (std::int64_t i = 0; i < *count; ++i) add_one();
     return {};
   }
 
  private:
+  /// The same hardware, group and tags, but without instances.
+  Status copy_node(std::string_view name) {
+    const Cluster& cluster = snapshot_.cluster;
+    const auto index = resolve_name(cluster.nodes, name);
+    if (!index)
+      return refuse(spec_, fmt::format("expected GROUP,COUNT,DISK,MEMORY,CPUS[,SPINDLES] or "
+                                       "NODE[,COUNT], but there is no node {}{}",
+                                       quoted(name), near_name(name, cluster.nodes)));
+    model_ = &cluster.nodes[*index];
+    if (model_->is_offline)
+      return refuse(spec_, "that node is offline or drained; name one that is online");
+    node_ = *model_;
+    node_.is_master = false;
+    node_.free_mem = truncated(node_.total_mem) - node_.node_mem;
+    node_.reported_free_disk = truncated(node_.total_disk);
+    if (node_.has_exclusive_storage) node_.reported_free_spindles = node_.total_spindles;
+    for (StorageUnit& unit : node_.units) {
+      if (!is_shared_storage_type(cluster[unit.key].type)) unit.free_mib = unit.total_mib;
+    }
+    return {};
+  }
+
   Status find_group(std::string_view name) {
     const auto& groups = snapshot_.cluster.groups;
     for (std::size_t g = 0; g < groups.size(); ++g) {
@@ -428,6 +455,48 @@ std::vector<StorageKey> defaults_for_new_disks(const Cluster& cluster, const Set
       defaults.push_back({type, cluster.default_volume_group});
   }
   return defaults;
+}
+
+Result<std::vector<DiskSpec>> parse_disks(std::string_view text) {
+  std::vector<DiskSpec> disks;
+  for (const std::string_view part : split(text, '+')) {
+    const std::size_t at = std::min(part.find('@'), part.size());
+    const auto mib = parse_size(part.substr(0, at));
+    if (!mib || *mib <= 0 || *mib > kMostDiskMib || at + 1 == part.size())
+      return fail(fmt::format("{}: expected disks such as 20g, or 20g@ssd+500g@hdd", quoted(text)));
+    disks.push_back({*mib, std::string(part.substr(std::min(at + 1, part.size())))});
+  }
+  return disks;
+}
+
+std::string disks_text(const std::vector<DiskSpec>& disks) {
+  return joined(disks, "+", [](const DiskSpec& disk) {
+    return fmt::format("{}{}{}", disk.size_mib, disk.unit.empty() ? "" : "@", disk.unit);
+  });
+}
+
+Result<std::vector<Disk>> new_disks(const Cluster& cluster, DiskTemplate disk_template,
+                                    const std::vector<DiskSpec>& specs) {
+  std::vector<Disk> disks;
+  for (const DiskSpec& spec : specs) {
+    Disk& disk = disks.emplace_back();
+    disk.size_mib = disk.taken_mib = spec.size_mib;
+    if (spec.unit.empty()) continue;
+    if (!cluster.has_storage)
+      return fail(
+          fmt::format("the disk on {} needs storage units; take the snapshot with hscan --storage",
+                      quoted(spec.unit)));
+    for (const StorageKeyId unit : IdRange<StorageKeyId>(cluster.storage_keys.size())) {
+      const StorageKey& key = cluster[unit];
+      if (key.type == storage_type_of(disk_template) &&
+          (key.key == spec.unit || to_string(key) == spec.unit))
+        disk.unit = unit;
+    }
+    if (disk.unit.is_none())
+      return fail(fmt::format("{} is not a storage unit for the disk template {}; the units are {}",
+                              quoted(spec.unit), text_of(disk_template), unit_names(cluster)));
+  }
+  return disks;
 }
 
 }  // namespace ballast::ganeti::cli

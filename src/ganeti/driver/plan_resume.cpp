@@ -62,7 +62,7 @@ std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene
   if (const auto down = still_down_warning(state.cluster(), state.state(), scene.part))
     plan.warnings.insert(plan.warnings.begin(), *down);
   if (plan.blocked.empty()) warn_of_staying(state.cluster(), state.state(), scene.part, plan);
-  check_takeovers(start.cluster, start.state, scene.part, plan);
+  check_goals(start.cluster, start.state, scene.part, plan);
   plan.objects = inventory(start.cluster, start.state, scene.part);
   plan.before = node_summary(start.cluster, start.state, scene.part);
   plan.after = node_summary(state.cluster(), state.state(), scene.part);

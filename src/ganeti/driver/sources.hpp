@@ -42,4 +42,15 @@ void follow_local_release(LoadSettings& load);
 /// shared pools, and the given disk as its one local unit. Before the pipeline.
 Status add_nodes(Snapshot& snapshot, const std::vector<std::string>& specifications);
 
+/// Larger sizes on a command line are errors, so that sums cannot overflow.
+inline constexpr std::int64_t kMostDiskMib = std::int64_t{1} << 40U;
+
+/// "20g@ssd+500g@hdd": the disks of a new instance, each with an optional storage unit.
+Result<std::vector<DiskSpec>> parse_disks(std::string_view text);
+std::string disks_text(const std::vector<DiskSpec>& disks);
+
+/// A disk whose specification names no unit gets none.
+Result<std::vector<Disk>> new_disks(const Cluster& cluster, DiskTemplate disk_template,
+                                    const std::vector<DiskSpec>& specs);
+
 }  // namespace ballast::ganeti::cli

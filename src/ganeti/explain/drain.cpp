@@ -25,8 +25,10 @@
 #include "ballast/ganeti/model/move_trials.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
+#include "ganeti/allocate/local_disks.hpp"
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/explain/explain.hpp"
+#include "ganeti/model/node_ops.hpp"
 #include "ganeti/planning/recovery.hpp"
 
 namespace ballast::ganeti {
@@ -283,9 +285,7 @@ class Teller {
       blocked.text += fmt::format(
           "its disks are only on that node (disk template {}), so balancing cannot move it",
           text_of(instance.disk_template));
-      blocked.remedies.push_back({"move it by hand, which stops it while its disks are copied",
-                                  {},
-                                  {"gnt-instance move -n NODE " + shell_word(instance.name)}});
+      add_local_disk_remedy(id, blocked);
     } else if (has_secondary(instance.disk_template) && state_[id].secondary.is_none()) {
       blocked.gate = "no_secondary";
       blocked.text += "it has no secondary node";
@@ -302,6 +302,49 @@ class Teller {
     } else {
       add_refusal(id, blocked);
     }
+  }
+
+  void add_local_disk_remedy(InstanceId id, plan::Blocked& blocked) const {
+    const Instance& instance = cluster_[id];
+    if (!local_moves_) local_moves_ = non_redundant_moves(cluster_, state_, part_);
+    const auto command = [&](const std::string& node) {
+      return std::vector{
+          fmt::format("gnt-instance move -n {} {}", node, shell_operand(instance.name))};
+    };
+    if (const InstanceMove* planned = find_by(*local_moves_, id, &InstanceMove::instance)) {
+      std::string text =
+          options_.non_redundant_moves
+              ? "another option or its auto_balance leaves the move out. Run this after the steps"
+              : "add --move-non-redundant, or run this after the steps";
+      text += "; it is down while its disks are copied";
+      if (const MaybeRefusal soft = soft_refusal(cluster_, state_, id, planned->move))
+        text += ". That breaks a soft limit: " + refusal_text(cluster_, state_, instance, *soft);
+      blocked.remedies.push_back(
+          {text, {}, command(shell_word(cluster_[planned->move.target].name))});
+    } else if (contains(non_redundant_to_drain(cluster_, state_, part_), id)) {
+      blocked.text += "; no node can take it after the steps" + nearest_obstacle(id);
+      if (!options_.non_redundant_moves && !cluster_.has_storage)
+        blocked.remedies.push_back(
+            {"try --move-non-redundant, which keeps its space free", {}, {}});
+    } else if (is_down(cluster_[state_[id].primary]) || instance.is_node_reported_down()) {
+      blocked.remedies.push_back({"bring the node back, or restore a backup", {}, {}});
+    } else {
+      blocked.remedies.push_back(
+          {"find a node with enough space and move it by hand, which stops it while its disks are "
+           "copied",
+           {},
+           command("NODE")});
+    }
+  }
+
+  [[nodiscard]] std::string nearest_obstacle(InstanceId id) const {
+    MaybeRefusal nearest;
+    for (const NodeId node : target_nodes(cluster_, part_)) {
+      const auto effect = evaluate(cluster_, state_, id, {MoveKind::FailoverToAny, node}, true);
+      if (effect) return ", because the other instances that must leave need the same room";
+      if (!nearest || lack_of(effect.error()) < lack_of(*nearest)) nearest = effect.error();
+    }
+    return nearest ? ": " + refusal_text(cluster_, state_, cluster_[id], *nearest) : "";
   }
 
   [[nodiscard]] std::string failing_after(InstanceId id, const ExplainedMove& move) const {
@@ -359,6 +402,7 @@ class Teller {
   const State& state_;
   const Part& part_;
   const BalanceOptions& options_;
+  mutable std::optional<MoveSequence> local_moves_;  ///< for all plain and file instances together
 };
 
 }  // namespace

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/explain/tier.hpp"
+#include "ganeti/explain/tier.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <charconv>
+#include <functional>
 #include <set>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/error.hpp"
 #include "ballast/core/numbers.hpp"
@@ -77,7 +80,7 @@ std::string rejection_of(const Cluster& cluster, const Instance& instance, const
         tier.disk_template != DiskTemplate::Plain)
       return cluster[node].name + " has exclusive storage, which supports only plain disks";
   }
-  const auto is_there = [&](const Disk& disk) { return disk.unit == tier.unit; };
+  const auto is_there = [&](const Disk& disk) { return disk.unit == home_of(tier, 0).unit; };
   if (tier.disk_template == DiskTemplate::Ext && cluster.has_storage &&
       std::ranges::any_of(instance.disks, is_there))
     return "Ganeti does not convert an instance that has some of its disks on that provider";
@@ -99,38 +102,129 @@ std::optional<Tier> stopover_of(const Cluster& cluster, const Instance& instance
   return stopover;
 }
 
-/// The tier that `move` reaches, with the units of its metadata.
-Tier tier_of(const Cluster& cluster, const TierMove& move, const TierWish& wish) {
-  return with_metadata_units(cluster, cluster[move.instance], move.before, move.after.secondary,
-                             wish.tier);
+std::vector<StorageKeyId> units_where(const Cluster& cluster,
+                                      const std::function<bool(const StorageKey&)>& is_meant) {
+  return filtered(IdRange<StorageKeyId>(cluster.storage_keys.size()),
+                  [&](StorageKeyId unit) { return is_meant(cluster[unit]); });
 }
 
+/// The unit TYPE/KEY, or both units of the volume group of that name.
+std::vector<StorageKeyId> units_called(const Cluster& cluster, std::string_view text) {
+  if (!cluster.has_storage) return {};
+  if (const auto tier = tier_named(cluster, text)) return {tier->unit};
+  return units_where(
+      cluster, [&](const StorageKey& key) { return is_volume_group(key) && key.key == text; });
+}
+
+bool selects_data(const TierRequest& request, std::size_t number, const Disk& disk) {
+  return request.disk.value_or(number) == number &&
+         (request.from.empty() || contains(request.from, disk.unit));
+}
+
+bool selects_metadata(const TierRequest& request, std::size_t number, const Disk& disk) {
+  return request.disk.value_or(number) == number && contains(request.from, disk.meta_unit);
+}
+
+/// A disk whose unit is unknown may be one of those that are meant.
+bool selects(const TierRequest& request, const Instance& instance) {
+  const std::vector<Disk> disks = data_disks(instance);
+  bool has_disk = !request.disk && (request.from.empty() || instance.is_unit_unknown);
+  for (std::size_t d = 0; d < disks.size(); ++d)
+    has_disk =
+        has_disk || selects_data(request, d, disks[d]) || selects_metadata(request, d, disks[d]);
+  return has_disk && is_named(request.names, instance.name, instance.tags);
+}
+
+/// The unit of the template's type with that key, or else the only one of that type.
+Result<StorageKeyId> unit_for(const Cluster& cluster, DiskTemplate disk_template,
+                              const std::optional<std::string>& key) {
+  const std::string_view type = storage_type_of(disk_template).value_or("");
+  const auto units = units_where(cluster, [&](const StorageKey& one) {
+    return one.type == type && (!key || one.key == *key);
+  });
+  if (units.size() == 1) return units.front();
+  return fail(key ? fmt::format("no node has the storage unit {}/{}", type, *key)
+                  : fmt::format("its new storage unit is not known; name it as {}/KEY", type));
+}
+
+Result<StorageKeyId> data_unit(const Cluster& cluster, const TierRequest& request,
+                               const Instance& instance, std::size_t number, const Disk& disk) {
+  const DiskTemplate target = request.disk_template.value_or(instance.disk_template);
+  const bool stays_in_lvm = uses_local_disk(instance.disk_template) && uses_local_disk(target);
+  if (request.key && selects_data(request, number, disk)) {
+    if (!request.disk_template && !stays_in_lvm)
+      return fail("its disks are not in a volume group; name the target as TYPE/KEY to convert it");
+    return unit_for(cluster, target, request.key);
+  }
+  if (disk.unit.is_none())
+    return fail(fmt::format("the storage unit of disk {} is not known", number));
+  if (stays_in_lvm) return unit_for(cluster, target, cluster[disk.unit].key);
+  if (request.key) return fail("Ganeti can only convert all of its disks together");
+  if (target == instance.disk_template) return disk.unit;
+  const std::string group = uses_local_disk(target) ? conversion_volume_group(cluster) : "";
+  return unit_for(cluster, target, group.empty() ? std::nullopt : std::optional(group));
+}
+
+/// Where each disk of the instance ends if `secondary` then has its mirror.
+Result<Tier> requested_tier(const Cluster& cluster, const TierRequest& request,
+                            const Instance& instance, const Placement& before, NodeId secondary) {
+  Tier tier{request.disk_template.value_or(instance.disk_template), {}, {}};
+  if (!cluster.has_storage || !storage_type_of(tier.disk_template)) return tier;
+  const bool keeps_secondary = !secondary.is_none() && secondary == before.secondary;
+  const StorageKeyId configured = cluster[cluster[before.primary].group].metadata_unit;
+  // A conversion puts the metadata into drbd:metavg, but a replaced disk can keep it with its data.
+  const bool avoids_configured = keeps_secondary && contains(request.from, configured);
+  std::vector<DiskHome>& homes = tier.by_disk;
+  for (const Disk& disk : data_disks(instance)) {
+    const std::size_t number = homes.size();
+    const auto unit = data_unit(cluster, request, instance, number, disk);
+    if (!unit) return fail(unit.error());
+    DiskHome& home = homes.emplace_back(DiskHome{*unit, {}});
+    if (!has_secondary(tier.disk_template)) continue;
+    if (keeps_secondary && disk.unit == *unit &&
+        !(request.key && selects_metadata(request, number, disk))) {
+      home.meta_unit = disk.meta_unit;
+    } else if (!avoids_configured && configured != *unit) {
+      home.meta_unit = configured;
+    }
+  }
+  if (homes.empty() || std::ranges::count(homes, homes.front()) < std::ssize(homes)) return tier;
+  homes.resize(1);
+  return tier;
+}
+
+/// Plans the moves one after another, each on the cluster that the earlier ones leave.
 class TierMover {
  public:
-  TierMover(Cluster cluster, State state, const TierWish& wish)
-      : cluster_(std::move(cluster)), state_(std::move(state)), wish_(wish) {}
+  /// The tier of an instance at a placement, with a new secondary node. An error is a hindrance.
+  using Target = std::function<Result<Tier>(const Instance&, const Placement&, NodeId)>;
 
-  std::vector<TierMove> run() {
+  TierMover(Cluster cluster, State state, Target target)
+      : cluster_(std::move(cluster)), state_(std::move(state)), target_(std::move(target)) {}
+
+  std::vector<TierMove> run(const std::function<bool(const Instance&)>& is_selected) {
     std::vector<TierMove> moves;
     for (const InstanceId id : instance_ids(cluster_)) {
-      const Instance& instance = cluster_[id];
-      if (is_named(wish_.names, instance.name, instance.tags) && !is_on_tier(instance, wish_.tier))
-        moves.push_back(move(id));
+      if (!is_selected(cluster_[id])) continue;
+      const Result<Tier> tier = target_(cluster_[id], state_[id], state_[id].secondary);
+      Instance data = cluster_[id];
+      data.disks = data_disks(data);
+      if (!tier || !is_on_tier(data, *tier)) moves.push_back(move(id, tier));
     }
     return moves;
   }
 
  private:
-  TierMove move(InstanceId id) {
+  TierMove move(InstanceId id, const Result<Tier>& wanted) {
     TierMove result;
     result.instance = id;
     result.before = state_[id];
     result.after = {result.before.primary, NodeId(), 0};
-    result.hindrance = result.why = tier_hindrance(cluster_[id], wish_.tier);
+    result.hindrance = result.why =
+        wanted ? tier_hindrance(cluster_[id], *wanted) : wanted.error().message;
     if (!result.hindrance.empty()) return result;
-    result.refusal =
-        check_tier(cluster_, state_, id, tier_with(id, result.before.secondary), NodeId());
-    if (!result.refusal && has_secondary(wish_.tier.disk_template))
+    result.refusal = check_tier(cluster_, state_, id, *wanted, NodeId());
+    if (!result.refusal && has_secondary(wanted->disk_template))
       result.refusal = choose_secondary(id, result.after);
     const Tier tier = tier_with(id, result.after.secondary);
     const TierRoute route = tier_route(
@@ -143,9 +237,9 @@ class TierMover {
       result.why = refusal_text(cluster_, state_, cluster_[id], *result.refusal);
       return result;
     }
-    result.hindrance = result.why =
-        rejection_of(cluster_, cluster_[id], result.after, wish_.tier, route);
+    result.hindrance = result.why = rejection_of(cluster_, cluster_[id], result.after, tier, route);
     if (!result.hindrance.empty()) return result;
+    result.tier = tier;
     result.cost = tier_cost(cluster_, cluster_[id], tier, result.before, result.after);
     result.commands = tier_commands(cluster_, id, result.before, result.after, tier);
     apply_tier(cluster_, state_, id, tier, result.after.secondary);
@@ -153,7 +247,7 @@ class TierMover {
   }
 
   [[nodiscard]] Tier tier_with(InstanceId id, NodeId secondary) const {
-    return with_metadata_units(cluster_, cluster_[id], state_[id], secondary, wish_.tier);
+    return *target_(cluster_[id], state_[id], secondary);
   }
 
   /// The node that holds its mirror, else the one with the most room.
@@ -181,7 +275,7 @@ class TierMover {
 
   Cluster cluster_;
   State state_;
-  const TierWish& wish_;
+  Target target_;
 };
 
 plan::Blocked blocked_of(const Cluster& cluster, const TierMove& move) {
@@ -212,6 +306,82 @@ std::string headline_of(const plan::Plan& plan, const std::string& tier, std::si
   return text + ".";
 }
 
+std::vector<TierMove> with_tiers(const Cluster& cluster, const TierWish& wish,
+                                 std::vector<TierMove> moves) {
+  for (TierMove& move : moves) {
+    if (!move.tier)
+      move.tier = with_metadata_units(cluster, cluster[move.instance], move.before,
+                                      move.after.secondary, wish.tier);
+  }
+  return moves;
+}
+
+/// Takes ",disk=N" and ",from=UNIT" off the end of `text`.
+Status read_selectors(const Cluster& cluster, std::string_view& text, TierRequest& request) {
+  for (std::size_t comma = text.rfind(','); comma != std::string_view::npos;
+       comma = text.rfind(',')) {
+    const std::string_view part = text.substr(comma + 1);
+    const std::string_view value = part.substr(part.find('=') + 1);
+    const bool is_disk = part.starts_with("disk=");
+    if (!is_disk && !part.starts_with("from=")) break;
+    if (!cluster.has_storage)
+      return fail(quoted(part) + " needs storage units; take the snapshot with hscan --storage");
+    if (is_disk ? request.disk.has_value() : !request.from.empty())
+      return fail("disk= and from= can each be given only once");
+    if (is_disk) {
+      const char* const end = value.data() + value.size();
+      const auto read = std::from_chars(value.data(), end, request.disk.emplace());
+      if (read.ec != std::errc() || read.ptr != end)
+        return fail(quoted(part) + ": expected the number of a disk, counted from 0");
+    } else if (request.from = units_called(cluster, value); request.from.empty()) {
+      return fail(fmt::format("{}: expected a volume group or TYPE/KEY. The storage units are {}",
+                              quoted(part), unit_names(cluster)));
+    }
+    text = text.substr(0, comma);
+  }
+  return {};
+}
+
+/// False if the text names no template, unit or volume group.
+bool read_target(const Cluster& cluster, std::string_view text, TierRequest& request) {
+  request.target = text;
+  request.disk_template = parse_disk_template(text);
+  if (request.disk_template) return true;
+  const std::vector<StorageKeyId> units = units_called(cluster, text);
+  if (units.empty()) return false;
+  const StorageKey& unit = cluster[units.front()];
+  request.key = unit.key;
+  // To select disks in LVM never converts their instances.
+  const bool keeps_template =
+      is_volume_group(unit) &&
+      (request.from.empty() ? request.disk.has_value()
+                            : is_volume_group(cluster[request.from.front()]));
+  const bool is_group = keeps_template || text == unit.key;
+  request.target = is_group ? "volume group " + unit.key : to_string(unit);
+  if (!is_group) request.disk_template = template_of(unit.type);
+  return true;
+}
+
+Status check_selection(const Cluster& cluster, const TierRequest& request) {
+  const auto disk_counts = filtered(
+      cluster.instances,
+      [&](const Instance& one) { return is_named(request.names, one.name, one.tags); },
+      [](const Instance& one) { return data_disks(one).size(); });
+  if (disk_counts.empty())
+    return fail(fmt::format("no instance matches {}{}", quoted(request.names),
+                            near_name(request.names, cluster.instances)));
+  if (request.disk && !request.key)
+    return fail(
+        "all disks of an instance have one template, so disk= needs a volume group as the target");
+  if (request.disk && *request.disk >= std::ranges::max(disk_counts))
+    return fail(fmt::format("no instance that matches has a disk {}; disks are counted from 0",
+                            *request.disk));
+  if (!request.disk_template && !request.from.empty() &&
+      cluster[request.from.front()].key == request.key)
+    return fail("from= and the target are the same volume group");
+  return {};
+}
+
 }  // namespace
 
 std::string tier_name(const Cluster& cluster, const Tier& tier) {
@@ -219,41 +389,71 @@ std::string tier_name(const Cluster& cluster, const Tier& tier) {
                              : to_string(cluster[tier.unit]);
 }
 
-Result<TierWish> read_tier_wish(const Cluster& cluster, std::string_view text) {
-  const auto expected = [&] {
-    if (cluster.has_storage) {
-      return fail(fmt::format("{}: expected NAMES:TYPE/KEY. The storage units are {}", quoted(text),
-                              unit_names(cluster)));
-    }
-    return fail(
-        fmt::format("{}: expected NAMES:TEMPLATE, because the snapshot has no storage units. To "
-                    "name a unit, take the snapshot with hscan --storage, or use --storage-from",
-                    quoted(text)));
+Result<TierRequest> read_tier_request(const Cluster& cluster, std::string_view text) {
+  const auto wrong = [&](std::string_view why) {
+    return fail(fmt::format("{}: {}", quoted(text), why));
   };
+  TierRequest request;
+  std::string_view rest = text;
+  if (const Status read = read_selectors(cluster, rest, request); !read) return fail(read.error());
   // Tags and keys may hold colons.
-  for (std::size_t colon = text.find(':'); colon != std::string_view::npos;
-       colon = text.find(':', colon + 1)) {
-    const auto tier = tier_named(cluster, text.substr(colon + 1));
-    if (!tier || colon == 0) continue;
-    TierWish wish{std::string(text.substr(0, colon)), *tier};
-    const bool is_known = std::ranges::any_of(cluster.instances, [&](const Instance& one) {
-      return is_named(wish.names, one.name, one.tags);
-    });
-    if (!is_known) {
-      return fail(fmt::format("{}: no instance matches {}{}", quoted(text), quoted(wish.names),
-                              near_name(wish.names, cluster.instances)));
-    }
-    return wish;
+  for (std::size_t colon = rest.find(':', 1); colon != std::string_view::npos;
+       colon = rest.find(':', colon + 1)) {
+    if (!read_target(cluster, rest.substr(colon + 1), request)) continue;
+    request.names = rest.substr(0, colon);
+    if (const Status checked = check_selection(cluster, request); !checked)
+      return wrong(checked.error().message);
+    return request;
   }
-  return expected();
+  if (cluster.has_storage) {
+    return wrong(
+        "expected NAMES:TYPE/KEY, NAMES:VOLUME_GROUP or NAMES:TEMPLATE, which ,disk=N or "
+        ",from=UNIT may follow. The storage units are " +
+        unit_names(cluster));
+  }
+  return wrong(
+      "expected NAMES:TEMPLATE, because the snapshot has no storage units. To name a unit, take "
+      "the snapshot with hscan --storage, or use --storage-from");
+}
+
+Result<TierWish> read_tier_wish(const Cluster& cluster, std::string_view text) {
+  const auto request = read_tier_request(cluster, text);
+  if (!request) return fail(request.error());
+  if (const auto tier = tier_named(cluster, text.substr(request->names.size() + 1)))
+    return TierWish{request->names, *tier};
+  return fail(fmt::format("{}: expected NAMES:TYPE/KEY. The storage units are {}", quoted(text),
+                          unit_names(cluster)));
+}
+
+std::vector<TierMove> requested_moves(const Cluster& cluster, const State& state,
+                                      const TierRequest& request) {
+  return TierMover(cluster, state, std::bind_front(requested_tier, std::cref(cluster), request))
+      .run(std::bind_front(selects, request));
 }
 
 std::vector<TierMove> tier_moves(const Cluster& cluster, const State& state, const TierWish& wish) {
-  return TierMover(cluster, state, wish).run();
+  const auto target = [&](const Instance& instance, const Placement& before, NodeId secondary) {
+    return with_metadata_units(cluster, instance, before, secondary, wish.tier);
+  };
+  return TierMover(cluster, state, target).run([&](const Instance& one) {
+    return is_named(wish.names, one.name, one.tags);
+  });
 }
 
 std::vector<plan::Warning> tier_warnings(const Cluster& cluster, const State& state,
                                          const TierWish& wish, const std::vector<TierMove>& moves) {
+  return requested_warnings(cluster, state, {}, with_tiers(cluster, wish, moves));
+}
+
+plan::Plan tier_plan(const Cluster& cluster, const State& state, const TierWish& wish,
+                     const std::vector<TierMove>& moves) {
+  return requested_plan(cluster, state, {wish.names, tier_name(cluster, wish.tier)},
+                        with_tiers(cluster, wish, moves));
+}
+
+std::vector<plan::Warning> requested_warnings(const Cluster& cluster, const State& state,
+                                              const TierRequest& request,
+                                              const std::vector<TierMove>& moves) {
   std::vector<plan::Warning> warnings;
   const auto warn = [&](std::string code, std::string text) {
     warnings.push_back({std::move(code), plan::Severity::Warning, std::move(text), {}, {}});
@@ -262,16 +462,26 @@ std::vector<plan::Warning> tier_warnings(const Cluster& cluster, const State& st
   State state_after = state;
   bool enters_lvm = false;
   for (const TierMove& move : moves) {
-    if (!move.why.empty()) continue;
-    enters_lvm = enters_lvm || (uses_local_disk(wish.tier.disk_template) &&
+    if (!move.why.empty() || !move.tier) continue;
+    enters_lvm = enters_lvm || (uses_local_disk(move.tier->disk_template) &&
                                 !uses_local_disk(cluster[move.instance].disk_template));
-    apply_tier(cluster_after, state_after, move.instance, tier_of(cluster, move, wish),
-               move.after.secondary);
+    apply_tier(cluster_after, state_after, move.instance, *move.tier, move.after.secondary);
   }
   if (enters_lvm && cluster.has_storage && conversion_volume_group(cluster).empty()) {
     warn("DEFAULT_VOLUME_GROUP",
          "Ganeti first converts the disks into its default volume group, whose free space was not "
          "checked. Name that group with --default-storage lvm-vg=NAME.");
+  }
+  const auto is_default = [&](StorageKeyId unit) {
+    return cluster[unit].key == cluster.default_volume_group ||
+           contains(cluster.groups, unit, &Group::metadata_unit);
+  };
+  if (std::ranges::any_of(request.from, is_default)) {
+    warn("UNIT_STILL_DEFAULT",
+         fmt::format("Ganeti still creates disks or DRBD metadata in {}, also for a new secondary "
+                     "node in this plan. To retire it, first run gnt-cluster modify --vg-name NAME "
+                     "-D drbd:metavg=NAME.",
+                     cluster[request.from.front()].key));
   }
   const std::vector<NodeId> known = nodes_that_cannot_be_emptied(cluster, state);
   std::vector<std::string> names;
@@ -286,23 +496,22 @@ std::vector<plan::Warning> tier_warnings(const Cluster& cluster, const State& st
   return warnings;
 }
 
-plan::Plan tier_plan(const Cluster& cluster, const State& state, const TierWish& wish,
-                     const std::vector<TierMove>& moves) {
+plan::Plan requested_plan(const Cluster& cluster, const State& state, const TierRequest& request,
+                          const std::vector<TierMove>& moves) {
   const Part part = whole_part(cluster);
-  const std::string tier = tier_name(cluster, wish.tier);
+  const std::string& tier = request.target;
   plan::Plan plan;
   plan.system = plan::System::Ganeti;
   NodeUse use(cluster);
   int phase = 0;
   std::set<NodeId> busy;  // in this phase
   for (const TierMove& move : moves) {
-    if (!move.why.empty()) {
+    if (!move.why.empty() || !move.tier) {
       plan.blocked.push_back(blocked_of(cluster, move));
       continue;
     }
     const int n = static_cast<int>(plan.steps.size()) + 1;
-    plan::Step step =
-        tier_step(cluster, n, move.instance, move.before, move.after, tier_of(cluster, move, wish));
+    plan::Step step = tier_step(cluster, n, move.instance, move.before, move.after, *move.tier);
     const std::vector<NodeId> nodes = touched_nodes(move.before, move.after);
     const bool is_clash =
         std::ranges::any_of(nodes, [&](NodeId node) { return busy.contains(node); });
@@ -321,7 +530,7 @@ plan::Plan tier_plan(const Cluster& cluster, const State& state, const TierWish&
   plan.totals.bytes = 0;
   plan::renumber(plan);
   plan.headline = headline_of(plan, tier, moves.size());
-  plan.warnings = tier_warnings(cluster, state, wish, moves);
+  plan.warnings = requested_warnings(cluster, state, request, moves);
   (void)fill_states(plan, cluster, state, part, false);
   return plan;
 }

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <set>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/placement_rules.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/ganeti/model/tier_route.hpp"
@@ -14,10 +15,16 @@
 namespace ballast::ganeti {
 namespace {
 
+/// put_on_tier(), in whole extents.
+void put_on_extents(const Cluster& cluster, Instance& instance, const Tier& tier) {
+  put_on_tier(instance, tier);
+  for (Disk& disk : instance.disks) set_takings(cluster, tier.disk_template, disk, disk.meta_unit);
+}
+
 /// The disks alone: memory and CPUs are there already, and so is what rules say of the primary.
 Instance disks_alone(const Cluster& cluster, const Instance& instance, const Tier& tier) {
   Instance disks = instance;
-  put_on_tier(disks, tier);
+  put_on_extents(cluster, disks, tier);
   disks.memory_mib = 0;
   disks.vcpus = 0;
   disks.spindle_use = 0;
@@ -27,23 +34,37 @@ Instance disks_alone(const Cluster& cluster, const Instance& instance, const Tie
   return disks;
 }
 
-MaybeRefusal check_primary(const Cluster& cluster, const NodeState& now, const Instance& old,
-                           const Tier& tier, NodeId primary) {
-  const Instance disks = disks_alone(cluster, old, tier);
-  Instance added = disks;
-  const bool stays_in_lvm =
-      uses_local_disk(old.disk_template) && uses_local_disk(tier.disk_template);
-  // A conversion between plain and DRBD keeps the primary's data volumes and adds only metadata.
-  if (cluster.has_storage && stays_in_lvm && old.disk_template != tier.disk_template &&
-      !goes_by_backup(cluster, old, tier)) {
-    for (Disk& disk : added.disks) disk.taken_mib -= disk.size_mib;
+/// The volumes that the move creates on a node that already has the instance. A disk that stays in
+/// its volume group keeps its data volume, and needs only the metadata of a new mirror.
+Instance new_volumes(const Cluster& cluster, const Instance& old, const Tier& tier,
+                     bool keeps_secondary) {
+  Instance added = disks_alone(cluster, old, tier);
+  if (!cluster.has_storage || !uses_local_disk(old.disk_template) ||
+      !uses_local_disk(tier.disk_template))
+    return added;
+  const TierRoute route = tier_route(cluster, old, tier, keeps_secondary);
+  for (std::size_t d = 0; d < added.disks.size(); ++d) {
+    if (contains(route.copied_disks, d)) continue;
+    Disk& disk = added.disks[d];
+    disk.size_mib = 0;
+    disk.spindles = 0;
+    set_takings(cluster, tier.disk_template, disk, disk.meta_unit);
+    if (keeps_secondary) disk.unit = disk.meta_unit = StorageKeyId();
   }
+  return added;
+}
+
+MaybeRefusal check_primary(const Cluster& cluster, const NodeState& now, Instance added,
+                           bool stays_in_lvm, NodeId primary) {
   NodeState after = now;
   // Ganeti applies the admission check of new disks to the primary only if they enter LVM.
   const InstanceRef ref{InstanceId(), &added, {primary, NodeId(), 0}, !stays_in_lvm};
   if (auto no = add_primary(cluster, primary, after, ref, Checks::Hard)) return no;
   if (auto no = check_reserve(cluster, primary, now, after)) return no;
-  return check_units(cluster, disks, primary);
+  for (Disk& disk : added.disks) {
+    if (disk.taken_mib == 0) disk.unit = StorageKeyId();
+  }
+  return check_units(cluster, added, primary);
 }
 
 MaybeRefusal check_secondary(const Cluster& cluster, const NodeState& now, const Instance& disks,
@@ -122,8 +143,9 @@ std::string tier_hindrance(const Instance& instance, const Tier& tier) {
            one == DiskTemplate::SharedFile;
   };
   if (instance.is_forthcoming) return "it does not exist yet";
-  if (tier.by_disk.size() > 1 && tier.by_disk.size() != instance.disks.size())
-    return fmt::format("it has {} disks instead of {}", instance.disks.size(), tier.by_disk.size());
+  if (const std::size_t count = data_disks(instance).size();
+      tier.by_disk.size() > 1 && tier.by_disk.size() != count)
+    return fmt::format("it has {} disks instead of {}", count, tier.by_disk.size());
   if (instance.disk_template == DiskTemplate::Diskless ||
       tier.disk_template == DiskTemplate::Diskless ||
       tier.disk_template == DiskTemplate::Blockdev) {
@@ -160,10 +182,17 @@ MaybeRefusal check_tier(const Cluster& cluster, const State& state, InstanceId i
   }
   if (cluster[now.primary].is_offline)
     return Refusal{FailReason::Disk, Rule::TargetOffline, now.primary, -1, {}, 0, 0};
-  if (auto no = check_primary(cluster, state[now.primary], cluster[id], tier, now.primary))
+  const DiskTemplate old = cluster[id].disk_template;
+  const bool keeps_secondary = has_secondary(old) && has_secondary(tier.disk_template) &&
+                               (secondary.is_none() || secondary == now.secondary);
+  const bool stays_in_lvm = uses_local_disk(old) && uses_local_disk(tier.disk_template);
+  Instance disks = new_volumes(cluster, cluster[id], tier, keeps_secondary);
+  if (auto no = check_primary(cluster, state[now.primary], disks, stays_in_lvm, now.primary))
     return no;
   if (secondary.is_none()) return std::nullopt;
-  Instance disks = disks_alone(cluster, cluster[id], tier);
+  if (cluster[secondary].is_offline)
+    return Refusal{FailReason::Disk, Rule::TargetOffline, secondary, -1, {}, 0, 0};
+  if (!keeps_secondary) disks = disks_alone(cluster, cluster[id], tier);
   // A new secondary must be able to start the instance. The old one reserves its memory already.
   const bool is_new = secondary != now.secondary;
   if (is_new) disks.memory_mib = cluster[id].memory_mib;
@@ -178,7 +207,7 @@ void apply_tier(Cluster& cluster, State& state, InstanceId id, const Tier& tier,
   if (!before.secondary.is_none())
     remove_secondary(cluster, before.secondary, state[before.secondary], old);
   Instance& instance = cluster.instances[id.index()];
-  put_on_tier(instance, tier);
+  put_on_extents(cluster, instance, tier);
   Placement after{before.primary, secondary, 0};
   if (!secondary.is_none())
     after.location_score = common_location_tags(cluster[after.primary], cluster[secondary]);

@@ -15,6 +15,7 @@
 #include "ballast/ganeti/model/move_trials.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ganeti/optimizer/improve.hpp"
+#include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {
@@ -324,6 +325,15 @@ bool is_needless_interruption(const Cluster& cluster, const State& state, Instan
   });
 }
 
+/// A drain and the repair of N+1 rank above free space.
+bool fills_unit_needlessly(const Cluster& cluster, const State& state, InstanceId id, Move move) {
+  const Placement& at = state[id];
+  if (!row_of(move.kind).has(Leg::Replace) || is_left_behind(cluster, state, id)) return false;
+  const auto effect = evaluate_unchecked(cluster, state, id, move);
+  return effect && !state[at.primary].fails_n1 && !state[at.secondary].fails_n1 &&
+         is_less({}, added_fullness(cluster, state, *effect));
+}
+
 /// The harm of the move that led to `state`, if a node's instances can no longer be taken over.
 Harm takeover_harm(const Cluster& cluster, Takeovers& takeovers, const State& state, InstanceId id,
                    const Placement& before) {
@@ -462,7 +472,9 @@ Harm harm_of(const OrderTask& task, const State& state, InstanceId id, Move move
   if (row_of(move.kind).has(Leg::Replace) &&
       (is_down(cluster, id, state[id]) || is_down(cluster[copy_source(move.kind, state[id])])))
     return Harm::Forbidden;
-  if (is_needless_interruption(cluster, state, id, move)) return Harm::Forbidden;
+  if (is_needless_interruption(cluster, state, id, move) ||
+      fills_unit_needlessly(cluster, state, id, move))
+    return Harm::Forbidden;
   if (task.options.ignore_soft_errors || added_shortfall(cluster, state, id, move) == 0)
     return Harm::None;
   return is_left_behind(cluster, state, id) ? Harm::DeepensN1 : Harm::Forbidden;

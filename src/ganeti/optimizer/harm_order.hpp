@@ -11,8 +11,8 @@ namespace ballast::ganeti {
 enum class Harm : std::uint8_t {
   None,
   DeepensN1,  ///< for an instance on an offline node, which may be its only way out
-  /// It copies while its instance or its source is down, interrupts an instance without need, or
-  /// deepens an N+1 shortfall for another instance.
+  /// It copies while its instance or its source is down, interrupts an instance or nearly fills a
+  /// storage unit without need, or deepens an N+1 shortfall for another instance.
   Forbidden,
 };
 

@@ -28,10 +28,12 @@ namespace ballast::ganeti {
 namespace {
 
 constexpr std::int64_t kTrialsForEachInstance = 25'000;
-constexpr std::int64_t kLeastTrials = 1'000'000;
+constexpr std::int64_t kLongStart = 1'000'000;
 constexpr std::int64_t kMostTrials = 6'000'000;
 constexpr std::int64_t kTrialsWithRestarts = 4'000'000;
 constexpr std::int64_t kBisections = 4;
+constexpr double kLeastGainOfStart = 0.01;
+constexpr double kShareOfLastSearch = 0.9;
 constexpr int kMostOffenders = 8;
 constexpr double kRounding = 2e-9;
 constexpr double kStepPriceMib = 64;  // Among plans that copy as much, the shorter one wins.
@@ -122,9 +124,29 @@ bool gains_enough(const BalanceResult& plan) {
   return plan.score_after <= (1 - kLeastGainShare) * plan.score_before;
 }
 
-std::int64_t default_trials(const Part& part) {
-  return std::clamp(kTrialsForEachInstance * std::ssize(part.instances), kLeastTrials, kMostTrials);
+struct SearchEffort {
+  std::int64_t length;  ///< It multiplies the trials of a start in a small group.
+  std::int64_t least_trials;
+  std::int64_t most_starts;
+  std::int64_t idle_starts;  ///< The search ends after this many starts in a row without a gain.
+};
+constexpr SearchEffort kEffortForCost{1, 15'000, 3, 2};  // That plan takes up to five searches.
+constexpr SearchEffort kEffortForScore{2, 50'000, 8, 5};
+
+/// The trials of one start. The walk of a small group soon ends in a local optimum.
+std::int64_t default_trials(const Part& part, const SearchEffort& effort) {
+  const std::int64_t nodes = std::clamp<std::int64_t>(std::ssize(part.nodes), 10, 40);
+  const std::int64_t each =
+      std::min(kTrialsForEachInstance, effort.length * nodes * nodes * nodes * 2 / 5);
+  return std::clamp(each * std::ssize(part.instances), effort.least_trials, kMostTrials);
 }
+
+/// What the searches of one plan share.
+struct Pacing {
+  const Clock& clock;
+  MinimizeProgress& progress;
+  SearchEffort effort;
+};
 
 struct Minimizer {
   /// What a lane carries from one stage to the next.
@@ -138,12 +160,13 @@ struct Minimizer {
   const OrderTask& task;
   Minimized goal;
   const Window& window;
-  const Clock& clock;
+  const Pacing& pacing;
   const BalanceResult& reference;  ///< Its final state is to be matched.
   const BalanceResult& harmless;   ///< It sets the limit for harm, and one lane starts from it.
   Prices prices{};                 ///< in points of the score, for Minimized::Cost
   std::int64_t most_mib = Toll::kNoLimit;
   Minimization best{harmless};
+  bool has_short_starts = false;
   bool is_reached = false;
   BalanceResult tied = tied_steps(task, harmless);
   Cluster searched = searched_cluster(task.cluster);
@@ -174,18 +197,19 @@ struct Minimizer {
       walk.prices = prices;
       return walk;
     }
-    Cost spent{std::ssize(reference.steps) + 1, total_copied_mib(searched, reference.steps)};
+    const BalanceResult& known = reference.score_after <= score + kRounding ? reference : harmless;
+    Cost spent{std::ssize(known.steps) + 1, total_copied_mib(searched, known.steps)};
     if (what == Minimized::Time) {
       // All work counts too: it makes steps wait for each other, and takes up the parallel copies.
       const double share = 3 / static_cast<double>(task.part.nodes.size());
       walk.prices = {0, share + 1 / static_cast<double>(window.parallel)};
       walk.node_seconds = {0, 1};
-      const auto tasks = move_tasks(searched, reference.steps, window.rate_mib);
+      const auto tasks = move_tasks(searched, known.steps, window.rate_mib);
       spent.mib = std::llround(kStepSeconds + sum_of(tasks, &plan::Task::seconds));
     }
     // The last points of score cost several times the average.
-    walk.score_weight = 5 * walk.prices.of(spent) /
-                        std::max(1e-3, std::min(reference.score_before - score, 3 * score));
+    const double gain = std::abs(reference.score_before - std::min(score, known.score_after));
+    walk.score_weight = 5 * walk.prices.of(spent) / std::max(1e-3, std::min(gain, 3 * score));
     return walk;
   }
 
@@ -195,7 +219,7 @@ struct Minimizer {
     ends.weigh([&](InstanceId id) { return weights_of(what, id); });
     Walk walk(ends, lane.walk, seed);
     ends.adopt(lane.plan.state.placements);
-    walk.run(clock);
+    walk.run(pacing.clock);
     lane.walk.score_weight = walk.score_weight();
     const OrderTask rest{searched,       tied.state, task.part, task.options, false,
                          lane.walk.most, {},         {},        task.may_make};
@@ -216,14 +240,33 @@ struct Minimizer {
     for (const InstanceId id : task.part.instances) {
       if (!is_same_place(plan.state[id], wanted[id.index()])) lane.held.push_back(id);
     }
-    order_for_time(task, window.rate_mib, plan);
+    plan = plan_of_steps(task, std::move(plan.steps));
+    const bool is_promising = may_be_cheaper(plan);
+    if (is_promising) order_for_time(task, window.rate_mib, plan);
     ends.adopt(plan.state.placements);
     lane.is_acceptable =
-        is_harmless && plan.score_after <= lane.walk.most_score + kRounding &&
+        is_promising && is_harmless && plan.score_after <= lane.walk.most_score + kRounding &&
         ends.walls() <= kRounding && fixes_as_much(task, plan.state, reference.state) &&
         std::ssize(plan.steps) - std::ssize(tied.steps) <= lane.walk.most.steps &&
         (task.options.ignore_soft_errors ||
          sum_of(added_shortfalls(task, plan)) <= sum_of(added_shortfalls(task, harmless)));
+  }
+
+  /// To schedule the steps takes longer than a short walk, and changes only their time.
+  [[nodiscard]] bool may_be_cheaper(const BalanceResult& plan) const {
+    if (!is_reached) return true;
+    const double least = cost_of(best.plan).first;
+    if (goal != Minimized::Time)
+      return cost_of(plan).first <= least && plan.state.placements != best.plan.state.placements;
+    std::map<std::size_t, std::int64_t> busy;
+    for (const BalanceStep& step : plan.steps) {
+      for (const std::size_t resource : resources_of(task.cluster, step))
+        busy[resource] +=
+            move_time(task.cluster, step.instance, step.move, step.before, window.rate_mib)
+                .seconds();
+    }
+    return std::ranges::all_of(
+        busy, [&](const auto& one) { return static_cast<double>(one.second) <= least; });
   }
 
   /// What is minimized, and then the other of time and data.
@@ -237,41 +280,65 @@ struct Minimizer {
 
   /// In a small cluster, walks end in very different local optima, so they are restarted. Every
   /// second start aims at the other of time and data, which often finds a plan that is better in
-  /// both. Returns whether `best` reaches the score.
-  bool run(double score, ImproveOptions search) {
+  /// both. The search ends once the starts no longer improve the plan. `share` is its expected part
+  /// of the work that is left. Returns whether `best` reaches the score.
+  bool run(double score, ImproveOptions search, double share = kShareOfLastSearch) {
     order_for_time(task, window.rate_mib, best.plan);
     is_reached = harmless.score_after <= score + kRounding &&
                  fixes_as_much(task, harmless.state, reference.state);
     if (is_reached && harmless.steps.empty() && goal != Minimized::Cost) return true;
     std::int64_t starts = 1;
     if (search.trials <= 0) {
-      search.trials = default_trials(task.part);
-      starts = std::max(starts, kTrialsWithRestarts / search.trials / 2 * 2);
+      search.trials = default_trials(task.part, pacing.effort);
+      has_short_starts = search.trials < kLongStart;
+      starts = std::clamp<std::int64_t>(kTrialsWithRestarts / search.trials, 1,
+                                        pacing.effort.most_starts);
     }
     const Minimized other = goal == Minimized::Time ? Minimized::Data : Minimized::Time;
-    for (std::int64_t start = 0; start < starts; ++start) {
-      if (start % 2 == 0) run_stages(goal, score, search);
-      if (start % 2 == 1 && goal != Minimized::Cost) run_stages(other, score, search);
-      if (start % 2 == 1) ++search.seed;
+    const double end = std::lerp(pacing.progress.done, 1.0, share);
+    for (std::int64_t start = 0, idle = 0; start < starts && idle < pacing.effort.idle_starts;
+         ++start) {
+      const double before =
+          is_reached ? cost_of(best.plan).first : std::numeric_limits<double>::infinity();
+      const double until =
+          std::lerp(pacing.progress.done, end, 1 / static_cast<double>(starts - start));
+      run_stages(start % 2 == 0 || goal == Minimized::Cost ? goal : other, score, search, until);
+      idle =
+          is_reached && cost_of(best.plan).first < (1 - kLeastGainOfStart) * before ? 0 : idle + 1;
+      if (start % 2 == 1 || goal == Minimized::Cost) ++search.seed;
     }
+    pacing.progress.done = end;
     return is_reached;
   }
 
   /// Replaces `best` with each plan that is cheaper, or the first to reach the score.
-  void run_stages(Minimized what, double score, const ImproveOptions& search) {
+  void run_stages(Minimized what, double score, const ImproveOptions& search, double done_after) {
     const WalkOptions walk = walk_options(what, score);
     std::array lanes{Track{tied, walk}, Track{harmless, walk}};
-    lanes[0].walk.seen = search.seen;
+    MinimizeProgress& progress = pacing.progress;
+    const double done_before = progress.done;
+    // With two threads, only the first lane runs on this one.
+    const bool is_parallel = task.options.threads > 1;
+    for (std::size_t k = 0; k < (is_parallel ? 1 : lanes.size()); ++k) {
+      lanes[k].walk.seen = [&, last = std::int64_t{0}](double now, std::int64_t trials) mutable {
+        const auto more =
+            static_cast<double>((trials - std::exchange(last, trials)) * (is_parallel ? 2 : 1));
+        progress.done += (done_after - done_before) * more / static_cast<double>(search.trials);
+        if (progress.show) progress.show(progress.done);
+        if (search.seen) search.seen(now, trials);
+      };
+    }
     std::uint64_t seed = search.seed * 1000;
     for (const auto& [share, heat] : kStages) {
       for (Track& lane : lanes) {
         lane.walk.trials =
             static_cast<std::int64_t>(static_cast<double>(search.trials) * share / 2);
         lane.walk.heat = heat;
+        lane.walk.is_short = has_short_starts;
       }
       seed += 2;
       side_by_side(
-          task.options.threads > 1, [&] { advance(lanes[0], what, seed); },
+          is_parallel, [&] { advance(lanes[0], what, seed); },
           [&] { advance(lanes[1], what, seed + 1); });
       for (const Track& lane : lanes) {
         if (!lane.is_acceptable || (is_reached && cost_of(lane.plan) >= cost_of(best.plan)))
@@ -288,10 +355,10 @@ struct Minimizer {
 /// plan, and the result of the harmless plan, which is always reached.
 Minimization cheapest_plan(const OrderTask& task, const BalanceResult& greedy,
                            BalanceResult& harmless, Minimized what, const Window& window,
-                           const ImproveOptions& search, const Clock& clock) {
+                           const ImproveOptions& search, const Pacing& pacing) {
   const BalanceOptions& options = task.options;
   if (options.min_score > BalanceOptions{}.min_score) {
-    Minimizer minimizer{task, what, window, clock, harmless, harmless};
+    Minimizer minimizer{task, what, window, pacing, harmless, harmless};
     if (minimizer.run(greedy.lower_bound + options.min_score, search)) return minimizer.best;
   }
   // A plan that -l cuts short is one part of a longer one, which has to gain enough.
@@ -302,10 +369,10 @@ Minimization cheapest_plan(const OrderTask& task, const BalanceResult& greedy,
   const std::size_t all_steps = harmless.steps.size();
   if (!is_part && !gains_enough(harmless)) harmless = repairs_of(task, harmless);
   if ((is_part || gains_enough(greedy)) && harmless.state.placements != greedy.state.placements) {
-    Minimizer minimizer{task, what, window, clock, greedy, harmless};
+    Minimizer minimizer{task, what, window, pacing, greedy, harmless};
     if (minimizer.run(greedy.score_after, search)) return minimizer.best;
   }
-  Minimizer minimizer{task, what, window, clock, harmless, harmless};
+  Minimizer minimizer{task, what, window, pacing, harmless, harmless};
   minimizer.run(harmless.score_after, search);
   minimizer.best.skips_balance = harmless.steps.size() < all_steps;
   return minimizer.best;
@@ -324,16 +391,42 @@ double score_of_one_instance(const OrderTask& task, const std::vector<NodeId>& o
   return sum / std::max(1.0, residents);
 }
 
+/// The online nodes that run no instance, and those of them that hold no mirror either.
+std::pair<std::size_t, std::size_t> idle_nodes(const OrderTask& task, const State& state) {
+  const auto idle = filtered(target_nodes(task.cluster, task.part),
+                             [&](NodeId node) { return state[node].primaries.empty(); });
+  return {idle.size(),
+          filtered(idle, [&](NodeId node) { return state[node].secondaries.empty(); }).size()};
+}
+
+/// In a small group, a node that has returned empty is no larger an imbalance than the usual noise.
+/// If `best` leaves it empty, this is the cheapest plan that is nearly as good as the greedy one.
+Minimization refilling_plan(const OrderTask& task, const BalanceResult& harmless, Minimization best,
+                            const Window& window, const ImproveOptions& search,
+                            const Pacing& pacing) {
+  const std::size_t empty = idle_nodes(task, harmless.state).second;
+  const auto refills = [&](const BalanceResult& plan) {
+    return idle_nodes(task, plan.state).second <= empty;
+  };
+  if (refills(best.plan) || !gains_enough(harmless)) return best;
+  Minimizer minimizer{task, Minimized::Data, window, pacing, harmless, harmless};
+  minimizer.run(std::lerp(harmless.score_after, harmless.score_before, kForgoneShare), search);
+  if (refills(minimizer.best.plan)) return minimizer.best;
+  best = {harmless};
+  order_for_time(task, window.rate_mib, best.plan);
+  return best;
+}
+
 /// Three plans build on each other: the cheapest repair, the best plan that copies no more than
 /// that, and the best plan if copies have a price. Each must gain enough over the one before.
 Minimization worthwhile_plan(const OrderTask& task, const BalanceResult& harmless,
                              const Window& window, const ImproveOptions& search,
-                             const Clock& clock) {
+                             const Pacing& pacing) {
   const Cluster& cluster = task.cluster;
   const BalanceResult repairs = repairs_of(task, harmless);
   const double most_score = std::max(repairs.score_before, repairs.score_after);
-  Minimizer repairer{task, Minimized::Data, window, clock, repairs, repairs};
-  repairer.run(most_score, search);
+  Minimizer repairer{task, Minimized::Data, window, pacing, repairs, repairs};
+  repairer.run(most_score, search, 1.0 / 4);
   Minimization best = repairer.best;
   best.skips_balance = repairs.steps.size() < harmless.steps.size();
   if (harmless.steps.empty()) return best;
@@ -348,8 +441,8 @@ Minimization worthwhile_plan(const OrderTask& task, const BalanceResult& harmles
   const Prices prices{kStepShare * copy_price, copy_price * static_cast<double>(sizes.size()) /
                                                    std::max(1.0, sum_of(sizes))};
   const auto best_within = [&](std::int64_t mib) {
-    Minimizer minimizer{task, Minimized::Cost, window, clock, repairs, best.plan, prices, mib};
-    minimizer.run(most_score, search);
+    Minimizer minimizer{task, Minimized::Cost, window, pacing, repairs, best.plan, prices, mib};
+    minimizer.run(most_score, search, mib == Toll::kNoLimit ? 1.0 / 2 : 1.0 / 3);
     // The walks cannot move the instances that a rule keeps together.
     Minimization greedy{harmless};
     if (total_copied_mib(cluster, harmless.steps) > mib ||
@@ -363,18 +456,23 @@ Minimization worthwhile_plan(const OrderTask& task, const BalanceResult& harmles
   const double repaired = best.plan.score_after;
   const Minimization migrated = best_within(total_copied_mib(cluster, best.plan.steps));
   const double score = migrated.plan.score_after;
-  if (repaired - score >= std::max(kLeastGainShare * repaired, noise / 2)) best = migrated;
-  if (sizes.empty() || score < noise) return best;
+  if (repaired - score >= std::max(kLeastGainShare * repaired, noise / 2) ||
+      idle_nodes(task, migrated.plan.state).first < idle_nodes(task, best.plan.state).first)
+    best = migrated;
+  const std::size_t empty = idle_nodes(task, best.plan.state).second;
+  if (sizes.empty() || (score < noise && empty == 0)) return best;
   Minimization copied = best_within(Toll::kNoLimit);
   // A cluster that is far from balance cannot have been balanced recently, so it needs no rest.
   const double least_gain = repairs.score_before - score > 2 * noise ? noise / 2 : noise;
-  if (score - copied.plan.score_after < least_gain) return best;
+  if (score - copied.plan.score_after < least_gain &&
+      idle_nodes(task, copied.plan.state).second >= empty)
+    return best;
   // The last percent of the gain cost the most. What is given up must not start the next run.
   const double enough =
       std::min(std::lerp(harmless.score_after, harmless.score_before, kForgoneShare),
                copied.plan.score_after + noise / 2);
   if (enough <= copied.plan.score_after) return copied;
-  Minimizer trimmer{task, Minimized::Data, window, clock, repairs, copied.plan};
+  Minimizer trimmer{task, Minimized::Data, window, pacing, repairs, copied.plan};
   trimmer.run(enough, search);
   return {trimmer.best.plan, true};
 }
@@ -396,7 +494,7 @@ BalanceResult without_long_copies(const OrderTask& task, const Window& window) {
 /// whose result can be reached in time, and trims each plan that takes too long.
 Minimization best_in_time(const OrderTask& task, const BalanceResult& harmless, Minimization best,
                           Minimized what, const Window& window, ImproveOptions search,
-                          const Clock& clock) {
+                          const Pacing& pacing) {
   const auto trim = [&](BalanceResult& plan) {
     fit_allowed_steps(task.cluster, task.start, task.part, task.options, window, task.may_make,
                       plan, 0);
@@ -413,7 +511,10 @@ Minimization best_in_time(const OrderTask& task, const BalanceResult& harmless, 
     return plan_of_steps(task, std::move(steps));
   };
   const BalanceResult urgent_first = by_harm(without_long_copies(task, window));
-  search.trials = 1 + (search.trials > 0 ? search.trials : default_trials(task.part)) / kBisections;
+  const Pacing brief{pacing.clock, pacing.progress, kEffortForCost};
+  const std::int64_t usual = default_trials(task.part, brief.effort);
+  if (search.trials <= 0 && usual >= kLongStart) search.trials = usual;
+  if (search.trials > 0) search.trials = 1 + search.trials / kBisections;
   const auto offer = [&](Minimization other) {
     trim(other.plan);
     if (other.plan.score_after < best.plan.score_after) best = std::move(other);
@@ -425,8 +526,8 @@ Minimization best_in_time(const OrderTask& task, const BalanceResult& harmless, 
   for (std::int64_t round = 0; round < kBisections && fits + 1 < too_many; ++round) {
     const std::size_t count = (fits + too_many) / 2;
     const BalanceResult start = first_steps(task, urgent_first, count);
-    Minimizer minimizer{task, Minimized::Time, window, clock, start, start};
-    minimizer.run(start.score_after, search);
+    Minimizer minimizer{task, Minimized::Time, window, brief, start, start};
+    minimizer.run(start.score_after, search, 1 / static_cast<double>(kBisections + 1 - round));
     (is_within(task.cluster, minimizer.best.plan.steps, window) ? fits : too_many) = count;
     offer(std::move(minimizer.best));
   }
@@ -437,18 +538,21 @@ Minimization best_in_time(const OrderTask& task, const BalanceResult& harmless, 
 }  // namespace
 
 Minimization minimize_within(const OrderTask& task, const BalanceResult& greedy, Minimized what,
-                             const Window& window, const ImproveOptions& search,
-                             const Clock& clock) {
+                             const Window& window, const ImproveOptions& search, const Clock& clock,
+                             MinimizeProgress& progress) {
+  const Pacing pacing{clock, progress, what == Minimized::Cost ? kEffortForCost : kEffortForScore};
   if (greedy.stop == BalanceStop::ReferenceWouldDie || !std::isfinite(greedy.score_before))
     return {greedy};
   BalanceResult harmless = harmless_plan(task, greedy);
   OrderTask guarded = task;
   guarded.may_make = harm_filter(task, harmless);
   Minimization best = what == Minimized::Cost
-                          ? worthwhile_plan(guarded, harmless, window, search, clock)
-                          : cheapest_plan(guarded, greedy, harmless, what, window, search, clock);
+                          ? worthwhile_plan(guarded, harmless, window, search, pacing)
+                          : cheapest_plan(guarded, greedy, harmless, what, window, search, pacing);
+  if (what == Minimized::Cost)
+    best = refilling_plan(guarded, harmless, std::move(best), window, search, pacing);
   if (!is_within(task.cluster, best.plan.steps, window))
-    best = best_in_time(guarded, harmless, std::move(best), what, window, search, clock);
+    best = best_in_time(guarded, harmless, std::move(best), what, window, search, pacing);
   assert(steps_within(task, best.plan.steps, Harm::DeepensN1) == best.plan.steps.size());
   best.plan.lower_bound = greedy.lower_bound;
   return best;
@@ -458,8 +562,9 @@ BalanceResult minimize(const Cluster& cluster, const State& state, const Part& p
                        const BalanceOptions& options, const BalanceResult& greedy,
                        const MinimizeOptions& goal, const ImproveOptions& search,
                        const Clock& clock) {
+  MinimizeProgress unseen;
   return minimize_within({cluster, state, part, options, false, {}, {}}, greedy, goal.what,
-                         {{}, goal.rate_mib, goal.parallel, {}, true}, search, clock)
+                         {{}, goal.rate_mib, goal.parallel, {}, true}, search, clock, unseen)
       .plan;
 }
 

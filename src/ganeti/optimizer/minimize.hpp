@@ -24,10 +24,17 @@ struct Minimization {
   bool is_cut_short = false;   ///< The whole plan does not fit into the window.
 };
 
+/// How far all searches of a run have come. It is not known in advance how many follow, so each
+/// takes a share of what is left.
+struct MinimizeProgress {
+  std::function<void(double done)> show{};  ///< may be empty
+  double done = 0;                          ///< from 0 to 1; it never falls
+};
+
 /// minimize() within a window of time, by default at the cluster's own rates.
 Minimization minimize_within(const OrderTask& task, const BalanceResult& greedy, Minimized what,
-                             const Window& window, const ImproveOptions& search,
-                             const Clock& clock);
+                             const Window& window, const ImproveOptions& search, const Clock& clock,
+                             MinimizeProgress& progress);
 
 /// Leaves out, one after the other, the moves that gain less than their price; those of one
 /// instance go together. Longer plans than 400 steps stay as they are, and

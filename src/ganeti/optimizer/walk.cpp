@@ -28,6 +28,19 @@ constexpr double kFree = 1e-9;            // walls below this are rounding
 constexpr double kAsMuch = 1e-12;         // so are differences of scores
 constexpr double kWeightTravel = 60;      // how far the score's weight can move, as a logarithm
 
+constexpr double kColdestIfShort = 1.0 / 6;
+constexpr std::int64_t kLooksIfShort = 1200;
+constexpr double kScoreHeatIfShort = 0.3;  // in points of the score, divided by the number of nodes
+
+std::int64_t trials_between_looks(const WalkOptions& options) {
+  if (!options.is_short || options.score_weight <= 0) return kTrialsBetweenLooks;
+  return std::clamp<std::int64_t>(options.trials / kLooksIfShort, 16, kTrialsBetweenLooks);
+}
+
+double cooling(const WalkOptions& options, double progress) {
+  return std::pow(options.is_short ? kColdestIfShort : kColdest, progress);
+}
+
 double eighth_power(double x) { return (x * x * x * x) * (x * x * x * x); }
 
 }  // namespace
@@ -271,19 +284,25 @@ void Walk::follow_limits(double progress) {
 // The weight rises while the goal is missed and falls while it is met, which keeps the walk near
 // the boundary. The temperature is measured in the effort of the plan's average step.
 void Walk::follow_score(double progress) {
-  const double rate =
-      std::min(0.05, kWeightTravel * kTrialsBetweenLooks / static_cast<double>(options_.trials));
+  const double rate = std::min(options_.is_short ? 0.2 : 0.05,
+                               kWeightTravel * static_cast<double>(trials_between_looks(options_)) /
+                                   static_cast<double>(options_.trials));
   const bool is_met = ends_.score() <= options_.most_score + kFree && ends_.walls() <= kFree;
   score_weight_ = std::clamp(score_weight_ * std::exp(is_met ? -rate : rate),
                              options_.score_weight / 1e3, options_.score_weight * 1e3);
   busy_powers_ = 0;  // Rounding errors must not accumulate.
   for (const double busy : busy_) busy_powers_ += eighth_power(busy);
   const auto steps = static_cast<double>(std::max<std::int64_t>(1, ends_.total().steps));
-  temperature_ = options_.heat * std::pow(kColdest, progress) * worth() / steps;
+  const double heat = options_.heat * cooling(options_, progress);
+  temperature_ = heat * worth() / steps;
+  // With few nodes, one move changes the score so much that the effort alone would freeze the walk.
+  if (options_.is_short)
+    temperature_ +=
+        heat * kScoreHeatIfShort * score_weight_ / static_cast<double>(ends_.target_count());
 }
 
 void Walk::set_progress(double progress) {
-  temperature_ = hot_ * std::pow(kColdest, progress);
+  temperature_ = hot_ * cooling(options_, progress);
   const double soft =
       std::floor(std::min(1.0, progress / kSoftShare) * kHardnessSteps) / kHardnessSteps;
   const double hardness = options_.heat < 1 ? 1 : kSoftest + (1 - kSoftest) * soft;
@@ -292,7 +311,7 @@ void Walk::set_progress(double progress) {
     ends_.set_hardness(hardness);
   }
   ends_.set_blur(options_.heat < 1 ? 0 : kBlur * (1 - progress) * (1 - progress));
-  if (options_.trials >= kLongWalk || score_weight_ > 0) guide(progress);
+  if (options_.trials >= kLongWalk || score_weight_ > 0 || options_.is_short) guide(progress);
   if (score_weight_ > 0) follow_score(progress);
   ends_.read_slopes();
   current_ = objective();
@@ -303,7 +322,8 @@ void Walk::guide(double progress) {
   ends_.watch_passage();
   ends_.set_softness(options_.softness * (1 - progress) * (1 - progress));
   if (score_weight_ == 0) follow_limits(progress);
-  if (trials_ % (kTrialsBetweenLooks * kLooksBetweenExtremes) == 0) ends_.find_extremes(extremes_);
+  if (trials_ % (trials_between_looks(options_) * kLooksBetweenExtremes) == 0)
+    ends_.find_extremes(extremes_);
 }
 
 void Walk::run(const Clock& clock) {
@@ -313,7 +333,8 @@ void Walk::run(const Clock& clock) {
   const Pace pace(options_.trials, options_.until, clock);
   while (const auto progress = pace.progress(trials_)) {
     set_progress(*progress);
-    for (const std::int64_t look = std::min(options_.trials, trials_ + kTrialsBetweenLooks);
+    for (const std::int64_t look =
+             std::min(options_.trials, trials_ + trials_between_looks(options_));
          trials_ < look; ++trials_)
       trial();
   }

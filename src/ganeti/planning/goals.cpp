@@ -1,12 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The goals of `hbal --repair` and `--only-above`.
+// The goals of a node group, and those of `hbal --only-above`.
+#include "ganeti/planning/goals.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <set>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/ganeti/model/messages.hpp"
+#include "ballast/ganeti/model/move_trials.hpp"
+#include "ballast/ganeti/model/storage_units.hpp"
+#include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/ganeti/planning/repair.hpp"
+#include "ballast/plan/ganeti_metrics.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/model/placement_rules.hpp"
 
@@ -359,6 +371,250 @@ NodeShares use_of(const Cluster& cluster, NodeId id, const NodeState& state) {
 
 std::unique_ptr<Goal> threshold_goal(const Cluster& cluster, const Thresholds& thresholds) {
   return std::make_unique<ThresholdGoal>(cluster, thresholds);
+}
+
+namespace {
+
+/// Visits the nearly full units of the node with their used share, and each volume group once.
+/// Without storage units, the node's disk is the only one. A unit without a disk of an instance
+/// does not count, because the volume group of the node's own system is often full.
+template <class Visit>
+void for_each_full_unit(const Cluster& cluster, NodeId id, const NodeState& state,
+                        const Visit& visit) {
+  const Node& node = cluster[id];
+  if (node.is_offline) return;
+  const auto look_at = [&](const Capacity& space, const auto& unit_of) {
+    const auto total = static_cast<double>(space.total_mib);
+    const double used = total - static_cast<double>(space.free_mib);
+    if (total <= 0 || 100 * used < kNearlyFullPercent * total) return;
+    std::set<StorageKeyId> names;
+    for (const auto* held : {&state.primaries, &state.secondaries}) {
+      for (const InstanceId one : *held) {
+        if (const std::optional<StorageKeyId> unit = unit_of(cluster[one])) names.insert(*unit);
+      }
+    }
+    if (!names.empty()) visit(*names.begin(), used / total, space.is_shared);
+  };
+  if (!cluster.has_storage) {
+    return look_at({truncated(node.total_disk), state.free_disk}, [](const Instance& one) {
+      return uses_local_disk(one.disk_template) ? std::optional(StorageKeyId()) : std::nullopt;
+    });
+  }
+  for (std::size_t c = 0; c < state.capacities.size(); ++c) {
+    look_at(state.capacities[c], [&](const Instance& one) -> std::optional<StorageKeyId> {
+      for (const Disk& disk : one.disks) {
+        for (const StorageKeyId unit : {disk.unit, disk.meta_unit}) {
+          if (std::cmp_equal(capacity_index(node, unit), c)) return unit;
+        }
+      }
+      return std::nullopt;
+    });
+  }
+}
+
+std::string fullness_text(const Cluster& cluster, NodeId node, StorageKeyId unit, double share) {
+  return fmt::format("{} is {} % full on {}",
+                     unit.is_none() ? "the disk" : to_string(cluster[unit]), truncated(100 * share),
+                     cluster[node].alias);
+}
+
+class SpaceGoal final : public Goal {
+ public:
+  explicit SpaceGoal(const Cluster& cluster) : cluster_(cluster) {}
+
+  [[nodiscard]] Deficit of_node(NodeId node, const NodeState& state) const override {
+    Deficit sum;
+    for_each_full_unit(cluster_, node, state, [&](StorageKeyId, double share, bool is_shared) {
+      if (!is_shared) sum += {1, share - kNearlyFullPercent / 100.0};
+    });
+    return sum;
+  }
+
+  [[nodiscard]] Deficit of_whole(const State& /*state*/) const override { return {}; }
+  [[nodiscard]] Deficit of_instance(InstanceId /*instance*/, const State& /*state*/,
+                                    const Placement& /*placement*/) const override {
+    return {};
+  }
+
+  [[nodiscard]] std::string purpose(InstanceId id, const State& before,
+                                    const Placement& after) const override {
+    for (const NodeId node : {before[id].primary, before[id].secondary}) {
+      if (node.is_none() || node == after.primary || node == after.secondary) continue;
+      if (const std::string text = describe(node, before[node]); !text.empty())
+        return "frees space, because " + text;
+    }
+    return "";
+  }
+
+  [[nodiscard]] std::string describe(NodeId node, const NodeState& state) const override {
+    std::vector<std::string> texts;
+    for_each_full_unit(cluster_, node, state, [&](StorageKeyId unit, double share, bool is_shared) {
+      if (!is_shared) texts.push_back(fullness_text(cluster_, node, unit, share));
+    });
+    return join(texts, " and ");
+  }
+
+ private:
+  const Cluster& cluster_;
+};
+
+using Violations = std::vector<Violation>;
+
+Violations full_units(const Cluster& cluster, const State& state, const Part& part) {
+  Violations found;
+  for (const NodeId node : part.nodes) {
+    for_each_full_unit(
+        cluster, node, state[node], [&](StorageKeyId unit, double share, bool is_shared) {
+          if (!is_shared || !contains(found, unit, &Violation::unit))
+            found.push_back({node, fullness_text(cluster, node, unit, share), share, unit});
+        });
+  }
+  return found;
+}
+
+Violations unevacuated_instances(const Cluster& cluster, const State& state, const Part& part) {
+  return filtered(
+      part.instances, [&](InstanceId id) { return is_left_behind(cluster, state, id); },
+      [&](InstanceId id) {
+        return Violation{state[id].primary, cluster[id].alias + " is on an offline node"};
+      });
+}
+
+template <bool OfMemory>
+Violations exceeded_limits(const Cluster& cluster, const State& state, const Part& part) {
+  Violations found;
+  for (const NodeId node : part.nodes) {
+    const limits::Host host(cluster, node, state[node]);
+    for_each_broken(host, false, [&](const limits::Limit& limit) {
+      if ((limit.rule == Rule::NPlusOne) == OfMemory)
+        found.push_back(
+            {node, "a violation of " + breach_text(limit, host), -limit.headroom(host)});
+    });
+  }
+  return found;
+}
+
+Violations exclusion_conflicts(const Cluster& cluster, const State& state, const Part& part) {
+  Violations found;
+  for (const NodeId node : part.nodes) {
+    if (cluster[node].is_offline) continue;
+    for (const auto& tag : state[node].primary_tags) {
+      if (tag.second < 2) continue;
+      std::set<InstanceId> tagged;
+      for (const InstanceId id : state[node].forth_primaries) {
+        if (contains(cluster[id].exclusion_tags, tag.first)) tagged.insert(id);
+      }
+      if (tagged.size() < 2) continue;
+      const auto names = mapped(tagged, [&](InstanceId id) { return cluster[id].alias; });
+      found.push_back({node,
+                       fmt::format("{} share the exclusion tag {} on {}", listed(names, 3),
+                                   cluster.symbols[tag.first.index()], cluster[node].alias),
+                       static_cast<double>(tag.second - 1),
+                       {},
+                       {tagged.begin(), tagged.end()}});
+    }
+  }
+  return found;
+}
+
+Violations broken_rules(const Cluster& cluster, const State& state, const Part& part) {
+  return filtered(
+      breaches_of(cluster, state, part),
+      [&](const Breach& one) { return one.rule < 0 || !cluster.rules[one.rule].price; },
+      // No step may break a rule further, so none of these is the fault of a plan.
+      [&](const Breach& one) {
+        return Violation{one.node, breach_text(cluster, state, one), 0};
+      });
+}
+
+Violations failed_takeovers(const Cluster& cluster, const State& state, const Part& part) {
+  const Takeovers takeovers(cluster, state, part.nodes);
+  return mapped(beyond_n_plus_one(takeovers.stranded(), state), [&](const auto& entry) {
+    const auto names = mapped(entry.second, [&](InstanceId id) { return cluster[id].alias; });
+    return Violation{entry.first, fmt::format("if {} fails, no node can take over {}",
+                                              cluster[entry.first].alias, listed(names, 3))};
+  });
+}
+
+constexpr auto kGoals = std::to_array<GoalRow>({
+    {GoalRank::Placement, "LEFT_ON_OFFLINE", true, "", unevacuated_instances},
+    {GoalRank::Placement, "NOT_N_PLUS_ONE", true, "", exceeded_limits<true>},
+    {GoalRank::Placement, "RULE_BROKEN", false, "", broken_rules},
+    {GoalRank::Placement, "EXCLUSION_CONFLICT", false, "", exclusion_conflicts},
+    {GoalRank::Placement, "RATIO_EXCEEDED", false, "", exceeded_limits<false>},
+    {GoalRank::Takeover, "NO_TAKEOVER_NOW", true, "node-not-evacuable", failed_takeovers},
+    {GoalRank::Space, "NEARLY_FULL", false, "unit-nearly-full", full_units},
+});
+
+/// The steps that give the node of the violation a new role for their instance, or change its disks
+/// there.
+std::vector<int> steps_onto(const plan::Plan& plan, const Cluster& cluster,
+                            const Violation& violation) {
+  const Value name(cluster[violation.node].name);
+  const auto causes = mapped(violation.instances, [&](InstanceId id) { return cluster[id].name; });
+  const auto arrives = [&](const plan::Step& step) {
+    if (!causes.empty() && !contains(causes, step.subject.name)) return false;
+    return std::ranges::any_of(std::array{"primary", "secondary"}, [&](const char* role) {
+      const Value* from = step.from.find(role);
+      const Value* to = step.to.find(role);
+      return to != nullptr && *to == name &&
+             (from == nullptr || *from != name || !step.changes.empty());
+    });
+  };
+  return filtered(plan.steps, arrives, &plan::Step::n);
+}
+
+}  // namespace
+
+std::span<const GoalRow> goal_table() { return kGoals; }
+
+bool meets_goals(const Cluster& cluster, const State& state, const Part& part) {
+  return std::ranges::all_of(
+      kGoals, [&](const GoalRow& goal) { return goal.violations(cluster, state, part).empty(); });
+}
+
+void warn_of_unmet_goals(const Cluster& cluster, const State& start, const Cluster& end_cluster,
+                         const State& end, const Part& part, plan::Plan& plan) {
+  for (const GoalRow& goal : kGoals) {
+    if (goal.is_followed) continue;
+    std::erase_if(plan.warnings, [&](const auto& old) { return old.code == goal.warning; });
+    const Violations left = goal.violations(end_cluster, end, part);
+    if (left.empty()) continue;
+    std::map<std::pair<NodeId, StorageKeyId>, double> growth;
+    for (const Violation& one : left) growth[{one.node, one.unit}] += one.amount;
+    for (const Violation& one : goal.violations(cluster, start, part))
+      growth[{one.node, one.unit}] -= one.amount;
+    for (const Violation& one : left) {
+      // The verdict blames the plan for a warning that names steps.
+      const bool is_worse = growth[{one.node, one.unit}] > 1e-9;
+      plan.warnings.push_back({std::string(goal.warning),
+                               plan::Severity::Warning,
+                               one.text,
+                               is_worse ? steps_onto(plan, cluster, one) : std::vector<int>(),
+                               {}});
+    }
+  }
+}
+
+Takeovers::Stranded beyond_n_plus_one(Takeovers::Stranded stranded, const State& state) {
+  std::erase_if(stranded, [&](const auto& entry) {
+    return std::ranges::all_of(entry.second, [&](InstanceId id) {
+      return !state[id].secondary.is_none() && state[state[id].secondary].fails_n1;
+    });
+  });
+  return stranded;
+}
+
+std::unique_ptr<Goal> space_goal(const Cluster& cluster) {
+  return std::make_unique<SpaceGoal>(cluster);
+}
+
+Deficit added_fullness(const Cluster& cluster, const State& state, const MoveEffect& effect) {
+  const SpaceGoal goal(cluster);
+  Deficit sum;
+  for (const auto& [node, now] : changed_nodes(effect))
+    sum += goal.of_node(node, now) - goal.of_node(node, state[node]);
+  return sum;
 }
 
 }  // namespace ballast::ganeti

@@ -16,6 +16,7 @@
 #include "ballast/ganeti/model/move_trials.hpp"
 #include "ganeti/allocate/restarts.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/planning/goals.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -201,16 +202,6 @@ std::int64_t added_shortfall(const Cluster& cluster, const State& state, Instanc
 
 namespace {
 
-/// Leaves out the nodes whose instances are stranded only by secondaries that fail N+1.
-Takeovers::Stranded unreported(Takeovers::Stranded stranded, const State& state) {
-  std::erase_if(stranded, [&](const auto& entry) {
-    return std::ranges::all_of(entry.second, [&](InstanceId id) {
-      return !state[id].secondary.is_none() && state[state[id].secondary].fails_n1;
-    });
-  });
-  return stranded;
-}
-
 plan::Warning takeover_warning(const char* code, const Cluster& cluster,
                                const Takeovers::Stranded& stranded, std::string_view when) {
   const auto nodes = mapped(stranded, [&](const auto& entry) { return cluster[entry.first].name; });
@@ -224,8 +215,7 @@ plan::Warning takeover_warning(const char* code, const Cluster& cluster,
 
 }  // namespace
 
-void check_takeovers(const Cluster& cluster, const State& start, const Part& part,
-                     plan::Plan& plan) {
+void check_goals(const Cluster& cluster, const State& start, const Part& part, plan::Plan& plan) {
   std::erase_if(plan.warnings, [](const auto& old) { return old.code.starts_with("NO_TAKEOVER"); });
   std::erase_if(plan.notes, [](const auto& old) { return old.code == "TAKEOVER_RESTORED"; });
   Takeovers takeovers(cluster, start, part.nodes);
@@ -241,7 +231,7 @@ void check_takeovers(const Cluster& cluster, const State& start, const Part& par
     if (!is_followed || made->instance.is_none() ||
         takeovers.follow(now.state(), made->instance, made->from))
       continue;
-    const auto stranded = unreported(takeovers.stranded(), now.state());
+    const auto stranded = beyond_n_plus_one(takeovers.stranded(), now.state());
     is_followed = false;
     if (stranded.empty()) continue;
     gap = takeover_warning("NO_TAKEOVER_MEANWHILE", cluster, stranded, "during the plan");
@@ -251,17 +241,18 @@ void check_takeovers(const Cluster& cluster, const State& start, const Part& par
       plan.steps.empty() ? before : Takeovers(now.cluster(), now.state(), part.nodes).stranded();
   Takeovers::Stranded old;
   Takeovers::Stranded added;
-  for (const auto& entry : unreported(after, now.state()))
+  for (const auto& entry : beyond_n_plus_one(after, now.state()))
     (before.contains(entry.first) ? old : added).insert(entry);
   if (!added.empty()) gap = takeover_warning("NO_TAKEOVER", cluster, added, "after the plan");
   if (gap) plan.warnings.push_back(*gap);
   if (!old.empty())
     plan.warnings.push_back(
         takeover_warning("NO_TAKEOVER_NOW", cluster, old, "now or after the plan"));
-  if (after.empty() && !unreported(before, start).empty()) {
+  if (after.empty() && !beyond_n_plus_one(before, start).empty()) {
     plan.notes.push_back(
         {"TAKEOVER_RESTORED", "a node failure can now leave instances down; the plan fixes that"});
   }
+  warn_of_unmet_goals(cluster, start, now.cluster(), now.state(), part, plan);
 }
 
 std::map<NodeId, std::size_t> first_recoveries(const Cluster& cluster,

@@ -98,10 +98,9 @@ std::map<NodeId, std::int64_t> deepened_shortfalls(const Cluster& cluster, const
 /// The MiB that the move adds to these shortfalls.
 std::int64_t added_shortfall(const Cluster& cluster, const State& state, InstanceId id, Move move);
 
-/// Simulates the failure of each node before, during and after the plan, and replaces the plan's
-/// warnings about instances that could not start. They do not repeat what NodeState::fails_n1 says.
-void check_takeovers(const Cluster& cluster, const State& start, const Part& part,
-                     plan::Plan& plan);
+/// Replaces the plan's warnings about unmet goals. It simulates the failure of each node before,
+/// during and after the plan, but does not repeat what NodeState::fails_n1 says.
+void check_goals(const Cluster& cluster, const State& start, const Part& part, plan::Plan& plan);
 
 /// No copy starts before the recoveries that precede all copies are done. For each node that is
 /// down, this gives the index of the last of them, by the node's id.

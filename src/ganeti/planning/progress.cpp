@@ -417,7 +417,7 @@ std::vector<plan::StepProblem> fill_states(plan::Plan& plan, const Cluster& clus
   plan::ReplayReport report = plan::replay(plan, watched);
   watched.describe(plan);
   check_offline_sources(cluster, plan);
-  check_takeovers(cluster, start, part, plan);
+  check_goals(cluster, start, part, plan);
   plan.weakest = plan::weakest_moments(plan, std::move(report.weakest));
   plan.before = node_summary(cluster, start, part);
   plan.after = node_summary(state.cluster(), state.state(), part);

@@ -99,6 +99,7 @@ class Recovery {
                     return !cluster_[id].is_excluded && !cluster_[id].is_kept &&
                            cluster_[node].group == cluster_[state()[id].primary].group;
                   }};
+    outage.avoids_conflicts = true;
     // The simulation of the N+1 verdict is usually enough, and much cheaper.
     std::vector<Restart> found = find_restarts(cluster_, state(), outage);
     const auto starts = [&](InstanceId id) { return contains(found, id, &Restart::instance); };

@@ -5,14 +5,17 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cassert>
 #include <limits>
 #include <map>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/balance/short_way.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/model/placement_rules.hpp"
 #include "ballast/ganeti/planning/repair.hpp"
+#include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/search.hpp"
 
 namespace ballast::ganeti {
@@ -89,6 +92,7 @@ std::optional<Deficit> MendTask::change(const State& state, InstanceId id,
     if (is_less(before, now)) return std::nullopt;
     sum += now - before;
   }
+  if (allows && !allows(state, id, effect)) return std::nullopt;
   return sum;
 }
 
@@ -275,27 +279,7 @@ class WayShortener {
   /// From the start; false where a move is not allowed there, or makes a node worse.
   bool make(const Way& way) {
     trial_.back_to(0);
-    const State& state = trial_.state();
-    const Cluster& cluster = task_.cluster;
-    JoinedMoves joined;
-    for (const InstanceMove& one : way) {
-      if (!is_offered(one)) return false;
-      auto effect =
-          evaluate(cluster, state, one.instance, one.move, task_.options.ignore_soft_errors);
-      if (!effect || (one.move.joined == 0 && !task_.change(state, one.instance, *effect)))
-        return false;
-      joined.before(cluster, state, one.instance, one.move.joined);
-      trial_.make(one.instance, std::move(*effect));
-      if (joined.after(cluster, state)) return false;
-    }
-    return true;
-  }
-
-  [[nodiscard]] bool is_offered(const InstanceMove& one) const {
-    const State& state = trial_.state();
-    const MoveKinds kinds = move_kinds(task_.cluster, state, task_.options, one.instance);
-    return !for_each_move(kinds, state[one.instance], std::span(&one.move.target, 1),
-                          [&](Move move) { return move.kind != one.move.kind; });
+    return make_moves(task_, trial_, way);
   }
 
   /// Leaves out each step without which as much is put right.
@@ -374,6 +358,263 @@ class WayShortener {
 
 Way shortened(const MendTask& task, const State& start, Way way, std::int64_t work) {
   return WayShortener(task, start, std::move(way)).run(work);
+}
+
+namespace {
+
+/// Repairs rank by rank. A beam search then looks for a way that serves all ranks at once.
+class GoalRepair {
+ public:
+  explicit GoalRepair(const RepairTask& task)
+      : task_(task),
+        cluster_(task.cluster),
+        placement_(repair_goal(cluster_, task.part,
+                               task.is_routine ? RepairScope::Unpriced : RepairScope::Everything)),
+        space_(space_goal(cluster_)),
+        hosts_(target_nodes(cluster_, task.part)),
+        estimate_(cluster_, hosts_) {}
+
+  BalanceResult run(const State& start) {
+    Way way = fix_placement(start);
+    append_all(way, free_space(end_of(start, way), way.size()));
+    const std::size_t by_ranks = way.size();
+    std::int64_t work = beam_work();
+    const bool is_open = needs_beam(end_of(start, way));
+    while (is_open && work > 0) {
+      const Way more = beam(end_of(start, way), placing_.steps_left(way.size()), work);
+      append_all(way, more);
+      if (more.empty() || hosts_.size() <= kFewNodes) break;
+    }
+    if (is_open && by_ranks > 0 && hosts_.size() <= kFewNodes) {
+      // The steps of the first rank may have taken the memory that a takeover needs.
+      work = beam_work();
+      const Way other = beam(start, placing_.steps_left(0), work);
+      const auto rank = [&](const Way& one) {
+        return std::pair(distance(end_of(start, one)), cost_of(cluster_, one));
+      };
+      if (rank(other) < rank(way)) way = other;
+    }
+    return described(start, way);
+  }
+
+  /// The violations of each rank, and then their amounts in millionths.
+  [[nodiscard]] std::pair<FaultCounts, std::pair<std::int64_t, std::int64_t>> distance(
+      const State& state) const {
+    const Deficit placement = placing_.total(state);
+    const Deficit space = freeing_.total(state);
+    return {{placement.count, std::ssize(stranded_in(state)), space.count},
+            {truncated(1e6 * placement.amount), truncated(1e6 * space.amount)}};
+  }
+
+ private:
+  /// A beam search in a large group works on this many failures at a time.
+  static constexpr std::size_t kMostWatched = 4;
+
+  [[nodiscard]] std::int64_t beam_work() const {
+    return task_.is_routine ? kBeamWork / 8 : kBeamWork;
+  }
+
+  [[nodiscard]] Takeovers::Stranded stranded_in(const State& state) const {
+    return Takeovers(cluster_, state, hosts_).stranded();
+  }
+
+  void make(State& state, const InstanceMove& one) const {
+    apply(state, one.instance, *evaluate_unchecked(cluster_, state, one.instance, one.move));
+  }
+
+  [[nodiscard]] State end_of(State state, const Way& way) const {
+    for (const InstanceMove& one : way) make(state, one);
+    return state;
+  }
+
+  [[nodiscard]] bool may_make(const State& state, InstanceId id, const MoveEffect& effect) const {
+    if (!task_.may_make) return true;
+    const auto move = move_between(cluster_[id], state[id], effect.placement);
+    return move && task_.may_make(state, id, *move);
+  }
+
+  [[nodiscard]] Way mended(const MendTask& task, const State& start) const {
+    if (task.total(start).count == 0) return {};
+    const std::int64_t work = usual_work(task.part) / (task_.is_routine ? 16 : 1);
+    return shortened(task, start, mend_greedily(task, start, work), work);
+  }
+
+  /// Ends the way before a move that gives up a takeover, and before those that only prepare it.
+  Way keeping_takeovers(const MendTask& task, State state, Way way) {
+    if (way.empty()) return way;
+    Takeovers takeovers(cluster_, state, hosts_);
+    Deficit least = task.total(state);
+    std::size_t count = 0;
+    for (std::size_t i = 0; i < way.size(); ++i) {
+      const auto [id, move] = way[i];
+      const Placement before = state[id];
+      const bool is_allowed = !task_.may_make || task_.may_make(state, id, move);
+      make(state, way[i]);
+      if (!is_allowed || !takeovers.follow(state, id, before)) {
+        is_cut_ = true;
+        way.resize(count);
+      } else if (const Deficit now = task.total(state); move.joined <= 1 && is_less(now, least)) {
+        least = now;
+        count = i + 1;
+      }
+    }
+    return way;
+  }
+
+  /// A unit is filled only if that fixes more.
+  Way fix_placement(const State& start) {
+    Way way = mended(placing_, start);
+    const State end = end_of(start, way);
+    if (is_less(freeing_.total(start), freeing_.total(end))) {
+      MendTask sparing = placing_;
+      sparing.allows = [&](const State& state, InstanceId id, const MoveEffect& effect) {
+        return !is_less({}, added_fullness(cluster_, state, effect)) && may_make(state, id, effect);
+      };
+      Way other = mended(sparing, start);
+      if (!is_less(placing_.total(end), placing_.total(end_of(start, other))))
+        way = std::move(other);
+    }
+    return task_.is_routine ? keeping_takeovers(placing_, start, way) : way;
+  }
+
+  Way free_space(const State& start, std::size_t made) {
+    BalanceOptions options = task_.options;
+    if (options.max_length >= 0) options.max_length -= static_cast<std::int64_t>(made);
+    const auto keeps_placement = [&](const State& state, InstanceId id, const MoveEffect& effect) {
+      const auto change = placing_.change(state, id, effect);
+      return change && !is_less({}, *change);
+    };
+    const MendTask task{cluster_, task_.part, options, *space_, keeps_placement};
+    return keeping_takeovers(task, start, mended(task, start));
+  }
+
+  [[nodiscard]] bool needs_beam(const State& state) const {
+    return is_cut_ || std::ranges::any_of(stranded_in(state), [&](const auto& entry) {
+             return estimate_.pooled_shortage_mib(state, entry.first) == 0;
+           });
+  }
+
+  Way beam(const State& start, std::size_t most_moves, std::int64_t& work) {
+    const Takeovers::Stranded known = stranded_in(start);
+    BeamAim aim;
+    std::vector<NodeId> watched;
+    for (const NodeId node : hosts_) {
+      const bool is_hopeless =
+          known.contains(node) && estimate_.pooled_shortage_mib(start, node) > 0;
+      if (is_hopeless) ++aim.least[1];
+      if (!is_hopeless) watched.push_back(node);
+      if (aim.focus.size() < kMostWatched &&
+          ((known.contains(node) && !is_hopeless) || space_->of_node(node, start[node]).count > 0))
+        aim.focus.push_back(node);
+    }
+    if (hosts_.size() > kFewNodes) watched = aim.focus;
+    const double node_mib = sum_of(hosts_, [&](NodeId node) { return cluster_[node].total_mem; }) /
+                            static_cast<double>(hosts_.size());
+    // No move makes the placement worse, so it need not be measured once it is right.
+    const bool is_placed = placing_.total(start).count == 0;
+    aim.estimate = [&](TrialState& trial) {
+      const State& state = trial.state();
+      Deficit sum = freeing_.total(state);
+      if (!is_placed) sum += placing_.total(state);
+      return static_cast<double>(sum.count) / 10 + sum.amount +
+             static_cast<double>(estimate_.shortage_mib(state, watched)) / std::max(1.0, node_mib);
+    };
+    aim.faults = [&](TrialState& trial) -> std::optional<FaultCounts> {
+      const State& state = trial.state();
+      const Takeovers::Stranded now = stranded_in(state);
+      const bool has_new =
+          std::ranges::any_of(now, [&](const auto& one) { return !known.contains(one.first); });
+      if (has_new && task_.is_routine) return std::nullopt;
+      // To trade some failures for another is no repair.
+      return FaultCounts{placing_.total(state).count,
+                         std::ssize(now) + (has_new ? std::ssize(known) : 0),
+                         freeing_.total(state).count};
+    };
+    return beam_way(placing_, start, aim, most_moves, work);
+  }
+
+  BalanceResult described(const State& start, const Way& way) {
+    BalanceResult plan = plan_of_way(cluster_, start, task_.part, task_.options, way);
+    State state = start;
+    for (BalanceStep& step : plan.steps) {
+      step.purpose = placement_->purpose(step.instance, state, step.after);
+      if (step.purpose.empty()) step.purpose = space_->purpose(step.instance, state, step.after);
+      const std::int64_t shortage =
+          step.purpose.empty() ? estimate_.shortage_mib(state, hosts_) : 0;
+      make(state, {step.instance, step.move});
+      if (!step.purpose.empty()) continue;
+      const bool helps =
+          &step == &plan.steps.back() || estimate_.shortage_mib(state, hosts_) < shortage;
+      step.purpose = helps && step.move.joined == 0
+                         ? "fixes N+1: it makes room for the instances of a node that fails"
+                         : side_purpose(cluster_, step);
+    }
+    return plan;
+  }
+
+  const RepairTask& task_;
+  const Cluster& cluster_;
+  std::unique_ptr<Goal> placement_;
+  std::unique_ptr<Goal> space_;
+  std::vector<NodeId> hosts_;
+  TakeoverEstimate estimate_;
+  MendTask placing_{cluster_, task_.part, task_.options, *placement_,
+                    std::bind_front(&GoalRepair::may_make, this)};
+  MendTask freeing_{cluster_, task_.part, task_.options, *space_};
+  bool is_cut_ = false;  ///< keeping_takeovers() has dropped a repair.
+};
+
+std::string why_unrepaired(const RepairTask& task, const State& state, GoalRank rank,
+                           const Violation& violation) {
+  const std::string_view limited =
+      task.options.max_length >= 0 ? " within the limits of the plan" : "";
+  if (rank == GoalRank::Space) {
+    return fmt::format(
+        "no moves were found{} that free enough; add space, or move disks with hcheck --what-if "
+        "tier=",
+        limited);
+  }
+  const std::int64_t mib = TakeoverEstimate(task.cluster, target_nodes(task.cluster, task.part))
+                               .pooled_shortage_mib(state, violation.node);
+  if (mib > 0)
+    return fmt::format("the other nodes lack {} MiB of memory, wherever the instances run", mib);
+  return fmt::format("no moves were found{} that make room; see hcheck --what-if node={}", limited,
+                     task.cluster[violation.node].alias);
+}
+
+}  // namespace
+
+BalanceResult repair_goals(const RepairTask& task, const State& start) {
+  return GoalRepair(task).run(start);
+}
+
+bool is_nearer_to_goals(const RepairTask& task, const State& state, const State& other) {
+  const GoalRepair repair(task);
+  return repair.distance(state) < repair.distance(other);
+}
+
+std::int64_t count_violations(const RepairTask& task, const State& state) {
+  const auto placement = repair_goal(task.cluster, task.part);
+  std::int64_t count =
+      MendTask{task.cluster, task.part, task.options, *placement}.total(state).count;
+  for (const GoalRow& goal : goal_table()) {
+    if (goal.rank != GoalRank::Placement)
+      count += std::ssize(goal.violations(task.cluster, state, task.part));
+  }
+  assert(count > 0 || meets_goals(task.cluster, state, task.part));
+  return count;
+}
+
+std::vector<LeftOver> unrepaired(const RepairTask& task, const State& state) {
+  std::vector<LeftOver> left = left_over(task.cluster, state, task.part, task.options,
+                                         *repair_goal(task.cluster, task.part));
+  for (const GoalRow& goal : goal_table()) {
+    if (goal.rank == GoalRank::Placement) continue;
+    for (const Violation& one : goal.violations(task.cluster, state, task.part))
+      left.push_back(
+          {one.node, {}, one.text + ": " + why_unrepaired(task, state, goal.rank, one), {}});
+  }
+  return left;
 }
 
 }  // namespace ballast::ganeti

@@ -4,6 +4,7 @@
 
 #include "ballast/ganeti/balance/short_way.hpp"
 #include "ballast/ganeti/planning/repair.hpp"
+#include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {
 
@@ -15,6 +16,8 @@ struct MendTask {
   const Part& part;
   const BalanceOptions& options;
   const Goal& goal;
+  /// A further condition for each single move; may be empty.
+  std::function<bool(const State&, InstanceId, const MoveEffect&)> allows{};
 
   [[nodiscard]] Deficit total(const State& state) const;
   /// What the move adds to the total; none where it makes a node worse.
@@ -25,5 +28,28 @@ struct MendTask {
   /// How many steps the options allow behind that many.
   [[nodiscard]] std::size_t steps_left(std::size_t made) const;
 };
+
+// The repair of all goals of goals.hpp.
+
+struct RepairTask {
+  const Cluster& cluster;
+  const Part& part;
+  const BalanceOptions& options;
+  /// The repair is part of a rebalance. It then ignores rules with a penalty, searches less, and
+  /// does not give up a takeover even between two steps.
+  bool is_routine = false;
+  MoveFilter may_make{};
+};
+
+/// As few steps as the searches find that fix as much as they can.
+BalanceResult repair_goals(const RepairTask& task, const State& start);
+
+/// Whether `state` violates less than `other`, by the ranks of the goals.
+bool is_nearer_to_goals(const RepairTask& task, const State& state, const State& other);
+
+std::int64_t count_violations(const RepairTask& task, const State& state);
+
+/// Each violation in `state`, with what prevents its repair.
+std::vector<LeftOver> unrepaired(const RepairTask& task, const State& state);
 
 }  // namespace ballast::ganeti

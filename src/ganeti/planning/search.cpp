@@ -3,10 +3,12 @@
 #include "ganeti/planning/search.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <map>
 #include <set>
 #include <tuple>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/balance/short_way.hpp"
 #include "ballast/ganeti/model/placement_rules.hpp"
@@ -441,6 +443,188 @@ std::optional<Way> long_way_within(const MendTask& task, TrialState& state,
   const std::vector<NodeId> targets = target_nodes(task.cluster, task.part);
   return way_by_end({task.cluster, task.options, task.part.instances, targets}, state, aim, {lack},
                     limit, work);
+}
+
+namespace {
+
+class BeamSearch {
+ public:
+  BeamSearch(const MendTask& task, const State& start, const BeamAim& aim, std::int64_t& work)
+      : task_(task), start_(start), aim_(aim), work_(work), trial_(start) {}
+
+  Way run(std::size_t most_moves) {
+    const auto at_start = faults_after({});
+    if (!at_start) return {};
+    fewest_ = *at_start;
+    for (const std::size_t width : {1U, 8U, 64U}) {
+      // The first beam has tried every single move.
+      if (is_solved() && best_.size() <= 2) break;
+      descend(width, is_solved() ? best_.size() - 1 : most_moves);
+      prune();
+    }
+    return best_;
+  }
+
+ private:
+  static constexpr std::size_t kMostIdleMoves = 2;
+  static constexpr std::int64_t kWorkOfJudging = 100;
+
+  struct Branch {
+    double estimate;
+    std::int64_t interruptions;
+    WayCost cost;
+    Way way;
+  };
+
+  [[nodiscard]] bool is_solved() const { return fewest_ <= aim_.least; }
+  /// An estimate takes time in proportion to the nodes.
+  [[nodiscard]] std::int64_t unit_of_work() const { return 1 + std::ssize(task_.part.nodes) / 16; }
+
+  std::optional<FaultCounts> faults_after(const Way& way) {
+    work_ -= kWorkOfJudging * unit_of_work();
+    trial_.back_to(0);
+    return make_moves(task_, trial_, way) ? aim_.faults(trial_) : std::nullopt;
+  }
+
+  void descend(std::size_t width, std::size_t most_moves) {
+    std::vector<Way> beam(1);
+    double lowest = std::numeric_limits<double>::infinity();
+    for (std::size_t moves = 1, idle = 0; moves <= most_moves && idle < kMostIdleMoves; ++moves) {
+      std::vector<Branch> branches;
+      for (const Way& way : beam) {
+        if (work_ > 0) expand(way, branches);
+      }
+      if (branches.empty()) return;
+      std::ranges::stable_sort(branches, {}, [](const Branch& one) {
+        return std::tie(one.estimate, one.interruptions, one.cost);
+      });
+      idle = branches.front().estimate < lowest ? 0 : idle + 1;
+      lowest = std::min(lowest, branches.front().estimate);
+      beam = select(branches, width);
+    }
+  }
+
+  void expand(const Way& way, std::vector<Branch>& branches) {
+    trial_.back_to(0);
+    [[maybe_unused]] const bool is_valid = make_moves(task_, trial_, way);
+    assert(is_valid);
+    const State& state = trial_.state();
+    const std::vector<NodeId> targets = roomiest_first(task_.cluster, state, task_.part);
+    const bool is_large = targets.size() > kFewNodes;
+    std::vector<NodeId> sources = aim_.focus;
+    if (is_large) append_all(sources, std::span(targets).first(kSomeOfEach));
+    for (const InstanceId id : task_.part.instances) {
+      if (is_large && !contains(sources, state[id].primary) &&
+          !contains(sources, state[id].secondary))
+        continue;
+      const auto visit = [&](Move move, MoveEffect& effect) {
+        const auto change = task_.change(state, id, effect);
+        if (!change || is_less({}, *change) || task_.price(state, id, effect) > 0) return false;
+        Way longer = way;
+        longer.push_back({id, move});
+        const std::int64_t interruptions = std::ranges::count_if(longer, [&](const auto& one) {
+          return cannot_migrate(task_.cluster[one.instance]) &&
+                 one.move.kind != MoveKind::ReplaceSecondary;
+        });
+        const TrialState::Mark mark = trial_.mark();
+        trial_.make(id, std::move(effect));
+        branches.push_back(
+            {aim_.estimate(trial_), interruptions, cost_of(task_.cluster, longer), longer});
+        trial_.back_to(mark);
+        work_ -= unit_of_work();
+        return true;
+      };
+      const std::size_t width = targets.size() > 4 * kSomeOfEach ? kSomeOfEach : kAllTargets;
+      const std::int64_t evaluated =
+          sample_moves(task_.cluster, state, task_.options, id, {targets, width, visit});
+      work_ -= evaluated / 4;
+    }
+  }
+
+  /// The memory that a way adds to each pair of nodes. Ways that agree in it and in their estimate
+  /// differ only in their order, or in instances of the same size.
+  using Shifts = std::map<std::pair<NodeId, NodeId>, std::int64_t>;
+  [[nodiscard]] Shifts shifts_of(const Way& way) const {
+    Shifts shifts;
+    std::map<InstanceId, Placement> places;
+    for (const auto& [id, move] : way) {
+      Placement& at = places.try_emplace(id, start_[id]).first->second;
+      shifts[{at.primary, at.secondary}] -= task_.cluster[id].memory_mib;
+      at = after(at, move);
+      shifts[{at.primary, at.secondary}] += task_.cluster[id].memory_mib;
+    }
+    return shifts;
+  }
+
+  /// The next beam, which is empty once a branch reaches the aim.
+  std::vector<Way> select(const std::vector<Branch>& branches, std::size_t width) {
+    std::vector<Way> beam;
+    std::map<double, std::set<Shifts>> seen;
+    for (const Branch& branch : branches) {
+      // Most moves leave the estimate as it is, and must not crowd out the others.
+      std::set<Shifts>& alike = seen[branch.estimate];
+      if (alike.size() > width / 4 || !alike.insert(shifts_of(branch.way)).second) continue;
+      if (const auto faults = faults_after(branch.way)) {
+        if (std::pair(*faults, branch.way.size()) < std::pair(fewest_, best_.size())) {
+          fewest_ = *faults;
+          best_ = branch.way;
+          if (is_solved()) return {};
+        }
+        beam.push_back(branch.way);
+      }
+      if (beam.size() == width || work_ <= 0) break;
+    }
+    return beam;
+  }
+
+  /// Leaves out the moves that only worked towards a fault that remains.
+  void prune() {
+    for (std::size_t i = best_.size(); i-- > 0 && best_.size() > 1;) {
+      Way fewer = best_;
+      fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
+      const auto faults = faults_after(fewer);
+      bool is_as_good = faults && *faults <= fewest_;
+      for (Way first = fewer; is_as_good && first.size() > i + 1;) {
+        first.pop_back();
+        is_as_good = faults_after(first).has_value();
+      }
+      if (is_as_good) best_ = std::move(fewer);
+    }
+  }
+
+  const MendTask& task_;
+  const State& start_;
+  const BeamAim& aim_;
+  std::int64_t& work_;
+  TrialState trial_;
+  Way best_;
+  FaultCounts fewest_{};
+};
+
+}  // namespace
+
+Way beam_way(const MendTask& task, const State& start, const BeamAim& aim, std::size_t most_moves,
+             std::int64_t& work) {
+  return BeamSearch(task, start, aim, work).run(most_moves);
+}
+
+bool make_moves(const MendTask& task, TrialState& trial, const Way& way) {
+  const State& state = trial.state();
+  JoinedMoves joined;
+  for (const InstanceMove& one : way) {
+    const MoveKinds kinds = move_kinds(task.cluster, state, task.options, one.instance);
+    if (for_each_move(kinds, state[one.instance], std::span(&one.move.target, 1),
+                      [&](Move move) { return move.kind != one.move.kind; }))
+      return false;
+    auto effect =
+        evaluate(task.cluster, state, one.instance, one.move, task.options.ignore_soft_errors);
+    if (!effect || (one.move.joined == 0 && !task.change(state, one.instance, *effect)))
+      return false;
+    joined.before(task.cluster, state, one.instance, one.move.joined);
+    trial.make(one.instance, std::move(*effect));
+    if (joined.after(task.cluster, state)) return false;
+  }
+  return true;
 }
 
 }  // namespace ballast::ganeti

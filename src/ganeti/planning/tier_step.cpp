@@ -59,7 +59,7 @@ void add_changes(const Cluster& cluster, const Instance& before, const Instance&
     Value from = units_value(cluster, mapped(before.disks, unit));
     Value to = units_value(cluster, mapped(after.disks, unit));
     // A step without "metadata_storage" means that the metadata is with the data.
-    if (from != to || (unit == &Disk::meta_unit && !to.is_null()))
+    if (from != to || !to.is_null())
       step.changes.push_back({std::move(path), std::move(from), std::move(to)});
   };
   add("storage", &Disk::unit);
@@ -165,7 +165,8 @@ std::optional<Tier> tier_told(const Cluster& cluster, const plan::Step& step,
   if (!disk_template || cluster.has_storage == units->empty()) return std::nullopt;
   tier.disk_template = *disk_template;
   const std::size_t count = std::max(units->size(), metas->size());
-  if (count == 1 && metas->empty()) {
+  // Only a tier by disk says that metadata has left a unit of its own.
+  if (count == 1 && told("metadata_storage") == nullptr) {
     tier.unit = units->front();
     return tier;
   }
@@ -257,6 +258,9 @@ class TierScriptWriter {
     Instance target = instance_;
     put_on_tier(target, tier_);
     script_.is_done = is_at(target, after_, !route_.copied_disks.empty());
+    for (const std::size_t disk : route_.copied_disks) {
+      if (moves_only_metadata(disk)) script_.is_done += " && " + is_moved(disk);
+    }
     add_checks();
     // Ganeti changes disks only if the instance is marked as down, even if it has crashed.
     if (instance_.status != InstanceStatus::AdminDown)
@@ -292,6 +296,25 @@ class TierScriptWriter {
   /// Prints the volume group of each disk, one per line. No field of `gnt-instance list` has it.
   [[nodiscard]] std::string volume_groups() const {
     return info() + R"sh( | sed -n '/_meta$/d; s|^ *logical_id: \([^/]*\)/.*|\1|p')sh";
+  }
+
+  /// The same for the DRBD metadata of each disk.
+  [[nodiscard]] std::string metadata_groups() const {
+    return info() + R"sh( | sed -n 's|^ *logical_id: \([^/]*\)/.*_meta$|\1|p')sh";
+  }
+
+  /// Whether the disk is replaced although its data stays in the same volume group.
+  [[nodiscard]] bool moves_only_metadata(std::size_t disk) const {
+    return keeps_secondary_ && data_disks(instance_)[disk].unit == home_of(tier_, disk).unit;
+  }
+
+  [[nodiscard]] std::string is_moved(std::size_t disk) const {
+    const DiskHome home = home_of(tier_, disk);
+    const bool is_metadata = moves_only_metadata(disk);
+    const StorageKeyId unit = is_metadata && !home.meta_unit.is_none() ? home.meta_unit : home.unit;
+    return fmt::format("test \"$({} | sed -n {}p)\" = {}",
+                       is_metadata ? metadata_groups() : volume_groups(), disk + 1,
+                       shell_word(cluster_[unit].key));
   }
 
   /// Succeeds if the instance has these nodes and this template. If the template alone does not
@@ -407,17 +430,15 @@ class TierScriptWriter {
   }
 
   void add_copy(std::size_t disk) {
-    const DiskHome home = home_of(tier_, disk);
     const std::string has_copy = field_is(fmt::format("disk.name/{}", disk + 1), kCopyName);
-    const std::string is_moved = fmt::format("test \"$({} | sed -n {}p)\" = {}", volume_groups(),
-                                             disk + 1, shell_word(cluster_[home.unit].key));
     // If the default volume group is unknown, the conversion may already have reached the target.
     const bool may_be_there = enters_lvm() && conversion_volume_group(cluster_).empty();
     const auto if_needed = [&](const std::string& command) {
-      return may_be_there ? fmt::format("{} || {{ {}; }}", is_moved, command) : command;
+      return may_be_there ? fmt::format("{} || {{ {}; }}", is_moved(disk), command) : command;
     };
-    add(gnt::run(if_needed(add_disk(disk)), has_copy + " || " + is_moved));
-    add(gnt::run(if_needed(replace_disk(disk)), fmt::format("! {} && {}", has_copy, is_moved)));
+    add(gnt::run(if_needed(add_disk(disk)), has_copy + " || " + is_moved(disk)));
+    add(gnt::run(if_needed(replace_disk(disk)),
+                 fmt::format("! {} && {}", has_copy, is_moved(disk))));
   }
 
   const Cluster& cluster_;

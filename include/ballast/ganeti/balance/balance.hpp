@@ -27,6 +27,8 @@ struct BalanceOptions {
   bool restricted_migration = false;
   bool ignore_soft_errors = false;
   int threads = 1;  ///< never changes the result
+  /// A drain also moves plain and file instances. balance() itself never does.
+  bool non_redundant_moves = false;
 };
 
 struct BalanceStep {

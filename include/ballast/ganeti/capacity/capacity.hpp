@@ -43,6 +43,9 @@ struct CapacityOptions {
   std::int64_t max_length = -1;  ///< -1: no limit; other negative values: capacity.cpp
   /// Storage unit of the new disks by group; empty where storage does not count.
   std::vector<StorageKeyId> units;
+  /// The disks of each new instance, which share its disk size in the proportion of their sizes.
+  /// One without a unit gets that of `units`. Empty: one disk.
+  std::vector<Disk> disks{};
 };
 
 inline constexpr std::size_t kReasonCount = 9;

@@ -162,6 +162,8 @@ struct HspaceSettings : Settings {
     bool explain = false;
     bool forecast = false;           ///< the arguments are snapshots, the oldest first
     std::vector<std::string> dates;  ///< of these snapshots; empty: from their names
+    std::vector<DiskSpec> disks{};   ///< of --standard-alloc or --tiered-alloc; empty: one disk
+    std::optional<std::int64_t> wanted_instances{};  ///< --nodes-for
   } tool;
 
   static std::span<const OptionRow<HspaceSettings>> own_rows();

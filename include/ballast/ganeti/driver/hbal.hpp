@@ -144,6 +144,9 @@ struct SearchWish {
   Thresholds only_above;                         ///< --only-above: nothing else is searched
   std::optional<Minimized> minimized{};          ///< --minimize
   bool recover = false;                          ///< --recover: nothing else is searched
+  /// The value of --make-room if `room` cannot express it: several disks, or an instance that
+  /// grows.
+  std::string room_text{};
 
   [[nodiscard]] bool asks_for_search() const {
     return repair || recover || !only_above.empty() ? is_more_than_limits : is_wanted;

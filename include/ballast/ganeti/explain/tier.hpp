@@ -35,6 +35,7 @@ struct TierMove {
   std::string why;                    ///< either of them in words; empty where it can go
   std::vector<std::string> commands;  ///< in order, complete
   TierCost cost;
+  std::optional<Tier> tier{};  ///< where each disk ends; none: on the tier of the wish
 };
 
 /// For each instance that is meant and not there yet, in index order, each on the cluster with

@@ -78,4 +78,11 @@ struct Disk {
   bool names_meta_unit = false;         ///< a new disk with "metavg", which overrides its group's
 };
 
+/// A disk of an instance that does not exist yet, as a command line describes it.
+struct DiskSpec {
+  std::int64_t size_mib = 0;
+  std::string unit;  ///< KEY or TYPE/KEY; empty: the default unit
+  friend bool operator==(const DiskSpec&, const DiskSpec&) = default;
+};
+
 }  // namespace ballast::ganeti

@@ -28,6 +28,9 @@ struct WalkOptions {
   /// time.
   double score_weight = 0;
   Prices node_seconds{};  ///< for how long a step occupies its nodes
+  /// One of several brief starts. It has no time to settle at a low temperature, so it stays warm,
+  /// and adapts the weight of the score more often.
+  bool is_short = false;
 };
 
 class Walk {

@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// `hbal --make-room`, for a new instance and for one that grows.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ballast/ganeti/driver/sources.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
+#include "ballast/ganeti/model/messages.hpp"
+#include "ballast/ganeti/model/storage_units.hpp"
+#include "ballast/ganeti/model/tier.hpp"
+#include "ballast/ganeti/planning/make_room.hpp"
+#include "ballast/ganeti/planning/move_step.hpp"
+#include "ganeti/driver/hbal.hpp"
+#include "ganeti/driver/sources.hpp"
+#include "ganeti/planning/goals.hpp"
+#include "ganeti/planning/growth.hpp"
+
+namespace ballast::ganeti::cli {
+namespace {
+
+std::string names_of(const Cluster& cluster, const std::vector<NodeId>& nodes) {
+  std::string text;
+  for (const NodeId node : nodes) text += (text.empty() ? "" : ":") + cluster[node].alias;
+  return text;
+}
+
+/// Of one group where there are several: its nodes are named, since for a named group the
+/// allocator leaves global N+1 out.
+AllocateRequest question_for(const Cluster& cluster, const Part& part, const Instance& wanted) {
+  AllocateRequest question;
+  question.wanted.instance = wanted;
+  question.wanted.required_nodes = has_secondary(wanted.disk_template) ? 2 : 1;
+  if (cluster.groups.size() > 1) {
+    question.restrict_to_nodes.emplace();
+    for (const NodeId node : part.nodes) question.restrict_to_nodes->push_back(cluster[node].name);
+  }
+  return question;
+}
+
+/// Whatever fits, these refuse everything: something on them has to go first.
+std::vector<NodeId> nodes_that_cannot_be_emptied(const Cluster& cluster, const State& state,
+                                                 const Part& part) {
+  std::vector<NodeId> nodes;
+  EvacuationCheck check(cluster, state, part.nodes);
+  for (const NodeId node : part.nodes) {
+    if (check.can_evacuate(node) == Evacuation::Impossible) nodes.push_back(node);
+  }
+  return nodes;
+}
+
+MaybeRefusal policy_refusal(const Cluster& cluster, const Part& part, const Instance& wanted) {
+  return part.nodes.empty() ? std::nullopt : check_policy(cluster, part.nodes.front(), wanted);
+}
+
+std::string remark_of(const Cluster& cluster, const std::string& spec, const MakeRoomResult& made,
+                      bool is_accepted) {
+  const std::string_view when = made.plan.steps.empty() ? "already" : "then";
+  const std::string fits =
+      fmt::format("An instance with {} fits {} on {}", spec, when, names_of(cluster, made.nodes));
+  if (is_accepted) return fits + ".\n";
+  return fits +
+         ",\nbut some node could no longer be evacuated, so hail needs --no-capacity-checks to "
+         "place it.\n";
+}
+
+Result<FoundPlan> room_for_new(const Snapshot& snapshot, const Part& part,
+                               const HbalSettings& settings, const RoomRequest& request) {
+  // Storage units of the wanted instance may be new to the cluster.
+  Cluster cluster = snapshot.cluster;
+  const RoomSpec& room = request.room;
+  Instance wanted = instance_of(room);
+  std::string spec = to_string(room);
+  if (!request.disks.empty()) {
+    auto disks = new_disks(cluster, room.disk_template, request.disks);
+    if (!disks) return fail(disks.error());
+    wanted.disks = std::move(*disks);
+    set_usual_takings(wanted);
+    wanted.disk_mib = sum_of(wanted.disks, &Disk::taken_mib);
+    spec = fmt::format("memory={},disk={},vcpus={},template={}", room.memory_mib,
+                       disks_text(request.disks), room.vcpus, text_of(room.disk_template));
+  }
+  if (cluster.has_storage) {
+    UnitResolver resolver(cluster, defaults_for_new_disks(cluster, settings));
+    const Status resolved = resolver.resolve_request(wanted, part.group);
+    if (!resolved) return fail(resolved.error().message);
+  }
+  const bool is_strict = !settings.balance.ignore_soft_errors;
+  if (const MaybeRefusal no = policy_refusal(cluster, part, wanted); no && is_strict)
+    return fail(refusal_text(cluster, snapshot.state, wanted, *no));
+
+  const AllocateRequest question = question_for(cluster, part, wanted);
+  MakeRoomOptions options;
+  if (const std::int64_t most = settings.balance.max_length; most >= 0)
+    options.most_moves = std::min(options.most_moves, static_cast<std::size_t>(most));
+  options.how.ignore_soft_errors = settings.balance.ignore_soft_errors;
+  options.also_from = nodes_that_cannot_be_emptied(cluster, snapshot.state, part);
+  MakeRoomResult made =
+      make_room(cluster, snapshot.state, part, settings.balance, question, options);
+  const bool is_accepted = made.is_found;
+  if (!is_accepted) {
+    options.how.capacity_checks = false;
+    made = make_room(cluster, snapshot.state, part, settings.balance, question, options);
+  }
+  if (!made.is_found)
+    return fail(fmt::format("no way was found to place an instance with {} in at most {} moves",
+                            spec, options.most_moves));
+  std::string remark = remark_of(cluster, spec, made, is_accepted);
+  const bool fits_already = made.plan.steps.empty();
+  std::string note = remark.substr(0, remark.size() - 1);
+  std::ranges::replace(note, '\n', ' ');
+  return FoundPlan{std::move(made.plan),
+                   std::move(remark),
+                   fits_already,
+                   "Looking for moves that make the instance fit...\n",
+                   {{"ROOM", std::move(note)}}};
+}
+
+Result<std::int64_t> increase_of(std::string_view what, std::int64_t now,
+                                 RoomRequest::Amount amount) {
+  const std::int64_t more = amount.is_added ? amount.value : amount.value - now;
+  if (more > 0) return more;
+  return fail(fmt::format("it already has {} {}; give a larger value, or the increase after a +",
+                          now, what));
+}
+
+/// Returns the command.
+Result<std::string> grow_disk(const Cluster& cluster, Instance& instance,
+                              std::optional<std::size_t> number, RoomRequest::Amount amount) {
+  std::vector<Disk*> disks;
+  for (Disk& disk : instance.disks) {
+    if (data_mib(instance, disk) > 0) disks.push_back(&disk);
+  }
+  const DiskTemplate kind = instance.disk_template;
+  const bool is_file = kind == DiskTemplate::File || kind == DiskTemplate::SharedFile ||
+                       kind == DiskTemplate::Gluster;
+  if (instance.is_unit_unknown || !(uses_local_disk(kind) || (is_file && cluster.has_storage)))
+    return fail(fmt::format("the free space for its {} disks is not known", text_of(kind)));
+  // Such a snapshot shows the total of all disks as one.
+  const bool is_total = disks.size() == 1 && !instance.disks_told;
+  if (is_total && !amount.is_added)
+    return fail(
+        "the snapshot does not list its disks; give the increase after a +, or use hscan "
+        "--storage");
+  if (!is_total && (number ? *number >= disks.size() : disks.size() != 1))
+    return fail(fmt::format("it has {}; select one as diskN, counted from 0",
+                            counted(disks.size(), "disk")));
+  Disk& disk = *disks[is_total ? 0 : number.value_or(0)];
+  const auto more = increase_of("MiB on that disk", data_mib(instance, disk), amount);
+  if (!more) return fail(more.error());
+  // LVM rounds each extension up to whole extents. A text snapshot does not have their size.
+  constexpr std::int64_t kDefaultExtentMib = 4;
+  const std::int64_t extent = is_file ? 1 : std::max(kDefaultExtentMib, cluster.extent_mib);
+  const std::int64_t taken = (*more + extent - 1) / extent * extent;
+  disk.size_mib += disk.taken_mib == disk.size_mib ? taken : *more;
+  disk.taken_mib += taken;
+  instance.disk_mib += taken;
+  return fmt::format("gnt-instance grow-disk {}{} {} {}m", amount.is_added ? "" : "--absolute ",
+                     shell_operand(instance.name), number.value_or(0), amount.value);
+}
+
+/// Makes the instance larger, and returns the commands that do the same.
+Result<std::vector<std::string>> grow_instance(const Cluster& cluster, const RoomRequest& request,
+                                               Instance& instance) {
+  std::vector<std::string> parameters;
+  if (request.memory) {
+    const auto more = increase_of("MiB of memory", instance.memory_mib, *request.memory);
+    if (!more) return fail(more.error());
+    const bool is_elastic = instance.start_memory_mib() < instance.memory_mib;
+    instance.memory_mib += *more;
+    // A stopped instance must be able to start with its new size.
+    instance.status = InstanceStatus::Running;
+    parameters.push_back(
+        fmt::format("{}={}", is_elastic ? "maxmem" : "memory", instance.memory_mib));
+  }
+  if (request.vcpus) {
+    const auto more = increase_of("vCPUs", instance.vcpus, *request.vcpus);
+    if (!more) return fail(more.error());
+    instance.vcpus += *more;
+    parameters.push_back(fmt::format("vcpus={}", instance.vcpus));
+  }
+  std::vector<std::string> commands;
+  if (!parameters.empty())
+    commands.push_back(fmt::format("gnt-instance modify -B {} {}", join(parameters, ","),
+                                   shell_operand(instance.name)));
+  for (const auto& [number, amount] : request.grown_disks) {
+    const auto command = grow_disk(cluster, instance, number, amount);
+    if (!command) return fail(command.error());
+    commands.push_back(*command);
+  }
+  return commands;
+}
+
+/// "512 MiB of drbd8/ssd on n1", for each resource of its nodes that the instance takes more of.
+std::vector<std::string> left_after_growth(const Cluster& cluster, InstanceId id,
+                                           const Instance& larger, const State& state) {
+  std::vector<std::string> texts;
+  const Instance& old = cluster[id];
+  for (const NodeId at : touched_nodes(state[id], state[id])) {
+    const Node& node = cluster[at];
+    const auto add = [&](std::int64_t mib, const std::string& what) {
+      append_once(texts, fmt::format("{} MiB of {} on {}", mib, what, node.alias));
+    };
+    if (larger.memory_mib > old.memory_mib)
+      add(available_mem(node, state[at]), "memory beyond N+1");
+    if (!cluster.has_storage && larger.disk_mib > old.disk_mib)
+      add(state[at].free_disk, "disk space");
+    for (std::size_t d = 0; cluster.has_storage && d < old.disks.size(); ++d) {
+      const StorageKeyId unit = old.disks[d].unit;
+      if (larger.disks[d].taken_mib == old.disks[d].taken_mib) continue;
+      const Capacity& space =
+          state[at].capacities[static_cast<std::size_t>(capacity_index(node, unit))];
+      const std::int64_t from_pool =
+          space.is_shared ? admission_mib(larger, unit) - admission_mib(old, unit) : 0;
+      add(space.free_mib - from_pool, to_string(cluster[unit]));
+    }
+  }
+  return texts;
+}
+
+FoundPlan growth_plan(const Cluster& cluster, const Cluster& grown, InstanceId id, const Part& part,
+                      RoomToGrow room, const std::vector<std::string>& commands) {
+  const bool keeps_n1 = Takeovers(grown, room.grown, part.nodes).stranded().empty() &&
+                        std::ranges::none_of(part.nodes, [&](NodeId node) {
+                          return !cluster[node].is_offline && room.grown[node].fails_n1;
+                        });
+  const bool fits_already = room.plan.steps.empty();
+  std::string text = fmt::format(
+      "{} can grow on {} {}, {}.", cluster[id].name, place_aliases(cluster, room.grown[id]),
+      fits_already ? "now" : "after these moves",
+      keeps_n1 ? "and the group keeps N+1" : "but the group fails N+1 (see hcheck --doctor)");
+  if (const auto left = left_after_growth(cluster, id, grown[id], room.grown); !left.empty())
+    text += fmt::format(" That leaves {}.", join(left, ", "));
+  for (const NodeId node : touched_nodes(room.grown[id], room.grown[id])) {
+    if (const std::string full = space_goal(grown)->describe(node, room.grown[node]); !full.empty())
+      text += fmt::format(" Then {}.", full);
+  }
+  return {std::move(room.plan),
+          fmt::format("{}\nTo grow it, run:\n  {}\n", text, join(commands, "\n  ")),
+          fits_already,
+          "Looking for moves that let the instance grow...\n",
+          {{"ROOM", text}, {"GROW_COMMAND", join(commands, " && ")}}};
+}
+
+Result<FoundPlan> room_to_grow(const Snapshot& snapshot, const Part& part,
+                               const HbalSettings& settings, const RoomRequest& request) {
+  const Cluster& cluster = snapshot.cluster;
+  const auto index = resolve_name(cluster.instances, request.instance);
+  if (!index)
+    return fail(fmt::format("there is no instance {}{}", quoted(request.instance),
+                            near_name(request.instance, cluster.instances)));
+  const InstanceId id(*index);
+  const Node& primary = cluster[snapshot.state[id].primary];
+  const auto cannot = [&](const std::string& why) {
+    return fail(fmt::format("{} cannot grow: {}", cluster[id].name, why));
+  };
+  const auto unknown = [&](const std::string& why) {
+    return fail(fmt::format("{}: {}", cluster[id].name, why));
+  };
+  if (primary.group != part.group)
+    return unknown("it is in another node group; give -G " + cluster[primary.group].name);
+  if (cluster[id].is_forthcoming) return unknown("it does not exist yet");
+  if (is_left_behind(cluster, snapshot.state, id))
+    return unknown("it is on an offline or drained node; run hbal -E first");
+  if (primary.has_exclusive_storage && !request.grown_disks.empty())
+    return unknown("with exclusive storage, the free space of its physical volumes is not known");
+  Cluster grown = cluster;
+  const auto commands = grow_instance(cluster, request, grown.instances[*index]);
+  if (!commands) return unknown(commands.error().message);
+  // The policy limits the data of a disk, without its DRBD metadata.
+  Instance data = grown[id];
+  put_on_tier(data, {data.disk_template, {}, {}});
+  if (const MaybeRefusal no = policy_refusal(cluster, part, data);
+      no && !settings.balance.ignore_soft_errors)
+    return cannot(refusal_text(cluster, snapshot.state, data, *no));
+  auto room = make_room_to_grow(cluster, grown, id, snapshot.state, part, settings.balance);
+  if (!room) return cannot(room.error().message);
+  return growth_plan(cluster, grown, id, part, std::move(*room), *commands);
+}
+
+}  // namespace
+
+OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                           const SearchWish& wish, Output& output) {
+  RoomRequest simple;
+  simple.room = wish.room.value_or(RoomSpec());
+  const Result<RoomRequest> request =
+      wish.room_text.empty() ? simple : parse_room_request(wish.room_text);
+  Result<FoundPlan> found = request.and_then([&](const RoomRequest& one) {
+    return (one.instance.empty() ? room_for_new : room_to_grow)(snapshot, part, settings, one);
+  });
+  if (found) return std::move(*found);
+  return tl::unexpected(output.fail(fmt::format("hbal: --make-room: {}\n", found.error().message)));
+}
+
+}  // namespace ballast::ganeti::cli
