@@ -12,7 +12,7 @@ import sys
 import time
 from functools import partial
 
-from drbd import allocation, crash, drain, guide, rebalance
+from drbd import allocation, crash, disks, drain, guide, rebalance
 from drbd.cluster import DIRECTORY, Cluster, Failure
 
 SCENARIOS = {
@@ -20,6 +20,7 @@ SCENARIOS = {
        for name, kind in (("script", drain.ByScript), ("exec", drain.ByExec))
        for event in (drain.manual_migration, drain.killed, drain.power_cut)},
     "crash": crash.recover,
+    "disks": disks.change,
     "guide-source": partial(guide.follow, guide.install_programs),
     "guide-package": partial(guide.follow, guide.install_package),
     "allocation": allocation.allocate,

@@ -41,6 +41,12 @@ def snapshot_rows(text, section):
     return [line.split("|") for line in text.split("\n\n")[section].splitlines()]
 
 
+def free_mib_in(snapshot):
+    """The free space of each (node, volume group)."""
+    units = [(number_of(row[0]), unit.split(",")) for row in snapshot_rows(snapshot, 1) for column in row[15:16] for unit in column.split(";") if unit]
+    return {(node, unit[3]): int(unit[0]) for node, unit in units if unit[2] == "lvm-vg"}
+
+
 class Process:
     """A shell command on a node. wait() sets `status` and `output`, and appends both to the file commands.log."""
 
@@ -138,9 +144,7 @@ class Cluster:
     def computed_free_mib(self):
         """The same, as hbal computes it. It saves nothing if the cluster has no instance."""
         self.must("rm -f seen.original && hbal -L -l 0 -S seen")
-        rows = snapshot_rows(self.must("cat seen.original"), 1)
-        units = [(number_of(row[0]), unit.split(",")) for row in rows for column in row[15:16] for unit in column.split(";") if unit]
-        return {(node, unit[3]): int(unit[0]) for node, unit in units if unit[2] == "lvm-vg"}
+        return free_mib_in(self.must("cat seen.original"))
 
     def require_true_free_space(self):
         real, computed = self.free_mib(), self.computed_free_mib()
