@@ -348,22 +348,20 @@ BalanceResult after_steps(const BalanceResult& first, BalanceResult rest) {
   return rest;
 }
 
-/// The urgent steps, and then the repairs that do no harm and fit into the window.
-BalanceResult routine_repair(const Snapshot& snapshot, const Part& part,
-                             const HbalSettings& settings, const Window& window) {
-  const Cluster& cluster = snapshot.cluster;
-  const BalanceResult urgent = urgent_steps(snapshot, part, settings, true);
-  BalanceOptions options = settings.balance;
-  if (options.max_length >= 0) options.max_length -= std::ssize(urgent.steps);
-  const OrderTask order{cluster, urgent.state, part, options, false, {}, {}};
+/// Appends the repairs that do no harm and fit into the window.
+BalanceResult routine_repair(const Cluster& cluster, const BalanceResult& first, const Part& part,
+                             BalanceOptions options, const Window& window) {
+  if (options.max_length >= 0)
+    options.max_length = std::max<std::int64_t>(0, options.max_length - std::ssize(first.steps));
+  const OrderTask order{cluster, first.state, part, options, false, {}, {}};
   const auto may_make = [&](const State& state, InstanceId id, Move move) {
     return (!window.seconds || move_time(cluster, id, move, state[id], window.rate_mib).seconds() <=
                                    *window.seconds) &&
            harm_of(order, state, id, move) == Harm::None;
   };
   BalanceResult repairs =
-      after_steps(urgent, repair_goals({cluster, part, options, true, may_make}, urgent.state));
-  if (!urgent.steps.empty()) repairs.score_before = urgent.score_before;
+      after_steps(first, repair_goals({cluster, part, options, true, may_make}, first.state));
+  if (!first.steps.empty()) repairs.score_before = first.score_before;
   return repairs;
 }
 
@@ -387,18 +385,30 @@ FoundPlan search_for_goals(const Snapshot& snapshot, const Snapshot& held, const
   std::optional<FoundPlan> found;
   if (unscored == 0 || left_on_offline_nodes(cluster, part, snapshot.state) > 0) found = walk();
   if (found && meets_goals(cluster, found->result.state, part)) return *found;
+  const Window window = window_of(settings, wish);
   const auto repair = [&](const HbalSettings& how) {
-    return FoundPlan{routine_repair(snapshot, part, how, window_of(settings, wish)), ""};
+    const BalanceResult urgent = urgent_steps(snapshot, part, how, true);
+    return FoundPlan{routine_repair(cluster, urgent, part, how.balance, window), ""};
   };
   const BalanceResult repairs = within_limits(snapshot, settings, wish, repair).result;
-  const auto falls_short = [&](const FoundPlan& plan) {
-    return !repairs.steps.empty() && is_nearer_to_goals({cluster, part, settings.balance, true},
-                                                        repairs.state, plan.result.state);
+  const auto beats = [&](const BalanceResult& repaired, const FoundPlan& plan) {
+    return !repaired.steps.empty() && is_nearer_to_goals({cluster, part, settings.balance, true},
+                                                         repaired.state, plan.result.state);
+  };
+  const auto walk_after = [&](const BalanceResult& repaired) {
+    FoundPlan plan = search_after(repaired, snapshot, held, part, settings, wish, clock, progress);
+    return beats(repaired, plan) ? FoundPlan{repaired, ""} : plan;
   };
   if (!found && unscored_violations(cluster, repairs.state, part) >= unscored) found = walk();
-  if (found && !falls_short(*found)) return *found;
-  found = search_after(repairs, snapshot, held, part, settings, wish, clock, progress);
-  return falls_short(*found) ? FoundPlan{repairs, ""} : *found;
+  if (!found || beats(repairs, *found)) found = walk_after(repairs);
+  // The walks can make a repair possible, which would otherwise wait for the next run.
+  while (!found->result.steps.empty() && !meets_goals(cluster, found->result.state, part)) {
+    const BalanceResult longer =
+        routine_repair(cluster, found->result, part, settings.balance, window);
+    if (!beats(longer, *found) || !keeps_limits(cluster, longer.steps, settings, wish)) break;
+    found = walk_after(longer);
+  }
+  return *found;
 }
 
 OrExit<FoundPlan> level(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,

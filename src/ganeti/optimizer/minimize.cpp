@@ -125,19 +125,17 @@ bool gains_enough(const BalanceResult& plan) {
 }
 
 struct SearchEffort {
-  std::int64_t length;  ///< It multiplies the trials of a start in a small group.
-  std::int64_t least_trials;
+  std::int64_t least_trials;  ///< of one start
   std::int64_t most_starts;
   std::int64_t idle_starts;  ///< The search ends after this many starts in a row without a gain.
 };
-constexpr SearchEffort kEffortForCost{1, 15'000, 3, 2};  // That plan takes up to five searches.
-constexpr SearchEffort kEffortForScore{2, 50'000, 8, 5};
+constexpr SearchEffort kEffortForCost{15'000, 3, 2};  // That plan takes up to five searches.
+constexpr SearchEffort kEffortForScore{60'000, 8, 5};
 
 /// The trials of one start. The walk of a small group soon ends in a local optimum.
 std::int64_t default_trials(const Part& part, const SearchEffort& effort) {
   const std::int64_t nodes = std::clamp<std::int64_t>(std::ssize(part.nodes), 10, 40);
-  const std::int64_t each =
-      std::min(kTrialsForEachInstance, effort.length * nodes * nodes * nodes * 2 / 5);
+  const std::int64_t each = std::min(kTrialsForEachInstance, nodes * nodes * nodes * 2 / 5);
   return std::clamp(each * std::ssize(part.instances), effort.least_trials, kMostTrials);
 }
 

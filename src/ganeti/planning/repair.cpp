@@ -590,7 +590,12 @@ BalanceResult repair_goals(const RepairTask& task, const State& start) {
 
 bool is_nearer_to_goals(const RepairTask& task, const State& state, const State& other) {
   const GoalRepair repair(task);
-  return repair.distance(state) < repair.distance(other);
+  // The score weighs the size of a violation of the first rank, but not how full a unit is.
+  const auto distance = [&](const State& one) {
+    const auto [counts, amounts] = repair.distance(one);
+    return std::pair(counts, amounts.second);
+  };
+  return distance(state) < distance(other);
 }
 
 std::int64_t count_violations(const RepairTask& task, const State& state) {
