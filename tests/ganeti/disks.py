@@ -7,7 +7,6 @@ import argparse
 import dataclasses
 import itertools
 import json
-import os
 import pathlib
 import random
 import sys
@@ -98,7 +97,8 @@ class Drains(unittest.TestCase):
     CLUSTER.space["b", "hdd"] = 980 * GIB
 
     def test_searches_keep_the_space_and_name_the_node(self):
-        for words in (["-E"], ["-E", "--minimize=data"], ["--minimize=time"], ["-E", "--search-steps=5000"], ["--repair"], ["-E", "--ignore-storage", "--minimize=cost"]):
+        for words in (["-E"], ["-E", "--minimize=data"], ["--minimize=time"], ["-E", "--search-steps=5000"], ["--repair"],
+                      ["-E", "--ignore-storage", "--minimize=cost"]):
             with self.subTest(words):
                 plan = plan_of(self.CLUSTER, "-O", "a", *words)
                 end = after(self.CLUSTER, plan)
@@ -138,7 +138,8 @@ class Growth(unittest.TestCase):
         free = 100 * GIB - 2 * METADATA_MIB
         for growth, moves in ((f"disk0=+{free}", 0), ("disk1=900g", 0)):
             self.assertEqual(len(harness.plan("hbal", "-t", "-", "--make-room", f"instance=db,{growth}", input=text)["steps"]), moves)
-        for growth, cause in ((f"disk0=+{free + 1}", "a lacks 4 MiB of drbd8/ssd"), ("disk=+1g", "2 disks"), ("disk1=100g", "already has"), ("memory=1t", "policy")):
+        for growth, cause in ((f"disk0=+{free + 1}", "a lacks 4 MiB of drbd8/ssd"), ("disk=+1g", "2 disks"),
+                              ("disk1=100g", "already has"), ("memory=1t", "policy")):
             self.assertIn(cause, harness.run("hbal", "-t", "-", "--make-room", f"instance=db,{growth}", input=text, status=1).stderr)
 
     def test_growth_keeps_n_plus_one(self):
@@ -179,7 +180,8 @@ class Growth(unittest.TestCase):
 
     def test_the_deciding_resource_is_named(self):
         for size, resource in (("100g@ssd+10g@hdd,1g,1", "drbd8/ssd"), ("10g@ssd+300g@hdd,1g,1", "drbd8/hdd"), ("1g@ssd,16g,1", "memory")):
-            report = harness.plan("hspace", "-t", "-", "--disk-template=drbd", "--standard-alloc", size, "--nodes-for=12", "--add-node=a", input=snapshot(db=("ab", (1, "hdd"))))
+            report = harness.plan("hspace", "-t", "-", "--disk-template=drbd", "--standard-alloc", size, "--nodes-for=12", "--add-node=a",
+                                  input=snapshot(db=("ab", (1, "hdd"))))
             self.assertEqual(report["summary"]["limited_by"], resource)
 
 
@@ -199,5 +201,5 @@ class SmallFaults(unittest.TestCase):
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--first", type=int, default=1)
-    parser.add_argument("--count", type=int, default=50 if os.environ.get("BALLAST_LONG") else 3)
+    parser.add_argument("--count", type=int, default=50 if harness.IS_LONG else 3)
     harness.main(parser)

@@ -7,7 +7,6 @@ import argparse
 import collections
 import itertools
 import json
-import os
 import pathlib
 import random
 import sys
@@ -182,5 +181,5 @@ class ExactSearch(unittest.TestCase):
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--first", type=int, default=1)
-    parser.add_argument("--count", type=int, default=120 if os.environ.get("BALLAST_LONG") else 6)
+    parser.add_argument("--count", type=int, default=120 if harness.IS_LONG else 6)
     harness.main(parser)

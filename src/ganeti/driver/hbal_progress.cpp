@@ -116,11 +116,13 @@ void Progress::search(double score, std::int64_t trials, const ImproveOptions& l
 }
 
 void Progress::show_share(double done) {
+  constexpr double kLeastForEstimate = 0.03;
   if (done <= 0 || !is_due()) return;
   // The greedy steps came first, and say nothing about the speed of the search.
   const double spent = seconds() - (times_.empty() ? 0 : times_.back());
-  show(fmt::format("searching, {} % done{}", truncated(100 * done),
-                   time_left_text("roughly", spent * (1 - done) / done)));
+  show(fmt::format(
+      "searching, {} % done{}", truncated(100 * done),
+      done < kLeastForEstimate ? "" : time_left_text("roughly", spent * (1 - done) / done)));
 }
 
 bool are_steps_final(const Cluster& cluster, const Settings& settings, const SearchWish& wish) {
