@@ -12,7 +12,7 @@ list_nodes() {
 must_list_nodes() { retry list_nodes "$@" || stop 1 "Failed to list the nodes."; }
 # An autoscaler may remove a node at any time, most likely one that is cordoned or empty.
 on_node() { "$@" || { list_nodes && ! has "$present" "$node"; }; }
-is_pod_down() { ! kubectl -n "$1" get pod "$2" -o json | jq -en 'input | any(.status.conditions[]?; .type == "Ready" and .status == "True")' >/dev/null; }
+is_pod_down() { ! kubectl -n "$1" get pod "$2" -o json | jq -en 'input | any(.status.conditions[]?; .type == "Ready" and .status == "True")' >/dev/null; } 2>/dev/null
 is_empty() {
   kubectl get node "$1" -o json | jq -en 'input | .spec.unschedulable' >/dev/null &&
     kubectl get pods -A "--field-selector=spec.nodeName=$1" -o json |
@@ -71,7 +71,7 @@ has_no_objection() {
         | select(.is_failure or ($prepared | not)) | [.database, .text] - [""] | join(": ")),
       (select(.totals.phases > 1 and $split != "yes" and ($prepared | not))
         | [(.notes[] | select(.code == "N-SEVERAL-WAVES").text), if $split == "no" then "--split divides the wave" else "name fewer nodes" end] | join("; "))
-      ] | unique[]' "$state/live.json") || found='the live plan cannot be read'
+      ] | unique[]') || found='the live plan cannot be read'
   else
     found="the live cluster cannot be checked: $(kept errors)"
   fi

@@ -106,7 +106,7 @@ class DrainPlanner {
     }
   }
 
-  void run(const RunningStores& stores, bool needs_layout) {
+  void run(const PlacedStores& stores, bool needs_layout) {
     append_all(unplaced_, live_.pods_without_set);
     if (!unplaced_.empty())
       assume("A-OTHER-NODES", "the drained nodes do not run " + listed(unplaced_, 3));
@@ -494,7 +494,7 @@ class DrainPlanner {
 
 }  // namespace
 
-operators::WavePart plan_wave(Input& input, const RunningStores& stores, plan::Plan head,
+operators::WavePart plan_wave(Input& input, const PlacedStores& stores, plan::Plan head,
                               const operators::NameSet& nodes, bool needs_layout) {
   const DrainScope scope{{"the nodes"}, {}, nodes, {}, {}, true};
   DrainPlanner planner(input, scope, head);
@@ -508,7 +508,7 @@ Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::P
                               const std::vector<std::string>& zones) {
   const Result<DrainScope> scope = drain_scope(input.live, nodes, zones);
   if (!scope) return fail(scope.error());
-  DrainPlanner(input, *scope, head).run(RunningStores(input), true);
+  DrainPlanner(input, *scope, head).run(PlacedStores(input), true);
   judge::judge_wave(diagnose(input, {judge::Purpose::Drain, scope->nodes, &rest}, true),
                     {scope->nodes, false, input.options.allow_unsafe}, head);
   return head;

@@ -21,8 +21,8 @@ struct DrainedPod {
 };
 
 /// The TiKV stores before a drain. The waves of a roll share them, because they are costly to read.
-struct RunningStores {
-  explicit RunningStores(const Input& input)
+struct PlacedStores {
+  explicit PlacedStores(const Input& input)
       : changes(tikv_stores(input, input.live)), layout(layout_of(changes)) {}
 
   StoreChanges changes;
@@ -38,7 +38,7 @@ Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::P
                               const std::vector<std::string>& zones);
 /// The drain of one wave of a roll. Afterwards, `input` has the new leader of PD.
 /// The plan has its pods and its fault tolerance only with `needs_layout`.
-operators::WavePart plan_wave(Input& input, const RunningStores& stores, plan::Plan head,
+operators::WavePart plan_wave(Input& input, const PlacedStores& stores, plan::Plan head,
                               const operators::NameSet& nodes, bool needs_layout);
 operators::Pool pool_of(Input input, plan::Plan head, const plan::Plan& rest);
 
@@ -64,7 +64,7 @@ std::string spare_text(const Quorum& quorum, const std::string& noun);
 /// Adds the margins, blocks and assumptions for the moment when all `pods` are down, and with them
 /// the stores that other TidbClusters have in the `zones`.
 /// Of the result, only the quorums are set.
-Assessment check_drain_margins(const Input& input, const RunningStores& stores,
+Assessment check_drain_margins(const Input& input, const PlacedStores& stores,
                                const std::vector<DrainedPod>& pods,
                                const std::vector<std::string>& zones, bool needs_layout,
                                plan::Plan& plan);

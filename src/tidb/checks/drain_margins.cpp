@@ -22,7 +22,7 @@ std::vector<bool> stores_down(const Live& live, const ReplicaLayout& layout, Pod
 
 class DrainMargins {
  public:
-  DrainMargins(const Input& input, const RunningStores& stores, const std::vector<DrainedPod>& pods,
+  DrainMargins(const Input& input, const PlacedStores& stores, const std::vector<DrainedPod>& pods,
                const std::vector<std::string>& zones, plan::Plan& plan)
       : input_(input), live_(input.live), pods_(pods), zones_(zones), plan_(plan), stores_(stores) {
     for (const DrainedPod& one : pods) stopped_.insert(one.pod->name);
@@ -144,7 +144,7 @@ class DrainMargins {
   const std::vector<DrainedPod>& pods_;
   const std::vector<std::string>& zones_;
   plan::Plan& plan_;
-  const RunningStores& stores_;
+  const PlacedStores& stores_;
   PodNames stopped_;
   Assessment state_;
   std::vector<std::string> tolerated_;  ///< the further failures that PD and TiKV survive
@@ -226,7 +226,7 @@ std::string spare_text(const Quorum& quorum, const std::string& noun) {
   return quorum.spare() > 0 ? counted(quorum.spare(), "more " + noun) : "no other " + noun;
 }
 
-Assessment check_drain_margins(const Input& input, const RunningStores& stores,
+Assessment check_drain_margins(const Input& input, const PlacedStores& stores,
                                const std::vector<DrainedPod>& pods,
                                const std::vector<std::string>& zones, bool needs_layout,
                                plan::Plan& plan) {

@@ -83,7 +83,7 @@ class TidbInPool : public operators::PoolDatabase {
   operators::WavePart next_wave(const operators::NameSet& nodes) override {
     operators::WavePart part =
         plan_wave(input_, *stores_, head_, nodes, judge::needs_tolerance(facts_.diagnosis));
-    if (restart_stores(input_.live, nodes)) stores_ = std::make_unique<const RunningStores>(input_);
+    if (restart_stores(input_.live, nodes)) stores_ = std::make_unique<const PlacedStores>(input_);
     return part;
   }
 
@@ -94,7 +94,7 @@ class TidbInPool : public operators::PoolDatabase {
  private:
   Input input_;
   const plan::Plan head_;
-  std::unique_ptr<const RunningStores> stores_ = std::make_unique<const RunningStores>(input_);
+  std::unique_ptr<const PlacedStores> stores_ = std::make_unique<const PlacedStores>(input_);
   const ReplicaLayout layout_ = layout_of(stores_->changes);  ///< before the first wave
   operators::DatabaseFacts facts_;
 };
