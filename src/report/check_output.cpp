@@ -36,7 +36,8 @@ std::size_t failed_steps(const PlanCheck& check) {
 }
 
 std::size_t steps_that_hold(const plan::Plan& plan, const PlanCheck& check) {
-  return plan.steps.size() - check.made.size() - failed_steps(check);
+  // The steps that an undo cannot revert are both done and failed.
+  return plan.steps.size() - std::min(plan.steps.size(), check.made.size() + failed_steps(check));
 }
 
 std::string_view problem_word(plan::ProblemKind kind) {

@@ -42,14 +42,14 @@ bool has_preamble(const HbalSettings& settings) {
 /// Steps 3 to 9 of the run: what is said about the whole cluster. An exit status where the run ends
 /// here.
 OrExit<void> present_cluster(ganeti::Snapshot& snapshot, const HbalSettings& settings,
-                             Output& output) {
+                             const SearchWish& wish, Output& output) {
   const bool verbose = settings.output.verbosity > 1;
   std::string original;
   if (settings.output.save_file) original = ganeti::write_text(snapshot.cluster, snapshot.state);
   if (verbose) output.say(verbose_cluster_lines(snapshot.cluster));
   if (auto limited = apply_limits(snapshot, settings.limits, output); !limited) return limited;
   const ganeti::Cluster& cluster = snapshot.cluster;
-  if (cluster.instances.empty()) {
+  if (cluster.instances.empty() && !wish.room) {
     output.say("Cluster is empty, exiting.\n");
     return tl::unexpected(deliver_plan(
         snapshot, ganeti::whole_part(cluster), settings, false,
@@ -233,7 +233,7 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   if (wish.is_wanted || wish.has_other_aim()) {
     if (const auto unique = need_unique_names(*snapshot, output); !unique) return unique.error();
   }
-  if (auto presented = present_cluster(*snapshot, settings, output); !presented)
+  if (auto presented = present_cluster(*snapshot, settings, wish, output); !presented)
     return presented.error();
   const auto part = choose_group(*snapshot, settings.group, output);
   if (!part) return part.error();

@@ -51,10 +51,10 @@ def layout(text):
     return [sorted(row[15].split(";")) for row in nodes], [(row[0], *row[6:9], row[13]) for row in instances]
 
 
-def hplan(text, verb, plan, *words):
+def hplan(text, verb, plan, *words, status=0):
     with tempfile.NamedTemporaryFile("w") as saved:
         print(plan, file=saved, flush=True)
-        return harness.run("hplan", verb, "-t", "-", saved.name, *words, input=text).stdout
+        return harness.run("hplan", verb, "-t", "-", saved.name, *words, input=text, status=status).stdout
 
 
 class Tiers(unittest.TestCase):
@@ -70,6 +70,18 @@ class Tiers(unittest.TestCase):
         self.check(start, "db:drbd8/ssd", end, 100)
         too_large = snapshot(db=("ab", (300, "ssd"), (100, "hdd")))
         self.assertEqual(codes(harness.plan("hcheck", "-t", "-", "--what-if", "tier=db:ssd", input=too_large, status=1), "blocked"), {"NO_ROOM"})
+
+    def test_a_plan_is_stale_once_another_disk_has_moved(self):
+        start, now = (snapshot(db=("ab", (10, group), (50, "hdd"))) for group in ("ssd", "hdd"))
+        plan = harness.run("hcheck", "-t", "-", "--json", "--what-if", "tier=db:ssd,disk=1", input=start).stdout
+        self.assertIn("other_state", hplan(now, "check", plan, "--json", status=3))
+
+    def test_metadata_needs_a_second_copy_on_both_nodes(self):
+        start = snapshot(db=("ab", (490, "hdd"))).replace("hdd,metadata", "ssd,metadata")
+        words = "hcheck", "-t", "-", "--what-if", "tier=db:hdd,from=ssd"
+        least = {one["what"]: one.get("left") for one in harness.plan(*words, input=start)["weakest"]}
+        self.assertEqual(least["free space"], (20 * GIB - 2 * METADATA_MIB) << 20)
+        self.assertEqual(codes(harness.plan(*words, "-O", "b", input=start, status=1), "blocked"), {"NO_ROOM"})
 
     def test_one_disk(self):
         start, end = (snapshot(db=("a", (600, "hdd"), (20, group), (10, "hdd"))) for group in ("hdd", "ssd"))
@@ -132,6 +144,16 @@ class Growth(unittest.TestCase):
             self.assertEqual(report["summary"]["standard_instances"], count)
         for disks, status in (("390g@ssd+900g@hdd", 0), ("900g@ssd+390g@hdd", 1), ("250g@ssd,disk=250g@ssd", 1), ("1g@nvme", 1)):
             harness.run("hbal", "-t", "-", "--make-room", f"memory=1g,disk={disks}", input=text, status=status)
+
+    def test_room_is_promised_only_where_it_was_checked(self):
+        start = snapshot(db=("a", (100, "ssd")))
+        plan = harness.run("hbal", "-t", "-", "--json", "--make-room", "instance=db,disk0=+100g", input=start).stdout
+        self.assertIn("GROW_COMMAND", codes(json.loads(hplan(start, "resume", plan, "--json")), "notes"))
+        rest = json.loads(hplan(snapshot(db=("a", (100, "ssd")), new=("a", (250, "ssd"))), "resume", plan, "--json"))
+        self.assertNotIn("GROW_COMMAND", codes(rest, "notes"))
+        self.assertIn("ROOM_UNKNOWN", codes(rest, "warnings"))
+        for disk, status in (("1g", 0), ("900g", 1)):
+            harness.run("hbal", "-t", "-", "--make-room", f"memory=1g,disk={disk}@ssd", input=snapshot(), status=status)
 
     def test_a_disk_grows_in_its_own_unit(self):
         text = snapshot(db=("ab", (100, "ssd"), (100, "hdd")), web=("ca", (200, "ssd")), dns=("c", (150, "ssd")))

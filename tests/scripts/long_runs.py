@@ -71,16 +71,21 @@ def closed_pipe_leaves_files_complete(tools, folder):
     assert len(json.loads(saved.read_text())["steps"]) == len(plan_of(tools, path)[0]["steps"])
 
 
-def silent_work_shows_on_a_terminal(tools, folder):
+def expect_on_a_terminal(command, text):
     terminal, device = pty.openpty()
     seen = b""
-    with subprocess.Popen([tools / "hsqueeze", "-t", cluster(folder, 1000, "--kind", "light")], stdout=subprocess.DEVNULL, stderr=device) as run:
-        while b"hsqueeze: working" not in seen and select.select([terminal], [], [], TIMEOUT)[0]:
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=device) as run:
+        while text not in seen and select.select([terminal], [], [], TIMEOUT)[0]:
             seen += os.read(terminal, 4096)
         run.terminate()
     os.close(terminal)
     os.close(device)
-    assert b"hsqueeze: working" in seen, seen
+    assert text in seen, seen
+
+
+def silent_work_shows_on_a_terminal(tools, folder):
+    expect_on_a_terminal([tools / "hsqueeze", "-t", cluster(folder, 1000, "--kind", "light")], b"hsqueeze: working")
+    expect_on_a_terminal([tools / "hbal", "-t", cluster(folder, 20), "--minimize=time", "--search-steps=100000000"], b" % done")
 
 
 def verbose_names_the_slow_search(tools, folder):

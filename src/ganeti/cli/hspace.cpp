@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/ganeti/backend/json.hpp"
@@ -14,6 +15,7 @@
 #include "ballast/ganeti/driver/load.hpp"
 #include "ballast/ganeti/driver/sources.hpp"
 #include "ballast/ganeti/driver/tables.hpp"
+#include "ballast/ganeti/model/messages.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/driver/sources.hpp"
@@ -47,6 +49,13 @@ Result<CapacityOptions> resolved_capacity_options(Cluster& cluster,
   }
   auto units =
       units_of_new_disks(cluster, defaults_for_new_disks(cluster, settings), options.disk_template);
+  if (!units && !options.disks.empty()) {
+    return fail(fmt::format(
+        "disk {} has no default storage unit; write it as SIZE@UNIT, or use --default-storage. The "
+        "storage units are {}",
+        std::ranges::find(options.disks, StorageKeyId(), &Disk::unit) - options.disks.begin(),
+        unit_names(cluster)));
+  }
   if (!units) return fail(units.error());
   options.units = std::move(*units);
   return options;
@@ -353,6 +362,12 @@ OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, 
   trial.why.is_suppressed = run->is_suppressed;
   if (std::cmp_less(trial.placed, options.max_length))
     trial.why.nodes = planner.why_full(*run).value_or(std::vector<FullNode>());
+  // If the new nodes lack a unit, the limits of the others are not what decides.
+  const auto unfit = filtered(trial.why.nodes, [&](const FullNode& one) {
+    return !one.refusal.node.is_none() && one.refusal.node.index() >= existing &&
+           one.refusal.rule == Rule::UnitMissing;
+  });
+  if (added > 0 && unfit.size() == added) trial.why.nodes = unfit;
   return trial;
 }
 

@@ -95,6 +95,9 @@ std::string unmet_goals(const plan::Plan& plan, const Output& output) {
     if (contains(goal_table(), warning.code, &GoalRow::warning))
       lines += fmt::format("{}: warning: {}\n", output.role(), warning.text);
   }
+  if (!lines.empty() && plan.options.find("max-time") != nullptr)
+    lines +=
+        "A repair may need longer than --max-time allows; see hbal --repair without that option.\n";
   return lines;
 }
 

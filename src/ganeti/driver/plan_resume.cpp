@@ -312,6 +312,20 @@ void warn_of_unconfirmed(const plan::Plan& saved, const PlanScene& scene,
   commands.insert(commands.begin(), {plan::CommandUse::Wait, gate.command, gate.text, {}});
 }
 
+/// The replay knows only the steps, and not the instance that they make room for.
+void withdraw_room(plan::Plan& rest) {
+  const auto is_promise = [](const plan::CodedText& note) {
+    return note.code == "ROOM" || note.code == "GROW_COMMAND";
+  };
+  if (std::erase_if(rest.notes, is_promise) == 0) return;
+  rest.warnings.push_back(
+      {"ROOM_UNKNOWN",
+       plan::Severity::Warning,
+       "the cluster has changed, so the instance may no longer fit; run hbal --make-room again",
+       {},
+       {}});
+}
+
 void set_headline(std::string_view start, const plan::Plan& saved, plan::Plan& derived) {
   if (derived.steps.empty()) return;
   const std::string part =
@@ -348,6 +362,7 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
     Worth(scene, rest.plan);
   }
   renew_health_warning(plan, rest.plan);
+  if (plan.fingerprint != scene.fingerprint) withdraw_room(rest.plan);
   const std::vector<int> unconfirmed = unconfirmed_copies(plan, scene, progress.is_done);
   warn_of_unconfirmed(plan, scene, unconfirmed, rest.plan);
   const bool is_drain = plan.options.find("evac-mode") != nullptr &&

@@ -253,6 +253,13 @@ class TierMover {
   /// The node that holds its mirror, else the one with the most room.
   MaybeRefusal choose_secondary(InstanceId id, Placement& after) const {
     const Placement& before = state_[id];
+    // A new secondary comes with a conversion, which only a disk that changes its unit justifies.
+    if (const Tier kept = tier_with(id, before.secondary);
+        !before.secondary.is_none() &&
+        tier_route(cluster_, cluster_[id], kept, false).copied_disks.empty()) {
+      after.secondary = before.secondary;
+      return check_tier(cluster_, state_, id, kept, after.secondary);
+    }
     MaybeRefusal last;
     double best = -1;
     for (const NodeId node : node_ids(cluster_)) {

@@ -129,8 +129,8 @@ struct SearchEffort {
   std::int64_t most_starts;
   std::int64_t idle_starts;  ///< The search ends after this many starts in a row without a gain.
 };
-constexpr SearchEffort kEffortForCost{15'000, 3, 2};  // That plan takes up to five searches.
-constexpr SearchEffort kEffortForScore{60'000, 8, 5};
+constexpr SearchEffort kEffortForCost{20'000, 3, 2};  // That plan takes up to five searches.
+constexpr SearchEffort kEffortForScore{60'000, 8, 4};
 
 /// The trials of one start. The walk of a small group soon ends in a local optimum.
 std::int64_t default_trials(const Part& part, const SearchEffort& effort) {

@@ -16,6 +16,7 @@
 #include "ballast/ganeti/model/move_trials.hpp"
 #include "ballast/ganeti/model/node_ops.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
+#include "ballast/ganeti/model/tier_route.hpp"
 #include "ballast/ganeti/planning/move_step.hpp"
 #include "ballast/ganeti/planning/tier_step.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
@@ -193,7 +194,63 @@ PlanState::PlanState(Cluster cluster, State start, std::vector<NodeId> nodes, bo
   }
 }
 
+namespace {
+
+/// The commands of a tier move copy only the disks that were elsewhere when it was planned.
+bool has_planned_storage(const Cluster& cluster, const Instance& instance, const plan::Step& step) {
+  const std::optional<Tier> planned = tier_before(cluster, step);
+  if (!planned) return true;
+  const bool has_metadata = contains(step.changes, "metadata_storage", &plan::Change::path);
+  const auto matches = [&](const std::vector<Disk>& disks) {
+    for (std::size_t d = 0; d < disks.size(); ++d) {
+      const DiskHome home = home_of(*planned, d);
+      if (home.unit.is_none()) continue;
+      if (disks[d].unit != home.unit || (has_metadata && disks[d].meta_unit != home.meta_unit))
+        return false;
+    }
+    return true;
+  };
+  return instance.disk_template == planned->disk_template &&
+         (matches(instance.disks) || matches(data_disks(instance)));
+}
+
+/// The free space while the copies of a tier move exist beside the disks that they replace.
+std::vector<plan::Margin> space_during_copies(const Cluster& cluster, const State& state,
+                                              const ResolvedStep& step, const Tier& tier) {
+  const Instance& old = cluster[step.instance];
+  const bool keeps_secondary =
+      !step.to.secondary.is_none() && step.to.secondary == step.from.secondary;
+  const TierRoute route = tier_route(cluster, old, tier, keeps_secondary);
+  Instance moved = old;
+  put_on_tier(moved, tier);
+  std::map<std::string, std::int64_t> added;
+  for (const std::size_t d : route.copied_disks) {
+    Disk& disk = moved.disks[d];
+    set_takings(cluster, tier.disk_template, disk, disk.meta_unit);
+    added[cluster[disk.unit].key] += disk.taken_mib;
+    if (!disk.meta_unit.is_none()) added[cluster[disk.meta_unit].key] += disk.meta_mib;
+  }
+  if (route.converts_to_plain && !uses_local_disk(old.disk_template))
+    added[conversion_volume_group(cluster)] += size_of_disks(old);
+  std::vector<plan::Margin> margins;
+  for (const NodeId node : {step.to.primary, keeps_secondary ? step.to.secondary : NodeId()}) {
+    if (node.is_none()) continue;
+    for (const StorageUnit& unit : cluster[node].units) {
+      const StorageKey& key = cluster[unit.key];
+      if (unit.capacity < 0 || !is_volume_group(key) || !added.contains(key.key)) continue;
+      const Capacity& space = state[node].capacities[static_cast<std::size_t>(unit.capacity)];
+      margins.push_back({"free space", cluster[node].name + " " + to_string(key),
+                         std::max<std::int64_t>(0, space.free_mib - added[key.key]) * kBytesPerMib,
+                         most_kept(space) * kBytesPerMib});
+    }
+  }
+  return margins;
+}
+
+}  // namespace
+
 std::optional<Problem> PlanState::apply(const plan::Step& step) {
+  space_within_step_.clear();
   const auto resolved = resolver_.resolve(step);
   if (!resolved) return resolved.error();
   std::vector<NodeId> nodes = touched_nodes(*resolved);
@@ -208,6 +265,12 @@ std::optional<Problem> PlanState::apply(const plan::Step& step) {
   if (resolved->instance.is_none()) return stop_or_start(step, resolved->stays);
   if (auto changed = changed_migration(cluster_[resolved->instance], step, *resolved))
     return changed;
+  if (const Instance& instance = cluster_[resolved->instance];
+      resolved->tier && !is_on_tier(instance, *resolved->tier) &&
+      !has_planned_storage(cluster_, instance, step)) {
+    return Problem{ProblemKind::OtherState,
+                   instance.name + " has its disks on other storage than the plan expects"};
+  }
   const NodeId source = state_[resolved->instance].primary;
   if (lost_.contains(source) && is_down(cluster_[source]) &&
       is_positive(step.system.find("migrated_bytes"))) {
@@ -318,6 +381,7 @@ std::optional<Problem> PlanState::apply_tier_change(const ResolvedStep& step) {
                    "has a secondary node that does not match the disk template"};
   if (const auto no = check_tier(cluster_, state_, step.instance, *step.tier, step.to.secondary))
     return refused(cluster_, state_, step.instance, *no);
+  space_within_step_ = space_during_copies(cluster_, state_, step, *step.tier);
   apply_tier(cluster_, state_, step.instance, *step.tier, step.to.secondary);
   return std::nullopt;
 }
@@ -408,6 +472,7 @@ std::vector<plan::Margin> PlanState::margins() const {
                          capacity.free_mib * kBytesPerMib, most_kept(capacity) * kBytesPerMib});
     }
   }
+  for (const plan::Margin& within : space_within_step_) keep_least(space, within);
   std::vector<plan::Margin> margins;
   if (memory) margins.push_back(std::move(*memory));
   if (space) margins.push_back(std::move(*space));

@@ -138,6 +138,7 @@ class PlanState final : public plan::ReplayState {
   std::map<InstanceId, int> last_start_;  ///< by which step
   SamePhase same_phase_;
   JoinedMoves joined_;
+  std::vector<plan::Margin> space_within_step_;  ///< of the last step
 };
 
 /// One entry per step: has it been made already? None in the state whose fingerprint the plan has.
