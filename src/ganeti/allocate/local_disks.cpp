@@ -5,6 +5,7 @@
 #include <cassert>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/ganeti/score/metrics.hpp"

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/ganeti/backend/json.hpp"
@@ -364,8 +364,7 @@ OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, 
     trial.why.nodes = planner.why_full(*run).value_or(std::vector<FullNode>());
   // If the new nodes lack a unit, the limits of the others are not what decides.
   const auto unfit = filtered(trial.why.nodes, [&](const FullNode& one) {
-    return !one.refusal.node.is_none() && one.refusal.node.index() >= existing &&
-           one.refusal.rule == Rule::UnitMissing;
+    return one.primary.index() >= existing && one.refusal.rule == Rule::UnitMissing;
   });
   if (added > 0 && unfit.size() == added) trial.why.nodes = unfit;
   return trial;

@@ -8,6 +8,7 @@
 #include <algorithm>
 
 #include "ballast/core/file.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/ganeti/model/fingerprint.hpp"
 #include "ballast/ganeti/planning/builder.hpp"

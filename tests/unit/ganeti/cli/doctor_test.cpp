@@ -295,5 +295,5 @@ TEST_CASE("every check has a name of its own") {
   for (const DoctorCheck& check : doctor_checks()) names.push_back(check.name);
   std::sort(names.begin(), names.end());
   CHECK(std::adjacent_find(names.begin(), names.end()) == names.end());
-  CHECK(names.size() == 14);
+  CHECK(names.size() == 15);
 }
