@@ -66,13 +66,15 @@ bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
   const bool follows_from_block = warning.code == "left-unhealthy" && stops_early(plan);
   const bool repeats_block = std::ranges::any_of(plan.blocked, [&](const plan::Blocked& blocked) {
     return (blocked.code == warning.code || !warning.rule.empty()) && !blocked.text.empty() &&
-           warning.text.starts_with(blocked.text);
+           warning.text == blocked.text;
   });
   // If steps make a condition of the cluster matter, a second warning repeats it and says so.
   const bool has_twin =
       !warning.rule.empty() && std::ranges::any_of(plan.warnings, [&](const auto& one) {
+        const bool is_its_harm =
+            &one + 1 == &warning && !one.steps.empty() && warning.steps.empty();
         return &one < &warning && one.rule == warning.rule && one.subject == warning.subject &&
-               one.code != warning.code && one.text.starts_with(warning.text);
+               one.code != warning.code && (one.text == warning.text || is_its_harm);
       });
   return follows_from_block || warning.code == "STOPPED" || repeats_block || has_twin;
 }

@@ -205,6 +205,8 @@ class PlanWriter {
     constexpr std::array kStopsOfOthers{Effect::RestartsOther, Effect::RestartsPeer,
                                         Effect::EvictsPeer, Effect::StopsLastSpare};
     if (contains(kStopsOfOthers, ruling.effect)) text += ". The plan stops other pods meanwhile";
+    // A block has the fix already, and the summary omits a warning that only repeats it.
+    if (contains(plan_.blocked, one.text, &plan::Blocked::text)) text = one.text;
     // A simulation may have found the same, with more detail.
     const auto covers = [&](const plan::Warning& other) {
       if (other.severity < severity) return false;
@@ -242,14 +244,15 @@ class PlanWriter {
                   ruling.level == Level::Caution ? plan::Severity::Warning : plan::Severity::Danger,
                   ruling);
     }
+    // The first cause of a block is enough, and a simulation or a margin knows it best.
+    if (effects_.finishes) {
+      plan_.blocked.push_back(block_for(one));
+      if (!is_drain()) plan_.blocked.back().step = effects_.step;
+      plan_.result = plan::Outcome::Blocked;
+    }
     if (is_drain())
       warn(one, code,
            ruling.base == Level::Severe ? plan::Severity::Danger : report::severity_in_table(code));
-    // The first cause of a block is enough, and a simulation or a margin knows it best.
-    if (!effects_.finishes) return;
-    plan_.blocked.push_back(block_for(one));
-    if (!is_drain()) plan_.blocked.back().step = effects_.step;
-    plan_.result = plan::Outcome::Blocked;
   }
 
   plan::Plan& plan_;
