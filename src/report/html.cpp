@@ -54,8 +54,11 @@ class HtmlPrinter {
     print_warnings("warnings", "Warnings", other_warnings_of(plan_));
     // The banner already has all totals of a database.
     if (!has_operator(plan_.system)) print_cards();
-    // The picture of a roll already has its margins.
-    if (plan_.system != plan::System::Pool) print_moments();
+    // The picture of a roll already has the lowest margin of each wave.
+    const bool folds_margins = plan_.system == plan::System::Pool && !plan_.weakest.empty();
+    if (folds_margins) out_ += "<details class=\"more\"><summary>Margins by database</summary>\n";
+    print_moments();
+    if (folds_margins) out_ += "</details>\n";
     out_ += html_pods(plan_) + map + timeline;
     print_figures();
     print_steps();

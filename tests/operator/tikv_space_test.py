@@ -53,8 +53,9 @@ def plan(one, *edits):
 
 
 def conditions(one):
+    """Only the stores of these clusters have a budget, which has nothing to do with their space."""
     report = ask(one, "status")
-    return {finding["subject"]["condition"] for finding in report["findings"] if "subject" in finding}
+    return {finding["subject"]["condition"] for finding in report["findings"] if "subject" in finding} - {"budget-missing"}
 
 
 def forecast(document):
