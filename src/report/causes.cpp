@@ -75,6 +75,15 @@ std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocke
   return lines;
 }
 
+std::vector<RemarkLine> goal_lines(const plan::GoalEdit& goal) {
+  std::vector<RemarkLine> lines;
+  for (const std::string& set : goal.set) lines.push_back({"--set " + shell_word(set), true});
+  if (!goal.set.empty() && !goal.commands.empty())
+    lines.push_back({"When the operator has finished, run:"});
+  for (const std::string& command : goal.commands) lines.push_back({command, true});
+  return lines;
+}
+
 std::vector<RemarkLine> remedy_lines(const plan::Blocked& blocked) {
   std::vector<RemarkLine> lines;
   for (const plan::Remedy& remedy : blocked.remedies) {
@@ -95,9 +104,10 @@ namespace {
 
 std::string zones_statement(const std::string& down, std::int64_t zones) {
   if (zones < 0)
-    return fmt::format("with {} down, more zones are down than the database tolerates", down);
+    return fmt::format("with {} down, more fault domains are down than the database tolerates",
+                       down);
   return fmt::format("with {} down, {} may fail", down,
-                     zones == 0 ? "no further zone" : counted(zones, "more zone"));
+                     zones == 0 ? "no further fault domain" : counted(zones, "more fault domain"));
 }
 
 std::string quorum_statement(const std::string& where, std::int64_t left, std::int64_t required) {

@@ -17,6 +17,7 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::report {
 namespace {
@@ -264,6 +265,50 @@ std::string lines_text(std::string_view title, const std::vector<std::string>& l
   return text;
 }
 
+struct ConditionList {
+  std::vector<plan::CodedText> plan::Diff::*list;
+  std::string_view key;
+  std::string_view title;
+  Severity severity;
+};
+
+constexpr auto kConditionLists = std::to_array<ConditionList>({
+    {&plan::Diff::appeared, "appeared", "Conditions that appeared", Severity::Warning},
+    {&plan::Diff::ended, "ended", "Conditions that ended", Severity::Note},
+    {&plan::Diff::unconfirmed, "unconfirmed",
+     "Conditions that the second snapshot cannot confirm or rule out", Severity::Warning},
+});
+
+std::string margin_change_text(const plan::Drift& drift) {
+  const ClusterFigure* figure = find_by(kClusterFigures, drift.name, &ClusterFigure::key);
+  const bool is_size = drift.name.ends_with("_bytes");
+  const auto shown = [&](const Value& value) -> std::string {
+    if (value.is_null()) return "unknown";
+    if (const bool* holds = value.get<bool>()) return *holds ? "yes" : "no";
+    if (const double* factor = value.get<double>()) return fmt::format("{}", *factor);
+    return is_size ? size_text(number_in(value)) : value_text(value);
+  };
+  std::string text =
+      fmt::format("{}: {} -> {}", figure == nullptr ? std::string_view(drift.name) : figure->words,
+                  shown(drift.planned), shown(drift.found));
+  const auto before = static_cast<double>(number_in(drift.planned));
+  if (is_size && before > 0 && !drift.found.is_null())
+    text += fmt::format(" ({:+.1f} %)",
+                        100 * (static_cast<double>(number_in(drift.found)) / before - 1));
+  return text;
+}
+
+/// An offline Ganeti node reports no sizes, so they only seem to change.
+std::vector<plan::Drift> real_changes(const plan::Diff& diff) {
+  std::set<std::string> switched;
+  for (const plan::Drift& one : diff.summary) {
+    if (one.figure == "offline" && !diff.is_of_plans) switched.insert(one.name);
+  }
+  return filtered(diff.summary, [&](const plan::Drift& one) {
+    return one.figure == "offline" || !switched.contains(one.name);
+  });
+}
+
 Value step_value(const plan::Plan& plan, int number) {
   const plan::Step& step = step_of(plan, number);
   Value value = Value::map().set("step", step.n).set("action", step.action);
@@ -285,13 +330,16 @@ std::string diff_to_text(const plan::Diff& diff, const plan::Plan& first,
                         score_text(first.score->before), score_text(first.score->after),
                         score_text(second.score->before), score_text(second.score->after));
   }
+  for (const ConditionList& one : kConditionLists)
+    text += lines_text(one.title, mapped(diff.*one.list, &plan::CodedText::text));
+  text += lines_text("Data and reserves", mapped(diff.margins, margin_change_text));
   text += drifts_text("Objects that were added, removed, moved or resized", diff.objects);
   text += steps_text("Steps only in the first plan", first, diff.gone);
   text += steps_text("Steps only in the second plan", second, diff.added);
   text += lines_text("Messages only in the first plan", diff.said_before);
   text += lines_text("Messages only in the second plan", diff.said_now);
   text += drifts_text(diff.is_of_plans ? "Differences in the initial state" : "Differences",
-                      diff.summary, "before");
+                      real_changes(diff), "before");
   text += drifts_text("Differences in the final state", diff.summary_end, "before");
   // The first part has no line above it.
   return text.starts_with('\n') ? text.substr(1) : text;
@@ -299,8 +347,9 @@ std::string diff_to_text(const plan::Diff& diff, const plan::Plan& first,
 
 std::string diff_summary(const plan::Diff& diff) {
   if (diff.is_empty())
-    return diff.is_of_plans ? "The plans are equivalent"
-                            : "The snapshots have the same objects, placements and sizes";
+    return diff.is_of_plans
+               ? "The plans are equivalent"
+               : "The snapshots have the same conditions, objects, placements and sizes";
   if (!diff.is_of_plans) return "The snapshots differ";
   return fmt::format("The plans differ: {} in both, {} only in the first, {} only in the second",
                      counted(diff.common, "step"), diff.gone.size(), diff.added.size());
@@ -316,6 +365,13 @@ Document diff_document(const plan::Diff& diff, const plan::Plan& first, const pl
     document.summary.set("score_of_the_first_plan", way(*first.score))
         .set("score_of_the_second_plan", way(*second.score));
   }
+  for (const ConditionList& one : kConditionLists) {
+    for (const plan::CodedText& condition : diff.*one.list)
+      document.findings.push_back(
+          {one.severity, condition.code, fmt::format("{}: {}", one.key, condition.text)});
+  }
+  for (const plan::Drift& drift : diff.margins)
+    document.findings.push_back({Severity::Note, drift.name, margin_change_text(drift)});
   for (const std::string& said : diff.said_before)
     document.findings.push_back({Severity::Note, "only in the first plan", said});
   for (const std::string& said : diff.said_now)
@@ -325,7 +381,7 @@ Document diff_document(const plan::Diff& diff, const plan::Plan& first, const pl
   document.tables = {drift_table("changed_objects", diff.objects),
                      steps_table("steps_only_in_the_first_plan", first, diff.gone),
                      steps_table("steps_only_in_the_second_plan", second, diff.added),
-                     drift_table(std::string(begin), diff.summary),
+                     drift_table(std::string(begin), real_changes(diff)),
                      drift_table("differences_in_the_final_state", diff.summary_end)};
   return document;
 }
@@ -337,7 +393,18 @@ std::string diff_to_json(const plan::Diff& diff, const plan::Plan& first,
   document.set("of", diff.is_of_plans ? "plans" : "snapshots").set("same", diff.is_empty());
   document.set("objects", list_of(diff.objects, drift_value));
   document.set("summary", list_of(diff.summary, drift_value));
-  if (!diff.is_of_plans) return value_to_json(document);
+  if (!diff.is_of_plans) {
+    for (const ConditionList& one : kConditionLists) {
+      document.set(one.key, value_list(diff.*one.list, [](const plan::CodedText& condition) {
+                     return ValueMap{{"code", condition.code}, {"text", condition.text}};
+                   }));
+    }
+    document.set(
+        "margins", value_list(diff.margins, [](const plan::Drift& drift) {
+          return ValueMap{{"name", drift.name}, {"before", drift.planned}, {"after", drift.found}};
+        }));
+    return value_to_json(document);
+  }
   const auto in = [](const plan::Plan& plan) {
     return [&plan](int number) { return step_value(plan, number); };
   };

@@ -35,6 +35,10 @@ bool is_failure(Effect effect) {
   return effect == Effect::Fails || effect == Effect::Existing || effect == Effect::Worsens;
 }
 
+bool is_missing_evidence(Effect effect) {
+  return effect == Effect::Assumes || effect == Effect::Denied || effect == Effect::Lacks;
+}
+
 /// A danger always fails a check, even if no table knows it.
 CodeRow code_row_of(std::string_view code, plan::Severity severity, const plan::Plan& plan) {
   const SystemTable& table = table_of(plan.system);
@@ -143,6 +147,7 @@ void apply_mention(const Mention& mention, Findings& found, Review& review) {
     found.unknown(row.needs, clause);
     found.results.back().cause = mention.code;
     found.results.back().rule = mention.rule;
+    found.results.back().lacks_input = is_missing_evidence(row.effect);
   };
   if (row.effect == Effect::Premise) return;
   if (is_failure(row.effect)) return add_failure(mention, found);
@@ -152,6 +157,8 @@ void apply_mention(const Mention& mention, Findings& found, Review& review) {
   // The other effects concern only checks that the steps make relevant.
   if (found.results.empty()) return;
   if (row.effect == Effect::Doubts) return leave_open("");
+  const bool is_of_status = row.checks == "database" || row.checks == "replication";
+  if (is_of_status && std::ranges::all_of(found.results, &Judged::needs_no_status)) return;
   const auto asks = [](const Judged& check) { return !check.inputs.empty(); };
   if (row.effect == Effect::Lacks) {
     std::erase_if(found.results, [&](const Judged& check) {
@@ -218,6 +225,7 @@ void settle(std::vector<Judged> results, std::vector<Judged>& checks) {
     // A failure is inherited only if all its causes are, but one cure makes a pass a cure.
     same->is_preexisting = has_passed(result) ? same->is_preexisting || result.is_preexisting
                                               : same->is_preexisting && result.is_preexisting;
+    same->lacks_input = same->lacks_input || result.lacks_input;
     merge_inputs(same->inputs, result.inputs);
     same->needs = joined(same->inputs, " and ");
   }
@@ -289,6 +297,28 @@ Review review_of(const plan::Plan& plan) {
       std::ranges::any_of(review.checks, is_cured))
     return reviewed(plan, false);
   return review;
+}
+
+Level shown_level(const Review& review) {
+  const auto is_for_review = [](const Judged& check) {
+    if (check.result != CheckResult::NotChecked) return check.result == CheckResult::Failed;
+    if (has_effect(check.cause, Effect::Doubts)) return true;
+    return !check.lacks_input && check.inputs.empty() && !check.is_premised && !check.is_implied;
+  };
+  const bool lacks_only_inputs =
+      review.level == Level::Unchecked && std::ranges::none_of(review.checks, is_for_review);
+  return lacks_only_inputs ? Level::NoDanger : review.level;
+}
+
+bool is_harmful_block(const plan::Plan& plan, const plan::Blocked& blocked) {
+  const auto adds_pods = [](const plan::Difference& one) {
+    return one.change.path.ends_with(".replicas") &&
+           number_in(one.change.to) > number_in(one.change.from);
+  };
+  // A new pod that stays Pending takes nothing from those that run.
+  const bool is_scale_out = plan.differences && !plan.differences->empty() &&
+                            std::ranges::all_of(*plan.differences, adds_pods);
+  return is_unsafe_block(blocked) && !(blocked.code == "U-CAPACITY" && is_scale_out);
 }
 
 bool stops_early(const plan::Plan& plan) {

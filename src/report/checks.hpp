@@ -30,7 +30,8 @@ enum class Level : std::uint8_t {
 std::string_view verdict_word(Level level);
 std::string_view origin_word(Origin origin);
 
-/// The verdict for people: "no changes", "safe", "needs review", "not safe" or "blocked".
+/// The verdict for people: "no changes", "safe", "no danger found", "needs review", "not safe" or
+/// "blocked".
 std::string_view verdict_label(Level level);
 
 /// The verdict of a plan that has only this result.
@@ -49,10 +50,16 @@ struct Review {
 
 Review review_of(const plan::Plan& plan);
 
+/// The level that people read. If only inputs are missing, there is nothing to review.
+Level shown_level(const Review& review);
+
 /// The gate of a block that stops no step: all steps can run, but they do not reach the goal.
 inline constexpr std::string_view kGoalGate = "goal";
 /// Whether any other block stops the plan.
 bool stops_early(const plan::Plan& plan);
+
+/// Whether the operator would go past the block, and do harm there.
+bool is_harmful_block(const plan::Plan& plan, const plan::Blocked& blocked);
 
 /// Whether the check was not made for lack of something that a read-only account may never have.
 bool is_optional(const Judged& check);

@@ -67,13 +67,14 @@ Consequences known_consequences(const plan::Plan& plan, const Review& review) {
 
 /// Whether the failure is a block at which the operator waits, and the database keeps running.
 bool only_stalls(const Judged& check) {
-  return check.is_implied &&
-         (check.code == "free-space" || check.code == "clients" || check.cause == "downgrade");
+  return check.is_implied && (check.code == "free-space" || check.code == "clients" ||
+                              check.cause == "U-CAPACITY" || check.cause == "downgrade");
 }
 
 /// The operator does not stop at an unsafe block, so the steps before it are not all that happens.
 bool has_danger(const plan::Plan& plan, const Review& review) {
-  return std::ranges::any_of(plan.blocked, is_unsafe_block) ||
+  const auto is_harmful = [&](const plan::Blocked& one) { return is_harmful_block(plan, one); };
+  return std::ranges::any_of(plan.blocked, is_harmful) ||
          contains(plan.blocked, "outage", &plan::Blocked::code) ||
          std::ranges::any_of(review.checks,
                              [](const Judged& one) { return one.is_danger && !only_stalls(one); });
@@ -96,6 +97,18 @@ std::optional<Remark> undo_remark(const plan::Plan& plan, const Review& review,
                                   : "no step is irreversible, but the harm may remain.",
                 {},
                 Safety::Caution};
+}
+
+/// Ganeti has no operator, so nothing is reverted unless somebody runs another plan.
+std::optional<Remark> ganeti_undo_remark(const plan::Plan& plan) {
+  if (plan.system != plan::System::Ganeti || plan.steps.empty()) return std::nullopt;
+  if (is_recovery(plan))
+    return Remark{"To undo", "nothing moves back by itself when the node returns."};
+  if (contains(plan.steps, "reboot", &plan::Step::action))
+    return Remark{"To undo",
+                  "a reboot cannot be undone; hplan undo reverts the moves of a saved plan."};
+  return Remark{"To undo",
+                "save this plan first (--save-plan); hplan undo then plans the way back."};
 }
 
 /// Whether the steps show all that the change does. The open checks of the cluster's state are no
@@ -147,6 +160,7 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
   std::vector<Remark> remarks;
   if (const auto undo = undo_remark(plan, review, found, is_complete); undo && has_effects)
     remarks.push_back(*undo);
+  if (const auto undo = ganeti_undo_remark(plan)) remarks.push_back(*undo);
   const auto has_failed = [](const Judged& one) {
     return one.result == CheckResult::Failed && one.code != kCompletion && !only_stalls(one);
   };
@@ -184,6 +198,15 @@ bool is_noticed(const plan::Plan& plan, const plan::Step& step) {
   return std::ranges::any_of(table_of(plan.system).consequences, [&](const ConsequenceRow& row) {
     return row.list == &Consequences::clients && applies_to(row, step);
   });
+}
+
+std::string lasting_text(const plan::Plan& plan) {
+  const std::vector<std::string> lasting = known_consequences(plan, {}).lasting;
+  return lasting.empty() ? "" : "Cannot be undone: " + join(lasting, "; ") + ".";
+}
+
+bool is_recovery(const plan::Plan& plan) {
+  return plan.system == plan::System::Ganeti && plan.options.find("recover") != nullptr;
 }
 
 bool is_drain(const plan::Plan& plan) {

@@ -24,4 +24,10 @@ bool is_drain(const plan::Plan& plan);
 /// What clients notice in a drain that is repeated for many nodes.
 std::vector<std::string> client_effects(const plan::Plan& drain);
 
+/// Whether it is a plan of hbal --recover.
+bool is_recovery(const plan::Plan& plan);
+
+/// The sentence that says what cannot be undone; empty if everything can.
+std::string lasting_text(const plan::Plan& plan);
+
 }  // namespace ballast::report

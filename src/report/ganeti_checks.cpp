@@ -235,6 +235,8 @@ constexpr auto kGanetiChecks = std::to_array<CheckRow>({
 
 constexpr auto kGanetiActions = std::to_array<ActionRow>({
     {"move", ActionKind::Plain, "Move {}"},
+    {"fail-over", ActionKind::Plain, "Start {} on the secondary nodes"},
+    {"restore-mirror", ActionKind::Plain, "Restore {}", "mirror"},
     {"reboot", ActionKind::Plain, "Reboot {}"},
     {"stop", ActionKind::Plain, "Shut down {}"},
     {"start", ActionKind::Plain, "Start {}"},

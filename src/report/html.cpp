@@ -18,6 +18,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
+#include "core/strings.hpp"
 #include "report/checks.hpp"
 #include "report/consequences.hpp"
 #include "report/html_charts.hpp"
@@ -34,6 +35,9 @@ std::string html_overview(const PageView& page);
 
 namespace {
 
+/// These mean nothing to a reader, so only the footer has them.
+constexpr auto kIdentityKeys = std::to_array<std::string_view>({"uid", "cluster_id"});
+
 class HtmlPrinter {
  public:
   explicit HtmlPrinter(const plan::Plan& plan) : page_(plan), plan_(plan) {}
@@ -42,15 +46,18 @@ class HtmlPrinter {
     const Review review = review_of(plan_);
     const Verdict verdict = verdict_from(plan_, review);
     out_ = html_head(plan_.tool + ": " + verdict.goal);
-    out_ += html_verdict(subject_line(), tone_of(verdict), with_arrows(verdict.goal),
-                         assessment_text(verdict), verdict.effort);
+    out_ +=
+        html_verdict(subject_line(), tone_of(verdict), with_arrows(verdict.goal),
+                     assessment_text(verdict), trimmed(lasting_text(plan_) + " " + verdict.effort));
     const std::string map = html_map(page_);
     const std::string timeline = html_timeline(page_);
     print_navigation(!map.empty(), !timeline.empty());
     print_warnings("dangers", "Dangers", dangers_of(plan_));
     print_blocked();
     print_consequences(consequences_of(plan_, review));
-    out_ += html_overview(page_);
+    print_goal();
+    // A long list of moves would push the map of Ganeti's nodes off the first screen.
+    out_ += map + html_overview(page_);
     print_warnings("warnings", "Warnings", other_warnings_of(plan_));
     // The banner already has all totals of a database.
     if (!has_operator(plan_.system)) print_cards();
@@ -59,7 +66,7 @@ class HtmlPrinter {
     if (folds_margins) out_ += "<details class=\"more\"><summary>Margins by database</summary>\n";
     print_moments();
     if (folds_margins) out_ += "</details>\n";
-    out_ += html_pods(plan_) + map + timeline;
+    out_ += html_pods(plan_) + timeline;
     print_figures();
     print_steps();
     out_ += html_score(plan_);
@@ -73,8 +80,9 @@ class HtmlPrinter {
   [[nodiscard]] std::string subject_line() const {
     std::string line = plan_.tool;
     if (const auto* facts = plan_.cluster.get<ValueMap>()) {
-      for (const auto& [key, value] : *facts)
-        line += fmt::format(" · {} {}", key, value_text(value));
+      for (const auto& [key, value] : *facts) {
+        if (!contains(kIdentityKeys, key)) line += fmt::format(" · {} {}", key, value_text(value));
+      }
     }
     return plan_.now.empty() ? line : line + " · " + plan_.now;
   }
@@ -176,6 +184,16 @@ class HtmlPrinter {
     out_ += html_boxes(boxes);
   }
 
+  static std::string remark_line(const RemarkLine& line) {
+    return fmt::format("<{0}>{1}</{0}>", line.is_command ? "pre" : "div", html_text(line.text));
+  }
+
+  void print_goal() {
+    if (!plan_.goal) return;
+    out_ += fmt::format("<h2>Goal</h2>\n<p>{}</p>\n{}\n", html_text(plan_.goal->text),
+                        joined(goal_lines(*plan_.goal), "", remark_line));
+  }
+
   void print_blocked() {
     if (plan_.blocked.empty()) return;
     std::vector<Box> boxes;
@@ -185,9 +203,7 @@ class HtmlPrinter {
       if (!blocked.gate.empty()) lines.push_back("Precondition: " + blocked.gate);
       if (!blocked.cycle.empty()) lines.push_back(deadlock_text(blocked));
       for (const std::string& line : lines) text += "<div>" + html_text(line) + "</div>";
-      for (const RemarkLine& line : remedy_lines(blocked))
-        text +=
-            fmt::format("<{0}>{1}</{0}>", line.is_command ? "pre" : "div", html_text(line.text));
+      text += joined(remedy_lines(blocked), "", remark_line);
       boxes.push_back({"danger", blocked.code, std::move(text)});
     }
     out_ += "<h2 id=\"blocked\">Why the plan is blocked</h2>\n" + html_boxes(boxes);
@@ -241,6 +257,10 @@ class HtmlPrinter {
     if (!plan_.fingerprint.empty() &&
         origin_text(plan_).find(plan_.fingerprint) == std::string::npos)
       out_ += "<br>snapshot <code>" + html_text(plan_.fingerprint) + "</code>";
+    for (const std::string_view key : kIdentityKeys) {
+      if (const Value* id = plan_.cluster.find(key))
+        out_ += fmt::format("<br>{} {}", key, html_text(value_text(*id)));
+    }
     if (plan_.options.is_map() && plan_.options != Value::map())
       out_ += "<br>options: " + html_text(value_text(plan_.options));
     if (!page_.names.ending().empty())

@@ -529,7 +529,8 @@ class Drawing {
 /// Labels at the start, the quarters and the end. They follow the plan's total, because short steps
 /// are drawn wider than they are.
 std::string axis_labels(const plan::Plan& plan, const Timeline& timeline) {
-  const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0);
+  std::int64_t seconds = plan.totals.seconds_at_least.value_or(0);
+  if (plan::is_paced(plan)) seconds = plan.totals.seconds_expected.value_or(seconds);
   if (!timeline.is_seconds || seconds <= 0)
     return fmt::format("<span>step 1</span><span>step {}</span>", plan.steps.back().n);
   std::string text;

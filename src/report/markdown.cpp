@@ -75,6 +75,11 @@ class MarkdownPrinter {
     out_ = verdict_markdown(verdict_from(plan_, review), "#");
     for (const Remark& one : consequences_of(plan_, review))
       line(fmt::format("\n**{}:** {}", one.label, escaped(one.text)));
+    if (plan_.goal) {
+      line("\n**Goal:** " + escaped(plan_.goal->text));
+      for (const RemarkLine& one : goal_lines(*plan_.goal))
+        line(one.is_command ? "\n    " + one_line(one.text) : "\n" + escaped(one.text));
+    }
     line("");
     line(escaped(origin_text(plan_)));
     line("");

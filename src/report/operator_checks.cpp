@@ -35,18 +35,39 @@ bool is_redundant(const plan::Plan& plan) {
   return !contains(plan.warnings, "single-replica", &plan::Warning::code);
 }
 
+/// Such pods hold no data and no log, and the operator makes none of them a coordinator.
+bool touches_only_stateless_pods(const plan::Plan& plan) {
+  const auto is_stateless = [](const plan::Subject& one) {
+    return one.kind == "process_group" &&
+           contains(split("cluster_controller commit_proxy data_distributor grv_proxy master proxy "
+                          "ratekeeper resolution stateless",
+                          ' '),
+                    one.group);
+  };
+  const auto spares_others = [&](const plan::Step& step) {
+    return step.action == "wait" || is_kind(step.action, ActionKind::Bookkeeping) ||
+           (is_stateless(step.subject) && std::ranges::all_of(step.targets, is_stateless));
+  };
+  return std::ranges::any_of(plan.steps, is_stateless, &plan::Step::subject) &&
+         std::ranges::all_of(plan.steps, spares_others);
+}
+
 void check_fault_tolerance(Findings& found) {
   const plan::Weakest* least = lowest_margin(found.plan, "redundancy");
   const std::int64_t zones = least == nullptr ? 0 : number_in(least->left);
   if (zones < 0) {
-    found.fail_at(*least, "more zones are down than the database tolerates").is_danger =
+    found.fail_at(*least, "more fault domains are down than the database tolerates").is_danger =
         is_redundant(found.plan);
+    return;
+  }
+  if (least == nullptr && !found.plan.tolerance && touches_only_stateless_pods(found.plan)) {
+    found.pass("no pod with data, a log or a coordinator is touched").needs_no_status = true;
     return;
   }
   found
       .pass(least == nullptr ? "the database keeps its fault tolerance"
                              : fmt::format("the database can lose {} at its lowest margin",
-                                           counted(zones, "more zone")))
+                                           counted(zones, "more fault domain")))
       .is_implied = found.plan.tolerance.has_value();
 }
 

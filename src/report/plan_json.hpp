@@ -273,6 +273,27 @@ void describe(Archive& a, Field<Archive, plan::FaultTolerance> tolerance) {
 }
 
 template <class Archive>
+void describe(Archive& a, Field<Archive, plan::FaultDomain> domain) {
+  a.required("unit", domain.unit);
+  a.optional("survives_zone_loss", domain.survives_zone_loss);
+}
+
+template <class Archive>
+void describe(Archive& a, Field<Archive, plan::FaultDomains> domains) {
+  a.required("before", domains.before);
+  a.required("after", domains.after);
+}
+
+template <class Archive>
+void describe(Archive& a, Field<Archive, plan::GoalEdit> goal) {
+  a.required("text", goal.text);
+  a.required("set", goal.set);
+  a.required("commands", goal.commands);
+  a.optional_map("nodes", goal.nodes);
+  a.optional("model_node", goal.model_node);
+}
+
+template <class Archive>
 void describe(Archive& a, Field<Archive, plan::PodPlace> place) {
   a.optional("zone", place.zone);
   a.optional("disk_percent", place.disk_percent);
@@ -318,6 +339,8 @@ void describe(Archive& a, Field<Archive, plan::Plan> plan) {
   a.one_or_list("weakest", plan.weakest);
   a.optional("tolerance", plan.tolerance);
   a.optional("pods", plan.pods);
+  a.optional("fault_domains", plan.fault_domains);
+  a.optional("goal", plan.goal);
 }
 
 }  // namespace ballast::report

@@ -166,7 +166,7 @@ class Summariser {
     add_changes();
     add_texts(plan_.deferred, "Not in this plan");
     add_texts(plan_.later, "Later");
-    add_texts(plan_.assumptions, "Assumed");
+    add_texts(plan_.assumptions, kAssumedLabel);
     add_warnings(plan::Severity::Note, "Note", Safety::Safe, out_.remarks);
     add_texts(plan_.notes, "Note");
     add_start();
@@ -207,6 +207,11 @@ class Summariser {
     // If the steps needed this input, the verdict would ask for it.
     const bool is_needless = row != nullptr && row->effect == Effect::Assumes &&
                              !row->needs.empty() && !plan_.steps.empty();
+    // A recovery overrides the soft limits on purpose, and its verdict counts those moves.
+    if (is_recovery(plan_) && contains(plan_.notes, "LIMITS_EXCEEDED", &plan::CodedText::code) &&
+        contains(split("AGAINST_POLICY EXCLUSION_CONFLICT NOT_N_PLUS_ONE RATIO_EXCEEDED", ' '),
+                 code))
+      return true;
     return review_.reported.contains(code) || review_.premised.contains(code) || is_routine(code) ||
            is_needless || has_effect(code, Effect::Outage) || has_effect(code, Effect::Qualifies) ||
            is_superseded(plan_, code);
@@ -315,6 +320,7 @@ class Summariser {
   }
 
   void add_start() {
+    if (plan_.goal) out_.start.push_back({"Goal", plan_.goal->text, goal_lines(*plan_.goal)});
     if (plan_.system == plan::System::Pool && !plan_.steps.empty())
       out_.remarks.push_back(
           {"To start", "write the script with --format shell, and see its --help."});
@@ -390,6 +396,8 @@ std::vector<Entry> outline_entries(const plan::Plan& plan) {
   std::set<std::string_view> deleted;
   for (const plan::Step& step : plan.steps) {
     Entry entry{&step, is_instance_move(step) ? "move" : step.action};
+    if (is_recovery(plan) && step.action == "replace_secondary") entry.action = "restore-mirror";
+    if (is_recovery(plan) && step.action == "failover") entry.action = "fail-over";
     // The FoundationDB operator updates a pod by deleting it and creating it again.
     if (step.subject.kind == "process_group" && step.action == "delete-pod") {
       entry.action = "recreate-pod";
@@ -534,7 +542,7 @@ std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally,
     return (row == nullptr || row->phrase.empty()
                 ? fmt::format("Run {} on {}", step.action, subjects)
                 : fmt::format(fmt::runtime(row->phrase), subjects)) +
-           tally.pace();
+           (plan::parallel_copies(plan) > 0 ? "" : tally.pace());
   };
   const std::string noun =
       row == nullptr || row->noun.empty() ? subject_noun(plan, step) : std::string(row->noun);
@@ -601,10 +609,11 @@ Outline outline_of(const plan::Plan& plan) {
   std::vector<Entry> entries = outline_entries(plan);
   drop_minor(entries, outline);
   // An administrator runs the moves of Ganeti, so each gets its own line while that is practical.
+  // After a crash, the order of the starts and the copies matters more.
   const bool is_ganeti = !has_operator(plan.system);
-  const bool lists_each = is_ganeti && std::ranges::none_of(entries, [](const Entry& entry) {
-                            return entry.action == "reboot";
-                          });
+  const bool lists_each =
+      is_ganeti && !is_recovery(plan) &&
+      std::ranges::none_of(entries, [](const Entry& entry) { return entry.action == "reboot"; });
   const std::size_t most = is_ganeti ? 40 : 12;
   std::vector<Run> runs = folded(plan, entries, lists_each ? Folding::None : Folding::Neighbours);
   if (runs.size() > most) runs = folded(plan, entries, Folding::Neighbours);

@@ -154,6 +154,8 @@ struct Judged : Check {
   std::vector<std::string_view> inputs{};  ///< the parts of `needs`, which point into the tables
   std::string moment{};                    ///< of a failure at one step: `text` without that step
   std::string outage{};                    ///< what the failure makes unavailable, if anything
+  bool lacks_input = false;                ///< not made only because an input is missing
+  bool needs_no_status = false;  ///< passed, whatever the database's own status would show
 
   /// Empty if the result is not a finding: the check was not made, or there never was a problem.
   [[nodiscard]] std::optional<Origin> origin() const {

@@ -83,6 +83,11 @@ class TextPrinter {
     print_warnings("Dangers", dangers_of(plan_), Ink::Alarm);
     print_blocked();
     print_warnings("Warnings", other_warnings_of(plan_), Ink::Plain);
+    if (plan_.goal) {
+      print_lines("Goal", {plan_.goal->text});
+      for (const RemarkLine& one : goal_lines(*plan_.goal))
+        line(2, Line{one.text, Ink::Plain, one.is_command});
+    }
     if (!plan_.start_commands.empty()) heading("To start, run these commands");
     for (const std::string& command : plan_.start_commands)
       line(2, Line{command, Ink::Plain, true});
@@ -373,23 +378,23 @@ class SummaryPrinter {
   SummaryPrinter(const plan::Plan& plan, bool colour, std::string_view own_lines)
       : plan_(plan), summary_(uncut_summary_of(plan)), colour_(colour), own_lines_(own_lines) {}
 
-  /// Only fields, steps and empty lines give way to the screen, and never a finding.
+  /// Fields, empty lines and the wording of assumptions give way to the screen. The findings and
+  /// the phases never do.
   std::string run() {
     constexpr std::size_t kFewChanges = 3;
-    if (fits(summary_.outline, kMostChanges) || numbers_steps(plan_)) return out_;
-    const Outline outline = short_outline_of(plan_);
+    if (fits(summary_.outline, kMostChanges)) return out_;
+    if (numbers_steps(plan_) && !is_recovery(plan_)) return out_;
     // The waves are what the reader of a roll has asked for.
-    const auto outlines = plan_.system == plan::System::Pool ? std::array{summary_.outline, outline}
-                                                             : std::array{outline, Outline{}};
-    for (const Outline& steps : outlines) {
-      for (const std::string_view gap : {"\n", ""}) {
-        gap_ = gap;
-        for (std::size_t most = kMostChanges; most > 0; --most) {
-          if (fits(steps, most)) return out_;
-        }
-      }
-    }
+    if (plan_.system == plan::System::Pool && fits_compactly(summary_.outline)) return out_;
+    const Outline outline = short_outline_of(plan_);
+    if (fits_compactly(outline)) return out_;
+    const std::vector<Remark> remarks = std::exchange(summary_.remarks, brief_remarks());
+    if (fits_compactly(outline)) return out_;
+    joins_steps_ = true;
+    if (fits_compactly(outline)) return out_;
     // The reader must scroll anyway.
+    summary_.remarks = remarks;
+    joins_steps_ = false;
     gap_ = "\n";
     scrolls_ = is_for_screen();
     print(outline, kFewChanges);
@@ -397,6 +402,32 @@ class SummaryPrinter {
   }
 
  private:
+  /// With only the codes of the assumptions. The verdict names those that leave a check open.
+  [[nodiscard]] std::vector<Remark> brief_remarks() const {
+    std::vector<Remark> remarks;
+    std::vector<std::string> codes;
+    for (const Remark& one : summary_.remarks) {
+      const std::size_t code = one.text.rfind('[');
+      if (one.label == kAssumedLabel && code != std::string::npos) {
+        append_once(codes, one.text.substr(code));
+      } else {
+        remarks.push_back(one);
+      }
+    }
+    if (!codes.empty()) remarks.push_back({kAssumedLabel, "see -v " + join(codes, " ")});
+    return remarks;
+  }
+
+  bool fits_compactly(const Outline& outline) {
+    for (const std::string_view gap : {"\n", ""}) {
+      gap_ = gap;
+      for (std::size_t most = kMostChanges; most > 0; --most) {
+        if (fits(outline, most)) return true;
+      }
+    }
+    return false;
+  }
+
   /// Prints the whole summary anew. Colours take no space, so it is measured without them.
   bool fits(const Outline& outline, std::size_t most_changes) {
     const bool colour = std::exchange(colour_, false);
@@ -409,9 +440,11 @@ class SummaryPrinter {
 
   void print(const Outline& outline, std::size_t most_changes) {
     out_.clear();
+    const bool is_drain = !plan_.start_commands.empty();
+    if (!is_drain) print_remarks(summary_.remarks);
     print_remarks(summary_.start);
     // The notes of a drain continue its commands.
-    if (!summary_.start.empty()) print_remarks(summary_.remarks, false);
+    if (is_drain) print_remarks(summary_.remarks, false);
     if (scrolls_) {
       // The start has left the screen by now.
       out_ += gap_;
@@ -425,7 +458,6 @@ class SummaryPrinter {
       paragraph("  ", line, 6);
     out_ += own_lines_;
     print_remarks(summary_.alerts);
-    if (summary_.start.empty()) print_remarks(summary_.remarks, summary_.alerts.empty());
     print_list("Fullest nodes, before and after:", summary_.fullest);
     // The moves of a safe Ganeti plan need no review one by one.
     const bool may_cut = numbers_steps(plan_) && summary_.verdict.safety == Safety::Safe;
@@ -465,7 +497,7 @@ class SummaryPrinter {
   }
 
   void heading(const std::string& text) {
-    out_ += '\n' + in_ink(text, Ink::Strong, colour_) + '\n';
+    out_ += std::string(gap_) + in_ink(text, Ink::Strong, colour_) + '\n';
   }
 
   void print_remarks(const std::vector<Remark>& remarks, bool is_apart = true) {
@@ -493,6 +525,8 @@ class SummaryPrinter {
     constexpr std::size_t kFewestItems = 2;
     if (outline.items.empty()) return;
     out_ += gap_;
+    if (joins_steps_)
+      return paragraph("Steps: ", joined(outline.items, " ", &OutlineItem::text), 2);
     const auto labels = mapped(outline.items, [&](const OutlineItem& item) {
       return numbers_steps(plan_) ? item.range() + ". " : std::string{item.sign, ' '};
     });
@@ -528,10 +562,11 @@ class SummaryPrinter {
   }
 
   const plan::Plan& plan_;
-  const Summary summary_;
+  Summary summary_;
   bool colour_;
   std::string_view own_lines_;
   bool scrolls_ = false;
+  bool joins_steps_ = false;
   std::string_view gap_ = "\n";  ///< between the parts
   std::string out_;
 };

@@ -30,4 +30,6 @@ std::string full_text_with(const plan::Plan& plan, const TextOptions& options,
 /// One line of CommonMark text that shows exactly `text`, and mentions nobody.
 std::string escaped(std::string_view text);
 
+inline constexpr std::string_view kAssumedLabel = "Assumed";
+
 }  // namespace ballast::report

@@ -83,7 +83,8 @@ std::string unchecked_sentence(const Clauses& found) {
 bool is_stuck(const plan::Plan& plan) { return !is_run_by_user(plan.system) && stops_early(plan); }
 
 std::string_view kind_of_block(const plan::Plan& plan) {
-  if (is_stuck(plan)) return is_unsafe_block(plan.blocked.front()) ? " as unsafe" : "";
+  if (is_stuck(plan)) return is_harmful_block(plan, plan.blocked.front()) ? " as unsafe" : "";
+  if (plan.goal) return "";
   return plan.result == plan::Outcome::Changes || !plan.steps.empty() ? " in part" : "";
 }
 
@@ -96,6 +97,39 @@ std::string advice_on_block(const plan::Plan& plan) {
              : "Do not go ahead: the operator would leave the change half done.";
 }
 
+std::string loss_of(std::int64_t count, const plan::FaultDomain& domain) {
+  return count > 0 ? "the loss of " + counted(count, domain.unit)
+                   : fmt::format("no {} failure", domain.unit);
+}
+
+std::string tolerated_losses(const plan::FaultTolerance& counts,
+                             const plan::FaultDomains& domains) {
+  const std::string before = loss_of(counts.before, domains.before);
+  const std::string after = loss_of(counts.after, domains.after);
+  if (counts.before == 0 && counts.after > 0)
+    return after + " afterwards, but no failure until then";
+  const bool dips = counts.lowest < std::min(counts.before, counts.after);
+  const std::string dip =
+      dips ? fmt::format(" ({} during the change)",
+                         counts.lowest == 0 ? "none" : std::to_string(counts.lowest))
+           : "";
+  if (counts.before != counts.after || domains.before.unit != domains.after.unit)
+    return fmt::format("{} now, and {} afterwards{}", before, after, dip);
+  return before + (dips || counts.before == 0 ? dip : " throughout");
+}
+
+/// Empty if it is not known, or if the count says the same.
+std::string_view zone_clause(const plan::FaultTolerance& counts,
+                             const plan::FaultDomains& domains) {
+  const auto& [unit, survives] = domains.after;
+  if (!survives || counts.after == 0) return "";
+  if (unit == kAvailabilityZone) return *survives ? "" : ", but the database as a whole does not";
+  const bool changes = domains.before.survives_zone_loss == !*survives;
+  if (*survives)
+    return changes ? ", and afterwards of an availability zone" : ", or of an availability zone";
+  return changes ? ", but no longer of an availability zone" : ", but not of an availability zone";
+}
+
 /// Empty if the inputs leave the number open, or if a danger that it does not count may lower it.
 std::string tolerance_clause(const plan::Plan& plan, const Review& review) {
   const auto is_in_doubt = [](const Judged& check) {
@@ -104,14 +138,14 @@ std::string tolerance_clause(const plan::Plan& plan, const Review& review) {
   };
   if (!plan.tolerance || plan.steps.empty() || std::ranges::any_of(review.checks, is_in_doubt))
     return "";
-  const auto& [level, before, lowest, after] = *plan.tolerance;
-  if (review.level >= Level::Unsafe && after >= before) return "";
-  const std::string start =
-      fmt::format("{} {}", table_of(plan.system).survives, counted(before, level + " failure"));
-  if (lowest < std::min(before, after))
-    return fmt::format("{} now, {} at times, and {} afterwards", start, lowest, after);
-  if (before != after) return fmt::format("{} now, and {} afterwards", start, after);
-  return before > 0 ? start + " throughout" : start;
+  const plan::FaultTolerance& counts = *plan.tolerance;
+  if (review.level >= Level::Unsafe && counts.after >= counts.before) return "";
+  // In the plans of earlier releases, a zone of FoundationDB can be any fault domain.
+  const plan::FaultDomain unnamed{plan.system == plan::System::Fdb ? "fault domain" : counts.level};
+  const plan::FaultDomains domains =
+      plan.fault_domains.value_or(plan::FaultDomains{unnamed, unnamed});
+  return fmt::format("{} {}{}", table_of(plan.system).survives, tolerated_losses(counts, domains),
+                     zone_clause(counts, domains));
 }
 
 Safety safety_of(Level level) {
@@ -120,9 +154,9 @@ Safety safety_of(Level level) {
   return level > Level::Safe ? Safety::Caution : Safety::Safe;
 }
 
-/// One of the five verdicts with its reason. Takes the clauses that it uses out of `found`.
+/// The verdict with its reason. Takes the clauses that it uses out of `found`.
 std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses& found) {
-  const std::string label = capitalized(std::string(verdict_label(review.level)));
+  const std::string label = capitalized(std::string(verdict_label(shown_level(review))));
   const auto take = [](std::vector<std::string>& clauses) { return std::exchange(clauses, {}); };
   const auto because = [&](std::string_view start, std::vector<std::string>& clauses,
                            std::size_t most) {
@@ -136,15 +170,16 @@ std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses&
       if (found.passed.empty()) found.passed = {"all checks passed"};
       return because(": ", found.passed, 6);
     case Level::NoDanger:
-      return fmt::format("{}: no danger found{}.", label, premise);
+      return fmt::format("{}{}.", label, premise);
     case Level::ExistingProblem:
       return fmt::format("{}: no danger found in the change{}.{}", label, premise,
                          sentence(" Existing problem: ", take(found.existing), 3));
     case Level::Unchecked: {
       const std::string open = unchecked_sentence(found);
       found.lacking = found.unknown = {};
-      return fmt::format("{}: no danger found{}. {}", label,
-                         found.existing.empty() ? "" : " in the change", open);
+      if (found.existing.empty()) return fmt::format("{}. {}", label, open);
+      return fmt::format("{}: no danger found in the change.{} {}", label,
+                         sentence(" Existing problem: ", take(found.existing), 3), open);
     }
     case Level::Caution:
       return because(": ", found.cautions, 6);
@@ -157,7 +192,7 @@ std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses&
   found.blocks.resize(std::min<std::size_t>(1, found.blocks.size()));
   const std::string text = because(fmt::format("{}: ", kind_of_block(plan)), found.blocks, 1);
   if (!found.dangers.empty())
-    return text + sentence(" Not safe either. The danger: ", take(found.dangers), 3);
+    return text + sentence(" The change is also not safe. The danger: ", take(found.dangers), 3);
   return is_stuck(plan) ? text + " " + advice_on_block(plan) : text;
 }
 
@@ -215,7 +250,7 @@ std::string_view verdict_word(Level level) {
 }
 
 std::string_view verdict_label(Level level) {
-  return std::to_array<std::string_view>({"no changes", "safe", "needs review", "needs review",
+  return std::to_array<std::string_view>({"no changes", "safe", "no danger found", "needs review",
                                           "needs review", "needs review", "not safe", "blocked"})
       .at(static_cast<std::size_t>(level));
 }
@@ -262,7 +297,8 @@ std::string short_verdict(const plan::Plan& plan) {
                            ? worst->text
                            : effort_of(plan, false);
   if (reason.ends_with('.')) reason.pop_back();
-  return fmt::format("\"{}\"{}{}", verdict_label(review.level), reason.empty() ? "" : ": ", reason);
+  return fmt::format("\"{}\"{}{}", verdict_label(shown_level(review)), reason.empty() ? "" : ": ",
+                     reason);
 }
 
 Verdict verdict_of(const plan::Plan& plan) { return verdict_from(plan, review_of(plan)); }
@@ -289,7 +325,7 @@ std::vector<std::string> work_counts(const plan::Plan& plan) {
   }
   // hfdb counts a process group as replaced once it is marked, which a block may prevent.
   if (totals.replaced && stops_early(plan))
-    return {counted(plan.steps.size(), "operator action") + " before the block"};
+    return {counted(plan.steps.size(), "step") + " before the block"};
   // A replacement counts as added and as removed too.
   const std::int64_t replaced = std::max<std::int64_t>(0, totals.replaced.value_or(0));
   const auto beyond_replaced = [&](const std::optional<std::int64_t>& count) {
@@ -300,7 +336,7 @@ std::vector<std::string> work_counts(const plan::Plan& plan) {
   add(beyond_replaced(totals.removed), "to remove");
   if (replaced == 0) add(totals.restarted.value_or(0), "to restart");
   add(totals.recreated.value_or(0), "to recreate");
-  if (parts.empty()) parts.push_back(counted(plan.steps.size(), "operator action"));
+  if (parts.empty()) parts.push_back(counted(plan.steps.size(), "step"));
   return parts;
 }
 

@@ -2,6 +2,7 @@
 // The verdict of every plan and health report.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -20,6 +21,25 @@ namespace ballast::report {
 enum class Health : std::uint8_t { Healthy, Unchecked, Caution, Unhealthy };
 
 std::string_view health_word(Health health);
+
+/// A number that the health reports of all databases have under one name, if their inputs show it.
+struct ClusterFigure {
+  std::string_view key;  ///< in the summary, and after `ballast_cluster_` in the metrics
+  std::string_view words;
+};
+
+inline constexpr auto kClusterFigures = std::to_array<ClusterFigure>({
+    {"data_bytes", "data, without its replicas"},
+    {"fullest_disk_percent", "fullest disk, in percent"},
+    {"growth_factor", "factor by which the data can grow"},
+    {"host_failures", "hosts that may fail"},
+    {"survives_zone_loss", "survives the loss of an availability zone"},
+    {"steps_left", "steps that the operator has left"},
+    {"pods_left", "pods that are not up to date"},
+});
+
+/// The unit of plan::FaultDomain for the zones of Kubernetes.
+inline constexpr std::string_view kAvailabilityZone = "availability zone";
 
 /// Whether the total time of a Ganeti plan is an estimate of all its work, and not a lower bound.
 bool is_estimated_in_full(const plan::Plan& plan);
@@ -81,6 +101,9 @@ std::string deadlock_text(const plan::Blocked& blocked);
 
 /// Each fix of a block, followed by its settings and commands.
 std::vector<RemarkLine> remedy_lines(const plan::Blocked& blocked);
+
+/// The assignments and the commands that reach a goal.
+std::vector<RemarkLine> goal_lines(const plan::GoalEdit& goal);
 
 /// The detail of a step in words. Empty if the other lines of the step say the same.
 std::string detail_text(const plan::Step& step);

@@ -295,6 +295,30 @@ struct FaultTolerance {
   friend bool operator==(const FaultTolerance&, const FaultTolerance&) = default;
 };
 
+/// What FaultTolerance means at one time.
+struct FaultDomain {
+  std::string unit;  ///< what it counts: "host", "rack", "availability zone", or another noun
+  /// Whether the whole database serves without any one availability zone. None if that is unknown.
+  std::optional<bool> survives_zone_loss{};
+  friend bool operator==(const FaultDomain&, const FaultDomain&) = default;
+};
+
+struct FaultDomains {
+  FaultDomain before;
+  FaultDomain after;
+  friend bool operator==(const FaultDomains&, const FaultDomains&) = default;
+};
+
+/// The edit that a planner has found for a goal. The plan is that of this edit.
+struct GoalEdit {
+  std::string text;                     ///< the goal and the result, in sentences
+  std::vector<std::string> set{};       ///< PATH=VALUE
+  std::vector<std::string> commands{};  ///< to run when the operator has finished
+  Value nodes{};                        ///< by zone, the number of nodes to add first
+  std::string model_node{};             ///< the new nodes must be like this one
+  friend bool operator==(const GoalEdit&, const GoalEdit&) = default;
+};
+
 struct PodPlace {
   std::string zone;                            ///< empty if it is not known
   std::optional<std::int64_t> disk_percent{};  ///< none if it has no disk, or its fill is not known
@@ -349,6 +373,8 @@ struct Plan {
   std::optional<std::vector<Difference>> differences{};
   std::optional<FaultTolerance> tolerance{};  ///< none if the inputs do not show it
   std::vector<PlacedPod> pods{};
+  std::optional<FaultDomains> fault_domains{};
+  std::optional<GoalEdit> goal{};
   friend bool operator==(const Plan&, const Plan&) = default;
 };
 
