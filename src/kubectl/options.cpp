@@ -42,6 +42,8 @@ constexpr const char* kExamples = R"(Examples:
   # Try an edit without a file
   kubectl ballast plan shop -n db --set tikv.replicas=5
 
+  # Find the edit with which the database survives the loss of a zone
+  kubectl ballast plan shop -n db --goal zone
   # Plan every cluster of a Helm chart
   helm template shop ./chart | kubectl ballast plan -f -
 
@@ -392,7 +394,8 @@ std::string usage_problem(const Options& options) {
   }
   if (std::string problem = comparison_problem(options); !problem.empty()) return problem;
   if (options.command == "plan" && options.cluster.empty() && !options.has_manifests() &&
-      options.sets.empty() && options.name_space.empty() && !options.all_namespaces)
+      options.sets.empty() && options.one_cluster_option != "--goal" &&
+      options.name_space.empty() && !options.all_namespaces)
     return "plan needs -f FILE, -k DIR, --base REVISION, -n NAMESPACE, -A or the NAME of a cluster";
   if (options.command == "drain" && options.drained_text().empty() && !options.wants_one_cluster())
     return "drain needs --node NAME or --zone NAME";

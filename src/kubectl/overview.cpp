@@ -42,6 +42,7 @@ void judge(Row& row, const plan::Plan& plan) {
   const report::Review review = report::review_of(plan);
   const report::Verdict verdict = report::verdict_from(plan, review);
   row.rank = rank_named(report::verdict_word(review.level));
+  row.lacks_only_inputs = report::shown_level(review) == report::Level::NoDanger;
   row.needs_attention = true;
   row.summary = verdict.goal;
   // The overview states the premise once for all rows.
@@ -155,6 +156,7 @@ Status write_metrics(const std::string& file, const std::vector<Row>& rows) {
                                  {"cluster", row.cluster.substr(row.cluster.find('/') + 1)},
                                  {"kind", row.cluster.substr(0, row.cluster.find('/'))}};
     operators::add_health_metric(cluster, word_of(row.rank), metrics);
+    if (row.report) operators::add_cluster_metrics(cluster, *row.report, metrics);
   }
   return operators::replace_metrics(file, operators::MetricSet::Health, metrics);
 }

@@ -15,7 +15,7 @@ namespace ballast::kubectl {
 
 struct RankWords {
   std::string_view word;   ///< for programs, and for health reports
-  std::string_view label;  ///< one of the five verdicts for people, perhaps with a reason
+  std::string_view label;  ///< the verdict for people, perhaps with a reason
 };
 
 /// In the order of Rank.
@@ -31,7 +31,7 @@ inline constexpr auto kRankWords = std::to_array<RankWords>({
     {"unchecked", "needs review: open check"},
     {"existing-problem", "needs review: existing problem"},
     {"drift", "needs review: drift"},
-    {"no-danger", "needs review: no danger found"},
+    {"no-danger", "no danger found"},
     {"safe", "safe"},
     {"unchanged", "no changes"},
     {"healthy", "healthy"},
@@ -56,6 +56,7 @@ struct Row {
   bool is_change = true;        ///< false for an open check that shows no sign of a database
   Words accepted{};             ///< the findings that --accept lets pass
   Words unaccepted{};  ///< the findings that fail the run, or else those that give the verdict
+  bool lacks_only_inputs = false;  ///< its open checks leave nothing to review
 };
 
 inline std::string acceptance_of(const Row& row, std::string_view finding) {

@@ -13,6 +13,7 @@
 #include "core/terminal_layout.hpp"
 #include "kubectl/acceptance.hpp"
 #include "kubectl/overview.hpp"
+#include "report/checks.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
 
@@ -32,8 +33,14 @@ bool is_for_people(const Options& options) {
   return options.format != PlanFormat::Json && options.format != PlanFormat::Brief;
 }
 
+/// The rank that people read.
+Rank shown_rank(const Row& row) {
+  return row.rank == Rank::Unchecked && row.lacks_only_inputs ? Rank::NoDanger : row.rank;
+}
+
 std::string row_verdict(const Options& options, const Row& row, bool has_reason = true) {
-  const RankWords& words = kRankWords.at(static_cast<std::size_t>(row.rank));
+  const RankWords& words =
+      kRankWords.at(static_cast<std::size_t>(is_for_people(options) ? shown_rank(row) : row.rank));
   const std::string_view label = !is_for_people(options) || options.command == "analyze"
                                      ? words.word
                                  : has_reason ? words.label
@@ -99,7 +106,10 @@ std::string headline_of(const Options& options, const std::vector<Row>& rows,
   std::set<std::pair<Rank, std::string>> ranked;
   std::map<std::string, int> counts;
   for (const Row& row : rows)
-    ++counts[ranked.emplace(row.rank, row_verdict(options, row, false)).first->second];
+    ++counts[ranked
+                 .emplace(is_for_people(options) ? shown_rank(row) : row.rank,
+                          row_verdict(options, row, false))
+                 .first->second];
   Words parts;
   for (const auto& [rank, label] : ranked) {
     const bool is_plural = counts[label] > 1 && label.starts_with("needs");
@@ -109,6 +119,45 @@ std::string headline_of(const Options& options, const std::vector<Row>& rows,
   const bool are_clusters = std::ranges::all_of(rows, &Row::is_cluster);
   return fmt::format("{}{}: {}.", counted(rows.size(), are_clusters ? "cluster" : "result"),
                      nodes.empty() ? "" : " on " + nodes, join(parts, ", "));
+}
+
+/// Whether nothing may start yet. An error can hide a block.
+bool holds_back_all(const Row& row) {
+  return row.is_touched && row.rank <= Rank::NotRead &&
+         (row.accepted.empty() || !row.unaccepted.empty());
+}
+
+std::string closing_advice(const Options& options, const Row& worst) {
+  const std::string nodes = options.drained_text();
+  if (options.command == "analyze" || !holds_back_all(worst)) return "";
+  return options.command == "drain" && !nodes.empty() ? " Do not drain " + nodes + "."
+                                                      : " Do not go ahead.";
+}
+
+/// The worst verdict, for the last line. The rows above it may have left the screen.
+std::string closing_verdict(const Options& options, const std::vector<Row>& rows) {
+  const Row& worst = *std::ranges::min_element(
+      rows, {}, [](const Row& row) { return std::pair(!holds_back_all(row), shown_rank(row)); });
+  const std::string label = row_verdict(options, worst, false);
+  const auto has_label = [&](const Row& row) { return row_verdict(options, row, false) == label; };
+  const Words names = filtered(rows, has_label, [](const Row& row) {
+    return row.cluster == "-" ? "the input"
+                              : (row.name_space.empty() ? "" : row.name_space + "/") + row.cluster;
+  });
+  const bool are_clusters = std::ranges::all_of(rows, &Row::is_cluster);
+  return fmt::format("{}: {} of {} ({}).{}", report::capitalized(label), names.size(),
+                     counted(rows.size(), are_clusters ? "cluster" : "result"), listed(names, 3),
+                     closing_advice(options, worst));
+}
+
+plan::Plan without_start(plan::Plan plan) {
+  plan.start_commands.clear();
+  constexpr auto kInstructions =
+      std::to_array<std::string_view>({"drain-start", "drain-end", "N-DRAIN", "N-AFTER-DRAIN"});
+  std::erase_if(plan.notes,
+                [&](const plan::CodedText& note) { return contains(kInstructions, note.code); });
+  for (plan::Step& step : plan.steps) step.commands.clear();
+  return plan;
 }
 
 report::Document overview_document(const Options& options, const std::vector<Row>& rows) {
@@ -131,6 +180,8 @@ report::Document overview_document(const Options& options, const std::vector<Row
   document.tool = kTool;
   document.options.set("subcommand", options.shows_progress ? "status" : options.command);
   document.summary = is_json ? Value::map().set("clusters", rows.size()) : Value();
+  if (is_json && !rows.empty())
+    document.summary.set("verdict", word_of(std::ranges::min_element(rows, {}, &Row::rank)->rank));
   if (is_json || !rows.empty()) document.tables.push_back(std::move(table));
   return document;
 }
@@ -146,7 +197,7 @@ std::string table_text(const Options& options, const std::vector<Row>& rows) {
 }
 
 /// The plans and commands that the table does not replace, each below a heading.
-std::string plans_text(const Options& options, const std::vector<Row>& rows) {
+std::string plans_text(const Options& options, const std::vector<Row>& rows, bool may_start) {
   std::string text;
   for (const Row& row : rows) {
     if (!row.plan || (!(row.needs_attention && row.is_touched) && !options.style.verbose)) continue;
@@ -154,7 +205,9 @@ std::string plans_text(const Options& options, const std::vector<Row>& rows) {
     std::ranges::replace(title, '`', '\'');
     text += options.format == PlanFormat::Markdown ? fmt::format("\n## `{}`\n\n", title)
                                                    : fmt::format("\n=== {} ===\n", title);
-    text += cli::display_plan(*row.plan, options.format, options.style);
+    text += cli::display_plan(
+        may_start || options.command != "drain" ? *row.plan : without_start(*row.plan),
+        options.format, options.style);
   }
   std::vector<Finding> findings;
   for (const Row& row : rows) {
@@ -217,19 +270,28 @@ std::string overview_text(const Options& options, const std::vector<Row>& all) {
                              return visible(note) + "\n";
                            });
   if (options.format == PlanFormat::Brief) return head + table_text(options, rows);
-  std::string plans = options.format == PlanFormat::Json ? "" : plans_text(options, rows);
-  const std::string advice = options.command != "drain" || plans.empty()
+  const bool may_start = std::ranges::none_of(rows, holds_back_all);
+  const std::string plans =
+      options.format == PlanFormat::Json ? "" : plans_text(options, rows, may_start);
+  const std::string advice = options.command != "drain" || plans.empty() || !may_start
                                  ? ""
                                  : "\nCordon all nodes first. Run kubectl drain only when every "
                                    "cluster is ready for it.\n";
+  const std::string closing = rows.size() > 1 ? visible(closing_verdict(options, rows)) : "";
   if (options.format == PlanFormat::Text)
-    return fitted(head) + table_text(options, rows) + plans + fitted(advice);
-  plans += advice;
+    return fitted(head) + table_text(options, rows) + plans +
+           fitted(advice + (closing.empty() ? "" : "\n" + closing + "\n"));
   const std::string text = cli::render_document(overview_document(options, rows),
-                                                {headline, join(notes, " "), {}}, options.format);
-  return options.style.summary && options.format == PlanFormat::Markdown
-             ? report::fit_to_comment(text + plans)
-             : text + plans;
+                                                {headline, join(notes, " "), {}}, options.format) +
+                           plans + advice;
+  const bool is_markdown = options.format == PlanFormat::Markdown;
+  const std::string last =
+      closing.empty() || !is_markdown ? "" : "\n**" + report::escaped(closing) + "**\n";
+  // The last line counts toward the size of a comment, but must not be cut off.
+  return (options.style.summary && is_markdown
+              ? report::fit_to_comment(last + text).substr(last.size())
+              : text) +
+         last;
 }
 
 }  // namespace ballast::kubectl

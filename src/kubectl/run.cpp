@@ -69,9 +69,9 @@ void add_premise(const Options& options, Capture& capture) {
                           "each cluster is healthy, runs the base revision, and has enough node "
                           "capacity and disk space (no cluster was read)");
   }
-  static constexpr auto kUnread = std::to_array<std::string_view>(
-      {kNoDryRun, "A-NO-DATABASE-STATUS", "A-NO-NODES", "A-NO-OTHER-PODS", "A-NO-PODS",
-       "A-NO-STATEFULSETS", "A-NO-VOLUMES"});
+  static constexpr auto kUnread =
+      std::to_array<std::string_view>({"A-NO-DATABASE-STATUS", "A-NO-NODES", "A-NO-OTHER-PODS",
+                                       "A-NO-PODS", "A-NO-STATEFULSETS", "A-NO-VOLUMES"});
   const auto is_denied = [](const Remark& one) { return contains(kUnread, one.code); };
   if (!options.compares() || options.fail_on == cli::FailOn::Unchecked ||
       std::ranges::none_of(capture.index.assumptions, is_denied))

@@ -98,6 +98,24 @@ std::string keys_of_path(std::string_view path) {
   return keys;
 }
 
+/// The CRD of operator 1.x stores this default in the object, where it outlives an upgrade.
+void store_split_image(Tree& spec) {
+  if (value_at(spec, {"imageType"}).is_null()) spec.set("imageType", Tree::string("split"));
+}
+
+/// Reads a spec with the defaults of an operator release.
+ClusterSpec spec_in_release(const Tree& spec, const Cluster& cluster, bool is_seed,
+                            const ReadContext& context, const Version& release) {
+  ClusterSpec result =
+      read_spec(&spec, cluster.name, cluster.is_v1beta1, is_seed, context, release);
+  if (predates(result, since::kNewDefaults)) {
+    Tree stored = spec;
+    store_split_image(stored);
+    result.fields = spec_fields(stored);
+  }
+  return result;
+}
+
 class Loader {
  public:
   /// `was_looked_up` says that the request comes from kubectl-ballast, which asked the API server.
@@ -336,23 +354,9 @@ class Loader {
                 node == nullptr ? object.place() : node->place());
   }
 
-  /// Reads a spec with the defaults of an operator release.
   ClusterSpec read_own_spec(const Tree& spec, const ReadContext& context,
                             const Version& release) const {
-    const Cluster& cluster = result_.snapshot;
-    ClusterSpec result =
-        read_spec(&spec, cluster.name, cluster.is_v1beta1, request_.is_seed, context, release);
-    if (predates(result, since::kNewDefaults)) {
-      Tree stored = spec;
-      store_split_image(stored);
-      result.fields = spec_fields(stored);
-    }
-    return result;
-  }
-
-  /// The CRD of operator 1.x stores this default in the object, where it outlives an upgrade.
-  static void store_split_image(Tree& spec) {
-    if (value_at(spec, {"imageType"}).is_null()) spec.set("imageType", Tree::string("split"));
+    return spec_in_release(spec, result_.snapshot, request_.is_seed, context, release);
   }
 
   [[nodiscard]] bool stores_split_image() const {
@@ -778,6 +782,19 @@ tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
   return Loader(expanded, true, request.kube.empty() && !request.status)
       .with_times(*saved, request.now)
       .run();
+}
+
+std::optional<ClusterSpec> assign_fields(const Loaded& loaded, bool is_seed,
+                                         const std::vector<std::string>& sets, Tree& spec) {
+  if (sets.empty()) return loaded.desired;
+  for (const std::string& assignment : sets) {
+    if (!doc::set_path(spec, typed_assignment(spec_schema(), assignment))) return std::nullopt;
+  }
+  Diagnostics errors;
+  ClusterSpec result =
+      spec_in_release(spec, loaded.snapshot, is_seed, {&errors, nullptr, nullptr, kReadCodes},
+                      loaded.desired.operator_version);
+  return errors.empty() ? std::optional(std::move(result)) : std::nullopt;
 }
 
 }  // namespace ballast::fdb

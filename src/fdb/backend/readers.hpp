@@ -121,4 +121,9 @@ void read_pod_spec(const MapReader& spec, Target& target) {
 /// The pod that the object describes. Values that cannot be read are reported through `object`.
 Pod pod_of(const MapReader& object, const kube::ObjectMeta& metadata, ProcessClass c);
 
+/// Applies further --set assignments to `spec`, the document of the desired spec, and reads the
+/// result. None if they are not valid.
+std::optional<ClusterSpec> assign_fields(const Loaded& loaded, bool is_seed,
+                                         const std::vector<std::string>& sets, doc::Tree& spec);
+
 }  // namespace ballast::fdb

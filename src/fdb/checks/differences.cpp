@@ -230,9 +230,9 @@ void new_localities(const SpecEdit& edit, RuleFindings& found) {
     return;
   }
   if (!edit.keeps_localities) edit.keeps_localities = keeps_localities(edit.snapshot, edit.desired);
-  found.reason = "the processes keep their localities";
+  found.reason = "the replicas stay where they are";
   if (!*edit.keeps_localities)
-    found.add("the database must move replicas to suit the new localities");
+    found.add("the database must move replicas to suit the new fault domains");
 }
 
 void node_watch(const SpecEdit& edit, RuleFindings& found) {
@@ -355,6 +355,7 @@ class DifferenceReview {
       add_other_written_fields();
       add_pending_changes();
       check_version();
+      check_fault_domain();
     }
     const bool does_nothing = plan_.result == plan::Outcome::NoChange;
     for (plan::Difference& one : found_) {
@@ -363,6 +364,9 @@ class DifferenceReview {
       if (does_nothing)
         operators::claim(one, Coverage::NoEffect, "the operator has nothing to update");
     }
+    // No input shows which shards have two replicas in one of the new fault domains.
+    if (keeps_localities_ == false && !does_nothing && plan_.totals.bytes == 0)
+      plan_.totals.bytes.reset();
     // The headline names the first differences.
     std::ranges::stable_sort(found_, {}, [](const plan::Difference& one) {
       return std::pair(one.coverage == Coverage::NoEffect,
@@ -556,6 +560,27 @@ class DifferenceReview {
                       "imageConfigs pins the image tag, so the pods may never get the new "
                       "binaries. Change the tag in the same edit.");
     }
+  }
+
+  /// The key looks as if it chose the fault domain, but it only steers the scheduler.
+  void check_fault_domain() {
+    const FaultDomain& domain = desired_.fault_domain;
+    const bool is_by_host = (domain.value_from.empty() || domain.value_from == "spec.nodeName") &&
+                            domain.key != FaultDomain().key;
+    const bool is_edited = domain.key != old_.fault_domain.key ||
+                           domain.value != old_.fault_domain.value ||
+                           domain.value_from != old_.fault_domain.value_from;
+    if (!is_edited || plan_.steps.empty() || desired_.uses_distribution() ||
+        !keeps_localities(snapshot_, desired_))
+      return;
+    operators::warn_once(
+        plan_, "fault-domain-unused",
+        is_by_host
+            ? fmt::format("This spreads the pods by {}, but FoundationDB still spreads the "
+                          "replicas by host, because faultDomain.valueFrom names no variable. To "
+                          "survive the loss of an availability zone, plan with --goal zone.",
+                          domain.key)
+            : "Every process keeps its zone ID, so the replicas stay where they are.");
   }
 
   void claim_field(plan::Difference& one) {

@@ -143,7 +143,9 @@ std::string cause_text(const std::string& cluster, const Cluster& snapshot,
   std::vector<std::string> reasons;
   const auto marked = targets_of(simulation.steps, [&](const TraceStep& step) {
     if (step.action != Action::MarkForRemoval || step.because.empty()) return false;
-    append_once(reasons, step.because);
+    const bool is_ahead = step.reason == "failed" && step.at > snapshot.now;
+    append_once(reasons, is_ahead ? "the operator replaces failed pods that do not recover in time"
+                                  : step.because);
     return true;
   });
   const auto names = [](const auto& ids) {

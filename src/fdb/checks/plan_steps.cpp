@@ -346,6 +346,9 @@ plan::Totals totals_of(const Cluster& snapshot, const ClusterSpec& desired,
   totals.added = count(Action::AddProcessGroup);
   totals.removed = count(Action::DeleteResources);
   totals.replaced = count(Action::MarkForRemoval);
+  // A group that is marked for another reason can be surplus too, and then gets no successor.
+  if (simulation.ending != Ending::Blocked)
+    totals.replaced = std::min(totals.replaced, totals.added);
   totals.restarted = count(Action::KillProcesses);
   totals.recreated = count(Action::DeletePod);
   if (peak.pods) totals.peak = peak;

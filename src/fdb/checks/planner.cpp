@@ -24,6 +24,7 @@
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/estimate.hpp"
 #include "fdb/checks/conditions.hpp"
+#include "fdb/checks/resilience.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/checks/warnings.hpp"
 #include "operators/judge/diff.hpp"
@@ -143,6 +144,8 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
              wave_notes(simulation, waves, [](std::size_t n) { return static_cast<int>(n); }));
   add_summaries(snapshot, desired, simulation, plan);
   add_layout(snapshot, simulation, plan);
+  if (plan.tolerance && !plan.steps.empty())
+    plan.fault_domains = {fault_domain_in(list.start()), fault_domain_in(simulation.world)};
   if (contains(simulation.steps, Action::CreatePod, &TraceStep::action)) {
     const Footprint more = extra_footprint(list.start(), simulation);
     plan.totals.extra = {more.pods,         more.cpu_milli,           more.cpu_unknown_pods,

@@ -61,8 +61,11 @@ operators::Tried<plan::Remedy> try_out(const RemedyContext& context, const Remed
     if (fits) break;
   }
   if (working)
-    return {{remedy.text, with_number(edit.set, *working), with_number(edit.commands, *working)},
+    return {{edit.counts ? with_number({remedy.text}, *working).front() : remedy.text,
+             with_number(edit.set, *working), with_number(edit.commands, *working)},
             true};
+  if (const auto at = remedy.text.find("{} "); edit.counts && at != std::string::npos)
+    remedy.text.erase(at, 3);
   remedy.text += edit.counts
                      ? fmt::format(" (still blocked by {} with every number that was tried)", gate)
                      : fmt::format(" (then blocked by {})", gate);

@@ -15,7 +15,9 @@
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "fdb/checks/resilience.hpp"
 #include "fdb/simulation/upgrade.hpp"
+#include "kube/new_nodes.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -64,8 +66,7 @@ class Table : RemedyContext {
     for (const Line& line : kLines) {
       if (line.gate == dead_end.gate) (this->*line.collect)();
     }
-    if (dead_end.gate == "unschedulable")
-      advise("add or free nodes that match the pod template, or relax its requests and rules");
+    if (dead_end.gate == "unschedulable") missing_capacity();
     if (dead_end.gate == "restart-loop")
       advise("finish the removal first, and change the command line in a second edit");
     return std::move(edits_);
@@ -152,6 +153,39 @@ class Table : RemedyContext {
     }
     replace_groups("replace the process groups now", dead_end.targets);
     wait();
+  }
+
+  void missing_capacity() {
+    if (contains(simulation.steps, Action::MarkForRemoval, &TraceStep::action) &&
+        desired.automation.max_concurrent_replacements != 1) {
+      add("replace one pod at a time, so that fewer pods run at once",
+          "automationOptions.maxConcurrentReplacements=1",
+          [](ClusterSpec& s) { s.automation.max_concurrent_replacements = 1; });
+    }
+    const Member* pending =
+        dead_end.targets.empty() ? nullptr : simulation.world.find(dead_end.targets.front());
+    const ProcessGroup* peer = find_where(snapshot.groups, [&](const ProcessGroup& one) {
+      return pending != nullptr && one.process_class == pending->process_class &&
+             !host_of(one).empty();
+    });
+    const kube::Machine* model =
+        peer == nullptr || !snapshot.scheduling
+            ? nullptr
+            : find_by(snapshot.scheduling->nodes, host_of(*peer), &kube::Machine::name);
+    if (model != nullptr) {
+      RemedyEdit& edit = edits_.emplace_back(
+          advice("add capacity: {} more of the nodes like " + model->name, Loss::Effort));
+      edit.apply = [model](Trial& trial, int count) {
+        add_new_nodes(kube::nodes_like(*model, *trial.snapshot.scheduling,
+                                       {{kube::availability_zone(model->labels), count}}),
+                      trial.snapshot);
+      };
+      edit.counts = edit.is_alternative = true;
+      edit.most = std::min(kMostTries, static_cast<int>(simulation.world.groups.size()));
+    }
+    edits_.push_back(
+        advice("add or free nodes that match the pod template, or relax its requests and rules",
+               Loss::Effort));
   }
 
   void unschedulable() {

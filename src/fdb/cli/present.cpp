@@ -20,6 +20,7 @@
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/outage.hpp"
 #include "fdb/checks/planner.hpp"
+#include "fdb/checks/resilience.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/model/spec.hpp"
 #include "operators/cli/planner.hpp"
@@ -152,8 +153,10 @@ Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Strea
     streams.out(report::document_to_json(document));
   } else {
     const report::Verdict verdict = report::verdict_of(planned.plan);
-    std::string text = spread_proposal() + "\n\n" + spread_to_text(spread, loaded.snapshot) +
-                       operator_text(simulation);
+    std::string text =
+        spread_proposal() + "\n\n" +
+        (settings.verbosity > 0 ? spread_to_text : spread_summary)(spread, loaded.snapshot) +
+        operator_text(simulation);
     for (const std::string& detail : verdict.details) text += detail + "\n";
     if (!verdict.assessment.empty()) text += verdict.assessment + "\n";
     streams.out(fitted(text));
@@ -309,6 +312,10 @@ tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& 
   operators::WavePart part = series.next(outage);
   judge::judge_wave(diagnose_for_drain(series.start, outage.nodes),
                     {outage.nodes, part.fails_over, settings.allow_unsafe}, part.drain);
+  if (part.drain.tolerance) {
+    const plan::FaultDomain domain = fault_domain_in(series.start);
+    part.drain.fault_domains = {domain, domain};
+  }
   return std::move(part.drain);
 }
 
@@ -349,34 +356,43 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
   return present_plan(loaded, desired, settings, preface, streams);
 }
 
+OrLines<operators::HealthReport> health_report(const Loaded& loaded, const Settings& settings,
+                                               bool has_progress) {
+  const Cluster& cluster = loaded.snapshot;
+  // The script of a roll runs analyze in any state, and only status prints steps.
+  const auto& [plan, generation] = std::tie(settings.plan, loaded.desired_generation);
+  const OrLines<Planned> rest = has_progress
+                                    ? checked_plan(cluster, loaded.desired, plan, generation)
+                                    : make_plan(cluster, loaded.desired, plan, generation);
+  if (!rest) return tl::unexpected(rest.error());
+  World now = make_world(cluster, loaded.desired, plan);
+  judge::Conditions conditions = diagnose(now, {judge::Purpose::Health}, &*rest).conditions;
+  const operators::Resilience resilience = resilience_of(now);
+  update_status(now);
+  const Analysis analysis = analysis_of(now, rest->simulation, conditions);
+  operators::HealthReport health{cluster.name_space, cluster.name, cluster.now,
+                                 std::move(conditions),
+                                 with_remarks(analysis_document(analysis, cluster), cluster)};
+  health.facts = fact_lines(analysis, fault_unit(now)) + failure_lines(now, rest->simulation);
+  health.resilience = resilience;
+  if (has_progress)
+    health.progress = operators::add_progress(rest->plan, activity_of(analysis, now, rest->plan),
+                                              health.document);
+  if (!has_progress || settings.verbosity > 0) health.tables = "\n" + class_table(analysis);
+  health.remarks = input_remarks(cluster, true);
+  return health;
+}
+
 namespace {
 
 Answer present_health(const Loaded& loaded, const Settings& settings, std::string_view command,
                       cli::Streams& streams) {
   if (settings.format == Format::Shell) return operators::no_shell_form(kProgram, command);
   if (loaded.snapshot.groups.empty()) return refuse_no_groups(settings);
-  const Cluster& cluster = loaded.snapshot;
-  // The script of a roll runs analyze in any state, and only status prints steps.
-  const bool is_status = command == "status";
-  const auto& [plan, generation] = std::tie(settings.plan, loaded.desired_generation);
-  const OrLines<Planned> rest = is_status ? checked_plan(cluster, loaded.desired, plan, generation)
-                                          : make_plan(cluster, loaded.desired, plan, generation);
-  if (!rest) return operators::refuse_broken(kProgram, settings, rest.error(), streams);
-  World now = make_world(cluster, loaded.desired, plan);
-  judge::Conditions conditions = diagnose(now, {judge::Purpose::Health}, &*rest).conditions;
-  update_status(now);
-  const Analysis analysis = analysis_of(now, rest->simulation, conditions);
-  operators::HealthReport health{cluster.name_space, cluster.name, cluster.now,
-                                 std::move(conditions),
-                                 with_remarks(analysis_document(analysis, cluster), cluster)};
-  health.document.options.set("subcommand", command);
-  health.facts = fact_lines(analysis);
-  if (is_status)
-    health.progress = operators::add_progress(rest->plan, activity_of(analysis, now, rest->plan),
-                                              health.document);
-  if (!is_status || settings.verbosity > 0) health.tables = "\n" + class_table(analysis);
-  health.remarks = input_remarks(cluster, true);
-  return operators::present_health(kProgram, settings, std::move(health), streams);
+  auto health = health_report(loaded, settings, command == "status");
+  if (!health) return operators::refuse_broken(kProgram, settings, health.error(), streams);
+  health->document.options.set("subcommand", command);
+  return operators::present_health(kProgram, settings, std::move(*health), streams);
 }
 
 }  // namespace

@@ -11,10 +11,13 @@
 #include "ballast/fdb/checks/planner.hpp"
 #include "ballast/fdb/checks/queries.hpp"
 #include "ballast/fdb/cli/settings.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
 #include "ballast/fdb/simulation/trace_step.hpp"
 #include "ballast/operators/cli/system.hpp"
 #include "ballast/plan/plan.hpp"
 #include "ballast/report/document.hpp"
+#include "operators/cli/goal.hpp"
+#include "operators/cli/health.hpp"
 #include "operators/cli/progress.hpp"
 #include "operators/cli/roll.hpp"
 
@@ -37,6 +40,7 @@ struct Opening {
   std::vector<plan::CodedText> notes;
   std::string goal{};                   ///< the headline's first sentence; empty: the planner's own
   std::vector<std::string> commands{};  ///< those with which the user starts the plan
+  const operators::GoalAnswer* answer = nullptr;  ///< if the edit is the result of --goal
 };
 
 /// Gets the plan's simulation, and whether the plan is blocked. May be empty.
@@ -62,6 +66,11 @@ Answer present_plan_together(const std::vector<Loaded>& objects, const Settings&
 /// understood, or assumed.
 std::string input_remarks(const Cluster& cluster, bool with_assumptions);
 
+/// The report of `status`, or without `has_progress` that of `analyze`.
+OrLines<operators::HealthReport> health_report(const Loaded& loaded, const Settings& settings,
+                                               bool has_progress);
+
+Answer present_goal(Loaded loaded, Settings settings, cli::Streams& streams);
 Answer present_groups(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
 Answer present_spread(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
 Answer present_status(const Loaded& loaded, const Settings& settings, cli::Streams& streams);
@@ -73,7 +82,9 @@ Answer present_drain(const Loaded& loaded, const Settings& settings, cli::Stream
 // The answers of `hfdb analyze` and `hfdb fix-addresses`, for people and for machines.
 
 /// The lines about availability, replication and space.
-std::string fact_lines(const Analysis& analysis);
+std::string fact_lines(const Analysis& analysis, const std::string& unit);
+/// Since when each unhealthy process group has been so, and when the operator replaces it.
+std::string failure_lines(const World& now, const Simulation& rest);
 std::string class_table(const Analysis& analysis);
 /// What the operator and the database are doing. `rest` is the plan from the present state.
 operators::Activity activity_of(const Analysis& analysis, const World& now, const plan::Plan& rest);
@@ -85,5 +96,8 @@ std::string fixed_addresses_to_text(const FixedAddresses& fixed, const std::stri
 /// The steps as a script that stops at the first that fails.
 std::string fixed_addresses_to_shell(const FixedAddresses& fixed, const std::string& obstacle);
 report::Document fixed_addresses_document(const FixedAddresses& fixed, const std::string& obstacle);
+
+/// `spread` without its tables and the settings of the pods.
+std::string spread_summary(const Spread& spread, const Cluster& cluster);
 
 }  // namespace ballast::fdb

@@ -16,10 +16,12 @@
 #include "ballast/kube/object.hpp"
 #include "core/terminal_layout.hpp"
 #include "fdb/cli/present.hpp"
+#include "operators/input/object_health.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::fdb {
 
-std::string fact_lines(const Analysis& analysis) {
+std::string fact_lines(const Analysis& analysis, const std::string& unit) {
   using operators::status_line;
   if (!analysis.is_known) {
     const std::string problem = analysis.is_available ? analysis.replication : "unavailable";
@@ -35,8 +37,10 @@ std::string fact_lines(const Analysis& analysis) {
                                          analysis.coordinators_total);
   if (!analysis.coordinators.empty()) coordinators += "; " + analysis.coordinators;
   text += status_line("coordinators", coordinators);
-  if (analysis.is_readable)
-    text += status_line("tolerates", counted(std::int64_t{analysis.zone_failures}, "zone failure"));
+  // The line that all databases share covers hosts.
+  if (analysis.is_readable && unit != "host")
+    text +=
+        status_line("tolerates", counted(std::int64_t{analysis.zone_failures}, unit + " failure"));
   if (const auto& now = analysis.fullest_disk_percent) {
     const std::int64_t peak = analysis.peak_disk_percent.value_or(0);
     text += status_line("fullest disk", peak > *now
@@ -51,6 +55,47 @@ std::string fact_lines(const Analysis& analysis) {
   if (analysis.steps == 0 && analysis.blocked.empty() && analysis.left.empty())
     text += status_line("reconciled", "yes");
   return text;
+}
+
+std::string failure_lines(const World& now, const Simulation& rest) {
+  constexpr std::size_t kMostLines = 8;
+  const auto time_of = [&](Time time) {
+    const std::string span = duration_text(std::abs(time - now.now));
+    return fmt::format("{} ({})", kube::format_time(time),
+                       time > now.now ? "in " + span : span + " ago");
+  };
+  const auto fate_of = [&](const Member& group) -> std::string {
+    const TraceStep* mark = find_where(rest.steps, [&](const TraceStep& step) {
+      return step.action == Action::MarkForRemoval && contains(step.targets, group.id);
+    });
+    if (mark != nullptr)
+      return "the operator replaces it " +
+             (mark->at > now.now ? "from " + time_of(mark->at) : "now");
+    const LeftUnhealthy* left = find_by(rest.left, group.id, &LeftUnhealthy::group);
+    if (left != nullptr && left->replaced_from)
+      return "the operator replaces it from " + time_of(*left->replaced_from);
+    return "no replacement is planned" +
+           (left == nullptr || left->obstacle.empty() ? "" : ": " + left->obstacle);
+  };
+  std::vector<std::string> lines;
+  for (const Member& group : now.groups) {
+    const auto times = filtered(group.conditions.list(), triggers_replacement,
+                                [&](Condition one) { return group.conditions.since(one); });
+    if (times.empty() || group.is_leaving()) continue;
+    const auto& health = now.snapshot->object_health;
+    const std::string reason =
+        health && group.pod ? lookup(health->pods, group.pod->name).waiting_reason : "";
+    lines.push_back(fmt::format("{}{} since {}; {}", group.id,
+                                reason.empty() ? "" : " (" + reason + ")",
+                                time_of(std::ranges::min(times)),
+                                group.is_marked() ? "it is marked for removal" : fate_of(group)));
+  }
+  if (const std::size_t all = lines.size(); all > kMostLines) {
+    lines.resize(kMostLines);
+    lines.back() = fmt::format("and {} more (hfdb groups lists all)", all - kMostLines + 1);
+  }
+  return joined(lines, "",
+                [](const std::string& line) { return operators::status_line("unhealthy", line); });
 }
 
 std::string class_table(const Analysis& analysis) {
@@ -76,6 +121,8 @@ std::string class_table(const Analysis& analysis) {
 operators::Activity activity_of(const Analysis& analysis, const World& now,
                                 const plan::Plan& rest) {
   operators::Activity activity;
+  for (const ClassHealth& row : analysis.classes)
+    activity.desired.emplace(name(row.process_class), row.wanted);
   for (const Member& group : now.groups) {
     // Every new coordinator outdates the cluster file of all pods for a moment.
     const auto needs_work = [](Condition one) { return one != Condition::IncorrectConfigMap; };
@@ -194,7 +241,7 @@ std::vector<plan::CodedText> drain_notes(const Drain& drain) {
         {"fault-tolerance",
          fmt::format(
              "the fault tolerance ({}) is kept, because data moves away before each pod is deleted",
-             counted(std::int64_t{drain.fault_tolerance}, "zone"))}};
+             counted(std::int64_t{drain.fault_tolerance}, "fault domain"))}};
   }
   std::vector<plan::CodedText> notes;
   for (const WeakMoment& moment : drain.weak_moments) {

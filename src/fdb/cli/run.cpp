@@ -52,6 +52,7 @@ plan::CodedText verdict_if_running(const Settings& settings) {
 }
 
 Answer plan_as_wished(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
+  if (!settings.goals.empty()) return present_goal(loaded, settings, streams);
   Opening opening;
   if (contains(loaded.snapshot.assumptions, "cluster-new", &Remark::code))
     opening.notes.push_back(verdict_if_running(settings));
@@ -149,6 +150,9 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
     return operators::wrong_usage(
         {"F018", "--write-state",
          "cannot be used with --peer, because a state describes one cluster"});
+  if (!settings.peers.empty() && !settings.goals.empty())
+    return operators::wrong_usage(
+        {"F018", "--goal", "cannot be used with --peer, because it edits one cluster"});
   if (!settings.peers.empty()) return plan_objects(settings, streams);
   auto loaded = load(settings.load);
   if (!loaded) return tl::unexpected(loaded.error());
@@ -189,6 +193,17 @@ OrLines<operators::Pool> pool_from_words(const std::vector<std::string>& words, 
       .and_then([&] { return load(settings.load); })
       .and_then([&](const Loaded& loaded) { return pool_of(loaded, settings); })
       .map_error(operators::lines_of);
+}
+
+OrLines<operators::HealthReport> health_from_words(const std::vector<std::string>& words) {
+  Settings settings;
+  const auto read =
+      operators::read_words({kProgram, usage(), option_table(settings), &settings, {}}, words);
+  if (!read) return tl::unexpected(read.error());
+  auto loaded = settle_files(settings, true).and_then([&] { return load(settings.load); });
+  if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
+  loaded->desired = loaded->snapshot.spec;
+  return health_report(*loaded, settings, false);
 }
 
 Result<plan::Plan> plan_change(const ChangeRequest& request) {
@@ -337,6 +352,7 @@ Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Sett
     set_headline(loaded.snapshot, desired, planned.simulation, opening.goal, planned.plan);
   append_all(planned.plan.notes, opening.notes);
   planned.plan.start_commands = opening.commands;
+  if (opening.answer != nullptr) opening.answer->add_to(planned.plan);
   return present(planned.plan, &planned.simulation.steps, opening.text, settings, streams);
 }
 

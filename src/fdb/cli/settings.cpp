@@ -217,10 +217,10 @@ cli::OptionTable option_rows(Settings& s) {
   // Every released plan of hfdb has the key "parallel".
   times.back().is_always_recorded = true;
   return cli::joined_tables({operators::input_rows(s, help, roles), database_rows(s),
-                             operators::selection_rows(s), operator_rows(s, simulating), times,
-                             placement_rows(s, simulating), operators::rule_rows(s, roles),
-                             operators::roll_rows(s), subcommand_rows(s),
-                             operators::output_rows(s, roles)});
+                             operators::goal_rows(s), operators::selection_rows(s),
+                             operator_rows(s, simulating), times, placement_rows(s, simulating),
+                             operators::rule_rows(s, roles), operators::roll_rows(s),
+                             subcommand_rows(s), operators::output_rows(s, roles)});
 }
 
 std::vector<cli::Option> option_table(Settings& settings) {

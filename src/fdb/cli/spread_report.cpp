@@ -13,6 +13,7 @@
 #include "ballast/fdb/cli/reports.hpp"
 #include "ballast/kube/object.hpp"
 #include "core/terminal_layout.hpp"
+#include "fdb/cli/present.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -146,6 +147,12 @@ class ClassBlock {
  public:
   ClassBlock(const Spread& spread, const SpreadClass& row) : spread_(spread), row_(row) {}
 
+  std::string summary() {
+    add_head();
+    add_rounds();
+    return std::move(out_);
+  }
+
   std::string text() {
     add_head();
     add_table();
@@ -188,7 +195,8 @@ class ClassBlock {
     for (const SpreadNewcomer& newcomer : row_.newcomers) {
       if (newcomer.to == key) parts.push_back(newcomer.id + " (new)");
     }
-    return parts.empty() ? "-" : fmt::format("{}", fmt::join(parts, ", "));
+    // A cell is not wrapped, and the lines below the table name the groups that are replaced.
+    return parts.empty() ? "-" : ballast::listed(parts, 8);
   }
 
   [[nodiscard]] std::string host_list(const SpreadDomain& domain) const {
@@ -334,6 +342,12 @@ std::string waits(const Spread& spread) {
                      spread.wait_between_removals_seconds, fmt::join(parts, "; "));
 }
 
+std::string warning_lines(const Spread& spread) {
+  return joined(spread.warnings, "", [](const SpreadWarning& one) {
+    return fmt::format("  {} {}: {}\n", one.is_danger ? "danger" : "warning", one.code, one.text);
+  });
+}
+
 std::string labels(const Spread& spread, const Cluster& cluster) {
   if (spread.classes.empty()) return {};
   const ProcessClass c = spread.classes.front().process_class;
@@ -354,11 +368,7 @@ std::string spread_to_text(const Spread& spread, const Cluster& cluster) {
   for (const SpreadClass& row : spread.classes) text += "\n" + ClassBlock(spread, row).text();
   text += waits(spread);
   text += labels(spread, cluster);
-  if (!spread.warnings.empty()) text += "\nwarnings\n";
-  for (const SpreadWarning& warning : spread.warnings) {
-    text += fmt::format("  {} {}: {}\n", warning.is_danger ? "danger" : "warning", warning.code,
-                        warning.text);
-  }
+  if (!spread.warnings.empty()) text += "\nwarnings\n" + warning_lines(spread);
   if (std::ranges::any_of(spread.classes,
                           [](const SpreadClass& row) { return !row.newcomers.empty(); })) {
     text +=
@@ -366,6 +376,12 @@ std::string spread_to_text(const Spread& spread, const Cluster& cluster) {
         "numbers.\n";
   }
   return text;
+}
+
+std::string spread_summary(const Spread& spread, const Cluster& cluster) {
+  const auto of_class = [&](const SpreadClass& row) { return ClassBlock(spread, row).summary(); };
+  return header(spread, cluster) + joined(spread.classes, "", of_class) + warning_lines(spread) +
+         "-v lists the domains, the replacements and the settings of the pods.";
 }
 
 }  // namespace ballast::fdb

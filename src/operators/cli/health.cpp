@@ -16,6 +16,7 @@
 #include "operators/cli/planner.hpp"
 #include "operators/cli/progress.hpp"
 #include "operators/input/evidence.hpp"
+#include "report/system_table.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -61,10 +62,20 @@ const Finding* skipped_finding(const HealthReport& health) {
   return find_by(health.document.findings, "A-SKIPPED-FILES", &Finding::code);
 }
 
+std::string resilience_lines(const Resilience& resilience) {
+  std::string survival = survival_text(resilience);
+  if (resilience.hosts > 0 && resilience.survives_zone_loss() == false)
+    survival += ": " + resilience.zone_loss.value_or("");
+  const std::string growth = growth_text(resilience);
+  return (survival.empty() ? "" : status_line("survives", survival)) +
+         (growth.empty() ? "" : status_line("growth", growth));
+}
+
 std::string report_text(const HealthReport& health, const judge::HealthVerdict& verdict) {
   std::string text =
       fmt::format("{}{}{} at {}: {}\n{}", health.name_space, health.name_space.empty() ? "" : "/",
                   health.name, kube::format_time(health.now), verdict_text(verdict), health.facts);
+  text += resilience_lines(health.resilience);
   std::vector<std::string> assumed;
   std::map<judge::Kind, std::size_t> counts;
   for (const judge::Condition& one : health.conditions) {
@@ -157,6 +168,18 @@ void add_health_metric(report::Labels cluster, std::string verdict, report::Metr
   metrics.add("health", "1 for the verdict of each cluster", std::move(cluster), 1);
 }
 
+void add_cluster_metrics(const report::Labels& cluster, const report::Document& document,
+                         report::Metrics& metrics) {
+  for (const report::ClusterFigure& figure : report::kClusterFigures) {
+    const Value* value = document.summary.find(figure.key);
+    if (value == nullptr || value->is_null()) continue;
+    auto number = static_cast<double>(*value == Value(true) ? 1 : report::number_in(*value));
+    if (const double* fraction = value->get<double>()) number = *fraction;
+    metrics.add(fmt::format("cluster_{}", figure.key),
+                report::capitalized(std::string(figure.words)), cluster, number);
+  }
+}
+
 void write_error_metric(const std::string& file, report::Labels cluster) {
   if (file.empty()) return;
   report::Metrics metrics;
@@ -169,6 +192,10 @@ Answer present_health(const Program& program, const CommonSettings& settings, He
   const judge::HealthVerdict verdict(health.conditions);
   const std::string_view word = report::health_word(verdict.health());
   report::Document& document = health.document;
+  const Value figures = figures_of(health.resilience);
+  for (const report::ClusterFigure& figure : report::kClusterFigures) {
+    if (const Value* value = figures.find(figure.key)) document.summary.set(figure.key, *value);
+  }
   document.summary.set("verdict", word);
   const std::vector<Finding> notes = std::exchange(document.findings, {});
   for (const judge::Condition& one : health.conditions)
@@ -180,8 +207,9 @@ Answer present_health(const Program& program, const CommonSettings& settings, He
   }
   if (!settings.files.metrics.empty()) {
     report::Metrics metrics;
-    add_health_metric({{"namespace", health.name_space}, {"cluster", health.name}},
-                      std::string(word), metrics);
+    const report::Labels cluster{{"namespace", health.name_space}, {"cluster", health.name}};
+    add_health_metric(cluster, std::string(word), metrics);
+    add_cluster_metrics(cluster, document, metrics);
     report::add_document(document, metrics);
     if (const Status written = replace_metrics(settings.files.metrics, MetricSet::Health, metrics);
         !written) {

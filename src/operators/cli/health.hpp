@@ -11,6 +11,7 @@
 #include "ballast/operators/cli/planner.hpp"
 #include "ballast/report/formats.hpp"
 #include "operators/judge/judge.hpp"
+#include "operators/judge/resilience.hpp"
 
 namespace ballast::operators {
 
@@ -25,6 +26,7 @@ struct HealthReport {
   std::string progress{};     ///< likewise
   std::string tables{};
   std::string remarks{};  ///< lines for standard error, which a quiet report leaves out too
+  Resilience resilience{};
 };
 
 /// A health report as the kubectl plugin gets it.
@@ -56,5 +58,9 @@ void write_error_metric(const std::string& file, report::Labels cluster);
 
 /// The gauge `ballast_health`. `verdict` is a word of a health report, or of the plugin's table.
 void add_health_metric(report::Labels cluster, std::string verdict, report::Metrics& metrics);
+
+/// The gauges `ballast_cluster_*`, which have the same names for all databases.
+void add_cluster_metrics(const report::Labels& cluster, const report::Document& document,
+                         report::Metrics& metrics);
 
 }  // namespace ballast::operators

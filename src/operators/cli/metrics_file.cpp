@@ -17,7 +17,8 @@ std::optional<MetricSet> metric_set_of(std::string_view line) {
     if (line.starts_with(comment)) line.remove_prefix(comment.size());
   }
   const std::string_view name = line.substr(0, line.find_first_of("{ "));
-  if (name == "ballast_health" || name == "ballast_findings" || name.starts_with("ballast_hfdb_") ||
+  if (name == "ballast_health" || name == "ballast_findings" ||
+      name.starts_with("ballast_cluster_") || name.starts_with("ballast_hfdb_") ||
       name.starts_with("ballast_htidb_"))
     return MetricSet::Health;
   if (name.starts_with("ballast_")) return MetricSet::Plan;

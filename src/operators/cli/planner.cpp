@@ -32,6 +32,7 @@
 #include "operators/cli/metrics_file.hpp"
 #include "report/checks.hpp"
 #include "report/text.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -280,6 +281,12 @@ Answer present(const Program& program, const CommonSettings& settings, const pla
   }
   if (expects_silence && !needs_attention) return cli::kDone;
   streams.out(rendered(settings, plan, own));
+  // These two formats have only the steps.
+  if (plan.goal && (settings.format == PlanFormat::Brief || settings.format == PlanFormat::Shell)) {
+    streams.err(fmt::format("{}: goal: {}\n", program.tool, visible(plan.goal->text)));
+    for (const report::RemarkLine& line : report::goal_lines(*plan.goal))
+      streams.err_verbatim("  " + visible(line.text) + "\n");
+  }
   if (settings.format == PlanFormat::Brief && (own.brief || own.tells_dangers)) {
     // No step shows why --fail-on failed, or why --quiet-if-nothing must not be silent.
     tell_dangers(program.tool, brief_detail(settings, fails || expects_silence, streams), plan,

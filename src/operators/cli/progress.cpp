@@ -20,22 +20,31 @@ struct GroupProgress {
 };
 
 /// Counts the pods that the cluster has at the end.
-std::vector<GroupProgress> progress_by_group(const plan::Plan& rest,
-                                             std::set<std::string> unfinished) {
+std::vector<GroupProgress> progress_by_group(const plan::Plan& rest, const Activity& activity) {
+  std::set<std::string> unfinished = activity.unfinished;
   for (const plan::Step& step : rest.steps) {
     if (!report::is_kind(step.action, report::ActionKind::Disruptive)) continue;
     unfinished.insert(step.subject.name);
     for (const plan::Subject& target : step.targets) unfinished.insert(target.name);
   }
   std::vector<GroupProgress> groups;
+  const auto group_of = [&](const std::string& key) -> GroupProgress& {
+    const std::string name = report::group_label(key);
+    GroupProgress* group = find_by(groups, name, &GroupProgress::name);
+    return group == nullptr ? groups.emplace_back(GroupProgress{name}) : *group;
+  };
   for (const plan::PlacedPod& pod : rest.pods) {
     if (!pod.after) continue;
-    const std::string name = report::group_label(pod.group);
-    GroupProgress* group = find_by(groups, name, &GroupProgress::name);
-    if (group == nullptr) group = &groups.emplace_back(GroupProgress{name});
-    ++group->all;
-    if (pod.before && !unfinished.contains(pod.name)) ++group->done;
+    GroupProgress& group = group_of(pod.group);
+    ++group.all;
+    if (pod.before && !unfinished.contains(pod.name)) ++group.done;
   }
+  if (rest.blocked.empty()) return groups;
+  // A blocked plan does not show which pods the cluster should have at the end.
+  for (GroupProgress& group : groups) group.all = 0;
+  for (const auto& [key, count] : activity.desired) group_of(key).all = count;
+  for (GroupProgress& group : groups) group.done = std::min(group.done, group.all);
+  std::erase_if(groups, [](const GroupProgress& one) { return one.all == 0; });
   return groups;
 }
 
@@ -69,11 +78,12 @@ std::string add_progress(const plan::Plan& rest, const Activity& activity,
   };
   const bool has_work = !rest.steps.empty() || !rest.blocked.empty();
   if (has_work) add("change", {activity.change.empty() ? rest.headline : activity.change});
-  // A blocked plan does not show which pods the cluster should have at the end.
-  if (has_work && rest.blocked.empty()) {
-    const auto groups = progress_by_group(rest, activity.unfinished);
+  std::int64_t left = 0;
+  if (has_work) {
+    const auto groups = progress_by_group(rest, activity);
     const auto done = sum_of(groups, &GroupProgress::done);
     const auto all = sum_of(groups, &GroupProgress::all);
+    left = all - done;
     document.summary.set("pods_done", done).set("pods_desired", all);
     const auto share = [](const GroupProgress& one) {
       return fmt::format("{} {}/{}", one.name, one.done, one.all);
@@ -92,8 +102,12 @@ std::string add_progress(const plan::Plan& rest, const Activity& activity,
   add("now", activity.running);
   add("waiting", {current_wait(rest, activity)});
   add("to do", mapped(report::short_outline_of(rest).items, &report::OutlineItem::text));
-  add("left", {report::verdict_of(rest).effort});
-  document.summary.set("steps_left", rest.steps.size());
+  const bool is_stuck = !rest.blocked.empty() && left > 0;
+  add("left",
+      {is_stuck ? fmt::format("{} not up to date, and the change is blocked.",
+                              counted(left, "pod") + std::string(of_count(left, " is", " are")))
+                : report::verdict_of(rest).effort});
+  document.summary.set("steps_left", rest.steps.size()).set("pods_left", left);
   document.tables.push_back(std::move(table));
   return lines.empty() ? "" : "\n" + lines;
 }

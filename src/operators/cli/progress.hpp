@@ -9,6 +9,7 @@
 
 #include "ballast/plan/plan.hpp"
 #include "ballast/report/document.hpp"
+#include <map>
 
 namespace ballast::operators {
 
@@ -19,6 +20,7 @@ struct Activity {
   std::vector<std::string> running;  ///< clauses, each with how much is left
   std::set<std::string> busy;        ///< the pods whose step has begun
   std::set<std::string> unfinished;  ///< the pods that are outdated, leaving or not ready
+  std::map<std::string, std::int64_t> desired;  ///< the number of pods, by their group in the plan
 };
 
 /// Adds the table `progress` and its numbers to the report, and returns its lines.

@@ -19,6 +19,7 @@
 #include "ballast/operators/cli/settings.hpp"
 #include "ballast/operators/plan/journal.hpp"
 #include "kube/evictions.hpp"
+#include "operators/cli/goal.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -43,6 +44,11 @@ Status read_node_selector(std::string& into, cli::OptionValue value) {
   into = value.value_or("");
   if (into.empty()) return fail("expected a label selector, such as pool=db");
   return kube::parse_selector(into).map([](const kube::Selector&) {});
+}
+
+Status read_goal(std::vector<std::string>& into, cli::OptionValue value) {
+  into.emplace_back(value.value_or(""));
+  return parse_goal(into).map([](const Goal&) {});
 }
 
 /// The command line may repeat it, but a variable or a key of the configuration file is one name.
@@ -104,6 +110,14 @@ cli::OptionTable rule_rows(CommonSettings& s, const SubcommandRoles& roles) {
        "treat blocks that may clear by themselves as waits"},
       {"allow-unsafe", roles.planning + " (all) hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::flag(s.allow_unsafe),
        "turn the planner's own safety checks into warnings"},
+  };
+}
+
+cli::OptionTable goal_rows(CommonSettings& s) {
+  return {
+    // A plan records the assignments that were found, so that hplan checks the same edit.
+    TableRow{"goal", "plan kubectl", cli::common(kStateHeading), InPlan::No, cli::field::parsed(s.goals, "GOAL", "none", read_goal).as_list(cli::ListKind::Repeated),
+     "find the edit to survive the loss of a zone (zone) or of N hosts (hosts=N), or to hold N times the data (data=N); repeatable"}.for_one_cluster(),
   };
 }
 

@@ -28,6 +28,9 @@ struct SubcommandRoles {
 Result<SavedInput> expand_directory(CommonSettings& settings, bool takes_desired,
                                     std::vector<std::string>& responses, FileList kind);
 
+/// --goal.
+cli::OptionTable goal_rows(CommonSettings& settings);
+
 /// --selector and --max-nodes.
 cli::OptionTable roll_rows(CommonSettings& settings);
 

@@ -23,8 +23,9 @@ PodHealth read_pod_health(const doc::Tree& pod) {
       health.was_oom_killed |= text_at(last, {"reason"}) == "OOMKilled";
       health.crashed = std::max(health.crashed, kube::parse_time(text_at(last, {"finishedAt"})));
       const std::string reason = text_at(container, {"state", "waiting", "reason"});
-      health.cannot_start |=
-          !reason.empty() && reason != "ContainerCreating" && reason != "PodInitializing";
+      if (reason.empty() || reason == "ContainerCreating" || reason == "PodInitializing") continue;
+      health.cannot_start = true;
+      health.waiting_reason = reason;
     }
   }
   for (const kube::Condition& one : kube::read_conditions(pod.at({"status", "conditions"}))) {

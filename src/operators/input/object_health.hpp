@@ -21,6 +21,7 @@ struct PodHealth {
   bool was_oom_killed = false;
   bool cannot_start = false;  ///< it crashes, lacks its image or fits on no node
   bool is_disruption_target = false;
+  std::string waiting_reason{};  ///< of a container that does not start, such as CrashLoopBackOff
 };
 
 enum class OperatorHealth : std::uint8_t {

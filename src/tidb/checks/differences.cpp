@@ -10,6 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
+#include "ballast/report/words.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/checks/rules.hpp"
@@ -332,6 +333,23 @@ class DifferenceReview {
     append_all(found_, own);
   }
 
+  /// What sets a new set apart. The rules judge its whole pod, and its `config` has its own list.
+  void add_distinct_fields(const SetSpec& running, const SetSpec& spec, const std::string& path) {
+    if (!running.block || !spec.block) return;
+    for (plan::Difference& one : operators::diff(*running.block, *spec.block, path)) {
+      const std::string field = operators::without_items(one.change.path.substr(path.size() + 1));
+      if (one.change.to.is_null() || one.change.path.starts_with(config_path(spec)) ||
+          operators::is_field_of("bootstrapped cluster name replicas", field))
+        continue;
+      const Value old = std::exchange(one.change.from, {});
+      operators::claim(
+          one, Coverage::Planned,
+          old.is_null() ? ""
+                        : fmt::format("{} has {}", running.statefulset, report::value_text(old)));
+      found_.push_back(std::move(one));
+    }
+  }
+
   /// The settings of a new set are compared with those of a running set of its component.
   void add_set(const SetSpec& spec, const std::string& path) {
     const auto& siblings = input_.live.of(spec.component);
@@ -343,6 +361,7 @@ class DifferenceReview {
                             : siblings.empty() ? doc::Tree()
                                                : config_of(siblings.front().spec);
     if (input_.live.exists && !input_.live.suspended_of(spec.component)) {
+      if (!siblings.empty()) add_distinct_fields(siblings.front().spec, spec, path);
       found_.push_back({{path + ".replicas", {}, spec.replicas}, Coverage::Planned});
       own = operators::diff(known, config, config_path(spec));
     }

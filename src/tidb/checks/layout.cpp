@@ -7,7 +7,9 @@
 #include "ballast/core/find.hpp"
 #include "ballast/report/words.hpp"
 #include "report/system_table.hpp"
+#include "report/verdict.hpp"
 #include "tidb/checks/drain.hpp"
+#include "tidb/checks/resilience.hpp"
 #include "tidb/simulation/assessment.hpp"
 
 namespace ballast::tidb {
@@ -104,7 +106,9 @@ class PodLayout {
     for (plan::PlacedPod& pod : pods_) {
       if (!pod.after || !changed.contains(pod.group.substr(0, pod.group.find('/')))) continue;
       // Without a forecast, the old fill would pass for the new one.
-      const auto fill = fills.extract(pod.name);
+      auto fill = fills.extract(pod.name);
+      if (!fill && !pod.before)
+        fill = fills.extract(new_store_name(pod.name.substr(0, pod.name.rfind('-'))));
       pod.after->disk_percent = fill ? std::optional(fill.mapped()) : std::nullopt;
     }
     return std::move(pods_);
@@ -188,6 +192,17 @@ std::optional<plan::FaultTolerance> region_tolerance(const Input& input,
                               std::max(0, lowest), count(after)};
 }
 
+plan::FaultDomains fault_domains_of(const Input& input, std::span<const Line> lines,
+                                    const std::string& level) {
+  plan::FaultDomain before{level == "hostname" ? "host" : level};
+  if (level == "zone") before.unit = report::kAvailabilityZone;
+  if (input.live.nodes_known) before.survives_zone_loss = resilience_of(input).survives_zone_loss();
+  plan::FaultDomain after = before;
+  if (before.survives_zone_loss && !lines.empty())
+    after.survives_zone_loss = resilience_of(settled_state(input, lines)).survives_zone_loss();
+  return {before, after};
+}
+
 }  // namespace
 
 void add_layout(const Input& input, std::span<const Line> lines,
@@ -195,6 +210,7 @@ void add_layout(const Input& input, std::span<const Line> lines,
   plan.pods = PodLayout(input).after(lines);
   if (plan.steps.empty()) return;
   plan.tolerance = region_tolerance(input, lines, stopped);
+  if (plan.tolerance) plan.fault_domains = fault_domains_of(input, lines, plan.tolerance->level);
   plan.totals.extra = extra_capacity(input, lines);
 }
 

@@ -15,6 +15,7 @@
 #include "ballast/tidb/simulation/engine.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
+#include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
 
@@ -326,7 +327,7 @@ void fewer_pods(Candidates& into, const BlockedSet& at) {
   for (std::int64_t n = spec.replicas - 1; n >= least && n > spec.replicas - kMostReplicas; --n) {
     const auto apply = at.edit([n](SetSpec& set) { set.replicas = n; });
     if (!block_after(at.input, apply).empty()) continue;
-    into.add(fmt::format("use {} of {}, which {}", counted(n, "replica"), spec.name,
+    into.add(fmt::format("use {} of {}, which {}", counted(n, "replica"), spec.statefulset,
                          of_count(n, "fits", "fit")),
              price_of_fewer(at.input, spec, n), {at.assignment("replicas", n)}, {}, apply);
     return;
@@ -434,6 +435,7 @@ void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
   while (!helps(missing)) ++missing;
   const std::string asks_for =
       spec.storage_class.empty() ? "volume" : fmt::format("{} volume", spec.storage_class);
+  const std::string zone = pinned_value(spec, node_keys_of("zone"));
   std::vector<std::string> asked;
   const std::int64_t cpu = spec.placement.cpu_milli + spec.placement.extra_cpu_milli;
   const std::int64_t memory = spec.placement.memory_bytes + spec.placement.extra_memory_bytes;
@@ -443,7 +445,8 @@ void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
       spec.storage_bytes && input.live.volumes_known
           ? fmt::format(" and a {} of {}", asks_for, kube::format_bytes(*spec.storage_bytes))
           : "";
-  into.add(fmt::format("add {} with {}{}{}", counted(missing, "node"),
+  into.add(fmt::format("add {}{} with {}{}{}", counted(missing, "node"),
+                       zone.empty() ? "" : " in " + zone,
                        asked.empty() ? "capacity for the pod" : join(asked, ", "), volume,
                        of_count(missing, "", " each")),
            {Loss::Effort, missing == 1 ? "more hardware" : counted(missing, "machine")}, {}, {},

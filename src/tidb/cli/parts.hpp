@@ -18,6 +18,7 @@
 #include "ballast/tidb/backend/load.hpp"
 #include "ballast/tidb/cli/settings.hpp"
 #include "ballast/tidb/simulation/input.hpp"
+#include "operators/cli/goal.hpp"
 #include "operators/cli/health.hpp"
 #include "operators/cli/progress.hpp"
 #include "tidb/checks/rules.hpp"
@@ -98,5 +99,13 @@ operators::HealthReport health_report(const Input& input, const Outcome& outcome
                                       const plan::Plan& rest, const Settings& settings,
                                       bool has_progress);
 std::string namespace_of_cluster(const Input& input);
+
+/// Searches the edit for the goals of the settings.
+Result<operators::GoalAnswer> find_goal_edit(const Settings& settings, const Loaded& loaded);
+
+/// Loads the request with further assignments, nodes and volumes.
+tl::expected<Loaded, std::vector<Diagnostic>> load_with(LoadRequest request,
+                                                        const std::vector<std::string>& sets,
+                                                        const kube::SchedulingState& added);
 
 }  // namespace ballast::tidb

@@ -206,14 +206,26 @@ OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
   return std::move(planned->plan);
 }
 
-Answer answer_plan(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
-  const auto planned = checked_plan(settings, loaded, shaping_options(settings));
+Answer answer_plan(const Settings& settings, const Loaded& loaded, cli::Streams& streams,
+                   const operators::GoalAnswer* goal = nullptr) {
+  auto planned = checked_plan(settings, loaded, shaping_options(settings));
   if (!planned) return operators::refuse_broken(kProgram, settings, planned.error(), streams);
+  if (goal != nullptr) goal->add_to(planned->plan);
   const auto& [input, outcome, plan] = *planned;
   if (auto written = write_folders(settings, loaded, input, outcome, streams); !written)
     return tl::unexpected(written.error());
   return operators::present(kProgram, settings, plan,
                             own_forms(outcome, plan, settings.verbosity > 0), streams);
+}
+
+Answer answer_goal(Settings& settings, const Loaded& loaded, cli::Streams& streams) {
+  const auto goal = find_goal_edit(settings, loaded);
+  if (!goal) return operators::refusal({"E015", "--goal", goal.error().message});
+  append_all(settings.sets, goal->edit.set);
+  append_all(settings.load.sets, goal->edit.set);
+  return load_with(settings.load, {}, goal->added).and_then([&](const Loaded& edited) {
+    return answer_plan(settings, edited, streams, &*goal);
+  });
 }
 
 Answer answer_drain(const Settings& settings, const Loaded& loaded, cli::Streams& streams) {
@@ -271,6 +283,7 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   if (const auto old = operators::old_input_assumption(settings, loaded->collected);
       old && operators::is_plan_command(command))
     settings.assumptions.push_back({old->code, old->text});
+  if (command == "plan" && !settings.goals.empty()) return answer_goal(settings, *loaded, streams);
   if (command == "plan") return answer_plan(settings, *loaded, streams);
   if (command == "drain") return answer_drain(settings, *loaded, streams);
   if (settings.is_roll) return answer_roll(settings, *loaded, streams);
@@ -281,6 +294,18 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
     return answer_show(settings, *loaded, command == "status", std::move(remarks), streams);
   streams.err(remarks);
   return convert(settings, *loaded, streams);
+}
+
+std::vector<std::string> error_lines(const Error& error) { return {to_string(error)}; }
+
+/// Fills the settings, and ignores the desired manifests of a plain directory.
+OrLines<Loaded> load_running(const std::vector<std::string>& words, Settings& settings) {
+  settings.is_roll = true;
+  const auto read =
+      operators::read_words({kProgram, usage(), option_table(settings), &settings, {}}, words);
+  if (!read) return tl::unexpected(read.error());
+  if (const auto error = read_files(settings)) return tl::unexpected(error_lines(*error));
+  return load_files(settings, false).map_error(operators::lines_of);
 }
 
 constexpr operators::System<Settings> kSystem{kProgram, usage, option_table, answer_to,
@@ -303,15 +328,20 @@ OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool 
 OrLines<operators::Pool> pool_from_words(const std::vector<std::string>& words, bool is_plugin) {
   Settings settings;
   settings.is_plugin = is_plugin;
-  settings.is_roll = true;
-  const auto read =
-      operators::read_words({kProgram, usage(), option_table(settings), &settings, {}}, words);
-  if (!read) return tl::unexpected(read.error());
-  const auto as_lines = [](const Error& error) { return std::vector{to_string(error)}; };
-  if (const auto error = read_files(settings)) return tl::unexpected(as_lines(*error));
-  const auto loaded = load_files(settings, false);
-  if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
-  return pool_for(*loaded, settings).map_error(as_lines);
+  return load_running(words, settings).and_then([&](const Loaded& loaded) {
+    return pool_for(loaded, settings).map_error(error_lines);
+  });
+}
+
+OrLines<operators::HealthReport> health_from_words(const std::vector<std::string>& words) {
+  Settings settings;
+  auto loaded = load_running(words, settings);
+  if (!loaded) return tl::unexpected(loaded.error());
+  if (loaded->current) loaded->desired = *loaded->current;
+  settings.plan.allow_unsafe = true;
+  return checked_plan(settings, *loaded, Value::map()).map([&](const Planned& rest) {
+    return health_report(rest.input, rest.outcome, rest.plan, settings, false);
+  });
 }
 
 Result<plan::Plan> plan_change(const ChangeRequest& request) {

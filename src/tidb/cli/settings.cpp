@@ -196,8 +196,8 @@ cli::OptionTable option_rows(Settings& s) {
                                   "the new manifests, or a patch (default: the same as --current)",
                                   "statefulsets,pods,pvc", ", or the short form"};
   return cli::joined_tables(
-      {operators::input_rows(s, help, roles), database_rows(s), operators::selection_rows(s),
-       operator_rows(s), operators::rule_rows(s, roles),
+      {operators::input_rows(s, help, roles), database_rows(s), operators::goal_rows(s),
+       operators::selection_rows(s), operator_rows(s), operators::rule_rows(s, roles),
        operators::time_rows(s, {.planning = "plan drain"}), operators::roll_rows(s),
        operators::output_rows(s, roles,
                               "print every step in detail, and the free capacity of the nodes"),

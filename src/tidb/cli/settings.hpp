@@ -23,4 +23,8 @@ operators::Results run_for_results(const cli::Invocation& invocation, cli::Strea
 operators::OrLines<operators::Pool> pool_from_words(const std::vector<std::string>& words,
                                                     bool is_plugin);
 
+/// The health of the running cluster, without any edit that the inputs have.
+operators::OrLines<operators::HealthReport> health_from_words(
+    const std::vector<std::string>& words);
+
 }  // namespace ballast::tidb

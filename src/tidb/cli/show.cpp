@@ -15,6 +15,7 @@
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "core/terminal_layout.hpp"
 #include "tidb/checks/conditions.hpp"
+#include "tidb/checks/resilience.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/simulation/assessment.hpp"
 
@@ -135,6 +136,8 @@ void add_store_removals(const Live& live, operators::Activity& activity) {
 
 operators::Activity activity_of(const Input& input) {
   operators::Activity activity;
+  for (const SetSpec& set : all_sets(input.desired))
+    activity.desired[fmt::format("{}/{}", name_of(set.component), set.name)] = set.replicas;
   for (const LiveSet& set : all_sets(input.live)) {
     const SetSpec* desired = input.desired.find(set.component, set.name);
     const bool is_outdated = desired == nullptr || !restart_fields(set.spec, *desired).empty();
@@ -389,6 +392,7 @@ operators::HealthReport health_report(const Input& input, const Outcome& outcome
   }
   for (const plan::CodedText& one : assumptions)
     document.findings.push_back({ballast::Severity::Note, one.code, one.text});
+  health.resilience = resilience_of(input);
   if (!has_progress || settings.verbosity > 0) health.tables = tables_text(document);
   if (has_progress) {
     operators::Activity activity = activity_of(input);

@@ -283,8 +283,8 @@ class ChangeReader {
           labels, *spec,
           i < std::ssize(line.nodes) ? line.nodes[static_cast<std::size_t>(i)] : line.node);
       labels.insert(of_set.begin(), of_set.end());
-      StoreLoad& load = add(creates ? "a new store of " + line.object : line.object, line.set,
-                            std::move(labels), 0);
+      StoreLoad& load =
+          add(creates ? new_store_name(line.object) : line.object, line.set, std::move(labels), 0);
       if (!space) continue;
       load.capacity_bytes = space->capacity_bytes();
       load.available_bytes = space->free_bytes();

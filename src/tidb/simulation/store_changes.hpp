@@ -42,6 +42,11 @@ struct StoreChanges {
   [[nodiscard]] bool has_changes() const { return adds() || !waves.empty(); }
 };
 
+/// Stands for the pod of each store that a new StatefulSet starts with.
+inline std::string new_store_name(const std::string& statefulset) {
+  return "a new store of " + statefulset;
+}
+
 StoreChanges store_changes(const Input& input, std::span<const Line> lines, Component component);
 /// The TiKV stores of a state, which can be one that a simulation has reached from `input`.
 StoreChanges tikv_stores(const Input& input, const Live& live);

@@ -55,6 +55,7 @@ struct CommonSettings {
   std::string selector{};                   ///< roll: the labels of the nodes
   std::optional<std::int64_t> max_nodes{};  ///< roll: in one wave
   std::optional<std::int64_t> node_minutes{};  ///< roll: how long each node is away
+  std::vector<std::string> goals{};            ///< plan: the values of --goal
 
   [[nodiscard]] bool is_json() const { return format == cli::PlanFormat::Json; }
 };

@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "fdb/checks/resilience.hpp"
+
+#include <algorithm>
+
+#include "fdb/simulation/assessment.hpp"
+#include "fdb/simulation/space.hpp"
+#include "kube/new_nodes.hpp"
+#include "report/verdict.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+const kube::Labels& labels_of_node(const World& world, std::string_view node) {
+  static const kube::Labels kNone;
+  const auto found = world.snapshot->node_labels.find(std::string(node));
+  return found == world.snapshot->node_labels.end() ? kNone : found->second;
+}
+
+/// Empty if the zone ID is neither the name nor a label of the node.
+std::string_view observed_unit(const World& world, const std::string& node,
+                               const std::string& zone_id) {
+  if (zone_id == node) return "host";
+  const kube::Labels& labels = labels_of_node(world, node);
+  if (zone_id == kube::availability_zone(labels)) return report::kAvailabilityZone;
+  const auto is_rack = [&](const auto& label) {
+    return label.first.ends_with("rack") && label.second == zone_id;
+  };
+  return std::ranges::any_of(labels, is_rack) ? "rack" : "";
+}
+
+std::optional<std::string> zone_loss_in(const World& world, const Availability& now) {
+  if (!now.is_complete() || !now.loss().empty()) return std::nullopt;
+  std::map<std::string, std::set<std::string_view>> nodes;
+  for (const Worker& worker : now.workers()) {
+    if (worker.is_up)
+      nodes[kube::availability_zone(labels_of_node(world, node_of(worker)))].insert(
+          node_of(worker));
+  }
+  if (nodes.empty() || nodes.contains("")) return std::nullopt;
+  for (const auto& zone : nodes) {
+    const std::string loss =
+        now.without([&](const Worker& one) { return zone.second.contains(node_of(one)); }).loss();
+    if (!loss.empty()) return fmt::format("without {}, {}", zone.first, loss);
+  }
+  return "";
+}
+
+/// Only the storage class counts, because data on the log pods endangers the commits.
+std::optional<operators::Headroom> storage_headroom(const World& world, const Workers& workers) {
+  const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
+  const bool in_memory = is_memory_engine(final_engine(live));
+  const std::optional<double> replica = in_memory ? world.replica.in_memory : world.replica.on_disk;
+  std::optional<operators::Headroom> headroom;
+  for (const ReplicaPool& pool : pools_of(live, world.db)) {
+    if (pool.kind != Replicas::Storage) continue;
+    const auto may_hold = [&](const Worker& one) {
+      return one.is_up && !one.is_excluded && pool.admits(one) && !is_log_class(one.process_class);
+    };
+    std::vector<operators::ReplicaDisk> disks;
+    for (const Store& store : stores_of(world, workers, pool.policy.level, in_memory, may_hold)) {
+      if (store.total <= 0) return std::nullopt;
+      const Worker& first = store.workers.front();
+      disks.push_back({std::string(node_of(first).empty() ? first.id : node_of(first)),
+                       std::to_string(store.place), kDangerousShare * store.total - store.other});
+    }
+    if (!replica) return std::nullopt;
+    limit_headroom(headroom, operators::headroom_on(disks, pool.policy.places, 1, *replica));
+  }
+  return headroom;
+}
+
+}  // namespace
+
+std::string fault_unit(const World& world) {
+  const FaultDomain& domain = world.spec.fault_domain;
+  if (world.spec.uses_distribution()) return "logical fault domain";
+  std::set<std::string_view> units;
+  for (const Member& group : world.groups) {
+    const std::string& node = host_of(group);
+    if (!node.empty() && !group.processes.empty() &&
+        !is_unknown_place(group.processes.front().zone))
+      units.insert(observed_unit(world, node, group.processes.front().zone));
+  }
+  if (units.size() == 1 && !units.contains("")) return std::string(*units.begin());
+  if (domain.key == "foundationdb.org/none") return "pod";
+  if (domain.key == "foundationdb.org/kubernetes-cluster") return "Kubernetes cluster";
+  const bool is_default = domain.value_from.empty() || domain.value_from == "spec.nodeName";
+  return units.empty() && is_default ? "host" : "fault domain";
+}
+
+plan::FaultDomain fault_domain_in(const World& world) {
+  operators::Resilience known;
+  if (!world.snapshot->node_labels.empty())
+    known.zone_loss = zone_loss_in(world, {world, workers_of(world)});
+  return {fault_unit(world), known.survives_zone_loss()};
+}
+
+operators::Resilience resilience_of(const World& world) {
+  if (!world.db.is_given) return {};
+  const Workers workers = workers_of(world);
+  const Assessment state = assess(world, workers);
+  operators::Resilience found{
+      .hosts = 0, .data_bytes = world.replica.stored, .fullest = state.fullest};
+  found.is_degraded = !state.down.empty() || !state.missing.empty() || !state.is_readable;
+  if (world.db.lists_processes) found.headroom = storage_headroom(world, workers);
+  const Availability now(world, workers);
+  if (!state.is_readable || !now.loss().empty()) return found;
+  // The status can report a lower tolerance than the processes explain.
+  found.hosts = now.tolerated(FailureUnit::Node, std::max(0, state.zone_failures));
+  found.zone_loss = zone_loss_in(world, now);
+  if (found.hosts == 0 && found.zone_loss == "")
+    found.zone_loss = "the status reports no fault tolerance";
+  return found;
+}
+
+void add_new_nodes(const kube::SchedulingState& added, Cluster& snapshot) {
+  if (added.nodes.empty()) return;
+  kube::SchedulingState all = *snapshot.scheduling;
+  all.append(added);
+  snapshot.surroundings = snapshot.scheduling =
+      std::make_shared<const kube::SchedulingState>(std::move(all));
+  for (const kube::Machine& node : added.nodes) snapshot.node_labels[node.name] = node.labels;
+}
+
+}  // namespace ballast::fdb

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What a state of FoundationDB survives, in hosts and availability zones instead of its zone IDs.
+#pragma once
+
+#include <string>
+
+#include "ballast/fdb/simulation/world.hpp"
+#include "ballast/plan/plan.hpp"
+#include "operators/judge/resilience.hpp"
+
+namespace ballast::fdb {
+
+/// What a zone ID stands for: "host", "rack", "availability zone", or another noun.
+std::string fault_unit(const World& world);
+
+plan::FaultDomain fault_domain_in(const World& world);
+
+operators::Resilience resilience_of(const World& world);
+
+/// Adds nodes and volumes to a snapshot that has a list of nodes.
+void add_new_nodes(const kube::SchedulingState& added, Cluster& snapshot);
+
+}  // namespace ballast::fdb

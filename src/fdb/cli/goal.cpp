@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The edits that `hfdb plan --goal` tries. operators/cli/goal.hpp explains the search.
+#include "operators/cli/goal.hpp"
+
+#include "ballast/fdb/model/counts.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/checks/resilience.hpp"
+#include "fdb/cli/present.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+using operators::GoalChoice;
+
+/// YAML's flow style, in one line.
+std::string flow_text(const doc::Tree& value) {
+  if (value.is_list()) return "[" + joined(value.items(), ", ", flow_text) + "]";
+  if (!value.is_map()) return std::string(trimmed(doc::emit_json(value), "\n"));
+  return "{" +
+         joined(value.entries(), ", ",
+                [](const auto& one) { return one.first + ": " + flow_text(one.second); }) +
+         "}";
+}
+
+/// Lets the monitor of one pod template read the labels of its node. --set cannot append to a list,
+/// so the assignment repeats the items that the list has.
+void add_node_watch(const doc::Tree& spec, std::string_view owner, GoalChoice& choice) {
+  const auto named = [](const auto& items, std::string_view name) {
+    return find_where(items, [&](const doc::Tree& one) { return text_at(one, {"name"}) == name; });
+  };
+  const std::string path = fmt::format("processes.{}.podTemplate.spec.containers", owner);
+  const std::string variable = R"({name: ENABLE_NODE_WATCH, value: "true"})";
+  const auto& containers =
+      items_of(spec.at({"processes", owner, "podTemplate", "spec", "containers"}));
+  const doc::Tree* server = named(containers, "foundationdb");
+  if (server == nullptr) {
+    auto items = mapped(containers, flow_text);
+    items.push_back("{name: foundationdb, env: [" + variable + "]}");
+    return choice.set.push_back(fmt::format("{}=[{}]", path, join(items, ", ")));
+  }
+  const auto& variables = items_of(server->find("env"));
+  const doc::Tree* old = named(variables, "ENABLE_NODE_WATCH");
+  if (old != nullptr && text_at(*old, {"value"}) == "true") return;
+  auto items = filtered(
+      variables, [&](const doc::Tree& one) { return &one != old; }, flow_text);
+  items.push_back(variable);
+  choice.set.push_back(fmt::format("{}[name=foundationdb].env=[{}]", path, join(items, ", ")));
+}
+
+/// Makes the availability zone of its node the zone ID of each process.
+GoalChoice zones_as_fault_domains(const Loaded& loaded) {
+  const ClusterSpec& spec = loaded.desired;
+  GoalChoice choice;
+  if (spec.fault_domain.key != kube::kZoneLabel)
+    choice.set.push_back(fmt::format("faultDomain.key={}", kube::kZoneLabel));
+  choice.set.emplace_back("faultDomain.valueFrom=$NODE_LABEL_TOPOLOGY_KUBERNETES_IO_ZONE");
+  if (spec.image_type == ImageType::Split) choice.set.emplace_back("imageType=unified");
+  const PerClass<int> pods = wanted_pods(spec);
+  std::set<std::string_view> owners;
+  for (std::size_t i = 0; i < kClassCount; ++i) {
+    if (pods[i] > 0)
+      owners.insert(spec.processes[i].pod_is_general ? "general" : name(class_at(i)));
+  }
+  for (const std::string_view owner : owners) add_node_watch(loaded.desired_spec, owner, choice);
+  // No running pod reports the new variable, so the operator would delete them all as one zone.
+  if (spec.automation.deletion_mode != Mode::ProcessGroup)
+    choice.set.emplace_back("automationOptions.deletionMode=ProcessGroup");
+  return choice;
+}
+
+/// The storage class gets a template of its own, so that the log pods are not replaced too.
+GoalChoice larger_storage_volumes(const Loaded& loaded, std::int64_t tenths) {
+  const ProcessSettings& storage = loaded.desired.of(ProcessClass::Storage);
+  const std::string path = "processes.storage.volumeClaimTemplate";
+  GoalChoice choice;
+  if (const doc::Tree* general =
+          loaded.desired_spec.at({"processes", "general", "volumeClaimTemplate"});
+      general != nullptr && storage.volume_is_general)
+    choice.set.push_back(path + "=" + flow_text(*general));
+  choice.set.push_back(path + ".spec.resources.requests.storage=" +
+                       operators::grown_volume(storage.volume.bytes, tenths));
+  return choice;
+}
+
+std::vector<operators::Ladder> fdb_ladders(const Loaded& loaded, const operators::Goal& goal) {
+  const ClusterSpec& spec = loaded.desired;
+  const std::int64_t needed = std::max<std::int64_t>(goal.hosts, goal.survives_zone ? 1 : 0);
+  std::vector<GoalChoice> layouts(1);
+  // The other cluster objects of the database would have to make the same edit.
+  if (!spec.shares_database()) {
+    if (spec.redundancy().fault_tolerance < needed)
+      layouts[0].set.push_back(fmt::format("databaseConfiguration.redundancy_mode={}",
+                                           needed == 1 ? "double" : "triple"));
+    if (goal.survives_zone) {
+      layouts.insert(layouts.begin(), zones_as_fault_domains(loaded));
+      layouts.front().add(layouts.back());
+    }
+  }
+  const std::int64_t pods = wanted_pods(spec)[index(ProcessClass::Storage)];
+  std::vector<operators::Ladder> ladders;
+  for (const GoalChoice& layout : layouts) {
+    const auto choice = [&loaded, layout, pods](std::int64_t more, std::int64_t tenths) {
+      GoalChoice one = layout;
+      if (more > 0) one.set.push_back(fmt::format("processCounts.storage={}", pods + more));
+      if (tenths > 0) one.add(larger_storage_volumes(loaded, tenths));
+      one.pods = more + (tenths > 0 ? pods : 0);
+      return one;
+    };
+    append_all(ladders,
+               storage_ladders(goal, pods, spec.of(ProcessClass::Storage).volume.bytes, choice));
+  }
+  return ladders;
+}
+
+operators::GoalTrial fdb_trial(const Loaded& loaded, const Settings& settings,
+                               const GoalChoice& choice, const kube::SchedulingState& added) {
+  // The simulation points to its snapshot, so they must live equally long.
+  struct Tried {
+    Cluster snapshot;
+    ClusterSpec desired;
+    Simulation simulation{};
+  };
+  doc::Tree document = loaded.desired_spec;
+  const auto desired = assign_fields(loaded, settings.load.is_seed, choice.set, document);
+  if (!desired) return {};
+  const auto tried = std::make_shared<Tried>(Tried{loaded.snapshot, *desired});
+  add_new_nodes(added, tried->snapshot);
+  PlanOptions options = settings.plan;
+  options.allow_unsafe = false;
+  tried->simulation = simulate(tried->snapshot, tried->desired, options);
+  operators::GoalTrial trial;
+  if (tried->simulation.ending != Ending::Blocked)
+    trial.components = {resilience_of(tried->simulation.world)};
+  trial.lacks_nodes = contains(tried->simulation.steps, "unschedulable", &TraceStep::gate);
+  trial.plan = [tried, options] {
+    return plan_of(tried->snapshot, tried->desired, options, 0, tried->simulation);
+  };
+  return trial;
+}
+
+}  // namespace
+
+Answer present_goal(Loaded loaded, Settings settings, cli::Streams& streams) {
+  const operators::Goal goal = operators::parse_goal(settings.goals).value();
+  const Cluster& snapshot = loaded.snapshot;
+  operators::GoalSpace space{
+      resilience_of(make_world(snapshot, snapshot.spec, settings.plan)),
+      snapshot.scheduling ? *snapshot.scheduling : kube::SchedulingState(),
+      filtered(
+          snapshot.groups,
+          [](const ProcessGroup& one) { return one.process_class == ProcessClass::Storage; },
+          [](const ProcessGroup& one) { return host_of(one); })};
+  space.ladders = [&](const auto& /*zones*/) {
+    return std::vector<std::vector<operators::Ladder>>{fdb_ladders(loaded, goal)};
+  };
+  space.simulate = [&](const GoalChoice& choice, const kube::SchedulingState& added) {
+    return fdb_trial(loaded, settings, choice, added);
+  };
+  space.limits =
+      "no redundancy mode tolerates more than 2 failures, and the search does not try "
+      "three_data_hall, regions or other scheduling rules";
+  const auto answer = operators::search_goal(goal, space);
+  if (!answer) return operators::refusal({"F017", "--goal", answer.error().message});
+  append_all(settings.sets, answer->edit.set);
+  loaded.desired =
+      assign_fields(loaded, settings.load.is_seed, answer->edit.set, loaded.desired_spec).value();
+  add_new_nodes(answer->added, loaded.snapshot);
+  const auto preface = [&](const Simulation&, bool) {
+    Opening opening;
+    opening.answer = &*answer;
+    return opening;
+  };
+  return present_plan(loaded, loaded.desired, settings, preface, streams);
+}
+
+}  // namespace ballast::fdb

@@ -1,0 +1,328 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/cli/goal.hpp"
+
+#include <algorithm>
+#include <cassert>
+#include <cmath>
+#include <limits>
+
+#include <fmt/format.h>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/plan/changes.hpp"
+#include "operators/plan/wave.hpp"
+#include "report/checks.hpp"
+#include "report/verdict.hpp"
+
+namespace ballast::operators {
+namespace {
+
+constexpr std::int64_t kMostHosts = 3;
+constexpr double kMostGrowth = 100;
+/// A quorum needs three zones to survive the loss of one.
+constexpr std::size_t kQuorumZones = 3;
+
+/// More pods than any goal needs, even if the disks are full now.
+std::int64_t ample_pods(const Goal& goal, std::int64_t pods) {
+  constexpr double kMostPods = 1000;
+  return std::lround(
+      std::min(kMostPods, 6 + 2 * static_cast<double>(pods) * std::max(1.0, goal.growth)));
+}
+
+/// The lowest number up to `top` for which `holds` is true; `top + 1` if there is none. Where pods
+/// land can make a few more of them worse, so the first numbers are tried one by one.
+std::int64_t lowest_that(std::int64_t top, const std::function<bool(std::int64_t)>& holds) {
+  constexpr std::int64_t kOneByOne = 6;
+  std::int64_t fails = -1;
+  std::int64_t high = 0;
+  while (!holds(high)) {
+    if (high >= top) return top + 1;
+    fails = high;
+    high = std::min(top, high < kOneByOne ? high + 1 : 2 * high);
+  }
+  while (high - fails > 1) {
+    const std::int64_t middle = (fails + high) / 2;
+    (holds(middle) ? high : fails) = middle;
+  }
+  return high;
+}
+
+/// A new pod and a data volume cost 1 each, and a restart a quarter. Of two edits that cost the
+/// same, the shorter one wins.
+double edit_cost(const GoalChoice& choice, std::int64_t created, std::int64_t restarted) {
+  return static_cast<double>(created) + choice.volumes + static_cast<double>(restarted) / 4 +
+         static_cast<double>(choice.set.size() + choice.settings.size()) / 1000;
+}
+
+std::string goal_words(const Goal& goal) {
+  std::vector<std::string> parts;
+  if (goal.survives_zone) parts.emplace_back("survive the loss of an availability zone");
+  if (goal.hosts > 0) parts.push_back("survive the loss of " + counted(goal.hosts, "host"));
+  if (goal.growth > 0) parts.push_back(fmt::format("hold {} times the data", goal.growth));
+  return report::joined_with_and(parts);
+}
+
+plan::Blocked goal_block(const char* code, std::string text, std::string fix) {
+  plan::Blocked block = block_with_fix(code, std::move(text), std::move(fix));
+  block.gate = report::kGoalGate;
+  return block;
+}
+
+class GoalSearch {
+ public:
+  GoalSearch(const Goal& goal, const GoalSpace& space, const kube::Machine& model)
+      : goal_(goal), space_(space), model_(model), start_(space.simulate({}, {}).components) {}
+
+  GoalAnswer run() {
+    if (space_.now.is_degraded && (goal_.survives_zone || goal_.hosts > 0))
+      return unreached("the database has a failure now, which no edit for a goal repairs",
+                       "repair what status reports");
+    kube::NodesByZone nodes;
+    for (const kube::Machine& node : space_.objects.nodes)
+      nodes[kube::availability_zone(node.labels)];
+    if (!kube::availability_zone(model_.labels).empty()) nodes.erase("");
+    if (const auto found = search(nodes)) return answer(*found, {});
+
+    for (int number = 1; goal_.survives_zone && nodes.size() < kQuorumZones; ++number)
+      nodes[fmt::format("new-zone-{}", number)];
+    for (auto& zone : nodes) zone.second = ample_pods(goal_, std::ssize(space_.data_nodes));
+    if (const auto found = search(nodes)) return answer(*found, fewest_nodes(*found, nodes));
+    return unreached(
+        "no edit was found that reaches the goal without a danger, even with more nodes" +
+            obstacle(),
+        "try edits of your own with --set; " + space_.limits);
+  }
+
+ private:
+  struct Rating {
+    std::optional<double> cost{};  ///< none unless the edit reaches the goal without a danger
+    bool lacks_nodes = false;
+  };
+
+  [[nodiscard]] kube::SchedulingState new_nodes(const kube::NodesByZone& nodes) const {
+    return kube::nodes_like(model_, space_.objects, nodes);
+  }
+
+  [[nodiscard]] bool is_enough(const Resilience& end, const Resilience& start) const {
+    if (end.hosts.value_or(0) < std::max(goal_.hosts, start.hosts.value_or(0))) return false;
+    if ((goal_.survives_zone || start.survives_zone_loss() == true) &&
+        end.survives_zone_loss() != true)
+      return false;
+    if (!end.headroom) return !start.headroom;
+    // More replicas, or other places for them, must not overfill the disks.
+    const double fit = start.headroom ? std::min(1.0, start.headroom->intact) : 1;
+    return end.growth_factor() >= goal_.growth && end.headroom->intact >= fit;
+  }
+
+  /// Only the first `count` components must reach the goal.
+  Rating rate(const GoalChoice& choice, const kube::SchedulingState& added, std::size_t count) {
+    const GoalTrial trial = space_.simulate(choice, added);
+    if (trial.components.empty()) {
+      if (!rejected_ && !trial.lacks_nodes) rejected_ = trial.plan;
+      return {std::nullopt, trial.lacks_nodes};
+    }
+    if (goal_.growth > 0 && !weakest_of(trial.components).headroom) return {};
+    for (std::size_t i = 0; i < std::min(count, trial.components.size()); ++i) {
+      if (!is_enough(trial.components[i], i < start_.size() ? start_[i] : Resilience())) return {};
+    }
+    // Without an edit, a danger is none of the search's making, and a later component may end it.
+    if (choice.set.empty()) return {edit_cost(choice, 0, 0)};
+    const plan::Plan plan = trial.plan();
+    if (report::review_of(plan).level >= report::Level::Unsafe) {
+      rejected_ = trial.plan;
+      return {};
+    }
+    const plan::Totals& totals = plan.totals;
+    return {edit_cost(choice, totals.added.value_or(0),
+                      std::max(totals.restarted, totals.recreated).value_or(0))};
+  }
+
+  std::optional<GoalChoice> cheapest(const std::vector<Ladder>& ladders, const GoalChoice& earlier,
+                                     const kube::SchedulingState& added, std::size_t count) {
+    if (rate(earlier, added, count).cost) return earlier;
+    std::optional<GoalChoice> best;
+    double least = std::numeric_limits<double>::infinity();
+    for (const Ladder& ladder : ladders) {
+      lowest_that(ladder.top, [&](std::int64_t rung) {
+        GoalChoice choice = earlier;
+        choice.add(ladder.rung(rung));
+        if (edit_cost(choice, choice.pods, 0) >= least) return true;
+        const Rating rating = rate(choice, added, count);
+        if (rating.cost && *rating.cost < least)
+          std::tie(least, best) = std::pair(*rating.cost, choice);
+        return rating.cost || rating.lacks_nodes;
+      });
+    }
+    return best;
+  }
+
+  std::optional<GoalChoice> search(const kube::NodesByZone& nodes) {
+    const kube::SchedulingState added = new_nodes(nodes);
+    std::optional<GoalChoice> choice = GoalChoice();
+    std::size_t count = 0;
+    rejected_ = nullptr;
+    for (const auto& ladders :
+         space_.ladders(mapped(nodes, [](const auto& one) { return one.first; }))) {
+      if (choice) choice = cheapest(ladders, *choice, added, ++count);
+    }
+    return choice;
+  }
+
+  /// The edit must work with `nodes`. The zones shrink together first, so that they stay even.
+  kube::NodesByZone fewest_nodes(const GoalChoice& choice, kube::NodesByZone nodes) {
+    const auto shrink = [&](const std::vector<std::int64_t*>& counts) {
+      const auto assign = [&](std::int64_t count) {
+        for (std::int64_t* one : counts) *one = count;
+      };
+      const std::int64_t enough = *counts.front();
+      assign(lowest_that(enough, [&](std::int64_t count) {
+        assign(count);
+        return count == enough || rate(choice, new_nodes(nodes), SIZE_MAX).cost;
+      }));
+    };
+    std::vector<std::int64_t*> all;
+    for (auto& zone : nodes) all.push_back(&zone.second);
+    shrink(all);
+    for (std::int64_t* one : all) shrink({one});
+    std::erase_if(nodes, [](const auto& zone) { return zone.second == 0; });
+    return nodes;
+  }
+
+  [[nodiscard]] std::string obstacle() const {
+    return rejected_ ? ". One that was tried gets the verdict " + report::short_verdict(rejected_())
+                     : "";
+  }
+
+  [[nodiscard]] GoalAnswer unreached(std::string cause, std::string fix) const {
+    return {{goal_words(goal_) + "."},
+            {},
+            goal_block("B-GOAL-UNREACHED", std::move(cause), std::move(fix))};
+  }
+
+  [[nodiscard]] GoalAnswer answer(const GoalChoice& choice, const kube::NodesByZone& nodes) const {
+    GoalAnswer found{{"", choice.set}, new_nodes(nodes)};
+    for (const auto& [name, value] : choice.settings)
+      found.edit.commands.push_back(
+          fmt::format("{} {} {}", space_.setting_command, name, shell_word(value)));
+    const Resilience end = weakest_of(space_.simulate(choice, found.added).components);
+    const std::string result =
+        goal_.growth > 0 ? growth_text(end) : "the database survives " + survival_text(end);
+    found.edit.text =
+        choice.set.empty() && choice.settings.empty()
+            ? fmt::format("{}. That needs no further edit: {}.", goal_words(goal_), result)
+            : fmt::format("{}. With this change, {}:", goal_words(goal_), result);
+    if (nodes.empty()) return found;
+    found.edit.nodes = ValueMap(nodes.begin(), nodes.end());
+    found.edit.model_node = model_.name;
+    found.block =
+        goal_block("B-GOAL-NODES",
+                   "the goal needs more nodes, so first add " + kube::new_nodes_text(model_, nodes),
+                   "add them, and plan again. The steps below assume that they are there");
+    return found;
+  }
+
+  const Goal& goal_;
+  const GoalSpace& space_;
+  const kube::Machine& model_;
+  const std::vector<Resilience> start_;  ///< without an edit; empty if the operator is blocked then
+  std::function<plan::Plan()> rejected_;
+};
+
+}  // namespace
+
+Result<Goal> parse_goal(const std::vector<std::string>& words) {
+  Goal goal;
+  for (const std::string_view word : words) {
+    const std::string_view value = word.substr(word.find('=') + 1);
+    const std::int64_t hosts =
+        word.starts_with("hosts=") ? parse_number<std::int64_t>(value).value_or(0) : 0;
+    const double growth = word.starts_with("data=") ? parse_number<double>(value).value_or(0) : 0;
+    const bool is_valid = word == "zone" || (hosts >= 1 && hosts <= kMostHosts) ||
+                          (growth >= 1 && growth <= kMostGrowth);
+    if (!is_valid) {
+      return fail(
+          fmt::format("{}: expected zone, hosts=N with N from 1 to {}, or data=FACTOR with a "
+                      "factor from 1 to {}",
+                      quoted(word), kMostHosts, kMostGrowth));
+    }
+    goal = {goal.survives_zone || word == "zone", std::max(goal.hosts, hosts),
+            std::max(goal.growth, growth)};
+  }
+  return goal;
+}
+
+void GoalChoice::add(const GoalChoice& other) {
+  append_all(set, other.set);
+  settings.insert(other.settings.begin(), other.settings.end());
+  pods += other.pods;
+  volumes += other.volumes;
+}
+
+std::vector<Ladder> storage_ladders(
+    const Goal& goal, std::int64_t pods, std::int64_t volume_bytes,
+    const std::function<GoalChoice(std::int64_t, std::int64_t)>& choice) {
+  const auto priced = [=](std::int64_t more, std::int64_t tenths) {
+    GoalChoice one = choice(more, tenths);
+    one.volumes = static_cast<double>(more) + static_cast<double>((pods + more) * tenths) / 10;
+    return one;
+  };
+  std::vector<Ladder> ladders{
+      {ample_pods(goal, pods), [=](std::int64_t more) { return priced(more, 0); }}};
+  // The replicas of a larger volume take too long to restore.
+  constexpr std::int64_t kLargestVolume = std::int64_t{4} << 40;
+  const std::int64_t top =
+      volume_bytes > 0 ? std::min(10 * kLargestVolume / volume_bytes - 11, 10 * ample_pods(goal, 1))
+                       : -1;
+  // With few pods, the loss of one takes much of the space, so a few more pay for themselves.
+  constexpr std::int64_t kFewPods = 6;
+  for (std::int64_t more = 0; top >= 0 && more <= kFewPods; ++more)
+    ladders.push_back({top, [=](std::int64_t rung) { return priced(more, rung + 1); }});
+  return ladders;
+}
+
+std::string grown_volume(std::int64_t bytes, std::int64_t tenths) {
+  constexpr std::int64_t kTenGib = std::int64_t{10} << 30;
+  return fmt::format("{}Gi", (bytes * (10 + tenths) + kTenGib - 1) / kTenGib);
+}
+
+void GoalAnswer::add_to(plan::Plan& plan) const {
+  plan.goal = edit;
+  if (plan.totals.added > 0)
+    plan.assumptions.push_back(
+        {"A-GOAL-PLACEMENT",
+         "the new pods are spread as planned; confirm the goal with status afterwards"});
+  if (!edit.commands.empty())
+    plan.warnings.push_back(
+        {"W-GOAL-COMMANDS",
+         plan::Severity::Warning,
+         "the goal needs settings that the database stores itself, and it then copies replicas",
+         {},
+         {}});
+  if (block) plan.blocked.insert(plan.blocked.begin(), *block);
+  if (!block && edit.commands.empty()) return;
+  if (plan.result == plan::Outcome::NoChange)
+    plan.headline = fmt::format("{} does not meet the goal yet.", plan::cluster_label(plan));
+  plan.result = plan.blocked.empty() ? plan::Outcome::Changes : plan::Outcome::Blocked;
+}
+
+Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space) {
+  const kube::Machine* model = find_where(space.objects.nodes, [&](const kube::Machine& node) {
+    return contains(space.data_nodes, node.name);
+  });
+  const Resilience& now = space.now;
+  if (model == nullptr || !now.hosts || !now.headroom) {
+    return fail(
+        "a goal needs the pods, their nodes and the status of the database with its sizes; give "
+        "all of them, "
+        "or run kubectl ballast with the permission to exec");
+  }
+  if (goal.survives_zone && !now.zone_loss)
+    return fail(fmt::format("the zones of some pods are not known; give each node the label {}",
+                            kube::kZoneLabel));
+  return GoalSearch(goal, space, *model).run();
+}
+
+}  // namespace ballast::operators

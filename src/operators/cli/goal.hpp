@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Finds the least costly edit with which a database reaches the goals of --goal.
+//
+// The search has no model of its own. A database offers ladders of edits, such as "n more storage
+// pods" or "volumes that are n tenths larger", and its simulator shows what an edit leads to. A
+// higher rung costs more and achieves more, so the search bisects each ladder for its lowest rung
+// that reaches the goal, and keeps the cheapest of those. An edit counts only if its ordinary plan
+// has no danger and no block, and if the database keeps the fault tolerance that it has.
+//
+// The components of a database fail independently, so they are searched one after the other, each
+// on top of the edits for the earlier ones.
+//
+// If no edit works on the given nodes, the search runs again with plenty of new nodes in each zone.
+// It then takes nodes away for as long as the edit that it has found still works.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "ballast/core/result.hpp"
+#include "ballast/plan/plan.hpp"
+#include "kube/new_nodes.hpp"
+#include "operators/judge/resilience.hpp"
+
+namespace ballast::operators {
+
+struct Goal {
+  bool survives_zone = false;
+  std::int64_t hosts = 0;
+  double growth = 0;  ///< 0 if the size of the data is no part of the goal
+};
+
+/// Each word is zone, hosts=N or data=FACTOR.
+Result<Goal> parse_goal(const std::vector<std::string>& words);
+
+struct GoalChoice {
+  std::vector<std::string> set{};
+  /// The settings that the database stores itself, which no manifest changes.
+  std::map<std::string, std::string> settings{};
+  std::int64_t pods = 0;  ///< it creates at least this many
+  double volumes = 0;     ///< the disk space that it adds, in data volumes of the present size
+
+  void add(const GoalChoice& other);
+};
+
+/// The edits for the rungs from 0 to `top`.
+struct Ladder {
+  std::int64_t top = 0;
+  std::function<GoalChoice(std::int64_t)> rung;
+};
+
+/// The ladders for the pods that hold the data: more pods, or a few more with larger volumes.
+/// `choice` gets the number of pods to add, and the tenths by which all volumes grow.
+std::vector<Ladder> storage_ladders(
+    const Goal& goal, std::int64_t pods, std::int64_t volume_bytes,
+    const std::function<GoalChoice(std::int64_t, std::int64_t)>& choice);
+
+/// The size of a volume that has grown by some tenths, in whole GiB.
+std::string grown_volume(std::int64_t bytes, std::int64_t tenths);
+
+/// What an edit leads to.
+struct GoalTrial {
+  std::vector<Resilience> components{};  ///< empty if the operator does not finish
+  bool lacks_nodes = false;              ///< it does not, because a pod fits on no node
+  /// Null if the edit is not valid. A plan costs much more than its simulation.
+  std::function<plan::Plan()> plan{};
+};
+
+/// What a database supplies.
+struct GoalSpace {
+  Resilience now;
+  kube::SchedulingState objects;
+  std::vector<std::string> data_nodes;  ///< of each pod that holds data
+  /// For each component, its ladders if the nodes are in these zones.
+  std::function<std::vector<std::vector<Ladder>>(const std::vector<std::string>&)> ladders{};
+  /// The second argument has the nodes and volumes to add.
+  std::function<GoalTrial(const GoalChoice&, const kube::SchedulingState&)> simulate{};
+  std::string setting_command{};  ///< is followed by the name and the value of a setting
+  std::string limits{};           ///< a clause that says what the ladders do not try
+};
+
+struct GoalAnswer {
+  plan::GoalEdit edit;
+  kube::SchedulingState added{};  ///< the plan must be made with these nodes
+  std::optional<plan::Blocked> block{};
+
+  /// `plan` is the ordinary plan of the edit.
+  void add_to(plan::Plan& plan) const;
+};
+
+/// Fails if the inputs do not show whether a goal is reached.
+Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space);
+
+}  // namespace ballast::operators
