@@ -5,7 +5,6 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/driver/load.hpp"
 #include "ballast/ganeti/driver/output.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/report/document_page.hpp"
 #include "ballast/report/formats.hpp"
 
@@ -22,8 +21,7 @@ namespace ballast::tools {
 namespace {
 
 /// A plan as it was read, or of a snapshot only what there is.
-struct Side {
-  plan::Plan plan;
+struct Side : ComparedState {
   bool is_plan = false;
 };
 
@@ -53,6 +51,7 @@ class Differ {
     plan::Diff diff = plan::diff_of(first->plan, second->plan);
     diff.is_of_plans = first->is_plan;
     if (!diff.is_of_plans) diff.summary_end.clear();
+    compare_conditions(*first, *second, diff);
     const int status =
         cli::write_output(text_of(diff, first->plan, second->plan), wish_, "hplan", streams_);
     const bool is_told = wish_.detailed_exit_code && !diff.is_empty();
@@ -88,7 +87,7 @@ class Differ {
       return is_operator_state(file, *text) ? state(file) : snapshot(file, is_json);
     auto plan = report::plan_from_json(*text, file);
     if (!plan) return tl::unexpected(failure(plan.error()));
-    return Side{std::move(plan->plan), true};
+    return Side{{std::move(plan->plan)}, true};
   }
 
   ganeti::cli::OrExit<Side> state(const std::string& path) {
@@ -105,11 +104,7 @@ class Differ {
     if (!loaded) return tl::unexpected(loaded.error());
     if (const auto unique = ganeti::cli::need_unique_names(*loaded, output_); !unique)
       return tl::unexpected(unique.error());
-    const ganeti::Part all = ganeti::whole_part(loaded->cluster);
-    Side side;
-    side.plan.before = ganeti::node_summary(loaded->cluster, loaded->state, all);
-    side.plan.objects = ganeti::instance_inventory(loaded->cluster, loaded->state, all);
-    return side;
+    return Side{ganeti_state(loaded->cluster, loaded->state), false};
   }
 
   const ganeti::cli::Settings& settings_;

@@ -11,6 +11,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "ballast/ganeti/planning/builder.hpp"
+#include "fdb/cli/settings.hpp"
+#include "ganeti/planning/goals.hpp"
+#include "operators/cli/saved_pool.hpp"
+#include "report/verdict.hpp"
+#include "tidb/cli/settings.hpp"
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -40,13 +46,71 @@ std::optional<plan::System> system_in(Result<std::vector<Tree>> documents) {
   return std::nullopt;
 }
 
+void add_health(const operators::HealthReport& health, ComparedState& state) {
+  using judge::Grade;
+  judge::Conditions conditions = health.conditions;
+  std::ranges::stable_sort(conditions, std::greater<>(),
+                           [](const auto& one) { return grade_of(one.kind); });
+  for (const judge::Condition& one : conditions) {
+    const Grade grade = grade_of(one.kind);
+    const bool is_gap = grade < Grade::Progress && grade != Grade::Note;
+    if (is_gap) state.gaps.insert(one.codes.report);
+    if (grade == Grade::Assumed) continue;
+    const std::string kind(name_of(one.kind));
+    state.conditions.push_back(
+        {fmt::format("{} {} {} {}", kind, one.codes.report, one.subject, join(one.pods, ",")),
+         {kind, is_gap ? "not checked: " + one.clause() : one.clause()}});
+  }
+  state.figures = figures_of(health.resilience);
+}
+
+void add_outages(const ganeti::Cluster& cluster, const ganeti::State& state,
+                 const ganeti::Part& all, ComparedState& found) {
+  const auto add = [&](const std::string& code, const std::string& name, std::string text) {
+    found.conditions.push_back({code + " " + name, {code, std::move(text)}});
+  };
+  const auto is_down = [&](ganeti::NodeId node) {
+    return cluster[node].is_offline && cluster[node].total_mem <= 0;
+  };
+  for (const ganeti::NodeId node : all.nodes) {
+    if (!cluster[node].is_offline || !cluster[node].is_vm_capable) continue;
+    const std::string& name = cluster[node].name;
+    add(is_down(node) ? "node-down" : "node-offline", name,
+        fmt::format("node {} is {}", name, is_down(node) ? "down" : "offline or drained"));
+    const auto add_instances = [&](const char* code, const char* what, const auto& is_hit) {
+      const auto names =
+          filtered(all.instances, is_hit, [&](ganeti::InstanceId id) { return cluster[id].alias; });
+      if (!names.empty()) add(code, name, fmt::format("{} {}: {}", what, name, join(names, ", ")));
+    };
+    if (!is_down(node)) continue;
+    add_instances("instances-down", "instances that are down with",
+                  [&](auto id) { return state[id].primary == node; });
+    add_instances("mirrors-lost", "instances that have lost their mirror on",
+                  [&](auto id) { return state[id].secondary == node; });
+  }
+  for (const ganeti::InstanceId id : all.instances) {
+    const ganeti::Instance& one = cluster[id];
+    const bool has_failed = one.status == ganeti::InstanceStatus::ErrorDown ||
+                            (one.is_node_reported_down() && !is_down(state[id].primary));
+    if (has_failed) {
+      add("instance-down", one.name, fmt::format("instance {} is down, but should run", one.alias));
+    } else if (!one.is_running() && (!one.is_node_reported_down() || one.hidden_status)) {
+      add("instance-stopped", one.name, fmt::format("instance {} is stopped", one.alias));
+    }
+  }
+}
+
 }  // namespace
 
 bool is_operator_state(const std::string& path, std::string_view text) {
   return system_in(kube::parse_documents(text, path)).has_value();
 }
 
-Result<plan::Plan> operator_state(const std::string& path) {
+Result<ComparedState> operator_state(const std::string& path) {
+  if (operators::is_saved_pool(path))
+    return fail(
+        "roll --save has written this directory; compare its subdirectory for each database",
+        {path});
   operators::SavedInput files;
   files.current = {path};
   if (operators::is_saved_input(path)) {
@@ -79,11 +143,64 @@ Result<plan::Plan> operator_state(const std::string& path) {
   auto planned = *system == plan::System::Fdb ? fdb::plan_from_words(words, false)
                                               : tidb::plan_from_words(words, false);
   if (!planned) return fail(fmt::format("{}", fmt::join(planned.error(), "\nhplan: ")));
-  plan::Plan only;
-  only.system = *system;
-  only.before = std::move(planned->before);
-  only.objects = std::move(planned->objects);
-  return only;
+  ComparedState state;
+  state.plan.system = *system;
+  state.plan.before = std::move(planned->before);
+  state.plan.objects = std::move(planned->objects);
+  const auto health_of =
+      *system == plan::System::Fdb ? fdb::health_from_words : tidb::health_from_words;
+  // Only the directory as a whole has the time and the gaps of its capture, but its edit may be
+  // invalid.
+  const auto health =
+      health_of({"--current=" + path}).or_else([&](const auto&) { return health_of(words); });
+  if (!health) return fail(join(health.error(), "\nhplan: "));
+  add_health(*health, state);
+  return state;
+}
+
+ComparedState ganeti_state(const ganeti::Cluster& cluster, const ganeti::State& state) {
+  const ganeti::Part all = ganeti::whole_part(cluster);
+  ComparedState found;
+  found.plan.before = ganeti::node_summary(cluster, state, all);
+  found.plan.objects = ganeti::instance_inventory(cluster, state, all);
+  add_outages(cluster, state, all, found);
+  std::vector<ganeti::GroupId> groups;
+  for (const ganeti::NodeId node : all.nodes) append_once(groups, cluster[node].group);
+  for (const ganeti::GoalRow& goal : ganeti::goal_table()) {
+    // The outages name these instances already.
+    if (goal.warning == "LEFT_ON_OFFLINE") continue;
+    for (const ganeti::GroupId group : groups) {
+      for (const ganeti::Violation& one :
+           goal.violations(cluster, state, ganeti::part_of(cluster, state, group)))
+        found.conditions.push_back({fmt::format("{} {}", goal.warning, cluster[one.node].name),
+                                    {std::string(goal.warning), one.text}});
+    }
+  }
+  const std::int64_t mib =
+      sum_of(all.instances, [&](ganeti::InstanceId id) { return cluster[id].disk_mib; });
+  found.figures.set("data_bytes", mib * kBytesPerMib);
+  return found;
+}
+
+void compare_conditions(const ComparedState& first, const ComparedState& second, plan::Diff& diff) {
+  // Several conditions can share a key, so those with equal texts are paired first.
+  auto before = first.conditions;
+  auto after = second.conditions;
+  for (const bool needs_equal_text : {true, false}) {
+    std::erase_if(after, [&](const auto& now) {
+      const auto same = std::ranges::find_if(before, [&](const auto& then) {
+        return needs_equal_text ? then == now : then.first == now.first;
+      });
+      if (same == before.end()) return false;
+      before.erase(same);
+      return true;
+    });
+  }
+  const auto text = [](const auto& one) { return one.second; };
+  diff.appeared = mapped(after, text);
+  (std::ranges::includes(first.gaps, second.gaps) ? diff.ended : diff.unconfirmed) =
+      mapped(before, text);
+  diff.margins = plan::find_drift(first.figures, second.figures);
 }
 
 }  // namespace ballast::tools

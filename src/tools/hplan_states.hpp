@@ -5,6 +5,10 @@
 #include "ballast/core/result.hpp"
 #include "ballast/plan/plan.hpp"
 
+#include "ballast/ganeti/model/cluster.hpp"
+#include "ballast/plan/diff.hpp"
+#include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -13,9 +17,21 @@ namespace ballast::tools {
 /// Whether `text`, of the file `path`, describes the cluster of an operator.
 bool is_operator_state(const std::string& path, std::string_view text);
 
-/// What there is, as a plan that only has system, summary (Plan::before) and Plan::objects. In a
-/// folder every file that ends in .yaml, .yml or .json counts, told apart by what is in it; a wish
-/// (desired.yaml) is passed over.
-Result<plan::Plan> operator_state(const std::string& path);
+/// What `hplan diff` compares of a snapshot.
+struct ComparedState {
+  plan::Plan plan;  ///< of a snapshot, only its system, Plan::before and Plan::objects
+  /// The gravest first. The key stays the same for as long as a condition lasts, unlike its text.
+  std::vector<std::pair<std::string, plan::CodedText>> conditions{};
+  std::set<std::string> gaps{};  ///< the evidence that it lacks
+  Value figures = Value::map();  ///< under the keys of report::kClusterFigures
+};
+
+/// In a directory, every file that ends in .yaml, .yml or .json counts, except the desired state.
+Result<ComparedState> operator_state(const std::string& path);
+
+ComparedState ganeti_state(const ganeti::Cluster& cluster, const ganeti::State& state);
+
+/// Adds the conditions and the figures that differ.
+void compare_conditions(const ComparedState& first, const ComparedState& second, plan::Diff& diff);
 
 }  // namespace ballast::tools

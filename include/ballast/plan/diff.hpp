@@ -20,10 +20,16 @@ struct Diff {
   std::size_t common = 0;
   std::vector<std::string> said_before;  ///< warnings and blocks that only the first has
   std::vector<std::string> said_now;     ///< ... only the second
+  std::vector<CodedText> appeared{};     ///< the conditions that only the second snapshot has
+  std::vector<CodedText> ended{};
+  /// Those of the first snapshot for which the second one lacks the evidence.
+  std::vector<CodedText> unconfirmed{};
+  std::vector<Drift> margins{};  ///< the size of the data and the reserves, by their JSON keys
 
   [[nodiscard]] bool is_empty() const {
     return objects.empty() && summary.empty() && summary_end.empty() && gone.empty() &&
-           added.empty() && said_before.empty() && said_now.empty();
+           added.empty() && said_before.empty() && said_now.empty() && appeared.empty() &&
+           ended.empty() && unconfirmed.empty() && margins.empty();
   }
 };
 
