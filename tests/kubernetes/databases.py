@@ -102,8 +102,8 @@ def start_tidb_v2(server):
             server.start_pod(pod)
 
 
-def start_fdb(server, directory):
-    apply(server, EXAMPLES / "fdb.yaml", NAMESPACE)
+def start_fdb(server, directory, manifest=EXAMPLES / "fdb.yaml"):
+    apply(server, manifest, NAMESPACE)
     items = reconcile_fdb(server, resource("FoundationDBCluster", "orders", NAMESPACE, "apps.foundationdb.org/v1beta2"), directory)
     for i, pod in enumerate(item for item in items if item["kind"] == "Pod"):
         pod["spec"]["nodeName"] = NODES[i % len(NODES)]

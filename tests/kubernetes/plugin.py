@@ -174,7 +174,7 @@ def test_read_only_account(server, directory):
 
     shrunk, broken = (json.dumps(one | {"spec": one["spec"] | {"tikv": one["spec"]["tikv"] | {"replicas": count}}}) + "\n"
                       for one in documents(shop) for count in (2, "many"))
-    for manifest, status, verdict in ((GROWN, 0, "needs review: open check"), (shrunk, 3, "blocked"), (broken, 1, "error")):
+    for manifest, status, verdict in ((GROWN, 0, "no danger found"), (shrunk, 3, "blocked"), (broken, 1, "error")):
         result = run_job(manifest, orders)
         assert result == [status, f"tc/shop {verdict}", "fdb/orders no changes"], result
     live = [resource("TidbCluster", "shop", NAMESPACE, "pingcap.com/v1alpha1"),
@@ -187,6 +187,20 @@ def test_read_only_account(server, directory):
     finally:
         for cluster in live:
             server.patch(cluster, {"metadata": {"annotations": {"argocd.argoproj.io/tracking-id": None}}})
+
+
+def check_cron_job(server, directory, kubeconfig):
+    """The API server accepts the example under the strictest pod security level. Its script runs here, with a stand-in for curl."""
+    example = ROOT / "examples/monitoring/cronjob.yaml"
+    server.patch(resource("Namespace", "ballast"), {"metadata": {"labels": {"pod-security.kubernetes.io/warn": "restricted"}}})
+    done = server.run("kubectl", "apply", "--dry-run=server", "--validate=strict", "--warnings-as-errors", "-f", example)
+    assert done.returncode == 0, done.stderr
+    pod = documents(example.read_text())[0]["spec"]["jobTemplate"]["spec"]["template"]["spec"]
+    server.get(resource("ServiceAccount", pod["serviceAccountName"], "ballast"))
+    write_program(directory / "bin/curl", 'for word; do case $word in @*) cat "${word#@}" ;; esac; done')
+    environment = {"HOME": str(directory), "KUBECONFIG": str(kubeconfig), "PATH": f"{directory / 'bin'}:{server.environment['PATH']}"}
+    done = server.run(*pod["containers"][0]["command"], environment=environment)
+    assert done.returncode == 0 and 'ballast_cluster_pods_left{namespace="db",cluster="orders",kind="fdb"} 0' in done.stdout, done.stdout + done.stderr
 
 
 def test_documented_account(server, directory):
@@ -206,6 +220,7 @@ def test_documented_account(server, directory):
                      server.run(*command.split(), directory=directory).stdout.strip() == expected, 10)
         done = server.run(*analyze.split(), directory=directory)
         assert questions and done.returncode == 0 and re.search(r"fdb/orders +unchecked .*exec was denied", done.stdout), done.stdout + done.stderr
+        check_cron_job(server, directory, kubeconfig)
     finally:
         server.run("kubectl", "delete", "clusterrole,clusterrolebinding", "ballast-read")
 

@@ -14,14 +14,14 @@ import sys
 import tempfile
 import threading
 import unittest
-import warnings
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
+from control_plane import start_for_module
 from databases import NAMESPACE
 from rolls import budgets, objects
 from rolls.pool import LABEL, MAX_UNAVAILABLE, NODES, POLL, VOLUMES, Pool
-from server import HERE, Server, wait_for
+from server import wait_for
 
 ROLL = ["kubectl", "ballast", "roll", "-A"]
 FIRST_WAVE = ["a1", "a2"]
@@ -32,17 +32,8 @@ def setUpModule():
     global server, pool
     if not shutil.which("jq"):
         raise unittest.SkipTest("the script needs jq")
-    cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")
-    os.environ.setdefault("CONTROL_PLANE_TOOLS", str(cache / "ballast/control-plane"))
-    directory = pathlib.Path(unittest.enterModuleContext(tempfile.TemporaryDirectory(prefix="ballast-roll-")))
-    unittest.addModuleCleanup(subprocess.run, [HERE / "control-plane", "down", directory], check=False)
-    started = subprocess.run([HERE / "control-plane", "up", directory], check=False)
-    if started.returncode == harness.SKIPPED:
-        raise unittest.SkipTest("the control plane cannot be installed; it needs micromamba and conda-forge")
-    started.check_returncode()
-    warnings.simplefilter("ignore", ResourceWarning)  # The watches keep their connections until the process ends.
-    server = Server(directory, harness.OPTIONS.bin)
-    pool = Pool(server, directory / "stand-ins")
+    server = start_for_module()
+    pool = Pool(server, server.directory / "stand-ins")
 
 
 class PoolTest(unittest.TestCase):
