@@ -223,7 +223,7 @@ class FoundationDb(Sample):
         (cluster,) = documents((self.inputs / "cluster.yaml").read_text())
         cluster["spec"].setdefault("processCounts", {})["storage"] = 6
         (self.inputs / "cluster.yaml").write_text(json.dumps(cluster, default=str))
-        self.assertEqual((self.budget_notes(), self.budget_commands()), ({"N-BUDGET-MISSING"}, ""))
+        self.assertEqual((self.budget_notes(), self.budget_commands()), (set(), ""))
 
     def test_duration(self):
         """Three of the four waves stop a storage server, and then pause for 70 s."""

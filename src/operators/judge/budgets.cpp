@@ -76,7 +76,8 @@ class BudgetReview {
     if (!lists_budgets || contains(state_.assumptions, "A-NO-BUDGETS", &Remark::code))
       return found_;
     for (const PeerGroup& group : state_.groups) check_together(group);
-    if (!unprotected_.empty())
+    // The right budget can depend on the number of pods, which the operator is still changing.
+    if (!unprotected_.empty() && (!has_work_ || state_.has_statefulsets))
       add(Kind::BudgetMissing, fmt::format("no PodDisruptionBudget was found for the {} pods",
                                            joined(unprotected_, ", ")));
     if (!found_.empty()) advise(found_.back());
