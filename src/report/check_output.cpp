@@ -17,6 +17,8 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
+#include "plan/diff.hpp"
+#include "report/consequences.hpp"
 
 namespace ballast::report {
 namespace {
@@ -133,9 +135,11 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
   });
   plan::Match match = plan::match_plans(planned, today);
   // On the snapshot that the plan was made from nothing is made yet: it is among the problems.
-  if (!plan::is_of_one_snapshot(planned, today)) {
-    check.made = match.made;
+  const bool is_later = !plan::is_of_one_snapshot(planned, today);
+  if (is_later) check.made = match.made;
+  if (is_later || !plan::has_same_timing(planned, today)) {
     // The operator updates its own records and files as often as the order of the steps requires.
+    std::erase_if(match.made, [&](int step) { return only_keeps_records(planned, step); });
     std::erase_if(match.added, [&](int step) { return only_keeps_records(today, step); });
     std::erase_if(match.pairs,
                   [&](const auto& pair) { return only_keeps_records(today, pair.today); });

@@ -43,6 +43,8 @@ void read_roles(const MapReader& node, Process& process) {
     process.has_storage_role = process.has_storage_role || kind == "storage";
     process.has_log_role = process.has_log_role || kind == "log";
     process.has_transaction_role |= contains(kTransactionRoles, kind);
+    process.has_commit_role |=
+        contains(kTransactionRoles, kind) && kind != "log" && kind != "data_distributor";
     if (kind != "storage") continue;
     add_known(process.stored_bytes, whole(role, "stored_bytes"));
     add_known(process.used_bytes, whole(role, "kvstore_used_bytes"));

@@ -44,6 +44,9 @@ Value facts(const TraceStep& step, int wave) {
   system.set("wave", wave);
   system.set("reconciler", std::string(name(step.reconciler)));
   system.set("lock", step.needs_lock);
+  // Plans without this key assume a recovery after each of these steps, so they have other waits.
+  if (step.action == Action::Exclude || step.action == Action::Include)
+    system.set("timing_model", 2);
   system.set("requeue", step.ends_pass ? "ends-pass" : step.is_delayed ? "delayed" : "none");
   if (!step.moves.empty()) {
     system.set("moves", value_list(step.moves, [](const TraceStep::Move& of) {

@@ -5,7 +5,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "ballast/core/numbers.hpp"
@@ -113,6 +115,26 @@ void replace_excluded_coordinators(World& world, Reconciler by = Reconciler::Exc
   }
 }
 
+/// An exclusion causes a recovery only if it displaces a role of the transaction system. The waits
+/// that follow are part of a lower bound, so a process that merely may have a log does not count.
+bool is_recovery_certain(const World& world, const std::vector<Member*>& leaving) {
+  const std::set<const Member*> gone(leaving.begin(), leaving.end());
+  std::map<std::string_view, int> kept_logs;
+  std::set<std::string_view> losing_centers;
+  for (const Worker& one : workers_of(world)) {
+    if (!one.is_up || one.process->is_excluded) continue;
+    if (!gone.contains(one.member)) {
+      kept_logs[one.center] += one.holds_log ? 1 : 0;
+    } else if (one.process->has_commit_role) {
+      return true;
+    } else if (one.holds_log) {
+      losing_centers.insert(one.center);
+    }
+  }
+  const int logs = std::max(1, live_configuration(world.db, world.spec).logs);
+  return std::ranges::any_of(losing_centers, [&](auto center) { return kept_logs[center] < logs; });
+}
+
 /// `space` and `shortage` are what the checks before the exclude found.
 void exclude_now(World& world, const std::vector<Member*>& leaving, const SpaceCheck& space,
                  const std::string& shortage, bool uses_slack) {
@@ -143,12 +165,12 @@ void exclude_now(World& world, const std::vector<Member*>& leaving, const SpaceC
   step.uses_slack = uses_slack;
   step.unserved = shortage;
   add_bytes(world, step, {leaving.begin(), leaving.end()});
+  if (is_recovery_certain(world, leaving)) world.recovered();
   for (Member* group : leaving) {
     group->exclude_running = true;
     group->exclusion_told = true;
     for (Process& process : group->processes) process.is_excluded = true;
   }
-  world.recovered();
   if (moves_coordinators && !moves_first) replace_excluded_coordinators(world);
   if (moves_twice) replace_excluded_coordinators(world, Reconciler::ChangeCoordinators);
 }
@@ -386,7 +408,6 @@ void exclude_unseen(World& world, const std::vector<Member*>& groups, bool whole
                               : "no process reports from these former addresses; the running "
                                 "processes are not affected";
   step.commands = {command};
-  world.recovery_pending = true;
 }
 
 /// What keeps the operator from telling whether an exclusion is complete.

@@ -110,6 +110,7 @@ struct Process {
   std::int64_t reusable_bytes = 0;  ///< part of `used_bytes` that the storage engine can reuse
   std::string engine{};             ///< of its storage server; empty: not reported
   bool has_transaction_role{};      ///< a role whose loss causes a recovery
+  bool has_commit_role{};  ///< the status shows such a role, besides a log or the data distributor
 
   /// A machine that is not known is told apart as its zone is.
   [[nodiscard]] const std::string& machine_or_zone() const {
