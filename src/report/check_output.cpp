@@ -133,6 +133,9 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
     return one.name == "coordinators" && contains(value_text(one.planned), '<') &&
            !plan::is_of_one_snapshot(planned, today);
   });
+  // Once the pods have stopped, a drain has nothing left to plan, and so no final state.
+  if (is_temporary_drain(planned) && today.result == plan::Outcome::NoChange)
+    check.end_drifts.clear();
   plan::Match match = plan::match_plans(planned, today);
   // On the snapshot that the plan was made from nothing is made yet: it is among the problems.
   const bool is_later = !plan::is_of_one_snapshot(planned, today);
@@ -441,8 +444,10 @@ bool Recheck::has_new_danger() const {
     return warning.severity == plan::Severity::Danger &&
            !contains(saved_.warnings, warning.code, &plan::Warning::code);
   };
+  // The remaining steps merely inherit a danger that the finished ones may have caused.
+  const bool has_run = plan::has_operator(saved_.system) && !steps_.made.empty();
   return std::ranges::any_of(changes_, is_worse) ||
-         (now_.level >= Level::Unsafe && std::ranges::any_of(warnings_, is_new));
+         ((now_.level >= Level::Unsafe || has_run) && std::ranges::any_of(warnings_, is_new));
 }
 
 std::string Recheck::headline() const {

@@ -434,7 +434,8 @@ class OutagePlanner {
     for (const plan::Blocked& one : plan_.blocked)
       simulation.steps.push_back(final_block(world_, one.code, one.text));
     std::vector<AssessedState>& states = simulation.world.states;
-    states.front().lasts = true;
+    // The outage may be under way, and then its pods are expected back within the maintenance.
+    states.front().lasts = !stopped_.empty() || world_.db.maintenance_zone.empty();
     if (outage_state_) states.push_back({plan_.steps.back().n, 0, true, outage_state_});
     plan_.totals.fullest_disk_percent = peak_fill_percent(simulation);
     add_layout(snapshot_, simulation, plan_);

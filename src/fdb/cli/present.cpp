@@ -244,7 +244,14 @@ tl::expected<void, std::vector<Diagnostic>> check_drain_inputs(const Loaded& loa
 std::set<std::string> nodes_of(const DrainPart& part, const Cluster& snapshot) {
   if (part.option == "--zone") return nodes_in_zone(snapshot, part.value);
   std::set<std::string> nodes;
-  if (part.option == "--node" && !part.groups.empty()) nodes.insert(part.value);
+  // After the drain, only the fault domain of an evicted pod may still name its node.
+  const auto was_there = [&](const ProcessGroup& one) {
+    return snapshot.given.pods && snapshot.spec.fault_domain.key == "kubernetes.io/hostname" &&
+           host_of(one).empty() && one.fault_domain == part.value;
+  };
+  if (part.option == "--node" &&
+      (!part.groups.empty() || std::ranges::any_of(snapshot.groups, was_there)))
+    nodes.insert(part.value);
   for (const auto& [node, labels] : snapshot.node_labels) {
     const auto is_named = [&](const auto& label) {
       return label.first + "=" + label.second == part.value;

@@ -180,8 +180,11 @@ class PlanWriter {
     const NameSet down = pods_that_are_down(diagnosis);
     for (const Condition& one : diagnosis.conditions) {
       const Ruling ruling = weigh(one, effects_, down);
-      // A drain that stops no pod of the database is in doubt only if its inputs are.
-      if (is_drain() && effects_.pods.empty() && ruling.base != Level::Open) continue;
+      // A drain that stops no pod of the database is in doubt only if its inputs are. Its pods may
+      // have stopped already, so it also reports an existing danger.
+      if (is_drain() && effects_.pods.empty() && ruling.base != Level::Open &&
+          ruling.base != Level::Severe)
+        continue;
       if (ruling.level >= Level::Caution) write_harm(one, ruling);
       if (ruling.level < Level::Caution || harm_code(one) != one.codes.plan)
         write_inherited(one, ruling.level < Level::Caution ? ruling.level : ruling.base);
