@@ -346,6 +346,23 @@ void warn_of_small_log_volumes(WarningList& list) {
   }
 }
 
+/// The formula of the database counts files instead of data, so it can be near its limit although
+/// the data fits. The files of a memory engine also grow and shrink with the writes.
+void warn_of_exclusion_margin(WarningList& list) {
+  constexpr double kNearLimit = 0.8;
+  const TraceStep* close = find_where(list.simulation.steps, [](const TraceStep& step) {
+    return step.total_share > kNearLimit && step.free_share >= 1 - kTargetShare;
+  });
+  if (close == nullptr) return;
+  list.warn(
+      "exclusion-margin",
+      fmt::format("By FoundationDB's own formula, which counts the size of the files, the "
+                  "remaining servers would be {:.1f} % full. It rejects the exclusion from 90 % "
+                  "on, and writes can make the files grow until then. Keep more storage pods.",
+                  100 * close->total_share),
+      {list.number_of(*close)});
+}
+
 /// Without the sizes of the data, only a condition can be stated.
 void note_less_capacity(WarningList& list) {
   const auto bytes_per_replica = [](const ClusterSpec& spec) {
@@ -369,6 +386,7 @@ void warn_of_space(WarningList& list) {
   for (const TraceStep& step : list.simulation.steps) {
     if (is_block(step, "no-space")) list.warn("no-space", step.observed);
   }
+  warn_of_exclusion_margin(list);
   warn_of_small_log_volumes(list);
   note_less_capacity(list);
 }

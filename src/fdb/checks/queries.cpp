@@ -115,8 +115,8 @@ Analysis analysis_of(const World& now, const Simulation& rest,
   result.replication = state.missing;
   if (state.missing.empty() && db.replicas_remaining == std::vector<int>())
     result.replication = "not known, because the data distributor is starting";
-  if (state.fullest)
-    result.fullest_disk_percent = std::llround(100 * std::clamp(*state.fullest, 0.0, 1.0));
+  if (const auto fullest = state.fullest_disk())
+    result.fullest_disk_percent = std::llround(100 * std::clamp(*fullest, 0.0, 1.0));
   result.peak_disk_percent = peak_fill_percent(rest);
   result.unconverted_servers =
       unconverted_servers(live_configuration(now.db, now.spec), workers_of(now));

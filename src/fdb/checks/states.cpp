@@ -68,8 +68,10 @@ std::string forecast_text(const Forecast& forecast, bool has_begun) {
   const MovementRow& row = movement_row(forecast);
   std::string text = fmt::format("{}, {}.", row.when, forecast.peak.value().text());
   if (forecast.fullest() <= kDangerousShare) return text;
-  text += fmt::format(" Writes stop when disks are {:.0f} % full, so add storage pods {}.",
-                      100 * kFullShare, has_begun ? "now" : "first");
+  text += fmt::format(
+      " The forecast can be 10 points too low. No data moves to a disk over {:.0f} %, and one disk "
+      "at {:.0f} % stops all writes, so add storage pods {}.",
+      100 * kClosedShare, 100 * kFullShare, has_begun ? "now" : "first");
   if (has_begun && !row.stop.empty()) text += fmt::format(" To stop the copying, {}.", row.stop);
   return text;
 }
@@ -155,7 +157,7 @@ std::optional<std::int64_t> peak_fill_percent(const Simulation& simulation) {
   std::optional<double> peak;
   for (const AssessedState& state : simulation.world.states) {
     const Forecast& forecast = state.assessment->forecast;
-    peak = std::max(peak, state.assessment->fullest);
+    peak = std::max(peak, state.assessment->fullest_disk());
     if (!state.lasts || forecast.movement == Movement::None) continue;
     if (!forecast.unknown.empty()) return std::nullopt;
     if (forecast.peak) peak = std::max(peak.value_or(0), forecast.fullest());
@@ -286,6 +288,15 @@ void warn_of_data_movement(WarningList& list) {
                          "slows commits, and one full log disk stops them. Add storage pods.",
                          by_hall ? "data halls" : "zones", state->assessment->forecast.log_pods),
              steps_from(*state));
+  }
+  const auto is_stuck = [](const Forecast& one) {
+    return one.is_closed && one.movement != Movement::None && one.fullest() < kClosedShare;
+  };
+  if (const PlanState* state = onset_of(states, is_stuck)) {
+    list.warn(
+        "no-receiving-team",
+        fmt::format("Data must move, but {}. Add storage pods for a whole team.", kClosedText),
+        steps_from(*state));
   }
   if (const PlanState* state = onset_of(states, std::mem_fn(&Forecast::is_stopped))) {
     list.warn("distribution-off",

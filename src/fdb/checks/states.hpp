@@ -24,7 +24,7 @@ std::vector<PlanState> states_of(const Simulation& simulation);
 /// The states in which data or logs are down.
 std::vector<WeakMoment> degraded_moments(const Simulation& simulation);
 
-/// The highest fill of any store with replicas, if the sizes are known.
+/// The highest fill of any store with replicas or a log, if the sizes are known.
 std::optional<std::int64_t> peak_fill_percent(const Simulation& simulation);
 
 /// The restarts that happen before a lack of fault tolerance has ended.

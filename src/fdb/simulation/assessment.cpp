@@ -80,27 +80,27 @@ std::ptrdiff_t displaced_roles(const Workers& workers) {
   });
 }
 
-/// The ratekeeper stops writes if any log is out of space. Of the storage servers, it ignores those
-/// of one zone (MAX_MACHINES_FALLING_BEHIND).
-void add_present_fill(const World& world, const Workers& workers, int promised, Assessment& state) {
+/// The ratekeeper stops writes if any log or storage server is out of space. It ignores one zone
+/// that lags (MAX_MACHINES_FALLING_BEHIND), but none that is full.
+void add_present_fill(const World& world, const Workers& workers, Assessment& state) {
   const auto reports = [](const Worker& one) { return one.process != nullptr && one.holds_data; };
-  std::set<std::string_view> full_zones;
-  for (const Store& store :
-       stores_of(world, workers, Locality::Center, world.replica.is_in_memory, reports)) {
-    if (store.total <= 0) continue;
-    const double fill = (store.data + store.other) / store.total;
-    state.fullest = std::max(state.fullest.value_or(0), fill);
-    if (fill > kFullShare) full_zones.insert(store.workers.front().zone);
+  for (const Store& store : stores_of(world, workers, Locality::Center, false, reports)) {
+    if (store.total > 0)
+      state.fullest = std::max(state.fullest.value_or(0), (store.data + store.other) / store.total);
   }
   for (const Worker& worker : workers) {
+    if (reports(worker) && stores_in_memory(*worker.process))
+      state.fullest = std::max(state.fullest.value_or(0), server_fill(*worker.process));
+    if (worker.is_up && worker.holds_log && !worker.holds_data)
+      state.fullest_log = std::max(state.fullest_log, 1 - free_share(*worker.process).value_or(1));
     const bool may_log = worker.holds_log || (state.displaced > 0 && !worker.is_excluded);
     if (worker.is_up && may_log && is_log_class(worker.process_class) &&
         free_share(*worker.process).value_or(1) < 1 - kFullShare)
       append_once(state.full_logs, std::string(worker.id));
   }
-  if (state.full_logs.empty() && std::ssize(full_zones) <= std::min(1, promised)) return;
+  if (state.full_logs.empty() && state.fullest <= kFullShare) return;
   state.commits = false;
-  state.outage = fmt::format("{} disks are over {:.0f} % full, which stops writes",
+  state.outage = fmt::format("a {} disk is over {:.0f} % full, which stops all writes",
                              state.full_logs.empty() ? "storage" : "log", 100 * kFullShare);
 }
 
@@ -181,7 +181,7 @@ Assessment assess(const World& world, const Workers& workers) {
         FailureUnit::Zone, std::max(0, std::min(most, world.db.zone_failures.value_or(most))));
     add_failing_disks(availability, state);
   }
-  add_present_fill(world, workers, promised, state);
+  add_present_fill(world, workers, state);
   add_reported_outage(world.db, state);
   state.lack = state.missing = missing_replicas(world, workers);
   if (state.lack.empty() && world.db.zone_failures)

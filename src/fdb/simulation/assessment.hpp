@@ -28,6 +28,11 @@ struct Assessment {
   /// The groups that report I/O errors, if the database could not do without them.
   std::vector<std::string> failing_disks;
   Forecast forecast;
+  double fullest_log = 0;  ///< the share in use of the fullest disk with a log
+
+  [[nodiscard]] std::optional<double> fullest_disk() const {
+    return fullest ? std::optional(std::max(*fullest, fullest_log)) : std::nullopt;
+  }
 };
 
 /// `workers` are those of the world, of which the caller may have stopped some.

@@ -62,11 +62,38 @@ Destination destination_of(const World& world, const ReplicaPool& pool, const Wo
   return to;
 }
 
-std::string unknown_of(const ReplicaPool& pool, const Destination& to) {
+/// The fill of the fullest server that keeps its data.
+double present_fill(const Store& store) {
+  double fill = 0;
+  for (const Worker& one : store.workers) {
+    if (one.process != nullptr && !one.is_excluded)
+      fill = std::max(fill, server_fill(*one.process));
+  }
+  return fill;
+}
+
+bool has_receiving_team(const ReplicaPool& pool, const Stores& stores) {
+  std::set<std::size_t> places;
+  for (const Store& store : stores) {
+    if (present_fill(store) <= kClosedShare + 1e-6) places.insert(store.place);
+    if (std::ssize(places) == pool.policy.places) return true;
+  }
+  return false;
+}
+
+std::string unknown_of(const World& world, const ReplicaPool& pool, const Destination& to) {
   if (!to.replica) return "no database status gives the size of the data";
   if (!to.fit) {
     return to.in_memory ? "the value of storage_memory is not understood"
                         : "no database status gives the sizes of all storage disks";
+  }
+  if (to.in_memory && to.replica > 0 &&
+      !shows_memory_overhead(*world.snapshot,
+                             final_engine(live_configuration(world.db, world.spec)))) {
+    return fmt::format(
+        "the keys and values alone need {:.0f} % of the storage_memory, and the status does not "
+        "show the overhead of the memory engine, which can be several times as much",
+        100 * to.fit->share());
   }
   const bool lacks_places = std::ranges::any_of(to.stores, [&](const Store& store) {
     const Worker& worker = store.workers.front();
@@ -98,10 +125,20 @@ std::string wiggle_rest(const World& world, const ReplicaPool& pool, const Desti
     return fmt::format("it needs more storage servers than the {} replicas, but there are {}",
                        pool.policy.replicas(), servers);
   }
-  if (world.status.running_version < Version{7, 3, 60} || !to.fit ||
-      to.fit->share() <= kTargetShare)
+  if (world.status.running_version < Version{7, 3, 60}) return {};
+  const std::string need = "it needs 30 % of free space on every storage server, but ";
+  if (to.fit && to.fit->share() > kTargetShare) return need + to.fit->text();
+  // One server is enough, unless it is about to lose data to an emptier one.
+  const auto is_empty = [](const Store& store) {
+    const Worker& one = store.workers.front();
+    return one.process == nullptr || one.process->stored_bytes == 0;
+  };
+  const Store fullest = std::ranges::max(to.stores, {}, present_fill);
+  if (present_fill(fullest) <= kTargetShare + 1e-6 || world.db.is_wiggling ||
+      world.db.moving_bytes > 0 || std::ranges::any_of(to.stores, is_empty))
     return {};
-  return "it needs 30 % of free space on every storage server, but " + to.fit->text();
+  return fmt::format("{}{} is {:.0f} % full", need, fullest.workers.front().id,
+                     100 * present_fill(fullest));
 }
 
 void keep_tighter(std::optional<StorageFit>& fit, const std::optional<StorageFit>& other) {
@@ -214,7 +251,8 @@ Forecast forecast_of(const World& world, const Workers& workers) {
       continue;
     }
     if (to.uses_log_pods) forecast.log_pods = log_pods_of(pool, to.stores);
-    if (forecast.unknown.empty()) forecast.unknown = unknown_of(pool, to);
+    if (forecast.unknown.empty()) forecast.unknown = unknown_of(world, pool, to);
+    forecast.is_closed |= !has_receiving_team(pool, to.stores);
     const bool wiggles =
         has_wiggle(live) && (world.db.is_wiggling || wiggle_rest(world, pool, to).empty());
     if (wiggles && forecast.movement == Movement::None) forecast.movement = Movement::Wiggle;
@@ -233,7 +271,8 @@ Forecast forecast_of(const World& world, const Workers& workers) {
     if (!peak && is_aggressive && !to.in_memory)
       peak = fit_in(pool, to.stores, 2 * to.replica.value_or(0), false);
     keep_tighter(forecast.peak, peak);
-    if (wiggles && peak && peak->fullest > kTargetShare && to.fit->fullest <= kDangerousShare)
+    if (wiggles && peak && forecast.unknown.empty() && peak->fullest > kTargetShare &&
+        to.fit->fullest <= kDangerousShare)
       forecast.movement = Movement::Wiggle;
   }
   assert(forecast.peak.has_value() == forecast.settled.has_value());
@@ -264,9 +303,9 @@ void fill_pod(const std::vector<std::reference_wrapper<Process>>& servers, bool 
     if (process.disk_free_bytes) *process.disk_free_bytes -= grown;
     if (!process.store_free_bytes) continue;
     *process.store_free_bytes -= grown;
-    if (!replica.is_in_memory || !process.store_total_bytes) continue;
+    if (!stores_in_memory(process)) continue;
     process.store_free_bytes =
-        *process.store_total_bytes - std::llround(share * replica.in_memory.value_or(0));
+        process.store_total_bytes.value_or(0) - std::llround(share * replica.in_memory.value_or(0));
     process.reusable_bytes = 0;
   }
 }
@@ -400,7 +439,8 @@ bool can_heal(const World& world) {
     return false;
   constexpr double kMostFull = 0.9;
   const Forecast forecast = forecast_of(world, workers_of(world));
-  return forecast.settled && forecast.settled->share() <= kMostFull && forecast.shortage.empty();
+  return forecast.settled && forecast.settled->share() <= kMostFull && forecast.shortage.empty() &&
+         !forecast.is_closed;
 }
 
 bool wait_for_healing(World& world, Reconciler reconciler, std::vector<std::string> targets) {

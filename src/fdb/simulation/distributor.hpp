@@ -32,10 +32,14 @@ struct Forecast {
   std::string shortage;               ///< why no team can take the data
   std::string log_pods;               ///< "the log pods of az1", if they get replicas
   bool is_stopped = false;            ///< data must move, but data distribution is turned off
+  bool is_closed = false;             ///< every team has a server that is too full to receive data
 
   [[nodiscard]] bool uses_log_pods() const { return !log_pods.empty(); }
   [[nodiscard]] double fullest() const { return peak ? peak->fullest : 0; }
 };
+
+inline constexpr const char* kClosedText =
+    "every team has a storage server that is over 94 % full, so none receives data";
 
 /// A worker that is down keeps its data only if it is expected back. Maintenance mode does not
 /// change that, because it ends by itself.

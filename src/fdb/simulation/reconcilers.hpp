@@ -18,6 +18,7 @@ inline constexpr double kLeastFreeShare = 0.1;
 inline void record_margin(const SpaceCheck& space, TraceStep& step) {
   step.checks = space.numbers;
   step.free_share = space.ratio_b;
+  step.total_share = space.total_share;
   step.free_bytes = static_cast<std::int64_t>(space.room * space.ratio_b);
   step.free_bytes_required = static_cast<std::int64_t>(space.room * kLeastFreeShare);
 }

@@ -161,7 +161,10 @@ bool end_database_waits(World& world) {
 /// Blocks the running exclusions if their data has nowhere to go. The database accepts such an
 /// exclusion, because it only adds up the free space of all servers.
 bool are_exclusions_stuck(World& world, const Forecast& forecast) {
-  const bool overflows = forecast.settled && forecast.settled->share() >= kFullShare;
+  std::string overflow = forecast.is_closed ? kClosedText : "";
+  if (forecast.settled && forecast.settled->share() >= kClosedShare)
+    overflow = forecast.settled->text();
+  const bool overflows = !overflow.empty();
   if (forecast.movement != Movement::Exclusion || world.options.allow_unsafe ||
       (!overflows && forecast.shortage.empty()))
     return false;
@@ -169,8 +172,7 @@ bool are_exclusions_stuck(World& world, const Forecast& forecast) {
   if (ids.empty()) return false;
   world.block(Reconciler::RemoveProcessGroups, overflows ? "no-space" : "zone-shortage",
               std::move(ids),
-              "the exclusion cannot finish, because " +
-                  (overflows ? forecast.settled->text() : forecast.shortage));
+              "the exclusion cannot finish, because " + (overflows ? overflow : forecast.shortage));
   return true;
 }
 

@@ -34,6 +34,7 @@ ReplicaSize size_in(const ReplicaPool& pool, const Workers& workers, const Datab
   double stored = 0;
   double on_disk = 0;
   double in_memory = 0;
+  double stored_in_memory = 0;
   double pods = 0;
   double lost = 0;
   bool knows_stored = true;
@@ -51,9 +52,13 @@ ReplicaSize size_in(const ReplicaPool& pool, const Workers& workers, const Datab
     pods += worker.owns_disk ? 1 : 0;
     stored += real(process.stored_bytes);
     on_disk += std::max(0.0, real(process.used_bytes) - real(process.reusable_bytes));
+    if (!stores_in_memory(process)) continue;
+    stored_in_memory += real(process.stored_bytes);
     in_memory += real(process.store_total_bytes) - real(process.store_free_bytes);
   }
   if (pods == 0) return {};
+  // The data of the other servers would have the same overhead.
+  if (stored_in_memory > 0) in_memory *= stored / stored_in_memory;
   // Replicas may be missing. The total of the status then gives the size, and without it each lost
   // pod counts as an average one.
   const double scale =
@@ -82,7 +87,7 @@ void measure_disk(const World& world, Store& store) {
   const auto add = [&](const Process& process) {
     if (!free) free = process.disk_free_bytes;
     store.total = std::max(store.total, real(process.disk_total_bytes));
-    if (process.store_free_bytes && !world.replica.is_in_memory)
+    if (process.store_free_bytes && !stores_in_memory(process))
       free = std::min(free.value_or(*process.store_free_bytes), *process.store_free_bytes);
     used += real(process.used_bytes);
     store.data += real(process.used_bytes) - real(process.reusable_bytes);
@@ -100,19 +105,15 @@ void measure_disk(const World& world, Store& store) {
 }
 
 /// A memory engine also needs four times its contents on the disk (KeyValueStoreMemory).
-void measure_memory(const World& world, double limit, bool is_new_limit, Store& store) {
-  const Worker& first = store.workers.front();
+void measure_memory(double limit, bool is_new_limit, Store& store) {
   const double on_disk = store.total > 0 ? store.total / 4 : limit;
   store.total = std::min(limit, on_disk) * store.servers;
   store.other = store.data = 0;
-  if (!world.replica.is_in_memory || first.process == nullptr || !first.process->store_total_bytes)
-    return;
-  if (!is_new_limit || first.group == nullptr)
-    store.total = std::max(0.0, real(first.process->store_total_bytes)) * store.servers;
   for (const Worker& worker : store.workers) {
-    if (worker.process != nullptr)
-      store.data +=
-          real(worker.process->store_total_bytes) - real(worker.process->store_free_bytes);
+    if (worker.process == nullptr || !stores_in_memory(*worker.process)) continue;
+    const double total = std::max(0.0, real(worker.process->store_total_bytes));
+    if (!is_new_limit || worker.group == nullptr) store.total = total * store.servers;
+    store.data += total - real(worker.process->store_free_bytes);
   }
 }
 
@@ -130,7 +131,7 @@ double fullest_under_equal_loads(const ReplicaPool& pool, const Stores& stores, 
   const double share = 1 - std::pow(0.5, 1.0 / pool.policy.replicas());
   const auto pivot = fills.begin() + static_cast<std::ptrdiff_t>(share * real(std::ssize(fills)));
   std::ranges::nth_element(fills, pivot, std::greater<>());
-  return std::min(fullest, std::clamp(*pivot, kTargetShare, kFullShare));
+  return std::min(fullest, std::clamp(*pivot, kTargetShare, kClosedShare));
 }
 
 /// The rule of checkExclusion in FoundationDB, which adds up all servers wherever they are. It
@@ -164,7 +165,7 @@ SpaceCheck check_totals(const World& world, const Workers& workers) {
   if (kept == 0 || !is_known || !world.replica.on_disk) return check;
   check.is_checked = true;
   check.ratio_a = (1 - smallest) * check.processes / kept;
-  check.utilisation = used / std::max(1.0, check.room);
+  check.total_share = check.utilisation = used / std::max(1.0, check.room);
   check.ratio_b = 1 - check.utilisation;
   // Every release intends this limit, and beyond it the data may not fit, so it always applies.
   check.is_refused = check.ratio_b <= 0.1;
@@ -194,6 +195,39 @@ std::optional<double> free_share(const Process& process) {
   return least;
 }
 
+bool stores_in_memory(const Process& process) {
+  if (!process.store_total_bytes || !process.store_free_bytes) return false;
+  if (!process.engine.empty()) return is_memory_engine(process.engine);
+  // Any other engine reports the size of the disk, and a memory engine at most a quarter of it.
+  return real(process.store_total_bytes) <= real(process.disk_total_bytes) / 4;
+}
+
+double server_fill(const Process& process) {
+  const bool has_store = process.store_free_bytes && process.store_total_bytes > 0;
+  const auto& free = has_store ? process.store_free_bytes : process.disk_free_bytes;
+  const double total = real(has_store ? process.store_total_bytes : process.disk_total_bytes);
+  return free && total > 0 ? 1 - (real(free) + real(process.reusable_bytes)) / total : 0;
+}
+
+bool shows_memory_overhead(const Cluster& snapshot, const std::string& engine) {
+  const std::string& configured =
+      live_configuration(snapshot.database, snapshot.spec).storage_engine;
+  double servers = 0;
+  double stored = 0;
+  std::optional<double> sample;
+  for (const Worker& one : snapshot_workers(snapshot)) {
+    if (one.process == nullptr || !one.holds_data) continue;
+    const Process& process = *one.process;
+    ++servers;
+    stored += real(process.stored_bytes);
+    if (stores_in_memory(process) &&
+        is_same_engine(process.engine.empty() ? configured : process.engine, engine))
+      sample = sample.value_or(0) + real(process.stored_bytes);
+  }
+  // The first shards of one new server need not be typical.
+  return sample && *sample >= stored / servers / 2;
+}
+
 ReplicaSize replica_size(const World& world) {
   const Database& db = world.db;
   const DatabaseConfiguration& live = live_configuration(db, world.snapshot->spec);
@@ -207,10 +241,12 @@ ReplicaSize replica_size(const World& world) {
   }
   if (!size.on_disk && db.total_disk_used_bytes)
     size.on_disk = std::max(0.0, real(db.total_disk_used_bytes)) / total_replicas(live);
-  // The free and total bytes of a store describe memory only under a memory engine.
   size.is_in_memory =
       is_memory_engine(live.storage_engine) && unconverted_servers(live, workers) == 0;
-  if (!size.is_in_memory) size.in_memory.reset();
+  // Without the overhead, the keys and values are a lower bound.
+  if (!size.is_in_memory && !shows_memory_overhead(*world.snapshot, final_engine(live)) &&
+      !shows_memory_overhead(*world.snapshot, final_engine(world.wanted_configuration)))
+    size.in_memory.reset();
   if (!size.in_memory && db.total_kv_bytes) size.in_memory = std::max(0.0, real(db.total_kv_bytes));
   return size;
 }
@@ -244,7 +280,7 @@ Stores stores_of(const World& world, const Workers& workers, Locality level, boo
       store.servers = std::max(1, world.expected_processes(*first->member));
     store.place = places.try_emplace(place_of(*first, level), places.size()).first->second;
     measure_disk(world, store);
-    if (in_memory) measure_memory(world, limit, is_new_limit, store);
+    if (in_memory) measure_memory(limit, is_new_limit, store);
     stores.push_back(store);
   }
   return stores;

@@ -12,11 +12,14 @@
 
 namespace ballast::fdb {
 
-/// From this share on, the data distributor moves nothing to a server and writes stop
-/// (MIN_AVAILABLE_SPACE_RATIO).
+/// One disk with this share stops all writes (MIN_AVAILABLE_SPACE_RATIO).
 inline constexpr double kFullShare = 0.95;
 
-/// Above this share, too little space is left to react to a failure.
+/// Above this share, no team with the server receives data, not even to restore replicas
+/// (MIN_AVAILABLE_SPACE_RATIO_SAFETY_BUFFER).
+inline constexpr double kClosedShare = 0.94;
+
+/// A forecast above this share is within its error of kClosedShare.
 inline constexpr double kDangerousShare = 0.85;
 
 /// Above this share, the data distributor prefers other servers (TARGET_AVAILABLE_SPACE_RATIO).
@@ -26,6 +29,17 @@ inline bool is_memory_engine(std::string_view engine) { return engine.starts_wit
 
 /// The share of the process's disk or store that is free, as it reports it.
 std::optional<double> free_share(const Process& process);
+
+/// Whether the process runs a memory engine, so that the sizes of its store describe memory. During
+/// a conversion, this differs from server to server.
+bool stores_in_memory(const Process& process);
+
+/// The share in use of the server's disk or memory, as the data distributor sees it; 0 if unknown.
+double server_fill(const Process& process);
+
+/// Whether enough data is in this memory engine to show its overhead. That depends on the number of
+/// keys, which the status does not report.
+bool shows_memory_overhead(const Cluster& snapshot, const std::string& engine);
 
 /// The size of the data in a world that no step has changed yet.
 ReplicaSize replica_size(const World& world);

@@ -24,6 +24,7 @@ struct SpaceCheck {
   int processes = 0;
   int excluded = 0;
   std::vector<std::string> numbers;  ///< for people
+  double total_share{};  ///< in use by the formula of the database, which rejects from 0.9 on
 };
 /// `is_refused` follows the database, which adds up all disks. The sizes are those of the part that
 /// fills first, such as one data hall.

@@ -176,6 +176,7 @@ struct TraceStep {
   std::optional<std::string> deletion_group{};
   std::vector<std::string> coordinator_hosts{};  ///< that the step chooses, of all objects
   std::vector<std::string> included{};           ///< the addresses and localities that it includes
+  double total_share{};                          ///< SpaceCheck::total_share of an exclusion
 };
 
 /// "number \t class \t targets \t action \t detail", a line a step, numbers from 1.

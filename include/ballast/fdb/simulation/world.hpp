@@ -56,7 +56,7 @@ struct ReplicaSize {
   std::optional<double> stored;   ///< keys and values
   std::optional<double> on_disk;  ///< without the space that the engine can reuse
   std::optional<double> in_memory;
-  bool is_in_memory = false;  ///< the stores of the snapshot report memory instead of disk space
+  bool is_in_memory = false;  ///< all storage servers of the snapshot run a memory engine
 };
 
 struct Assessment;
