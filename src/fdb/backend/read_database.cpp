@@ -208,10 +208,11 @@ void read_logs(const MapReader& section, Database& db) {
     const auto number = [&](std::string_view key) {
       return static_cast<int>(whole(node, key).value_or(0));
     };
-    db.logs->push_back(
-        {number("log_replication_factor"), number("log_fault_tolerance"),
-         number("remote_log_replication_factor"), number("remote_log_fault_tolerance"),
-         number("satellite_log_replication_factor"), number("satellite_log_fault_tolerance")});
+    db.logs->push_back({number("log_replication_factor"), number("log_fault_tolerance"),
+                        number("remote_log_replication_factor"),
+                        number("remote_log_fault_tolerance"),
+                        number("satellite_log_replication_factor"),
+                        number("satellite_log_fault_tolerance"), node.flag("current", true)});
   }
 }
 
@@ -357,6 +358,10 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
     const MapReader node = MapReader::lenient(&process);
     if (node.flag("degraded") || !node.children("messages").empty()) ++db.degraded_processes;
   }
+  db.has_probe_results =
+      std::ranges::all_of(std::array{"read_seconds", "commit_seconds"}, [&](const char* key) {
+        return section.child("latency_probe").value(key).as_double().has_value();
+      });
   read_qos(section.child("qos"), db);
   discount_version_jump(db, now);
   read_data(section.child("data"), db);

@@ -83,6 +83,7 @@ judge::Pod judged_pod(const World& world, const Member& group) {
 }
 
 void find_outage(const Examined& at, judge::Conditions& found) {
+  if (is_seen_working(at.db)) return;
   if (!at.db.is_available) {
     found.push_back({unavailable_text(at.db), {}, "repair that first"});
   } else if (!at.state.outage.empty()) {
@@ -91,6 +92,15 @@ void find_outage(const Examined& at, judge::Conditions& found) {
     found.push_back({.text = "more zones are down than the database tolerates",
                      .codes = {"unavailable", "degraded"}});
   }
+}
+
+void find_excess_failures(const Examined& at, judge::Conditions& found) {
+  if (is_seen_working(at.db) && !at.state.is_readable)
+    found.push_back(
+        {"the database commits, but has more failures than it is sure to survive, so some data may "
+         "be unreadable",
+         {},
+         "repair that first"});
 }
 
 /// The stateful groups that are down explain a lack, if there are any.
@@ -150,6 +160,15 @@ void find_missing_replicas(const Examined& at, judge::Conditions& found) {
   if (!down.empty())
     found.push_back(
         with_role(at.world, {fmt::format("the replicas on {} are down", listed(down)), down}));
+}
+
+void find_unverified_replicas(const Examined& at, judge::Conditions& found) {
+  const auto ids = filtered(at.world.groups, &Member::has_unverified_data, &Member::id);
+  if (ids.empty()) return;
+  found.push_back(
+      {fmt::format("the status cannot show whether the replicas on {} have been restored elsewhere",
+                   listed(ids)),
+       ids, "bring the pods back, or replace them with processGroupsToRemove", "storage"});
 }
 
 void find_low_tolerance(const Examined& at, judge::Conditions& found) {
@@ -215,6 +234,9 @@ bool is_limited_by_space(const Database& db) {
 void find_exhausted_space(const Examined& at, judge::Conditions& found) {
   if (is_limited_by_space(at.db))
     found.push_back({"the database is throttled because it is low on space: " + at.db.limited_by});
+  else if (is_seen_working(at.db) && !at.state.outage.empty())
+    found.push_back(
+        {.text = "the database still commits, but " + at.state.outage, .codes = {"low-space"}});
 }
 
 void find_low_log_space(const Examined& at, judge::Conditions& found) {
@@ -368,8 +390,10 @@ void find_unsettled(const Examined& at, judge::Conditions& found) {
 
 constexpr auto kFdbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::Unavailable, find_outage},
+    {Kind::BeyondTolerance, find_excess_failures},
     {Kind::ServerFailed, nullptr, "a process that does not report makes its pod count as failed"},
     {Kind::ReplicasMissing, find_missing_replicas},
+    {Kind::ReplicasUnverified, find_unverified_replicas},
     {Kind::LowTolerance, find_low_tolerance},
     {Kind::Healing, find_healing},
     {Kind::Maintenance, find_maintenance},

@@ -109,12 +109,14 @@ Analysis analysis_of(const World& now, const Simulation& rest,
   result.terminating = terminating_of(now);
   result.maintenance_zone = db.maintenance_zone;
   result.left = remaining_differences(now);
-  result.commits = state.commits;
-  result.is_readable = state.is_readable;
+  result.commits = state.commits || is_seen_working(db);
+  result.is_readable = state.is_readable || is_seen_working(db);
   result.zone_failures = state.is_readable ? std::max(0, state.zone_failures) : 0;
   result.replication = state.missing;
   if (state.missing.empty() && db.replicas_remaining == std::vector<int>())
     result.replication = "not known, because the data distributor is starting";
+  if (state.missing.empty() && std::ranges::any_of(now.groups, &Member::has_unverified_data))
+    result.replication = "not known, because a storage server is down";
   if (const auto fullest = state.fullest_disk())
     result.fullest_disk_percent = std::llround(100 * std::clamp(*fullest, 0.0, 1.0));
   result.peak_disk_percent = peak_fill_percent(rest);
@@ -130,7 +132,8 @@ Analysis analysis_of(const World& now, const Simulation& rest,
   for (const judge::Condition& one : conditions) {
     using judge::Kind;
     if (grade_of(one.kind) < judge::Grade::Progress) continue;
-    const bool is_danger = one.kind == Kind::DangerAhead || one.kind == Kind::Unavailable;
+    const bool is_danger = one.kind == Kind::DangerAhead || one.kind == Kind::Unavailable ||
+                           one.kind == Kind::BeyondTolerance;
     (is_danger ? result.dangers : result.problems).push_back({one.codes.report, one.clause()});
   }
   return result;

@@ -74,6 +74,8 @@ class DatabaseStatus {
     set_data(cluster);
     set_logs(cluster);
     set_recovery(cluster);
+    // Nobody has observed a simulated state.
+    if (world_.serial > 0) cluster.erase("latency_probe");
     if (db_.full_replication) cluster.set("full_replication", Tree::boolean(*db_.full_replication));
     cluster.set("maintenance_zone", text(db_.maintenance_zone));
     if (db_.maintenance_until) {
@@ -140,7 +142,7 @@ class DatabaseStatus {
     Tree list = Tree::list();
     for (const LogSet& set : *db_.logs) {
       list.items().push_back(
-          Tree::map({{"current", Tree::boolean(true)},
+          Tree::map({{"current", Tree::boolean(set.is_current)},
                      {"log_replication_factor", Tree::integer(set.factor)},
                      {"log_fault_tolerance", Tree::integer(set.tolerance)},
                      {"remote_log_replication_factor", Tree::integer(set.remote_factor)},

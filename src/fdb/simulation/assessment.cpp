@@ -36,9 +36,13 @@ constexpr auto kProbes = std::to_array<Probe>({
     {"commit_timeout", false},
 });
 
+const Probe* failed_probe(const Database& db) {
+  return find_where(kProbes,
+                    [&](const Probe& probe) { return db.messages.contains(probe.message); });
+}
+
 void add_reported_outage(const Database& db, Assessment& state) {
-  const Probe* failed =
-      find_where(kProbes, [&](const Probe& probe) { return db.messages.contains(probe.message); });
+  const Probe* failed = failed_probe(db);
   if (db.is_available && failed == nullptr) return;
   state.outage = db.is_available
                      ? fmt::format("transactions time out (the status reports {})", failed->message)
@@ -189,6 +193,13 @@ Assessment assess(const World& world, const Workers& workers) {
   state.forecast = forecast_of(world, workers);
   assert(state.zone_failures <= promised && (state.zone_failures >= 0 || !state.is_readable));
   return state;
+}
+
+bool is_seen_working(const Database& db) {
+  // The probe reads one key, so it says less than a report that some data has no replica.
+  const bool has_lost_data = db.replicas_remaining && !db.replicas_remaining->empty() &&
+                             std::ranges::max(*db.replicas_remaining) == 0;
+  return db.is_available && db.has_probe_results && failed_probe(db) == nullptr && !has_lost_data;
 }
 
 AssessedState& record_state(World& world) {

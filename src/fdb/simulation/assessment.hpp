@@ -38,6 +38,10 @@ struct Assessment {
 /// `workers` are those of the world, of which the caller may have stopped some.
 Assessment assess(const World& world, const Workers& workers);
 
+/// Whether the status has read and committed. For the snapshot, that outranks the assessment, which
+/// assumes the worst teams and the default limits of space.
+bool is_seen_working(const Database& db);
+
 /// Appends the present state to World::states, unless it is the same as the last one.
 AssessedState& record_state(World& world);
 

@@ -384,13 +384,18 @@ ByteCount count_bytes(const World& world, const ReplicaPool& pool, const Workers
                                                                           : ByteCount::Inconclusive;
 }
 
-/// Whether a status that calls the data healthy must already reflect the group's failure.
-bool is_noticed(const World& world, const Member& group) {
-  // The distributor reacts after 60 s, and starts counting again after a recovery.
+/// The distributor reacts to an exclusion at once, so healthy data at rest proves that it is over.
+bool is_emptied_by_exclusion(const Database& db, const Member& group) {
+  return reacts_to_failures(db) && has_exclusion(db, group) && db.moving_bytes == 0;
+}
+
+/// Whether the distributor has had the time to react. That proves nothing, because it starts
+/// counting its 60 s again after a recovery or a maintenance, and the status shows no past
+/// maintenance.
+bool may_be_noticed(const World& world, const Member& group) {
   constexpr Time kNoticed = 300;
-  if (!reacts_to_failures(world.db)) return false;
-  if (has_exclusion(world.db, group) && world.db.moving_bytes == 0) return true;
-  return !is_maintained(world.db, group) && group.conditions.has(Condition::MissingProcesses) &&
+  return reacts_to_failures(world.db) && !is_maintained(world.db, group) &&
+         group.conditions.has(Condition::MissingProcesses) &&
          world.now - group.conditions.since(Condition::MissingProcesses) > kNoticed;
 }
 
@@ -422,9 +427,11 @@ void find_stranded_data(World& world) {
     const bool has_run =
         !group.addresses.empty() && !(group.pod_created && group.fault_domain.empty());
     const bool is_emptied = group.excluded && !group.exclusion_skipped;
-    group.has_stranded_data =
-        may_hold && has_run && missing_of(group) > 0 && !is_emptied &&
-        !(looks_healthy && (bytes == ByteCount::Complete || is_noticed(world, group)));
+    const bool is_restored =
+        looks_healthy && (bytes == ByteCount::Complete || is_emptied_by_exclusion(db, group));
+    if (!may_hold || !has_run || missing_of(group) <= 0 || is_emptied || is_restored) continue;
+    group.has_unverified_data = looks_healthy && may_be_noticed(world, group);
+    group.has_stranded_data = !group.has_unverified_data;
   }
   // The status omits a server that is down, so only the bytes show one of another cluster object.
   world.lacks_foreign_replica = bytes == ByteCount::Short && db.data_is_healthy &&

@@ -135,7 +135,30 @@ void assume_roles(const World& world, Workers& workers) {
   }
 }
 
-/// A process that is down reports no locality. Its pod may show the data hall, and the other
+/// The value that the group's node has for the label behind `locality`, or null. An evicted pod has
+/// no node, but its fault domain names the nodes on which it may have run.
+const std::string* label_of_last_node(const Cluster& cluster, const ProcessGroup& group,
+                                      const StartValue& locality) {
+  if (!locality.is_node_label()) return nullptr;
+  const std::string& zone = group.fault_domain;
+  const std::string* found = nullptr;
+  for (const auto& [node, labels] : cluster.node_labels) {
+    const bool is_in_zone =
+        !zone.empty() && (node == zone || lookup(labels, cluster.spec.fault_domain.key) == zone);
+    if (host_of(group).empty() ? !is_in_zone : node != host_of(group)) continue;
+    const std::string* value = label_behind(labels, locality.source);
+    if (value == nullptr || (found != nullptr && *found != *value)) return nullptr;
+    found = value;
+  }
+  return found;
+}
+
+Localities localities_of_stopped(const Cluster& cluster, ProcessGroup group) {
+  if (!group.pod) group.pod = templated_pod(cluster.spec, cluster.name, group);
+  return localities_of(cluster.spec, {cluster, cluster.spec, group});
+}
+
+/// A process that is down reports no locality. Its pod or its node may show it, and the other
 /// processes of its zone have the same localities.
 void complete_localities(Workers& workers, const Cluster& cluster) {
   const auto has_locality = [](const Worker& one) {
@@ -145,10 +168,11 @@ void complete_localities(Workers& workers, const Cluster& cluster) {
   if (std::ranges::none_of(workers, has_locality)) return;
   for (Worker& worker : workers) {
     if (worker.process != nullptr || worker.group->addresses.empty()) continue;
-    const StartValue hall =
-        worker.group->pod
-            ? localities_of(cluster.spec, {cluster, cluster.spec, *worker.group}).data_hall
-            : StartValue();
+    const Localities own = localities_of_stopped(cluster, *worker.group);
+    const StartValue& hall = own.data_hall;
+    if (const auto* label = label_of_last_node(cluster, *worker.group, hall)) worker.hall = *label;
+    if (const auto* label = label_of_last_node(cluster, *worker.group, own.data_center))
+      worker.center = *label;
     const Worker* neighbor = find_where(workers, [&](const Worker& other) {
       return other.process != nullptr &&
              (other.zone == worker.zone ||
@@ -170,6 +194,16 @@ std::vector<Region> usable_regions(const DatabaseConfiguration& configuration, c
   regions.resize(std::clamp<std::size_t>(
       regions.size(), 1, static_cast<std::size_t>(std::max(1, configuration.usable_regions))));
   return regions;
+}
+
+/// The replicas that one generation of logs lacks, as they count for the pool.
+int missing_logs(const LogSet& set, const ReplicaPool& pool, bool is_primary) {
+  const int own = set.factor - 1 - set.tolerance;
+  const int satellite = set.satellite_factor - 1 - set.satellite_tolerance;
+  // An old generation may have had another primary region. Either kind of log has all its writes.
+  if (!set.is_current) return set.satellite_factor > 0 ? std::min(own, satellite) : own;
+  if (pool.kind == Replicas::SatelliteLogs) return is_primary ? satellite : 0;
+  return is_primary ? own : set.remote_factor - 1 - set.remote_tolerance;
 }
 
 bool is_included(const Worker& worker) { return !worker.is_excluded; }
@@ -428,7 +462,8 @@ void Availability::count_hidden_losses(const World& world) {
   for (ReplicaPool& pool : pools_) {
     if (pool.kind != Replicas::Storage) {
       for (const LogSet& set : world.db.logs.value_or(std::vector<LogSet>()))
-        pool.hidden_losses = std::max(pool.hidden_losses, set.factor - 1 - set.tolerance);
+        pool.hidden_losses =
+            std::max(pool.hidden_losses, missing_logs(set, pool, pool.region == primary_region()));
       continue;
     }
     const int replicas = pool.policy.replicas();

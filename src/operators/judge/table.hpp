@@ -47,8 +47,10 @@ enum class Kind : std::uint8_t {
   DangerAhead,
   // Each database detects the kinds from here on.
   Unavailable,
+  BeyondTolerance,
   ServerFailed,
   ReplicasMissing,
+  ReplicasUnverified,
   LowTolerance,
   Healing,
   Maintenance,

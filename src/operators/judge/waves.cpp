@@ -320,7 +320,8 @@ class RollPlanner {
     }
     for (const auto& [facts, part] : parts) {
       // The wait would never end for a lack of replicas that this wave does not touch.
-      if (!facts->diagnosis.has(judge::Kind::ReplicasMissing))
+      if (!facts->diagnosis.has(judge::Kind::ReplicasMissing) &&
+          !facts->diagnosis.has(judge::Kind::ReplicasUnverified))
         writer.complete(replication_wait(*facts));
     }
     if (Task wait = budget_wait(nodes); !wait.subjects.empty()) writer.complete(std::move(wait));

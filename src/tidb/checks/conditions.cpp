@@ -493,8 +493,11 @@ void find_mismatches(const Examined& at, judge::Conditions& found) {
 
 constexpr auto kTidbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::Unavailable, find_lost_majorities},
+    {Kind::BeyondTolerance, nullptr,
+     "PD runs no transaction that could contradict a lost majority"},
     {Kind::ServerFailed, find_failed_servers},
     {Kind::ReplicasMissing, find_missing_voters},
+    {Kind::ReplicasUnverified, nullptr, "PD counts the Regions of a store that is down"},
     {Kind::LowTolerance, nullptr,
      "PD reports no tolerance; a zone that is exposed is trouble ahead"},
     {Kind::Healing, nullptr, "PD repairs only the replicas of a store that it lists as failed"},

@@ -176,6 +176,7 @@ struct LogSet {
   int factor = 0, tolerance = 0;
   int remote_factor = 0, remote_tolerance = 0;
   int satellite_factor = 0, satellite_tolerance = 0;
+  bool is_current = true;
 };
 
 /// A version of the client library, and who has none that is newer.
@@ -281,6 +282,7 @@ struct Database {
   std::int64_t moving_bytes{};  ///< of the shards that are being moved or are queued
   bool is_wiggling{};           ///< the storage wiggle has chosen a server to empty
   bool is_rebalancing_off{};
+  bool has_probe_results{};  ///< the status has started a transaction, read and committed
 };
 
 // The snapshot that is planned on.

@@ -43,6 +43,8 @@ struct Member : ProcessGroup {
   std::optional<std::string> reported_zone{};  ///< cache of deletion_zone()
   bool has_stranded_data{};        ///< a server that is down has replicas that were not restored
   std::vector<Process> stopped{};  ///< the servers of its last pod, whose files the volume keeps
+  bool has_unverified_data{};      ///< it is down, and only the passing of time suggests that the
+                                   ///< database has healed
 };
 
 /// What the snapshot's pods of a class tell of sizes.
