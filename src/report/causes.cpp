@@ -145,6 +145,8 @@ std::optional<std::string> known_statement(const plan::Weakest& margin) {
   if (margin.what == "redundancy") return zones_statement(margin.where, *left);
   if (margin.what == kWaveMargin)
     return margin.where + (*left < 0 ? " is down" : " tolerates " + further_failures(*left));
+  if (margin.what == kLogTime)
+    return fmt::format("the logs of {} last {}", margin.where, duration_text(*left));
   if (margin.what == "quorum") return quorum_statement(margin.where, *left, required);
   if (margin.what == "replicas") return replicas_statement(margin.where, *left, required);
   if (margin.what == "free memory" || margin.what == "free space")

@@ -41,12 +41,14 @@ std::vector<std::string> flagged_objects(const plan::Plan& plan, std::string_vie
 }
 
 void check_availability(Findings& found) {
-  if (found.plan.weakest.empty()) {
+  const auto margins =
+      filtered(found.plan.weakest, [](const auto& one) { return one.what != kLogTime; });
+  if (margins.empty()) {
     found.pass("no database pod stops");
     return;
   }
   const plan::Weakest least =
-      std::ranges::min(found.plan.weakest, {}, [](const auto& one) { return number_in(one.left); });
+      std::ranges::min(margins, {}, [](const auto& one) { return number_in(one.left); });
   if (number_in(least.left) < 0) {
     found.fail_at(least, least.where + " is not available", least.where).is_danger = true;
     return;
@@ -150,6 +152,7 @@ std::string PlannedWave::margin_text() const {
 std::vector<PlannedWave> waves_in(const plan::Plan& plan) {
   std::map<int, std::optional<std::int64_t>> margins;
   for (const plan::Weakest& one : plan.weakest) {
+    if (one.what == kLogTime) continue;
     auto& margin = margins[one.step.value_or(0)];
     margin = std::min(margin.value_or(number_in(one.left)), number_in(one.left));
   }
@@ -189,9 +192,14 @@ std::string wave_effort(const plan::Plan& plan) {
   std::size_t largest = 0;
   for (const PlannedWave& wave : waves_in(plan)) largest = std::max(largest, wave.nodes.size());
   const auto seconds = plan.totals.seconds_at_least.value_or(0);
-  return fmt::format("{} to restart, {}{} down at a time.{}",
+  std::string space;
+  if (const auto bytes = plan.totals.bytes.value_or(0); bytes > 0)
+    space = fmt::format(", up to {} to copy", size_text(bytes));
+  if (const auto& peak = plan.totals.fullest_disk_percent)
+    space += fmt::format(". The fullest disk peaks at {} %", *peak);
+  return fmt::format("{} to restart, {}{} down at a time{}.{}",
                      counted(plan.totals.restarted.value_or(0), "database pod"),
-                     largest > 1 ? "up to " : "", counted(largest, "node"),
+                     largest > 1 ? "up to " : "", counted(largest, "node"), space,
                      seconds > 0 ? fmt::format(" At least {}.", duration_text(seconds)) : "");
 }
 

@@ -16,6 +16,8 @@ namespace ballast::report {
 
 /// The Weakest::what of the further failures that one database survives in one wave.
 inline constexpr std::string_view kWaveMargin = "failures";
+/// The Weakest::what of the seconds after which the logs of FoundationDB are full.
+inline constexpr std::string_view kLogTime = "log time";
 /// The code of a note that says what clients notice.
 inline constexpr std::string_view kClientEffect = "N-CLIENTS";
 /// A node has this label, with the value "true", from its preparation until it is restored.

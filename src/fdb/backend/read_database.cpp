@@ -28,6 +28,18 @@ std::optional<std::int64_t> whole(const MapReader& reader, std::string_view key)
   return static_cast<std::int64_t>(*value);
 }
 
+double per_second(const MapReader& counter) {
+  const double rate = counter.value("hz").as_double().value_or(0);
+  return rate > 0 ? std::min(rate, 1e18) : 0;
+}
+
+/// A process has a log role for each generation that it still keeps.
+void read_log_role(const MapReader& role, Process& process) {
+  process.log_bytes_per_second += per_second(role.child("input_bytes"));
+  if (const auto free = whole(role, "queue_disk_available_bytes")) process.log_free_bytes = free;
+  if (const auto total = whole(role, "queue_disk_total_bytes")) process.log_total_bytes = total;
+}
+
 void read_roles(const MapReader& node, Process& process) {
   // The loss of the data distributor causes no pause, but restarts it as a recovery does.
   constexpr auto kTransactionRoles = std::to_array<std::string_view>(
@@ -45,6 +57,7 @@ void read_roles(const MapReader& node, Process& process) {
     process.has_transaction_role |= contains(kTransactionRoles, kind);
     process.has_commit_role |=
         contains(kTransactionRoles, kind) && kind != "log" && kind != "data_distributor";
+    if (kind == "log") read_log_role(role, process);
     if (kind != "storage") continue;
     add_known(process.stored_bytes, whole(role, "stored_bytes"));
     add_known(process.used_bytes, whole(role, "kvstore_used_bytes"));
@@ -219,6 +232,7 @@ void read_logs(const MapReader& section, Database& db) {
 void read_data(const MapReader& data, Database& db) {
   db.total_kv_bytes = whole(data, "total_kv_size_bytes");
   db.total_disk_used_bytes = whole(data, "total_disk_used_bytes");
+  db.log_operating_bytes = whole(data, "least_operating_space_bytes_log_server");
   db.data_is_healthy = data.child("state").flag("healthy", true);
   db.is_healing = data.child("state").string("name") == "healing";
   for (const char* key : {"in_flight_bytes", "in_queue_bytes"}) {
@@ -362,6 +376,8 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
       std::ranges::all_of(std::array{"read_seconds", "commit_seconds"}, [&](const char* key) {
         return section.child("latency_probe").value(key).as_double().has_value();
       });
+  db.written_bytes_per_second =
+      per_second(section.child("workload").child("bytes").child("written"));
   read_qos(section.child("qos"), db);
   discount_version_jump(db, now);
   read_data(section.child("data"), db);

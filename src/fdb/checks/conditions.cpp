@@ -14,6 +14,7 @@
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/simulation/logs.hpp"
 #include "fdb/simulation/operator_flags.hpp"
 
 namespace ballast::fdb {
@@ -254,6 +255,33 @@ void find_low_log_space(const Examined& at, judge::Conditions& found) {
        full, "", "storage"});
 }
 
+/// Reports the logs that fill now, if they last at least `from` seconds, but less than `to`.
+bool add_filling_log(const Examined& at, std::int64_t from, std::int64_t to,
+                     judge::Conditions& found) {
+  const auto log = first_full_log(at.world, workers_of(at.world));
+  if (!log || log->seconds() >= to) return false;
+  if (log->seconds() >= from)
+    found.push_back({"the logs keep all writes while storage servers are down: " + log->text(),
+                     {},
+                     "bring the servers back, or reduce the writes",
+                     "storage"});
+  return true;
+}
+
+void find_short_log_time(const Examined& at, judge::Conditions& found) {
+  if (add_filling_log(at, kLeastLogSeconds, kMaintenanceSeconds, found)) return;
+  if (const auto log = first_full_log_after_failure(at.world);
+      log && log->seconds() < kLeastLogSeconds)
+    found.push_back({"if a storage server stops, the logs keep all writes: " + log->text(),
+                     {},
+                     "enlarge the log volumes, or reduce the writes",
+                     "storage"});
+}
+
+void find_filling_logs(const Examined& at, judge::Conditions& found) {
+  add_filling_log(at, 0, kLeastLogSeconds, found);
+}
+
 void find_server_lag(const Examined& at, judge::Conditions& found) {
   if (const double lag = at.db.data_lag_seconds.value_or(0); lag > kMostLag) {
     found.push_back(
@@ -407,6 +435,8 @@ constexpr auto kFdbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::ServerFull, nullptr, "one full disk throttles the whole database"},
     {Kind::SpaceExhausted, find_exhausted_space},
     {Kind::LogSpaceLow, find_low_log_space},
+    {Kind::LogTimeShort, find_short_log_time},
+    {Kind::LogsFilling, find_filling_logs},
     {Kind::ServerLags, find_server_lag},
     {Kind::RegionLags, find_region_lag},
     {Kind::DiskErrors, find_disk_errors},

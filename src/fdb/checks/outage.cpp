@@ -21,7 +21,9 @@
 #include "ballast/report/summary.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/simulation/logs.hpp"
 #include "kube/evictions.hpp"
+#include "report/pool.hpp"
 #include "report/system_table.hpp"
 
 namespace ballast::fdb {
@@ -33,6 +35,10 @@ struct UnitRow {
   const char* noun;
   int most;  ///< what the configuration promises
 };
+
+/// The data distributor notices a lost server after so many seconds
+/// (DATA_DISTRIBUTION_FAILURE_REACTION_TIME).
+constexpr int kReactionSeconds = 60;
 
 class OutagePlanner {
  public:
@@ -150,30 +156,38 @@ class OutagePlanner {
     wave_.cordon(outage_.nodes);
     await_processes();
     if (moves) change_coordinators(*moved);
+    const World& prepared = moves ? *moved : world_;
+    full_log_ = first_full_log(prepared, down.workers());
     const bool keeps_data = prepare_storage(down) && prepare_distributor(down, moves);
     if (std::ranges::any_of(stopped_, &Worker::holds_data)) {
-      // The data distributor notices a lost server after 60 s
-      // (DATA_DISTRIBUTION_FAILURE_REACTION_TIME).
       wave_.complete({"wait",
                       {{"cluster", snapshot_.name, ""}},
                       "the database may have to copy data",
                       {},
                       {status_gate(fmt::format("the data of {} is healthy", snapshot_.name),
                                    ".cluster.data.state.healthy")}},
-                     70);
+                     kReactionSeconds + 10);
     }
     stop_pods();
-    assess_outage(moves ? *moved : world_, keeps_data);
+    assess_outage(prepared, keeps_data);
     fails_over_ = margin >= 0 && down.recovered().primary_region() != down.primary_region();
     warn_of_taints();
     const int step = plan_.steps.back().n;
-    const std::int64_t all = std::ssize((moves ? *moved : world_).db.coordinators);
+    const std::int64_t all = std::ssize(prepared.db.coordinators);
     plan_.weakest = {
         {step, "redundancy", listed(stopped_ids(), 3), margin, 0},
         {step, "quorum", counted(all, "coordinator"), down.reachable_coordinators(), all / 2 + 1}};
     if (outage_state_->displaced > 0 || moves)
       plan_.weakest.push_back({step, "availability", "a recovery", "a pause of a few seconds", {}});
     if (margin < 0) return warn("outage", "The database is not available: " + down.loss() + ".");
+    if (full_log_) report_deadline(*full_log_, prepared);
+    if (fails_over_) {
+      warn("failover",
+           fmt::format(
+               "The primary region moves from {0} to {1}, so clients near {0} see a higher "
+               "latency. It moves back when {0} has caught up, if {0} has the higher priority.",
+               down.primary_region(), down.recovered().primary_region()));
+    }
     plan_.after = ValueMap{{"tolerance", tolerance_of(down.recovered())}};
     const std::string result =
         fmt::format("the database stays available, and then tolerates {}",
@@ -247,6 +261,57 @@ class OutagePlanner {
                              : R"( and .cluster.recovery_state.name == "fully_recovered")"))}});
   }
 
+  /// No input shows how fast the database copies, so the pods and the healing get half the time
+  /// each.
+  [[nodiscard]] std::int64_t window_seconds() const {
+    if (!full_log_) return kMaintenanceSeconds;
+    const std::int64_t half = std::clamp<std::int64_t>(
+        (full_log_->seconds() - kReactionSeconds) / 2, 1, kMaintenanceSeconds);
+    return half < 60 ? half : half - half % 60;
+  }
+
+  [[nodiscard]] std::optional<std::int64_t> stopped_bytes() const {
+    std::optional<std::int64_t> bytes;
+    for (const Worker& worker : stopped_) add_known(bytes, worker.process->stored_bytes);
+    return bytes;
+  }
+
+  /// What saves the logs if the pods are late.
+  [[nodiscard]] std::string fallback_text(const LogDisk& log, const World& world) const {
+    if (log.seconds() < kLeastLogSeconds)
+      return "First reduce the writes, or enlarge the log volumes";
+    const Forecast late = forecast_of(world, during(world).workers());
+    if (!reacts_to_failures(world.db) || !late.shortage.empty() || late.is_closed ||
+        late.fullest() > kDangerousShare)
+      return "The database cannot safely restore their replicas elsewhere";
+    if (!contains(plan_.steps, "start-maintenance", &plan::Step::action))
+      return "Otherwise the database must have copied their data by then";
+    return fmt::format(
+        "Maintenance mode ends after {}, which leaves the rest of the time to copy their data{}",
+        duration_text(window_seconds()),
+        stopped_bytes() ? " (" + size_text(stopped_bytes().value_or(0)) + ")" : "");
+  }
+
+  void report_deadline(const LogDisk& log, const World& world) {
+    constexpr std::int64_t kDay = 86'400;
+    const std::int64_t seconds = log.seconds();
+    if (seconds >= kDay) return;
+    const int step = plan_.steps.back().n;
+    plan_.weakest.push_back(
+        {step, std::string(report::kLogTime), log.group, seconds, kLeastLogSeconds});
+    wave_.limit_time(seconds, "FoundationDB's logs fill and stop all commits");
+    const std::string text = fmt::format(
+        "logs keep all writes meanwhile: {}. That is the deadline for the pods to be back. {}",
+        log.text(), fallback_text(log, world));
+    if (seconds >= kMaintenanceSeconds) return note("outage-deadline", "the " + text);
+    plan_.warnings.push_back(
+        {"log-deadline",
+         seconds < kLeastLogSeconds ? plan::Severity::Danger : plan::Severity::Warning,
+         "The " + text + ".",
+         {step},
+         {}});
+  }
+
   /// Maintenance mode covers one zone, and a failed storage server elsewhere ends it.
   /// Returns false if the database will copy the data of the stopped servers.
   bool prepare_storage(const Availability& down) {
@@ -254,12 +319,14 @@ class OutagePlanner {
       return true;
     const std::vector<std::string> zones = down.degraded_zones();
     if (zones.size() != 1) return false;
-    if (zones.front() == world_.db.maintenance_zone) return true;
-    constexpr int kSeconds = 3600;
+    const std::int64_t seconds = window_seconds();
+    const bool lasts_too_long =
+        seconds < kMaintenanceSeconds && world_.db.maintenance_until > world_.now + seconds;
+    if (zones.front() == world_.db.maintenance_zone && !lasts_too_long) return true;
     // fdbcli splits words and commands outside of double quotes.
     const bool is_plain = zones.front().find_first_of(" ;\"\\") == std::string::npos;
     const std::string command = fmt::format(
-        "maintenance on {} {}", is_plain ? zones.front() : plan::jq_text(zones.front()), kSeconds);
+        "maintenance on {} {}", is_plain ? zones.front() : plan::jq_text(zones.front()), seconds);
     const std::vector<plan::Subject> zone{{"zone", zones.front(), ""}};
     const std::string name = plan::jq_text(zones.front());
     wave_.prepare(
@@ -277,7 +344,7 @@ class OutagePlanner {
                    "the processes are back",
                    operators::by_hand(fdbcli("maintenance off"), ended.command),
                    {ended}});
-    wave_.limit_time(kSeconds, "FoundationDB's maintenance mode expires");
+    wave_.limit_time(seconds, "FoundationDB's maintenance mode expires");
     const Automation& automation = snapshot_.spec.automation;
     if (automation.use_maintenance_checker || automation.reset_maintenance) {
       warn("maintenance-reset",
@@ -321,7 +388,10 @@ class OutagePlanner {
       }
       return assess(world, workers);
     };
-    outage_state_ = std::make_shared<const Assessment>(state_if(keeps_data));
+    Assessment state = state_if(keeps_data);
+    if (full_log_)
+      state.fullest_log = std::max(state.fullest_log, full_log_->share_after(kMaintenanceSeconds));
+    outage_state_ = std::make_shared<const Assessment>(std::move(state));
     if (std::ranges::none_of(stopped_, &Worker::holds_data) || !reacts_to_failures(world.db))
       return;
     if (keeps_data) {
@@ -334,9 +404,7 @@ class OutagePlanner {
     }
     // Without a complete team, the data distributor has nowhere to copy to.
     if (!outage_state_->forecast.shortage.empty()) return;
-    plan_.totals.bytes.reset();
-    for (const Worker& worker : stopped_)
-      add_known(plan_.totals.bytes, worker.process->stored_bytes);
+    plan_.totals.bytes = stopped_bytes();
     const std::vector<std::string> zones = during(world).degraded_zones();
     if (zones.size() < 2) return;
     if (!outage_.client.empty()) {
@@ -478,6 +546,7 @@ class OutagePlanner {
   operators::WaveWriter wave_{plan_};
   std::optional<World> moved_;  ///< if the coordinators change
   std::optional<std::int64_t> margin_;
+  std::optional<LogDisk> full_log_;  ///< the first to fill during the outage
   bool fails_over_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/outage.hpp"
 #include "fdb/simulation/assessment.hpp"
+#include "fdb/simulation/logs.hpp"
 #include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
@@ -59,13 +60,14 @@ class FdbInPool : public operators::PoolDatabase {
           is_single ? "set redundancy_mode to double, or accept the outage with --allow-unsafe"
                     : "add pods in more zones, or move these away with drain --node");
     }
-    // Maintenance mode covers one zone. With more, the database copies their data to the rest.
-    if (nodes.size() == 1 || down.degraded_zones().size() < 2) return std::nullopt;
-    const Forecast forecast = forecast_of(series_.start, down.workers());
-    if (forecast.fullest() <= kTargetShare && forecast.unknown.empty()) return std::nullopt;
-    return operators::block_with_fix(
-        "tight-space", "the other disks may lack the space for the data of the stopped servers",
-        "add storage pods");
+    // A single node has no smaller wave, so its drain reports what follows.
+    if (nodes.size() == 1) return std::nullopt;
+    if (const std::string region = down.stopped_region(); !region.empty())
+      return operators::block_with_fix("failover", "region " + region + " would stop",
+                                       "take fewer nodes down at a time");
+    std::optional<plan::Blocked> found = lack_of_space(down);
+    if (found) found->gate = operators::kAvoidedGate;
+    return found;
   }
 
   operators::WavePart next_wave(const operators::NameSet& nodes) override {
@@ -88,6 +90,24 @@ class FdbInPool : public operators::PoolDatabase {
   }
 
  private:
+  [[nodiscard]] std::optional<plan::Blocked> lack_of_space(const Availability& down) const {
+    // With fewer logs, each gets more of the writes.
+    if (const auto log = first_full_log(series_.start, down.workers());
+        log && log_of_one_failure_) {
+      for (const std::int64_t limit : {kLeastLogSeconds, kMaintenanceSeconds}) {
+        if (log->seconds() < limit && log_of_one_failure_->seconds() >= limit)
+          return operators::block_with_fix("log-deadline", log->text(), "add log pods");
+      }
+    }
+    // Maintenance mode covers one zone. With more, the database copies their data to the rest.
+    if (down.degraded_zones().size() < 2) return std::nullopt;
+    const Forecast forecast = forecast_of(series_.start, down.workers());
+    if (forecast.fullest() <= kTargetShare && forecast.unknown.empty()) return std::nullopt;
+    return operators::block_with_fix(
+        "tight-space", "the other disks may lack the space for the data of the stopped servers",
+        "add storage pods");
+  }
+
   [[nodiscard]] std::string loss_after_preparation(const Availability& down,
                                                    const Outage& outage) const {
     const World& world = series_.start;
@@ -102,6 +122,7 @@ class FdbInPool : public operators::PoolDatabase {
   const PlanOptions options_;
   OutageSeries series_{snapshot_, options_};
   const Availability any_roles_{series_.start, with_possible_logs(series_.start)};
+  const std::optional<LogDisk> log_of_one_failure_ = first_full_log_after_failure(series_.start);
   operators::DatabaseFacts facts_;
 };
 

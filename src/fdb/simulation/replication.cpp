@@ -542,6 +542,16 @@ bool Availability::can_be_primary(const std::string& region) const {
   });
 }
 
+std::string Availability::stopped_region() const {
+  const auto is_usable = [](const Worker& worker) { return worker.is_up && !worker.is_excluded; };
+  const ReplicaPool* stopped = find_where(pools_, [&](const ReplicaPool& pool) {
+    return !pool.region.empty() &&
+           (is_lost(pool) ||
+            filled_places(pool, pool.fallback, workers_, is_usable) < pool.fallback.places);
+  });
+  return stopped == nullptr ? "" : stopped->region;
+}
+
 bool Availability::has_all_data() const {
   // Clients also read from the remote region.
   return std::ranges::any_of(pools_, [&](const ReplicaPool& pool) {

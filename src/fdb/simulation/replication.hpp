@@ -163,6 +163,8 @@ class Availability {
   [[nodiscard]] const Workers& workers() const { return workers_; }
   [[nodiscard]] const std::string& primary_region() const { return pools_.front().region; }
   [[nodiscard]] int reachable_coordinators() const;
+  /// A region that has lost some data, its logs or its satellite logs; empty if there is none.
+  [[nodiscard]] std::string stopped_region() const;
   /// The zones with storage servers whose replicas are missing.
   [[nodiscard]] std::vector<std::string> degraded_zones() const;
 

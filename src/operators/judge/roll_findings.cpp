@@ -127,6 +127,17 @@ void RollFindings::add_drain(const std::string& database, const plan::Plan& drai
   }
 }
 
+void RollFindings::add_log_time(const std::string& database, std::int64_t seconds,
+                                std::optional<std::int64_t> node_minutes, int step) {
+  if (!node_minutes || 60 * *node_minutes < seconds) return;
+  const std::string text =
+      fmt::format("each node takes {}, but the logs fill and stop all commits after {}",
+                  duration_text(60 * *node_minutes), duration_text(seconds));
+  warn(database, {"log-deadline", plan::Severity::Danger, text, {step}, {}}, step);
+  // The script does not know how long a node takes, so it must stop at the mere deadline.
+  record(database, "log-deadline", text).set("is_acceptable", allows_unsafe_);
+}
+
 void RollFindings::add_other_pods(const Pool& pool, const NameSet& nodes) {
   const auto owned = pods_of_databases(pool);
   std::vector<std::string> strangers;
@@ -270,7 +281,10 @@ void RollFindings::add_deadlines(const std::map<std::int64_t, std::string>& dead
   std::vector<std::string> all;
   std::vector<std::string> missed;
   ValueMap objects;
+  NameSet effects;
   for (const auto& [seconds, effect] : deadlines) {
+    // The waves can have different limits, of which the earliest counts.
+    if (!effects.insert(effect).second) continue;
     all.push_back(fmt::format("{} after {}", effect, duration_text(seconds)));
     if (node_minutes && 60 * *node_minutes >= seconds) missed.push_back(all.back());
     objects.emplace_back(std::to_string(seconds), ValueMap{{"seconds", seconds}, {"text", effect}});

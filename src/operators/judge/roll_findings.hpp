@@ -25,6 +25,9 @@ class RollFindings {
 
   /// Takes the findings of one database's drain. `step` is the drain of the roll; 0 if it has none.
   void add_drain(const std::string& database, const plan::Plan& drain, int step);
+  /// Adds a danger if the logs of the database fill before the nodes are back.
+  void add_log_time(const std::string& database, std::int64_t seconds,
+                    std::optional<std::int64_t> node_minutes, int step);
   /// Takes PoolDatabase::loss_at_once() of all selected nodes, which the script reads just before
   /// it drains them.
   void add_loss(const std::string& database, std::string loss) {

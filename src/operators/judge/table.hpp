@@ -62,6 +62,8 @@ enum class Kind : std::uint8_t {
   ServerFull,
   SpaceExhausted,
   LogSpaceLow,
+  LogTimeShort,
+  LogsFilling,
   ServerLags,
   RegionLags,
   DiskErrors,

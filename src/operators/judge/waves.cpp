@@ -102,6 +102,7 @@ class RollPlanner {
   plan::Plan follow(const std::vector<report::PlannedWave>& waves,
                     const std::vector<plan::Blocked>& blocked) {
     if (is_halted_) return finish();
+    is_saved_ = true;
     for (const report::PlannedWave& wave : waves) {
       const NameSet nodes = common_nodes({wave.nodes.begin(), wave.nodes.end()}, nodes_);
       if (!nodes.empty()) add_wave(nodes);
@@ -147,6 +148,7 @@ class RollPlanner {
     add_rule({facts.nodes, [this, &database](const NameSet& nodes) {
                 Obstacle found =
                     allows_unsafe_ && nodes.size() == 1 ? std::nullopt : database.obstacle(nodes);
+                if (found && is_saved_ && found->gate == kAvoidedGate) found.reset();
                 if (found)
                   found->text = fmt::format("in {}, {}", database.facts().label(), found->text);
                 return found;
@@ -343,6 +345,20 @@ class RollPlanner {
       writer.complete(labelled(std::move(task)), procedure.settling_seconds);
   }
 
+  void record_space(const std::string& label, const plan::Plan& drain, int step) {
+    if (drain.steps.empty()) return;
+    plan::Totals& totals = plan_.totals;
+    if (!prepared_elsewhere_.contains(label)) add_known(totals.bytes, drain.totals.bytes);
+    lacks_peak_ |= drain.system == plan::System::Fdb && !drain.totals.fullest_disk_percent;
+    totals.fullest_disk_percent =
+        lacks_peak_ ? std::nullopt
+                    : std::max(totals.fullest_disk_percent, drain.totals.fullest_disk_percent);
+    if (const auto* time = find_by(drain.weakest, report::kLogTime, &plan::Weakest::what)) {
+      plan_.weakest.push_back({step, time->what, label, time->left, time->required});
+      findings_.add_log_time(label, report::number_in(time->left), node_minutes_, step);
+    }
+  }
+
   /// The drains have replayed the wave in full, so they also check the search.
   void record_wave(const NameSet& nodes,
                    const std::vector<std::pair<const DatabaseFacts*, WavePart>>& parts, int step) {
@@ -350,6 +366,7 @@ class RollPlanner {
     if (found) found->remedies = {{"plan the roll again", {}, {}}};
     for (const auto& [facts, part] : parts) {
       findings_.add_drain(facts->label(), part.drain, step);
+      record_space(facts->label(), part.drain, step);
       add_known(plan_.totals.restarted, std::ranges::count_if(facts->pods, [&](const auto& pod) {
                   return nodes.contains(pod.second);
                 }));
@@ -411,7 +428,9 @@ class RollPlanner {
   NameSet cordoned_;                                       ///< before the roll
   NameSet planned_;
   std::map<std::int64_t, std::string> deadlines_;
-  bool is_halted_ = false;  ///< no wave can start
+  bool is_halted_ = false;   ///< no wave can start
+  bool is_saved_ = false;    ///< the waves are those of a saved plan
+  bool lacks_peak_ = false;  ///< some drain does not know its fullest disk
 };
 
 }  // namespace

@@ -30,6 +30,10 @@ struct DatabaseFacts {
   [[nodiscard]] std::string label() const { return name_space + "/" + resource; }
 };
 
+/// The Blocked::gate of an obstacle that only the search avoids. In a saved wave, the findings of
+/// the drain say how serious it is.
+inline constexpr const char* kAvoidedGate = "avoided";
+
 /// A database as the planner of a roll sees it.
 class PoolDatabase {
  public:

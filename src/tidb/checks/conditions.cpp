@@ -510,6 +510,8 @@ constexpr auto kTidbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::ServerFull, find_rejecting_stores},
     {Kind::SpaceExhausted, find_stopped_writes},
     {Kind::LogSpaceLow, nullptr, "each store keeps its own Raft log"},
+    {Kind::LogTimeShort, nullptr, "a Raft log is truncated even if a peer is down"},
+    {Kind::LogsFilling, nullptr, "a Raft log is truncated even if a peer is down"},
     {Kind::ServerLags, find_slow_stores},
     {Kind::RegionLags, nullptr, "all sites replicate synchronously"},
     {Kind::DiskErrors, nullptr, "TiKV stops at an I/O error, so its store fails"},

@@ -111,6 +111,8 @@ struct Process {
   std::string engine{};             ///< of its storage server; empty: not reported
   bool has_transaction_role{};      ///< a role whose loss causes a recovery
   bool has_commit_role{};  ///< the status shows such a role, besides a log or the data distributor
+  double log_bytes_per_second{};                                    ///< that its logs receive
+  std::optional<std::int64_t> log_free_bytes{}, log_total_bytes{};  ///< of the disk of its logs
 
   /// A machine that is not known is told apart as its zone is.
   [[nodiscard]] const std::string& machine_or_zone() const {
@@ -282,7 +284,10 @@ struct Database {
   std::int64_t moving_bytes{};  ///< of the shards that are being moved or are queued
   bool is_wiggling{};           ///< the storage wiggle has chosen a server to empty
   bool is_rebalancing_off{};
-  bool has_probe_results{};  ///< the status has started a transaction, read and committed
+  bool has_probe_results{};           ///< the status has started a transaction, read and committed
+  double written_bytes_per_second{};  ///< by the clients, without replicas
+  /// The free space of the fullest log, less the reserve at which the ratekeeper stops writes.
+  std::optional<std::int64_t> log_operating_bytes{};
 };
 
 // The snapshot that is planned on.
