@@ -12,8 +12,4 @@ bool equivalent(const Value& a, const Value& b);
 /// Like equivalent, but `today` may have keys that `stored` lacks, at any depth.
 bool is_preserved(const Value& stored, const Value& today);
 
-/// False if the plans come from different models of the operator's waits. Their steps can then
-/// have another order and other batches, even on one snapshot.
-bool has_same_timing(const Plan& planned, const Plan& today);
-
 }  // namespace ballast::plan

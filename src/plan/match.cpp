@@ -109,18 +109,6 @@ std::vector<std::string_view> differing_parts(const Step& stored, const Step& to
 
 bool is_of_one_release(const Plan& a, const Plan& b) { return a.tool_version == b.tool_version; }
 
-Value timing_model(const Plan& plan) {
-  for (const Step& step : plan.steps) {
-    if (const Value* model = step.system.find("timing_model")) return *model;
-  }
-  return {};
-}
-
-/// Whether both plans must have the same steps, in the same order and with the same waits.
-bool must_be_equal(const Plan& planned, const Plan& today) {
-  return is_of_one_snapshot(planned, today) && has_same_timing(planned, today);
-}
-
 StepProblem other_state(int step, std::string text) {
   return {step, {ProblemKind::OtherState, std::move(text)}};
 }
@@ -143,16 +131,13 @@ void find_disorder(const Match& match, std::vector<StepProblem>& problems) {
 void find_other_contents(const Plan& planned, const Plan& today, const Match& match,
                          std::vector<StepProblem>& problems) {
   const bool is_strict = is_of_one_snapshot(planned, today);
-  const bool is_retimed = !has_same_timing(planned, today);
   std::map<Key, int> allowed;
   for (const Step& step : planned.steps) {
     for (const Subject& object : objects_of(step)) ++allowed[object_key(step, object)];
   }
   for (const Match::Pair& pair : match.pairs) {
     const Step& step = step_numbered(planned, pair.planned);
-    Step now = step_numbered(today, pair.today);
-    const bool is_rebatched = is_retimed && objects_of(step) != objects_of(now);
-    if (is_retimed) std::tie(now.phase, now.waits_for) = std::tie(step.phase, step.waits_for);
+    const Step& now = step_numbered(today, pair.today);
     const auto is_new = [&](const Subject& object) {
       return --entry_for(allowed, now, object) < 0;
     };
@@ -161,7 +146,7 @@ void find_other_contents(const Plan& planned, const Plan& today, const Match& ma
           other_state(step.n, fmt::format("now also affects {}, which the plan does not include",
                                           fmt::join(names, ", "))));
     } else if (const auto parts = differing_parts(step, now, is_of_one_release(planned, today));
-               is_strict && !is_rebatched && !parts.empty()) {
+               is_strict && !parts.empty()) {
       problems.push_back(
           other_state(step.n, fmt::format("differs from the current plan for this snapshot in: {}",
                                           fmt::join(parts, ", "))));
@@ -171,7 +156,7 @@ void find_other_contents(const Plan& planned, const Plan& today, const Match& ma
 
 /// On one snapshot the waits are the same, too.
 void find_other_waits(const Plan& planned, const Plan& today, std::vector<StepProblem>& problems) {
-  if (!must_be_equal(planned, today) || !problems.empty()) return;
+  if (!is_of_one_snapshot(planned, today) || !problems.empty()) return;
   const auto differ =
       std::ranges::mismatch(planned.steps, today.steps, [&](const Step& a, const Step& b) {
         return match_key(a) == match_key(b) &&
@@ -264,12 +249,8 @@ bool is_of_one_snapshot(const Plan& planned, const Plan& today) {
   return planned.fingerprint == today.fingerprint && planned.now == today.now;
 }
 
-bool has_same_timing(const Plan& planned, const Plan& today) {
-  return timing_model(planned) == timing_model(today);
-}
-
 Match match_plans(const Plan& planned, const Plan& today) {
-  const bool is_strict = must_be_equal(planned, today);
+  const bool is_strict = is_of_one_snapshot(planned, today);
   OpenSteps open(planned);
   Match match;
   std::vector<const Step*> others;
@@ -300,16 +281,8 @@ Match match_plans(const Plan& planned, const Plan& today) {
   }
   // A new block also keeps steps out of today's plan, so their absence does not show progress.
   const bool is_cut_short = has_new_block(planned, today);
-  // Another timing can merge steps. On the plan's own snapshot, none of them has run.
-  std::set<Key> merged;
-  for (const Step& step : today.steps) {
-    if (is_strict || !is_of_one_snapshot(planned, today)) break;
-    for (const Subject& object : objects_of(step)) merged.insert(object_key(step, object));
-  }
   for (const Step& step : planned.steps) {
-    if (is_wait(step) || std::ranges::binary_search(match.left, step.n) ||
-        merged.contains(match_key(step)))
-      continue;
+    if (is_wait(step) || std::ranges::binary_search(match.left, step.n)) continue;
     const bool is_before = match.left.empty() ? !is_cut_short : step.n < match.left.front();
     // The operator may have run a later step first.
     (is_before || (!is_strict && !is_cut_short) ? match.made : match.dropped).push_back(step.n);
@@ -328,9 +301,9 @@ std::vector<StepProblem> mismatches(const Plan& planned, const Plan& today, cons
   if (is_of_one_snapshot(planned, today)) {
     for (const int step : match.made)
       problems.push_back(other_state(step, "is not in the current plan for this snapshot"));
+    // On another snapshot the operator may take another order, which today's verdict judges.
+    find_disorder(match, problems);
   }
-  // Otherwise the operator may take another order, which today's verdict judges.
-  if (must_be_equal(planned, today)) find_disorder(match, problems);
   if (planned.steps.empty()) return problems;
   find_other_contents(planned, today, match, problems);
   std::map<Key, int> number_in_plan;

@@ -17,8 +17,6 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
-#include "plan/diff.hpp"
-#include "report/consequences.hpp"
 
 namespace ballast::report {
 namespace {
@@ -133,16 +131,15 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
     return one.name == "coordinators" && contains(value_text(one.planned), '<') &&
            !plan::is_of_one_snapshot(planned, today);
   });
-  // Once the pods have stopped, a drain has nothing left to plan, and so no final state.
-  if (is_temporary_drain(planned) && today.result == plan::Outcome::NoChange)
+  // Once the pods have stopped, a temporary drain has nothing left to plan, and so no final state.
+  if (contains(planned.steps, "stop-processes", &plan::Step::action) &&
+      today.result == plan::Outcome::NoChange)
     check.end_drifts.clear();
   plan::Match match = plan::match_plans(planned, today);
   // On the snapshot that the plan was made from nothing is made yet: it is among the problems.
-  const bool is_later = !plan::is_of_one_snapshot(planned, today);
-  if (is_later) check.made = match.made;
-  if (is_later || !plan::has_same_timing(planned, today)) {
+  if (!plan::is_of_one_snapshot(planned, today)) {
+    check.made = match.made;
     // The operator updates its own records and files as often as the order of the steps requires.
-    std::erase_if(match.made, [&](int step) { return only_keeps_records(planned, step); });
     std::erase_if(match.added, [&](int step) { return only_keeps_records(today, step); });
     std::erase_if(match.pairs,
                   [&](const auto& pair) { return only_keeps_records(today, pair.today); });

@@ -93,6 +93,13 @@ std::vector<std::string> copied_values(const plan::Plan& plan,
   return earlier;
 }
 
+/// hfdb used to assume a recovery after each of these steps. That changes the waits and the order,
+/// so such a plan can only be compared with one that assumes the same.
+bool has_assumed_recovery(const plan::Step& step) {
+  return (step.action == "exclude" || step.action == "include") &&
+         step.system.find("timing_model") == nullptr;
+}
+
 Result<operators::Pool> pool_today(const plan::Plan& plan, const std::vector<std::string>& words) {
   const auto load = [](const std::vector<std::string>& all, bool is_fdb) {
     return (is_fdb ? fdb::pool_from_words : tidb::pool_from_words)(all, false);
@@ -157,6 +164,8 @@ Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::str
   auto all = cli::planner_words(plan, words);
   const auto copied = copied_values(plan, all);
   all.insert(all.begin(), copied.begin(), copied.end());
+  if (is_fdb && !is_way_back && std::ranges::any_of(plan.steps, has_assumed_recovery))
+    all.emplace_back("--assume-recoveries");
   auto made =
       is_fdb ? fdb::plan_from_words(all, is_way_back) : tidb::plan_from_words(all, is_way_back);
   if (!made && !is_fdb && !is_way_back && has_edit_in_directory(words)) {

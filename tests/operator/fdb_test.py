@@ -32,7 +32,8 @@ def plan_of(binary, scenario):
         for name in ("cluster", "kube", "status", "desired"):
             files[name] = pathlib.Path(folder, name + ".json")
             files[name].write_text(json.dumps(scenario[name]))
-        command = [str(binary), "plan", "--json", "--now", scenario["now"]]
+        # The mock database of the recordings reported a recovery after every exclusion and inclusion.
+        command = [str(binary), "plan", "--json", "--assume-recoveries", "--now", scenario["now"]]
         for option, name in (("--current", "cluster"), ("--kube", "kube"), ("--status", "status"), ("--desired", "desired")):
             command += [option, str(files[name])]
         done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)

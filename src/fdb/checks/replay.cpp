@@ -205,6 +205,7 @@ std::optional<ProcessClass> class_of(const Evidence& evidence, const std::string
 }
 
 std::int64_t least_exclusion_seconds(const Evidence& evidence) {
+  if (!evidence.options.assumes_recoveries) return 0;
   // For old servers the operator knows only the uptime, which an exclusion does not reset.
   const Version& noted = evidence.snapshot.status.running_version;
   const Version& running = noted.is_known() ? noted : evidence.snapshot.spec.version;

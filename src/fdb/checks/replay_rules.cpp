@@ -404,14 +404,20 @@ std::int64_t needed_age(const Evidence& evidence, const TraceStep& step) {
   }
 }
 
-/// The trace does not show the roles, on which it depends whether an exclusion causes one.
-bool starts_recovery(const TraceStep& step) {
-  return step.action == Action::ChangeCoordinators || step.action == Action::KillProcesses;
+bool starts_recovery(const Evidence& evidence, const TraceStep& step) {
+  // The trace does not show the roles, which decide whether an exclusion causes a recovery.
+  if (!evidence.options.assumes_recoveries)
+    return step.action == Action::ChangeCoordinators || step.action == Action::KillProcesses;
+  // An exclusion and its change of coordinators pass one gate together, in either order.
+  if (step.reconciler == Reconciler::ExcludeProcesses) return step.action == Action::Exclude;
+  return step.action == Action::Exclude || step.action == Action::Include ||
+         step.action == Action::ChangeCoordinators || step.action == Action::KillProcesses;
 }
 
-/// An exclusion and its change of coordinators pass one gate together, in either order.
 bool is_seen_later(const TraceStep& step) {
-  return step.reconciler == Reconciler::ExcludeProcesses;
+  if (step.action == Action::ChangeCoordinators)
+    return step.reconciler == Reconciler::ExcludeProcesses;
+  return step.action == Action::Exclude && step.reconciler == Reconciler::RemoveProcessGroups;
 }
 
 class Recoveries final : public Rule {
@@ -421,14 +427,14 @@ class Recoveries final : public Rule {
 
  private:
   void take(const TraceStep& step) override {
-    if (later_ && (step.pass > later_pass_ || !is_seen_later(step)))
-      recovered_ = std::exchange(later_, std::nullopt);
+    if (later_ && step.pass > later_pass_) recovered_ = std::exchange(later_, std::nullopt);
     const std::int64_t age = needed_age(evidence_, step);
     if (age > 0 && recovered_ && step.at < *recovered_ + age) {
       complain(fmt::format("runs {} s after a recovery, but {} s are required",
                            step.at - *recovered_, age));
     }
-    if (starts_recovery(step)) {
+    if (starts_recovery(evidence_, step)) {
+      // Some recoveries show only in the status that the next pass reads.
       (is_seen_later(step) ? later_ : recovered_) = step.at;
       later_pass_ = step.pass;
     }

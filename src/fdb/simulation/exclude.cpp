@@ -165,7 +165,7 @@ void exclude_now(World& world, const std::vector<Member*>& leaving, const SpaceC
   step.uses_slack = uses_slack;
   step.unserved = shortage;
   add_bytes(world, step, {leaving.begin(), leaving.end()});
-  if (is_recovery_certain(world, leaving)) world.recovered();
+  if (world.options.assumes_recoveries || is_recovery_certain(world, leaving)) world.recovered();
   for (Member* group : leaving) {
     group->exclude_running = true;
     group->exclusion_told = true;
@@ -408,6 +408,7 @@ void exclude_unseen(World& world, const std::vector<Member*>& groups, bool whole
                               : "no process reports from these former addresses; the running "
                                 "processes are not affected";
   step.commands = {command};
+  world.recovery_pending |= world.options.assumes_recoveries;
 }
 
 /// What keeps the operator from telling whether an exclusion is complete.

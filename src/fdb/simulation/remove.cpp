@@ -164,6 +164,7 @@ void include(World& world, const std::vector<Member*>& terminating) {
     step.included = all_targets;
     step.needs_lock = world.spec.uses_locks;
     for (const std::string& target : all_targets) world.db.exclusions.erase(target);
+    if (world.options.assumes_recoveries) world.recovered();
   }
   world.emit(kRemover, Action::DropProcessGroup, ids_of(gone)).because =
       "all their resources are deleted";

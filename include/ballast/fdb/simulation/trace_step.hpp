@@ -233,7 +233,8 @@ struct PlanOptions {
   std::vector<std::string> drained_nodes{};
   std::vector<std::pair<std::string, std::string>> drained_node_labels{};
   std::vector<std::string> drained_zones{};  ///< closed to new pods, with all their nodes
-  bool spreads_by_class{};  ///< the anti-affinity of logical fault domains covers one class
+  bool spreads_by_class{};    ///< the anti-affinity of logical fault domains covers one class
+  bool assumes_recoveries{};  ///< after every exclusion and inclusion, whatever the roles
 };
 
 }  // namespace ballast::fdb
