@@ -111,6 +111,8 @@ cli::OptionTable operator_rows(Settings& s, const std::string& planning) {
        "the operator's release; one that is newer than the running one plans its upgrade"},
       {"distribution-scope", planning + " (all)", kRulesHeading, InPlan::Reapplied, cli::field::choice(s.by_class, {{"cluster", false}, {"class", true}}),
        "which pods the anti-affinity between fault domains applies to (default cluster)"},
+      {"assume-recoveries", planning + " (all)", kRulesHeading, InPlan::Reapplied, cli::field::flag(s.plan.assumes_recoveries),
+       "assume a recovery after every exclusion and inclusion"},
       {"max-passes", planning + " (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::integer(s.plan.max_passes, "N", {1, kMany}),
        "stop planning after this many reconciles"},
       {"ids", planning + " (all)", kRulesHeading, InPlan::Reapplied,
