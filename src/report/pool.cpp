@@ -252,6 +252,8 @@ std::string roll_script(const plan::Plan& plan) {
       shell_quoted(selector == nullptr ? "" : one_line(value_text(*selector))),
       can_grow ? "yes" : "no", kPreparedLabel, shell_quoted(reviewed),
       plan.options.find("allow_unsafe") == nullptr ? "" : "--allow-unsafe", kubectl_function(plan));
+  const Value* minutes = plan.options.find("node_minutes");
+  text += fmt::format("node_minutes={}\n", minutes == nullptr ? "" : word(value_text(*minutes)));
   for (const std::string_view part : kScriptParts) text += part.substr(part.find("\n\n") + 1);
   if (waves.empty()) return text;
   text += fmt::format("\nsay {}\n",

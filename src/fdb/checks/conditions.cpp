@@ -169,7 +169,7 @@ void find_unverified_replicas(const Examined& at, judge::Conditions& found) {
   found.push_back(
       {fmt::format("the status cannot show whether the replicas on {} have been restored elsewhere",
                    listed(ids)),
-       ids, "bring the pods back, or replace them with processGroupsToRemove", "storage"});
+       ids, "check that the data is still healthy in two minutes, or replace the pods", "storage"});
 }
 
 void find_low_tolerance(const Examined& at, judge::Conditions& found) {

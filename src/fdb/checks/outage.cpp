@@ -276,14 +276,14 @@ class OutagePlanner {
     return bytes;
   }
 
-  /// What saves the logs if the pods are late.
-  [[nodiscard]] std::string fallback_text(const LogDisk& log, const World& world) const {
-    if (log.seconds() < kLeastLogSeconds)
-      return "First reduce the writes, or enlarge the log volumes";
+  /// Whether the database frees the logs by itself if the pods are late.
+  [[nodiscard]] bool heals_safely(const World& world) const {
     const Forecast late = forecast_of(world, during(world).workers());
-    if (!reacts_to_failures(world.db) || !late.shortage.empty() || late.is_closed ||
-        late.fullest() > kDangerousShare)
-      return "The database cannot safely restore their replicas elsewhere";
+    return reacts_to_failures(world.db) && late.shortage.empty() && !late.is_closed &&
+           late.fullest() <= kDangerousShare;
+  }
+
+  [[nodiscard]] std::string healing_text() const {
     if (!contains(plan_.steps, "start-maintenance", &plan::Step::action))
       return "Otherwise the database must have copied their data by then";
     return fmt::format(
@@ -300,16 +300,20 @@ class OutagePlanner {
     plan_.weakest.push_back(
         {step, std::string(report::kLogTime), log.group, seconds, kLeastLogSeconds});
     wave_.limit_time(seconds, "FoundationDB's logs fill and stop all commits");
+    const bool is_danger = seconds < kLeastLogSeconds;
+    const bool heals = !is_danger && heals_safely(world);
+    std::string advice =
+        heals ? healing_text() : "The database cannot safely restore their replicas elsewhere";
+    if (is_danger) advice = "First reduce the writes, or enlarge the log volumes";
     const std::string text = fmt::format(
         "logs keep all writes meanwhile: {}. That is the deadline for the pods to be back. {}",
-        log.text(), fallback_text(log, world));
+        log.text(), advice);
     if (seconds >= kMaintenanceSeconds) return note("outage-deadline", "the " + text);
-    plan_.warnings.push_back(
-        {"log-deadline",
-         seconds < kLeastLogSeconds ? plan::Severity::Danger : plan::Severity::Warning,
-         "The " + text + ".",
-         {step},
-         {}});
+    plan_.warnings.push_back({heals ? "outage-deadline" : "log-deadline",
+                              is_danger ? plan::Severity::Danger : plan::Severity::Warning,
+                              "The " + text + ".",
+                              {step},
+                              {}});
   }
 
   /// Maintenance mode covers one zone, and a failed storage server elsewhere ends it.
@@ -389,8 +393,13 @@ class OutagePlanner {
       return assess(world, workers);
     };
     Assessment state = state_if(keeps_data);
-    if (full_log_)
-      state.fullest_log = std::max(state.fullest_log, full_log_->share_after(kMaintenanceSeconds));
+    if (full_log_) {
+      // The peak is that of the latest return that the plan allows.
+      const bool has_deadline = full_log_->seconds() < kMaintenanceSeconds;
+      const double share =
+          full_log_->share_after(has_deadline ? kMaintenanceSeconds : window_seconds());
+      state.fullest_log = std::max(state.fullest_log, share);
+    }
     outage_state_ = std::make_shared<const Assessment>(std::move(state));
     if (std::ranges::none_of(stopped_, &Worker::holds_data) || !reacts_to_failures(world.db))
       return;

@@ -134,8 +134,7 @@ void RollFindings::add_log_time(const std::string& database, std::int64_t second
       fmt::format("each node takes {}, but the logs fill and stop all commits after {}",
                   duration_text(60 * *node_minutes), duration_text(seconds));
   warn(database, {"log-deadline", plan::Severity::Danger, text, {step}, {}}, step);
-  // The script does not know how long a node takes, so it must stop at the mere deadline.
-  record(database, "log-deadline", text).set("is_acceptable", allows_unsafe_);
+  record(database, "log-deadline danger", text, allows_unsafe_);
 }
 
 void RollFindings::add_other_pods(const Pool& pool, const NameSet& nodes) {

@@ -68,7 +68,7 @@ constexpr auto kKinds = std::to_array<KindRow>({
     {BeyondTolerance,   "beyond-tolerance",   Grade::Unhealthy, "X - -  X X X X  X - B X  - -", "B-DEGRADED", {"beyond-tolerance"}},
     {ServerFailed,      "server-failed",      Grade::Unhealthy, "E - -  C C - K  E - C -  - -", "", {}, {"", "W-UNHEALTHY", "W-RESTART-WHILE-UNHEALTHY"}},
     {ReplicasMissing,   "replicas-missing",   Grade::Unhealthy, "E - -  = = - K  E - B -  - -", "B-DEGRADED", {"replication", "degraded"}, {"replication", "W-UNHEALTHY"}},
-    {ReplicasUnverified, "replicas-unverified", Grade::Caution, "E - -  - C - K  E - C -  D -", "", {"replicas-unverified"}},
+    {ReplicasUnverified, "replicas-unverified", Grade::Caution, "E - -  - C - K  E - C -  - -", "", {"replicas-unverified"}},
     {LowTolerance,      "low-tolerance",      Grade::Caution,   "E - -  = = - -  E - B -  - -", "B-DEGRADED", {"degraded"}},
     {Healing,           "healing",            Grade::Progress,  "N - -  = = - -  N - B -  - -", "B-DEGRADED", {"data-unhealthy", "W-REPLICAS-AWAY"}},
     {Maintenance,       "maintenance",        Grade::Progress,  "= - -  - - - -  = - B -  - -", "B-DEGRADED", {"maintenance", "W-REPLICAS-AWAY"}},

@@ -54,7 +54,7 @@ has_no_objection() {
   for node in $chosen; do ! has "$present" "$node" || set -- "$@" "--node=$node"; done
   rm -f "$state/live.json"
   [ $# -gt 0 ] || return 0
-  if kubectl ballast roll -A "$@" ${allow_unsafe:+"$allow_unsafe"} --json >"$state/live.json" 2>"$state/errors" </dev/null || [ $? -eq 3 ]; then
+  if kubectl ballast roll -A "$@" ${allow_unsafe:+"$allow_unsafe"} ${node_minutes:+"--node-minutes=$node_minutes"} --json >"$state/live.json" 2>"$state/errors" </dev/null || [ $? -eq 3 ]; then
     found=$({ kept live.json; kept wave.json; } | jq -rn --argjson reviewed "$reviewed" --arg split "$split" --argjson prepared "$prepared" \
       --arg unsafe "$allow_unsafe" 'input | .objects.database as $databases | [
       (select($prepared) | input as $wave
