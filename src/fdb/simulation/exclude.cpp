@@ -119,12 +119,14 @@ void replace_excluded_coordinators(World& world, Reconciler by = Reconciler::Exc
 /// that follow are part of a lower bound, so a process that merely may have a log does not count.
 bool is_recovery_certain(const World& world, const std::vector<Member*>& leaving) {
   const std::set<const Member*> gone(leaving.begin(), leaving.end());
+  const Time recovered = world.db.recovered_at.value_or(world.snapshot->now);
   std::map<std::string_view, int> kept_logs;
   std::set<std::string_view> losing_centers;
   for (const Worker& one : workers_of(world)) {
     if (!one.is_up || one.process->is_excluded) continue;
     if (!gone.contains(one.member)) {
-      kept_logs[one.center] += one.holds_log ? 1 : 0;
+      // Only a recovery gives a log to a new process.
+      kept_logs[one.center] += one.holds_log && one.process->started <= recovered ? 1 : 0;
     } else if (one.process->has_commit_role) {
       return true;
     } else if (one.holds_log) {
