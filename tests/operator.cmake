@@ -31,6 +31,7 @@ ballast_script_test(kubernetes/fdb-operator kubernetes kubernetes/fdb_operator_t
 set_tests_properties(kubernetes/fdb-operator PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 ballast_script_test(kubernetes/spellings kubernetes kubernetes/spellings.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-states operator operator/fdb_states_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/fdb-load operator operator/fdb_load_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/releases operator operator/releases_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-fields operator operator/fdb_fields_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-crd operator operator/fdb_fields_test.py --bin "${CMAKE_BINARY_DIR}/bin" --crd)

@@ -233,6 +233,29 @@ def _(cluster):
         cluster.lose_server(pod)
 
 
+@example("beyond-tolerance")
+def _(cluster):
+    fdb_status(cluster)["latency_probe"] = {"read_seconds": 0.001, "commit_seconds": 0.01}
+    fdb_status(cluster)["logs"][0]["log_fault_tolerance"] = -1
+
+
+@example("replicas-unverified", also="unhealthy")
+def _(cluster):
+    EXAMPLES["pod-abandoned"][0](cluster)
+    del fdb_status(cluster)["data"]["total_kv_size_bytes"]
+
+
+@example("log-time-short", is_of_victim=False)
+def _(cluster):
+    fdb_status(cluster)["workload"] = {"bytes": {"written": {"hz": 1e10}}}
+
+
+@example("logs-filling")
+def _(cluster):
+    EXAMPLES["log-time-short"][0](cluster)
+    stop_victim(cluster)
+
+
 @example("low-tolerance", is_of_victim=False)
 def _(cluster):
     fdb_status(cluster)["fault_tolerance"]["max_zone_failures_without_losing_availability"] = 0

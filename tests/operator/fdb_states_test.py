@@ -72,7 +72,7 @@ class Space(unittest.TestCase):
 
     def test_a_full_log_disk_stops_commits_once_it_has_a_log(self):
         for node, commits in (("node-5", True), ("node-7", False)):
-            files = state("wiggle-fills-the-disks/control")
+            files = state("wiggle-fills-the-disks/control", latency_probe={})
             for process in files["status"]["cluster"]["processes"].values():
                 if process["machine_id"] == node:
                     process["disk"]["free_bytes"] = 1000

@@ -256,20 +256,17 @@ void find_low_log_space(const Examined& at, judge::Conditions& found) {
 }
 
 /// Reports the logs that fill now, if they last at least `from` seconds, but less than `to`.
-bool add_filling_log(const Examined& at, std::int64_t from, std::int64_t to,
+void add_filling_log(const Examined& at, std::int64_t from, std::int64_t to,
                      judge::Conditions& found) {
   const auto log = first_full_log(at.world, workers_of(at.world));
-  if (!log || log->seconds() >= to) return false;
-  if (log->seconds() >= from)
+  if (log && log->seconds() >= from && log->seconds() < to)
     found.push_back({"the logs keep all writes while storage servers are down: " + log->text(),
-                     {},
-                     "bring the servers back, or reduce the writes",
-                     "storage"});
-  return true;
+                     at.state.down, "bring the servers back, or reduce the writes", "storage"});
 }
 
 void find_short_log_time(const Examined& at, judge::Conditions& found) {
-  if (add_filling_log(at, kLeastLogSeconds, kMaintenanceSeconds, found)) return;
+  add_filling_log(at, kLeastLogSeconds, kMaintenanceSeconds, found);
+  if (first_full_log(at.world, workers_of(at.world))) return;
   if (const auto log = first_full_log_after_failure(at.world);
       log && log->seconds() < kLeastLogSeconds)
     found.push_back({"if a storage server stops, the logs keep all writes: " + log->text(),

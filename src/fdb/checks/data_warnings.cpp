@@ -349,9 +349,8 @@ void warn_of_small_log_volumes(WarningList& list) {
 /// The formula of the database counts files instead of data, so it can be near its limit although
 /// the data fits. The files of a memory engine also grow and shrink with the writes.
 void warn_of_exclusion_margin(WarningList& list) {
-  constexpr double kNearLimit = 0.8;
   const TraceStep* close = find_where(list.simulation.steps, [](const TraceStep& step) {
-    return step.total_share > kNearLimit && step.free_share >= 1 - kTargetShare;
+    return step.total_share > kDangerousShare && step.free_share >= 1 - kTargetShare;
   });
   if (close == nullptr) return;
   list.warn(

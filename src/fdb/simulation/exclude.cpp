@@ -125,8 +125,10 @@ bool is_recovery_certain(const World& world, const std::vector<Member*>& leaving
   for (const Worker& one : workers_of(world)) {
     if (!one.is_up || one.process->is_excluded) continue;
     if (!gone.contains(one.member)) {
-      // Only a recovery gives a log to a new process.
-      kept_logs[one.center] += one.holds_log && one.process->started <= recovered ? 1 : 0;
+      // Only a recovery gives a log to a new pod.
+      const bool is_new =
+          one.group != nullptr && one.group->pod && one.group->pod->created >= recovered;
+      kept_logs[one.center] += one.holds_log && !is_new ? 1 : 0;
     } else if (one.process->has_commit_role) {
       return true;
     } else if (one.holds_log) {

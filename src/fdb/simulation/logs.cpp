@@ -10,7 +10,6 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
 #include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
@@ -149,8 +148,9 @@ double LogDisk::share_after(std::int64_t time) const {
 std::string LogDisk::text() const {
   // The rate is that of a few seconds, so more digits would mislead.
   const std::int64_t time = seconds() - (seconds() < kLeastLogSeconds ? 0 : seconds() % 60);
-  return fmt::format("at {}/s, the disk of {} fills in {}, which stops all commits",
-                     size_text(static_cast<std::int64_t>(std::min(rate, 1e18))), group,
+  const bool is_slow = rate < 1024 * 1024;
+  return fmt::format("at {:.1f} {}/s, the disk of {} fills in {}, which stops all commits",
+                     rate / (is_slow ? 1024 : 1024 * 1024), is_slow ? "KiB" : "MiB", group,
                      duration_text(time));
 }
 
