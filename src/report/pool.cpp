@@ -196,7 +196,7 @@ std::string wave_effort(const plan::Plan& plan) {
   if (const auto bytes = plan.totals.bytes.value_or(0); bytes > 0)
     space = fmt::format(", up to {} to copy", size_text(bytes));
   if (const auto& peak = plan.totals.fullest_disk_percent)
-    space += fmt::format(". The fullest disk peaks at {} %", *peak);
+    space += fmt::format(", disks up to {} % full", *peak);
   return fmt::format("{} to restart, {}{} down at a time{}.{}",
                      counted(plan.totals.restarted.value_or(0), "database pod"),
                      largest > 1 ? "up to " : "", counted(largest, "node"), space,

@@ -218,7 +218,7 @@ class SavedPlans(unittest.TestCase):
         for name in (HEALTHY, "wiggle-fills-the-disks/input"):
             saved = drain(state(name), 1)
             check(saved, stopped(state(name), "node-1"), 0)
-            check(saved, stopped(loaded(state(name), 100), "node-1"), 3)
+            self.assertIn("log-time", texts(check(saved, stopped(loaded(state(name), 100), "node-1"), 3), "danger"))
             check(saved, stopped(state(name, messages=[{"name": "commit_probe_timeout"}]), "node-1"), 3)
 
     def test_a_finished_plan_fails_if_the_database_has_stopped(self):

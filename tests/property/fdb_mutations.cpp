@@ -90,7 +90,7 @@ bool delete_early(const Case& it, Broken& broken) {
   if (!found) return false;
   // The exclude of groups that nobody sees is its own confirmation; the deletion follows at once.
   if (broken.steps[found->exclude].reconciler == Reconciler::RemoveProcessGroups) return false;
-  broken.steps[found->deletion].at = broken.steps[found->exclude].at + 30;
+  broken.steps[found->deletion].pass = broken.steps[found->exclude].pass;
   return true;
 }
 
@@ -257,9 +257,8 @@ bool hurry(Broken& broken, Action action) {
       step.at = broken.steps[*before].at + 5;
       return true;
     }
-    const bool recovers = step.action == Action::Exclude || step.action == Action::Include ||
-                          step.action == Action::ChangeCoordinators ||
-                          step.action == Action::KillProcesses;
+    const bool recovers =
+        step.action == Action::ChangeCoordinators || step.action == Action::KillProcesses;
     if (recovers) before = i;
   }
   return false;

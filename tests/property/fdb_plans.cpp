@@ -129,11 +129,10 @@ std::string breaks_coordinators(const Case& it, const std::vector<TraceStep>& st
   return {};
 }
 
-/// Nothing leaves before its exclusion was issued and the recovery after it was over, unless the
+/// Nothing leaves before a later reconcile than that of its exclusion, unless the
 /// operator takes it for empty (its pod was just made, and no server was seen) or was told to skip
 /// the exclusion.
 std::string breaks_exclusion(const Case& it, const std::vector<TraceStep>& steps, bool may_skip) {
-  constexpr std::int64_t kVerification = 120;
   std::map<std::string, Time> excluded;
   Made made(it.snapshot);
   for (std::size_t i = 0; i < steps.size(); ++i) {
@@ -143,7 +142,7 @@ std::string breaks_exclusion(const Case& it, const std::vector<TraceStep>& steps
       if (steps[i].action != Action::DeleteResources || may_skip) continue;
       const auto found = excluded.find(id);
       if (found == excluded.end()) return fmt::format("step {}: {} was not excluded", i + 1, id);
-      if (!made.is_unseen(id, found->second) && steps[i].at < found->second + kVerification)
+      if (!made.is_unseen(id, found->second) && steps[i].at <= found->second)
         return fmt::format("step {}: {} leaves {} s after its exclusion", i + 1, id,
                            steps[i].at - found->second);
     }

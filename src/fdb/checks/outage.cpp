@@ -309,7 +309,8 @@ class OutagePlanner {
         "logs keep all writes meanwhile: {}. That is the deadline for the pods to be back. {}",
         log.text(), advice);
     if (seconds >= kMaintenanceSeconds) return note("outage-deadline", "the " + text);
-    plan_.warnings.push_back({heals ? "outage-deadline" : "log-deadline",
+    if (heals) return warn("outage-deadline", "The " + text + ".");
+    plan_.warnings.push_back({"log-deadline",
                               is_danger ? plan::Severity::Danger : plan::Severity::Warning,
                               "The " + text + ".",
                               {step},

@@ -81,7 +81,7 @@ constexpr auto kKinds = std::to_array<KindRow>({
     {SpaceExhausted,    "space-exhausted",    Grade::Unhealthy, "X - =  - D - K  X - D -  - -", "", {"throttled", "tight-space"}, {"store-unhealthy", "W-UNHEALTHY", "W-WRITES-STOP"}},
     {LogSpaceLow,       "log-space-low",      Grade::Caution,   "E - -  - - - -  E - D -  - -", "", {"low-space", "tight-space"}},
     {LogTimeShort,      "log-time-short",     Grade::Caution,   "- - -  - C - -  - - D -  - -", "", {"log-time", "", "log-deadline"}},
-    {LogsFilling,       "logs-filling",       Grade::Unhealthy, "X - -  - D - X  X - D -  - -", "", {"log-time"}},
+    {LogsFilling,       "logs-filling",       Grade::Unhealthy, "X - -  - D - X  X - D D  - -", "", {"log-time", "", "log-deadline"}},
     {ServerLags,        "server-lags",        Grade::Strain,    "E - -  - C - -  E - C -  D -", "", {"lag", "", "outage-lag"}, {"lag"}},
     {RegionLags,        "region-lags",        Grade::Strain,    "E - -  - - - -  E - - -  - D", "", {"lag", "", "outage-lag"}},
     {DiskErrors,        "disk-errors",        Grade::Unhealthy, "E - -  = = - K  E - C -  = -", "", {"unhealthy"}},

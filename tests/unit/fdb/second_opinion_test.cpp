@@ -73,7 +73,7 @@ TEST_CASE("a group whose pod goes by itself is included and dropped once nothing
   CHECK(scene.found_by(check_lives) == early);
   scene.group(1).pod->terminating_since = 0;
   CHECK(scene.found_by(check_lives).empty());
-  scene.steps.back().at = 1;
+  scene.steps.back().pass = scene.steps[1].pass;
   CHECK(scene.found_by(check_lives) == early);
   scene.wish.groups_to_remove_without_exclusion = {"storage-1"};
   CHECK(scene.found_by(check_lives).empty());
