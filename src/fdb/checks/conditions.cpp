@@ -14,6 +14,7 @@
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/simulation/logs.hpp"
 #include "fdb/simulation/operator_flags.hpp"
 
 namespace ballast::fdb {
@@ -83,6 +84,7 @@ judge::Pod judged_pod(const World& world, const Member& group) {
 }
 
 void find_outage(const Examined& at, judge::Conditions& found) {
+  if (is_seen_working(at.db)) return;
   if (!at.db.is_available) {
     found.push_back({unavailable_text(at.db), {}, "repair that first"});
   } else if (!at.state.outage.empty()) {
@@ -91,6 +93,15 @@ void find_outage(const Examined& at, judge::Conditions& found) {
     found.push_back({.text = "more zones are down than the database tolerates",
                      .codes = {"unavailable", "degraded"}});
   }
+}
+
+void find_excess_failures(const Examined& at, judge::Conditions& found) {
+  if (is_seen_working(at.db) && !at.state.is_readable)
+    found.push_back(
+        {"the database commits, but has more failures than it is sure to survive, so some data may "
+         "be unreadable",
+         {},
+         "repair that first"});
 }
 
 /// The stateful groups that are down explain a lack, if there are any.
@@ -150,6 +161,15 @@ void find_missing_replicas(const Examined& at, judge::Conditions& found) {
   if (!down.empty())
     found.push_back(
         with_role(at.world, {fmt::format("the replicas on {} are down", listed(down)), down}));
+}
+
+void find_unverified_replicas(const Examined& at, judge::Conditions& found) {
+  const auto ids = filtered(at.world.groups, &Member::has_unverified_data, &Member::id);
+  if (ids.empty()) return;
+  found.push_back(
+      {fmt::format("the status cannot show whether the replicas on {} have been restored elsewhere",
+                   listed(ids)),
+       ids, "check that the data is still healthy in two minutes, or replace the pods", "storage"});
 }
 
 void find_low_tolerance(const Examined& at, judge::Conditions& found) {
@@ -215,6 +235,9 @@ bool is_limited_by_space(const Database& db) {
 void find_exhausted_space(const Examined& at, judge::Conditions& found) {
   if (is_limited_by_space(at.db))
     found.push_back({"the database is throttled because it is low on space: " + at.db.limited_by});
+  else if (is_seen_working(at.db) && !at.state.outage.empty())
+    found.push_back(
+        {.text = "the database still commits, but " + at.state.outage, .codes = {"low-space"}});
 }
 
 void find_low_log_space(const Examined& at, judge::Conditions& found) {
@@ -230,6 +253,30 @@ void find_low_log_space(const Examined& at, judge::Conditions& found) {
                    "a storage server that stops",
                    listed(full), 100 * kDangerousShare),
        full, "", "storage"});
+}
+
+/// Reports the logs that fill now, if they last at least `from` seconds, but less than `to`.
+void add_filling_log(const Examined& at, std::int64_t from, std::int64_t to,
+                     judge::Conditions& found) {
+  const auto log = first_full_log(at.world, workers_of(at.world));
+  if (log && log->seconds() >= from && log->seconds() < to)
+    found.push_back({"the logs keep all writes while storage servers are down: " + log->text(),
+                     at.state.down, "bring the servers back, or reduce the writes", "storage"});
+}
+
+void find_short_log_time(const Examined& at, judge::Conditions& found) {
+  add_filling_log(at, kLeastLogSeconds, kMaintenanceSeconds, found);
+  if (first_full_log(at.world, workers_of(at.world))) return;
+  if (const auto log = first_full_log_after_failure(at.world);
+      log && log->seconds() < kLeastLogSeconds)
+    found.push_back({"if a storage server stops, the logs keep all writes: " + log->text(),
+                     {},
+                     "enlarge the log volumes, or reduce the writes",
+                     "storage"});
+}
+
+void find_filling_logs(const Examined& at, judge::Conditions& found) {
+  add_filling_log(at, 0, kLeastLogSeconds, found);
 }
 
 void find_server_lag(const Examined& at, judge::Conditions& found) {
@@ -368,8 +415,10 @@ void find_unsettled(const Examined& at, judge::Conditions& found) {
 
 constexpr auto kFdbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::Unavailable, find_outage},
+    {Kind::BeyondTolerance, find_excess_failures},
     {Kind::ServerFailed, nullptr, "a process that does not report makes its pod count as failed"},
     {Kind::ReplicasMissing, find_missing_replicas},
+    {Kind::ReplicasUnverified, find_unverified_replicas},
     {Kind::LowTolerance, find_low_tolerance},
     {Kind::Healing, find_healing},
     {Kind::Maintenance, find_maintenance},
@@ -383,6 +432,8 @@ constexpr auto kFdbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::ServerFull, nullptr, "one full disk throttles the whole database"},
     {Kind::SpaceExhausted, find_exhausted_space},
     {Kind::LogSpaceLow, find_low_log_space},
+    {Kind::LogTimeShort, find_short_log_time},
+    {Kind::LogsFilling, find_filling_logs},
     {Kind::ServerLags, find_server_lag},
     {Kind::RegionLags, find_region_lag},
     {Kind::DiskErrors, find_disk_errors},

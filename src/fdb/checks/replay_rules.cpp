@@ -404,7 +404,10 @@ std::int64_t needed_age(const Evidence& evidence, const TraceStep& step) {
   }
 }
 
-bool starts_recovery(const TraceStep& step) {
+bool starts_recovery(const Evidence& evidence, const TraceStep& step) {
+  // The trace does not show the roles, which decide whether an exclusion causes a recovery.
+  if (!evidence.options.assumes_recoveries)
+    return step.action == Action::ChangeCoordinators || step.action == Action::KillProcesses;
   // An exclusion and its change of coordinators pass one gate together, in either order.
   if (step.reconciler == Reconciler::ExcludeProcesses) return step.action == Action::Exclude;
   return step.action == Action::Exclude || step.action == Action::Include ||
@@ -412,6 +415,8 @@ bool starts_recovery(const TraceStep& step) {
 }
 
 bool is_seen_later(const TraceStep& step) {
+  if (step.action == Action::ChangeCoordinators)
+    return step.reconciler == Reconciler::ExcludeProcesses;
   return step.action == Action::Exclude && step.reconciler == Reconciler::RemoveProcessGroups;
 }
 
@@ -428,8 +433,8 @@ class Recoveries final : public Rule {
       complain(fmt::format("runs {} s after a recovery, but {} s are required",
                            step.at - *recovered_, age));
     }
-    if (starts_recovery(step)) {
-      // What the removal excludes shows in the status that the next pass reads.
+    if (starts_recovery(evidence_, step)) {
+      // Some recoveries show only in the status that the next pass reads.
       (is_seen_later(step) ? later_ : recovered_) = step.at;
       later_pass_ = step.pass;
     }

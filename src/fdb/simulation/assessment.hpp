@@ -28,10 +28,19 @@ struct Assessment {
   /// The groups that report I/O errors, if the database could not do without them.
   std::vector<std::string> failing_disks;
   Forecast forecast;
+  double fullest_log = 0;  ///< the share in use of the fullest disk with a log
+
+  [[nodiscard]] std::optional<double> fullest_disk() const {
+    return fullest ? std::optional(std::max(*fullest, fullest_log)) : std::nullopt;
+  }
 };
 
 /// `workers` are those of the world, of which the caller may have stopped some.
 Assessment assess(const World& world, const Workers& workers);
+
+/// Whether the status has read and committed. For the snapshot, that outranks the assessment, which
+/// assumes the worst teams and the default limits of space.
+bool is_seen_working(const Database& db);
 
 /// Appends the present state to World::states, unless it is the same as the last one.
 AssessedState& record_state(World& world);

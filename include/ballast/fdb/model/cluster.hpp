@@ -110,6 +110,9 @@ struct Process {
   std::int64_t reusable_bytes = 0;  ///< part of `used_bytes` that the storage engine can reuse
   std::string engine{};             ///< of its storage server; empty: not reported
   bool has_transaction_role{};      ///< a role whose loss causes a recovery
+  bool has_commit_role{};  ///< the status shows such a role, besides a log or the data distributor
+  double log_bytes_per_second{};                                    ///< that its logs receive
+  std::optional<std::int64_t> log_free_bytes{}, log_total_bytes{};  ///< of the disk of its logs
 
   /// A machine that is not known is told apart as its zone is.
   [[nodiscard]] const std::string& machine_or_zone() const {
@@ -175,6 +178,7 @@ struct LogSet {
   int factor = 0, tolerance = 0;
   int remote_factor = 0, remote_tolerance = 0;
   int satellite_factor = 0, satellite_tolerance = 0;
+  bool is_current = true;
 };
 
 /// A version of the client library, and who has none that is newer.
@@ -280,6 +284,10 @@ struct Database {
   std::int64_t moving_bytes{};  ///< of the shards that are being moved or are queued
   bool is_wiggling{};           ///< the storage wiggle has chosen a server to empty
   bool is_rebalancing_off{};
+  bool has_probe_results{};           ///< the status has started a transaction, read and committed
+  double written_bytes_per_second{};  ///< by the clients, without replicas
+  /// The free space of the fullest log, less the reserve at which the ratekeeper stops writes.
+  std::optional<std::int64_t> log_operating_bytes{};
 };
 
 // The snapshot that is planned on.

@@ -176,6 +176,7 @@ struct TraceStep {
   std::optional<std::string> deletion_group{};
   std::vector<std::string> coordinator_hosts{};  ///< that the step chooses, of all objects
   std::vector<std::string> included{};           ///< the addresses and localities that it includes
+  double total_share{};                          ///< SpaceCheck::total_share of an exclusion
 };
 
 /// "number \t class \t targets \t action \t detail", a line a step, numbers from 1.
@@ -232,7 +233,8 @@ struct PlanOptions {
   std::vector<std::string> drained_nodes{};
   std::vector<std::pair<std::string, std::string>> drained_node_labels{};
   std::vector<std::string> drained_zones{};  ///< closed to new pods, with all their nodes
-  bool spreads_by_class{};  ///< the anti-affinity of logical fault domains covers one class
+  bool spreads_by_class{};    ///< the anti-affinity of logical fault domains covers one class
+  bool assumes_recoveries{};  ///< after every exclusion and inclusion, whatever the roles
 };
 
 }  // namespace ballast::fdb

@@ -43,6 +43,8 @@ struct Member : ProcessGroup {
   std::optional<std::string> reported_zone{};  ///< cache of deletion_zone()
   bool has_stranded_data{};        ///< a server that is down has replicas that were not restored
   std::vector<Process> stopped{};  ///< the servers of its last pod, whose files the volume keeps
+  bool has_unverified_data{};      ///< it is down, and only the passing of time suggests that the
+                                   ///< database has healed
 };
 
 /// What the snapshot's pods of a class tell of sizes.
@@ -56,7 +58,7 @@ struct ReplicaSize {
   std::optional<double> stored;   ///< keys and values
   std::optional<double> on_disk;  ///< without the space that the engine can reuse
   std::optional<double> in_memory;
-  bool is_in_memory = false;  ///< the stores of the snapshot report memory instead of disk space
+  bool is_in_memory = false;  ///< all storage servers of the snapshot run a memory engine
 };
 
 struct Assessment;
