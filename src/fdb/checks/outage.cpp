@@ -76,7 +76,9 @@ class OutagePlanner {
     if (moved_) series_.world = std::move(*moved_);
     if (outage_state_ && outage_state_->displaced > 0) recruit_roles(series_.world);
     return {std::move(plan_), wave_.procedure(), margin_,
-            margin_ > 0 ? counted(margin_.value_or(0), "more zone") : "no other zone", fails_over_};
+            margin_ > 0 ? counted(margin_.value_or(0), "more " + series_.unit)
+                        : "no other " + series_.unit,
+            fails_over_};
   }
 
  private:
@@ -189,10 +191,10 @@ class OutagePlanner {
                down.primary_region(), down.recovered().primary_region()));
     }
     plan_.after = ValueMap{{"tolerance", tolerance_of(down.recovered())}};
-    const std::string result =
-        fmt::format("the database stays available, and then tolerates {}",
-                    margin == 0 ? "no further zone failure"
-                                : counted(std::int64_t{margin}, "more zone failure"));
+    const std::string result = fmt::format(
+        "the database stays available, and then tolerates {}",
+        margin == 0 ? "no further " + series_.unit + " failure"
+                    : counted(std::int64_t{margin}, "more " + series_.unit + " failure"));
     if (!snapshot_.given.pods)
       note("outage-by-status", "If the pods are as healthy as the status says, " + result + ".");
     plan_.notes.insert(plan_.notes.begin(), {"outage-margin", result});
@@ -473,8 +475,8 @@ class OutagePlanner {
   /// The units that this database can lose as a whole.
   [[nodiscard]] std::vector<UnitRow> units() const {
     const int most = redundancy_.fault_tolerance;
-    std::vector<UnitRow> rows = {{FailureUnit::Node, "nodes", "node", most},
-                                 {FailureUnit::Zone, "zones", "zone", most}};
+    std::vector<UnitRow> rows = {{FailureUnit::Node, "nodes", "host", most},
+                                 {FailureUnit::Zone, "zones", series_.unit.c_str(), most}};
     if (redundancy_.is_three_data_hall)
       rows.push_back({FailureUnit::Hall, "data_halls", "data hall", 1});
     if (live_configuration(world_.db, world_.spec).usable_regions > 1)
@@ -482,7 +484,7 @@ class OutagePlanner {
     return rows;
   }
 
-  /// Appends "any 2 nodes" and the like to `phrases`, if that is given.
+  /// Appends "any 2 hosts" and the like to `phrases`, if that is given.
   [[nodiscard]] Value tolerance_of(const Availability& state,
                                    std::vector<std::string>* phrases = nullptr) const {
     Value counts = Value::map();
@@ -490,7 +492,7 @@ class OutagePlanner {
       const int count = state.loss().empty() ? state.tolerated(row.unit, row.most) : 0;
       counts.set(row.key, count);
       if (phrases != nullptr && count > 0)
-        phrases->push_back("any " + counted(std::int64_t{count}, row.noun));
+        append_once(*phrases, "any " + counted(std::int64_t{count}, row.noun));
     }
     return counts;
   }

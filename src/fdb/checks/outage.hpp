@@ -8,6 +8,7 @@
 #include <string>
 
 #include "ballast/fdb/simulation/simulate.hpp"
+#include "fdb/checks/resilience.hpp"
 #include "fdb/simulation/replication.hpp"
 #include "operators/judge/waves.hpp"
 
@@ -42,6 +43,7 @@ struct OutageSeries {
   World world;
   Simulation trace;  ///< of the latest outage; it is reused, because a copy of the world is costly
   const plan::Plan head;
+  const std::string unit = fault_unit(start);  ///< what a zone of this database is
 };
 
 /// The same requirements apply to the snapshot.

@@ -50,6 +50,7 @@ std::optional<std::string> zone_loss_in(const World& world, const Availability& 
 std::optional<operators::Headroom> storage_headroom(const World& world, const Workers& workers) {
   const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
   const bool in_memory = is_memory_engine(final_engine(live));
+  if (in_memory && !shows_memory_overhead(*world.snapshot, final_engine(live))) return std::nullopt;
   const std::optional<double> replica = in_memory ? world.replica.in_memory : world.replica.on_disk;
   std::optional<operators::Headroom> headroom;
   for (const ReplicaPool& pool : pools_of(live, world.db)) {
@@ -101,7 +102,7 @@ operators::Resilience resilience_of(const World& world) {
   const Workers workers = workers_of(world);
   const Assessment state = assess(world, workers);
   operators::Resilience found{
-      .hosts = 0, .data_bytes = world.replica.stored, .fullest = state.fullest};
+      .hosts = 0, .data_bytes = world.replica.stored, .fullest = state.fullest_disk()};
   found.is_degraded = !state.down.empty() || !state.missing.empty() || !state.is_readable;
   if (world.db.lists_processes) found.headroom = storage_headroom(world, workers);
   const Availability now(world, workers);
