@@ -80,7 +80,7 @@ class LastLine(ClusterTest):
     def test_stateless_pods_need_no_status_but_a_healthy_database(self):
         self.fdb.withheld.add("database")
         self.assertEqual(self.ask(self.fdb, "plan", "--set=processCounts.stateless=2")["verdict"], "safe")
-        self.assertEqual(self.ask(self.fdb, "plan", "--set=processCounts.stateless=2", "--set=processCounts.log=3")["verdict"], "unchecked")
+        self.assertEqual(self.ask(self.fdb, "plan", "--set=processCounts.stateless=2", "--set=processCounts.storage=6")["verdict"], "unchecked")
         self.fdb.resource["status"]["health"] = {"available": True}
         self.assertNotEqual(self.ask(self.fdb, "plan", "--set=processCounts.stateless=2")["verdict"], "safe")
 
@@ -210,7 +210,9 @@ class Summaries(ClusterTest):
         self.assertIn("Blocked: ", text)
         self.assertNotRegex(text, "outage|harm")
         text = self.text(self.fdb, "plan", "--set=storageServersPerPod=2")
-        self.assertRegex(text, "maxConcurrentReplacements=1.* 3 more of the nodes like")
+        self.assertIn("lower automationOptions.maxConcurrentReplacements", text)
+        text = self.text(self.fdb, "plan", "--set=processCounts.storage=11")
+        self.assertIn(" 4 more of the nodes like", text)  # Two nodes are empty, and each takes one of the six pods.
 
     def test_a_shrink_replaces_nothing(self):
         spread = ["--set=faultDomain.distribution.enabled=true", "--set=faultDomain.distribution.desiredFaultDomains=4", "--set=processCounts.storage=10"]

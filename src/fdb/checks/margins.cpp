@@ -198,7 +198,7 @@ std::string worst_moment_text(const std::vector<plan::Weakest>& moments) {
   std::string text = worst->where;
   if (worst->what == "redundancy") {
     text += left < 0 ? " down, more than may fail"
-                     : fmt::format(" down, {} may fail", counted(left, "more zone"));
+                     : fmt::format(" down, {} may fail", counted(left, "more fault domain"));
   } else if (worst->what == "quorum") {
     text = fmt::format("{} of {} left, {} needed", left, worst->where, figure(worst->required));
   } else if (worst->what == "free space") {

@@ -219,9 +219,14 @@ void PodScheduling::place(World& world, Member& group) {
   }
   if (!bindings) {
     if (!contains(assumptions_, "pods-pending", &Remark::code)) {
+      const bool replaces_several = std::ranges::count_if(world.groups, &Member::is_marked) > 1;
       assumptions_.push_back(
-          {"pods-pending", fmt::format("the change can go on while {} is Pending ({})", pod.name,
-                                       bindings.error().reason)});
+          {"pods-pending",
+           fmt::format("the change can go on while {} is Pending ({}){}", pod.name,
+                       bindings.error().reason,
+                       replaces_several ? "; to run fewer pods at once, lower "
+                                          "automationOptions.maxConcurrentReplacements"
+                                        : "")});
     }
     pending_.try_emplace(group.id, Pending{world.now, ""}).first->second.reason =
         bindings.error().reason;
