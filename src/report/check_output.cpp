@@ -62,6 +62,24 @@ std::string problem_text(const plan::Plan& plan, const plan::StepProblem& proble
                               subject_text(step.subject), after_subject(problem.problem.text)));
 }
 
+/// The window of a drain is half of what the logs last. The write rate fluctuates, so a saved
+/// window is rejected only if it is half as long again as today's.
+void check_window(const plan::Plan& planned, const plan::Plan& today, PlanCheck& check) {
+  constexpr std::int64_t kFullWindow = 3600;
+  const auto* saved = find_by(planned.steps, "start-maintenance", &plan::Step::action);
+  const auto* now = find_by(today.steps, "start-maintenance", &plan::Step::action);
+  if (saved == nullptr || now == nullptr) return;
+  const auto seconds = [&](const plan::Step& step) {
+    const Value* value = step.system.find("shortened_seconds");
+    return value == nullptr ? kFullWindow : number_in(*value);
+  };
+  if (seconds(*saved) <= seconds(*now) * 3 / 2) return;
+  check.problems.push_back(
+      {saved->n,
+       {plan::ProblemKind::OtherState, fmt::format("lasts {} s, but the logs now allow only {} s",
+                                                   seconds(*saved), seconds(*now))}});
+}
+
 Value problem_value(const plan::StepProblem& problem) {
   Value value = Value::map();
   value.set("step", problem.step)
@@ -145,6 +163,7 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
                   [&](const auto& pair) { return only_keeps_records(today, pair.today); });
   }
   check.problems = plan::mismatches(planned, today, match);
+  if (!plan::is_of_one_snapshot(planned, today)) check_window(planned, today, check);
   // A step that the plan lacks is reported at a step of the plan, which must not count twice.
   std::erase_if(check.made,
                 [&](int step) { return contains(check.problems, step, &plan::StepProblem::step); });

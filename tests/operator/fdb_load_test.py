@@ -113,7 +113,7 @@ class Logs(unittest.TestCase):
 
     def test_the_fullest_disk_includes_the_logs(self):
         files = loaded(state(HEALTHY), 2400)
-        self.assertGreater(drain(files, 1)["totals"]["fullest_disk_percent"], 90)
+        self.assertGreater(drain(loaded(state(HEALTHY), 300), 1)["totals"]["fullest_disk_percent"], 90)
         roles(files, "log")[0][0]["disk"]["free_bytes"] = 20e9
         self.assertEqual(run(files, "status")["summary"]["fullest_disk_percent"], 80)
 
@@ -220,6 +220,13 @@ class SavedPlans(unittest.TestCase):
             check(saved, stopped(state(name), "node-1"), 0)
             self.assertIn("log-time", texts(check(saved, stopped(loaded(state(name), 100), "node-1"), 3), "danger"))
             check(saved, stopped(state(name, messages=[{"name": "commit_probe_timeout"}]), "node-1"), 3)
+
+    def test_a_saved_window_must_suit_the_present_load(self):
+        saved = drain(loaded(state(HEALTHY), 3000), 1)
+        for seconds, status in ((2500, 0), (1500, 3)):
+            files = loaded(state(HEALTHY), seconds)
+            files["status"]["client"]["timestamp"] += 1
+            check(saved, files, status)
 
     def test_a_finished_plan_fails_if_the_database_has_stopped(self):
         with tempfile.TemporaryDirectory() as directory:

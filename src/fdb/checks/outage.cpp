@@ -340,6 +340,8 @@ class OutagePlanner {
          "otherwise the database copies the data of the stopped servers after a minute",
          operators::by_hand(fdbcli(command)),
          {status_gate("the zone is under maintenance", ".cluster.maintenance_zone == " + name)}});
+    if (seconds < kMaintenanceSeconds)
+      plan_.steps.back().system = ValueMap{{"shortened_seconds", seconds}};
     // By then, the maintenance may be that of somebody else.
     const plan::Gate ended =
         status_gate("the maintenance has ended",
@@ -395,10 +397,10 @@ class OutagePlanner {
     };
     Assessment state = state_if(keeps_data);
     if (full_log_) {
-      // The peak is that of the latest return that the plan allows.
-      const bool has_deadline = full_log_->seconds() < kMaintenanceSeconds;
+      // Without a usable window, the logs grow for an hour, or until they are full.
+      const bool has_window = full_log_->seconds() >= kLeastLogSeconds && heals_safely(world);
       const double share =
-          full_log_->share_after(has_deadline ? kMaintenanceSeconds : window_seconds());
+          full_log_->share_after(has_window ? window_seconds() : kMaintenanceSeconds);
       state.fullest_log = std::max(state.fullest_log, share);
     }
     outage_state_ = std::make_shared<const Assessment>(std::move(state));
