@@ -223,7 +223,7 @@ bool may_lack_desired(const plan::Plan& plan, const std::vector<std::string>& wo
     return word.starts_with("--desired=") || is_assignment(word);
   };
   if (plan.steps.empty() || plan.options.find("set") != nullptr ||
-      std::ranges::any_of(words, names_desired))
+      plan.options.find("temporary") != nullptr || std::ranges::any_of(words, names_desired))
     return false;
   const auto today = plan_today(plan, words, false);
   return today && today->result == plan::Outcome::NoChange;
