@@ -132,6 +132,13 @@ class Observations(unittest.TestCase):
             report = run(files_of(dataclasses.replace(layout, replicas_left=left), latency_probe=PROBES), "status")
             self.assertEqual(conditions(report) & {"unavailable", "beyond-tolerance"}, {kind})
 
+    def test_a_probe_is_newer_than_the_recovery_state(self):
+        for probes in (PROBES, {}):
+            files = state(HEALTHY, latency_probe=probes, recovery_state={"name": "initializing_transaction_servers"})
+            files["status"]["client"]["database_status"]["available"] = False
+            self.assertEqual(run(files, "status")["summary"]["is_available"], bool(probes))
+            self.assertNotEqual(drain(files, 1)["verdict"], "safe")
+
     def test_an_old_generation_survives_on_its_satellite(self):
         for tolerance in (1, -1):
             old = {"current": False, "log_replication_factor": 2, "log_fault_tolerance": -1,
@@ -162,6 +169,7 @@ class Observations(unittest.TestCase):
             node = next(pod.node for pod in layout.pods if pod.name == "storage-19")
             self.assertIn("replicas-unverified", texts(run(files_of(layout), "drain", "--temporary", "--node", node), "warning"))
             self.assertFalse(run(files_of(layout), "status")["summary"]["is_fully_replicated"])
+            self.assertTrue(run(files_of(changed(layout, {"storage-20"}, used=0)), "status")["summary"]["is_fully_replicated"])
             excluded = layout.configuration | {"excluded_servers": [{"locality": "locality_instance_id:storage-20"}]}
             self.assertTrue(run(files_of(layout, configuration=excluded), "status")["summary"]["is_fully_replicated"])
 
@@ -187,6 +195,12 @@ class Space(unittest.TestCase):
             plan = run(files, "plan", *MEMORY)
             self.assertNotIn("space-unchecked", texts(plan, "warning"))
             self.assertEqual(plan["verdict"] == "unsafe", overhead == 3)
+
+    def test_unconverted_servers_fill_their_memory(self):
+        for used, peak in ((0.4, 60), (0.66, 99)):
+            layout = database("double", 3, used=used, memory=1, engine="memory", configuration={"storage_engine": "memory"})
+            plan = run(files_of(layout), "plan", *REDWOOD)
+            self.assertEqual((plan["totals"]["fullest_disk_percent"], plan["verdict"] == "unsafe"), (peak, peak > 85))
 
     def test_one_disk_pauses_the_wiggle(self):
         plan = run(files_of(changed(database("double", 4, used=62), {"storage-2"}, used=76)), "plan", *REDWOOD)

@@ -312,6 +312,17 @@ void discount_version_jump(Database& db, Time now) {
   }
 }
 
+/// The status reads the recovery state first, and the client derives its verdict from that. If the
+/// probes have succeeded afterwards, the recovery has meanwhile begun to accept commits.
+void discount_past_recovery(const MapReader& section, Database& db, Time now) {
+  if (db.is_available || !db.quorum_reachable || !db.has_probe_results ||
+      !section.flag("database_available") || db.recovery_state == "fully_recovered")
+    return;
+  db.is_available = true;
+  db.recovery_state = "accepting_commits";
+  db.recovered_at = now;
+}
+
 void read_live_configuration(const MapReader& configuration, Cluster& cluster) {
   if (!or_null(configuration.node()).is_map()) return;
   Database& db = cluster.database;
@@ -379,6 +390,7 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
   db.written_bytes_per_second =
       per_second(section.child("workload").child("bytes").child("written"));
   read_qos(section.child("qos"), db);
+  discount_past_recovery(section, db, now);
   discount_version_jump(db, now);
   read_data(section.child("data"), db);
   read_logs(section, db);

@@ -172,6 +172,33 @@ std::optional<StorageFit> fit_without_a_server(const ReplicaPool& pool, const De
   return tightest;
 }
 
+/// A server that is still to be converted from a memory engine takes data into its memory, however
+/// large its disk is. Nothing if there is no such server.
+std::optional<StorageFit> fit_in_old_memory(const World& world, const ReplicaPool& pool,
+                                            const Destination& to, bool wiggles) {
+  const auto is_old = [](const Worker& one) {
+    return one.process != nullptr && !one.is_excluded && stores_in_memory(*one.process);
+  };
+  const auto count_old = [&](const Store& store) {
+    return std::ranges::count_if(store.workers, is_old);
+  };
+  const auto servers = to.in_memory ? 0 : sum_of(to.stores, count_old);
+  if (servers == 0 || !world.replica.in_memory) return std::nullopt;
+  Destination mixed{to.stores, to.uses_log_pods, true, world.replica.in_memory, std::nullopt};
+  for (Store& store : mixed.stores) {
+    const Worker* old = find_where(store.workers, is_old);
+    if (old == nullptr) continue;
+    store.total = std::max(1.0, static_cast<double>(old->process->store_total_bytes.value_or(0))) *
+                  store.servers;
+    store.data = server_fill(*old->process) * store.total;
+    store.other = 0;
+  }
+  std::optional<StorageFit> fit = fit_in(pool, mixed.stores, *world.replica.in_memory, true);
+  // The wiggle empties the unconverted servers first, so the last one gains nothing.
+  if (wiggles && servers > 1) keep_tighter(fit, fit_without_a_server(pool, mixed));
+  return fit;
+}
+
 /// Teams of empty log pods have the lowest load, so they also get shards that the remaining storage
 /// servers hold. Nothing if the log pods cannot form a team.
 std::optional<StorageFit> fit_on_log_pods(const ReplicaPool& pool, const Destination& to) {
@@ -265,6 +292,8 @@ Forecast forecast_of(const World& world, const Workers& workers) {
     keep_tighter(forecast.peak, to.fit);
     if (to.uses_log_pods && forecast.movement >= Movement::Healing)
       keep_tighter(forecast.peak, fit_on_log_pods(pool, to));
+    if (forecast.movement != Movement::None && !is_aggressive)
+      keep_tighter(forecast.peak, fit_in_old_memory(world, pool, to, wiggles));
     if (!wiggles && !is_aggressive) continue;
     auto peak = fit_without_a_server(pool, to);
     // Without a spare server, the new store grows beside the old one.
@@ -378,6 +407,9 @@ ByteCount count_bytes(const World& world, const ReplicaPool& pool, const Workers
     ++servers;
   }
   if (stored < kShort * needed) return ByteCount::Short;
+  // All replicas of a shard have the same sample of its bytes, so at rest the sums can be
+  // identical.
+  if (stored == needed && world.db.moving_bytes == 0) return ByteCount::Complete;
   // A shard that is moving counts on its old servers and on its new ones.
   stored -= static_cast<double>(world.db.moving_bytes) * pool.policy.replicas();
   return servers <= kFewServers * missing && stored >= kComplete * needed ? ByteCount::Complete

@@ -221,7 +221,8 @@ bool shows_memory_overhead(const Cluster& snapshot, const std::string& engine) {
     ++servers;
     stored += real(process.stored_bytes);
     if (stores_in_memory(process) &&
-        is_same_engine(process.engine.empty() ? configured : process.engine, engine))
+        (engine.empty() ||
+         is_same_engine(process.engine.empty() ? configured : process.engine, engine)))
       sample = sample.value_or(0) + real(process.stored_bytes);
   }
   // The first shards of one new server need not be typical.
@@ -244,9 +245,7 @@ ReplicaSize replica_size(const World& world) {
   size.is_in_memory =
       is_memory_engine(live.storage_engine) && unconverted_servers(live, workers) == 0;
   // Without the overhead, the keys and values are a lower bound.
-  if (!size.is_in_memory && !shows_memory_overhead(*world.snapshot, final_engine(live)) &&
-      !shows_memory_overhead(*world.snapshot, final_engine(world.wanted_configuration)))
-    size.in_memory.reset();
+  if (!size.is_in_memory && !shows_memory_overhead(*world.snapshot, "")) size.in_memory.reset();
   if (!size.in_memory && db.total_kv_bytes) size.in_memory = std::max(0.0, real(db.total_kv_bytes));
   return size;
 }

@@ -38,7 +38,7 @@ bool stores_in_memory(const Process& process);
 double server_fill(const Process& process);
 
 /// Whether enough data is in this memory engine to show its overhead. That depends on the number of
-/// keys, which the status does not report.
+/// keys, which the status does not report. An empty name stands for any memory engine.
 bool shows_memory_overhead(const Cluster& snapshot, const std::string& engine);
 
 /// The size of the data in a world that no step has changed yet.
