@@ -139,6 +139,12 @@ class Observations(unittest.TestCase):
             self.assertEqual(run(files, "status")["summary"]["is_available"], bool(probes))
             self.assertNotEqual(drain(files, 1)["verdict"], "safe")
 
+    def test_a_recent_commit_outranks_the_note_of_the_operator(self):
+        files = state(HEALTHY)
+        files["current"]["status"]["health"] = {"fullReplication": True}
+        self.assertTrue(run(files, "status")["summary"]["is_available"])
+        self.assertNotEqual(drain(files, 1)["verdict"], "safe")
+
     def test_an_old_generation_survives_on_its_satellite(self):
         for tolerance in (1, -1):
             old = {"current": False, "log_replication_factor": 2, "log_fault_tolerance": -1,

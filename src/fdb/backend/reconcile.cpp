@@ -98,6 +98,16 @@ class InputComparison {
           !db_.is_available ||
           (is_available && (is_true(health->find("healthy")) || db_.full_replication != true ||
                             !db_.data_is_healthy));
+      // The operator also notes a recovery of a few seconds. A recent commit outranks that, but an
+      // undated note may be the newer one, so the doubt remains.
+      constexpr Time kRecentSeconds = 60;
+      if (!is_available && !noted.since && db_.is_available && db_.has_probe_results &&
+          db_.timestamp >= cluster_.now - kRecentSeconds) {
+        cluster_.disagreements.push_back(
+            {"reported-unhealthy",
+             "the status shows a commit, but the operator last reported an outage"});
+        return;
+      }
       if (shows_it ||
           !evidence_.prefers_second(
               "the database", in_database(is_available ? "fully replicated" : "available"), noted))
