@@ -82,6 +82,12 @@ class Logs(unittest.TestCase):
                 self.assertEqual("log-deadline" in texts(plan, "danger"), seconds < 600)
                 self.assertEqual("outage-deadline" in texts(plan, "warning"), 600 < seconds < 3600)
 
+    def test_the_peak_includes_the_healing_after_a_short_window(self):
+        layout = database("double", 3)
+        layout.pods = [dataclasses.replace(pod, used=45) for pod in layout.pods]
+        short, full = (drain(loaded(files_of(layout), seconds), 1)["totals"]["fullest_disk_percent"] for seconds in (700, 20000))
+        self.assertTrue(short >= 67 > full, (short, full))
+
     def test_only_a_storage_server_holds_the_logs_back(self):
         plan = drain(loaded(state(HEALTHY), 100), 5)
         self.assertEqual((plan["verdict"], log_time(plan)), ("safe", None))
@@ -272,6 +278,12 @@ class SavedPlans(unittest.TestCase):
         for group, waits in (("storage-1", False), ("log-2", True)):
             plan = run(self.settled(), "plan", f"--set=processGroupsToRemove=[{group}]")
             self.assertEqual(plan["totals"]["seconds_at_least"] >= 600, waits, group)
+
+    def test_an_inclusion_follows_as_soon_as_it_is_allowed(self):
+        files = self.settled()
+        files["status"]["cluster"]["recovery_state"]["seconds_since_last_recovered"] = 407
+        plan = run(files, "plan", "--set=processGroupsToRemove=[storage-1]")
+        self.assertEqual(plan["totals"]["seconds_at_least"], 600 - 407)
 
     def test_a_plan_with_the_old_waits_is_still_valid(self):
         saved = run(self.settled(), "plan", "--set=storageServersPerPod=2", "--assume-recoveries")

@@ -404,6 +404,9 @@ class OutagePlanner {
       const double share =
           full_log_->share_after(has_window ? window_seconds() : kMaintenanceSeconds);
       state.fullest_log = std::max(state.fullest_log, share);
+      // The pods may return after a shortened window, and the database has then begun to heal.
+      if (has_window && state.fullest && window_seconds() < kMaintenanceSeconds)
+        state.fullest = std::max(*state.fullest, state_if(false).forecast.fullest());
     }
     outage_state_ = std::make_shared<const Assessment>(std::move(state));
     if (std::ranges::none_of(stopped_, &Worker::holds_data) || !reacts_to_failures(world.db))

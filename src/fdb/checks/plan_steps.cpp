@@ -339,7 +339,12 @@ plan::Totals totals_of(const Cluster& snapshot, const ClusterSpec& desired,
   totals.steps = n;
   totals.phases = simulation.passes;
   totals.bytes = total_bytes(snapshot, simulation, rebalance_bytes(snapshot, desired, simulation));
-  totals.seconds_at_least = simulation.world.now - snapshot.now;
+  // Nothing has to start or settle after the last group has left the status.
+  const bool ends_at_once = !simulation.steps.empty() &&
+                            simulation.steps.back().action == Action::DropProcessGroup &&
+                            !simulation.world.options.assumes_recoveries;
+  totals.seconds_at_least =
+      (ends_at_once ? simulation.steps.back().at : simulation.world.now) - snapshot.now;
   const auto count = [&](Action action) {
     return std::ssize(targets_of(simulation.steps, [action](const TraceStep& step) {
       // What a shrink marks is not replaced.

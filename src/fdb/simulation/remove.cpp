@@ -150,7 +150,8 @@ void include(World& world, const std::vector<Member*>& terminating) {
     const std::int64_t age = world.options.flags.recovery_for_inclusion;
     if (!passes(world, {kRemover, age, true, ids_of(listed_groups)}) ||
         !takes_lock(world, kRemover, ids_of(listed_groups))) {
-      world.delay_pass(60);
+      // The operator asks for a minute, but each event of its pods and PVCs wakes it earlier.
+      if (world.options.assumes_recoveries) world.delay_pass(60);
       return;
     }
     world.release(kRemover, "recovery-age", age);
