@@ -372,7 +372,7 @@ std::string diff_summary(const plan::Diff& diff) {
   if (diff.is_empty())
     return diff.is_of_plans
                ? "The plans are equivalent"
-               : "The snapshots have the same conditions, objects, placements and sizes";
+               : "The snapshots have the same conditions, placements and sizes of data";
   if (!diff.is_of_plans) return "The snapshots differ";
   return fmt::format("The plans differ: {} in both, {} only in the first, {} only in the second",
                      counted(diff.common, "step"), diff.gone.size(), diff.added.size());

@@ -319,6 +319,8 @@ class ScriptPrinter {
     // If a resumed plan has steps, the first one waits for the copies of the finished steps.
     const auto* unseen = find_by(plan_.warnings, "SYNC_UNKNOWN", &plan::Warning::code);
     if (unseen != nullptr && plan_.steps.empty()) notice = unseen->text;
+    if (notice.empty() && plan_.goal && !plan_.goal->commands.empty())
+      notice = "The goal is not reached until you run: " + joined(plan_.goal->commands, "; ");
     // Earlier releases stored some blocks only as warnings.
     const bool is_blocked = review_of(plan_).level == Level::Blocked;
     if (is_blocked && plan_.blocked.empty()) notice = verdict_of(plan_).assessment;

@@ -144,6 +144,7 @@ Result<ComparedState> operator_state(const std::string& path) {
                                               : tidb::plan_from_words(words, false);
   if (!planned) return fail(fmt::format("{}", fmt::join(planned.error(), "\nhplan: ")));
   ComparedState state;
+  state.has_work = planned->result != plan::Outcome::NoChange;
   state.plan.system = *system;
   state.plan.before = std::move(planned->before);
   state.plan.objects = std::move(planned->objects);
@@ -186,6 +187,13 @@ void compare_conditions(const ComparedState& first, const ComparedState& second,
   // Several conditions can share a key, so those with equal texts are paired first.
   auto before = first.conditions;
   auto after = second.conditions;
+  // A missing budget may be reported only once the operator has finished.
+  const auto is_unsure = [&](const auto& one) {
+    return (first.has_work || second.has_work) &&
+           one.second.code == name_of(judge::Kind::BudgetMissing);
+  };
+  std::erase_if(before, is_unsure);
+  std::erase_if(after, is_unsure);
   for (const bool needs_equal_text : {true, false}) {
     std::erase_if(after, [&](const auto& now) {
       const auto same = std::ranges::find_if(before, [&](const auto& then) {

@@ -24,6 +24,7 @@ struct ComparedState {
   std::vector<std::pair<std::string, plan::CodedText>> conditions{};
   std::set<std::string> gaps{};  ///< the evidence that it lacks
   Value figures = Value::map();  ///< under the keys of report::kClusterFigures
+  bool has_work = false;         ///< for its operator
 };
 
 /// In a directory, every file that ends in .yaml, .yml or .json counts, except the desired state.

@@ -92,6 +92,19 @@ class Tolerance(ClusterTest):
         self.assertIn("the loss of 1 host throughout, but not of an availability zone", plan["assessment"])
         self.assertNotIn("any 1 zone", self.text(self.fdb, "drain", "--temporary", "--zone=west", "-v"))
 
+    def test_a_crashed_pod_counts_although_the_status_lists_it(self):
+        self.fdb.crash(self.fdb.victim)
+        self.assertEqual(self.ask(self.fdb, "status")["summary"]["host_failures"], 0)
+        self.assertEqual(self.ask(self.fdb, "plan", "--set=processCounts.storage=6")["tolerance"]["before"], 0)
+
+    def test_a_majority_on_one_host_is_reported(self):
+        for component in ("pd", "tikv"):
+            self.setUp()
+            first, second = (self.tidb.pod(f"{self.tidb.name}-{component}-{i}") for i in (0, 1))
+            second["spec"]["nodeName"] = first["spec"]["nodeName"]
+            self.assertIn("majority-on-host", [one["code"] for one in self.ask(self.tidb, "status")["findings"]])
+        self.assertEqual(self.ask(self.tidb, "plan", "--set=tidb.replicas=3")["tolerance"]["before"], 0)
+
     def test_a_new_key_alone_needs_review(self):
         plan = self.ask(self.fdb, "plan", f"--set=faultDomain.key={ZONE}")
         self.assertEqual(plan["verdict"], "caution")
@@ -133,7 +146,12 @@ class Goals(ClusterTest):
 
     def test_commands_for_pd_need_review(self):
         plan = self.ask(self.tidb, "plan", "--goal=hosts=2")
-        self.assertEqual((plan["verdict"], [one["code"] for one in plan["warnings"]]), ("caution", ["W-GOAL-COMMANDS"]))
+        self.assertEqual((plan["verdict"], [one["code"] for one in plan["warnings"]]), ("caution", ["W-GOAL-PLACEMENT", "W-GOAL-COMMANDS"]))
+        self.assertRegex(self.text(self.tidb, "plan", "--goal=hosts=2", "--format=shell"), "max-replicas 5.{,12} exit 3$")
+
+    def test_a_lucky_placement_protects_against_no_zone(self):
+        plan = self.ask(self.fdb, "plan", "--goal=zone", "--goal=hosts=2")
+        self.assertTrue(plan["verdict"] == "blocked" or plan["fault_domains"]["after"]["unit"] == "availability zone", plan["goal"])
 
     def test_errors(self):
         for cluster in (self.fdb, self.tidb):
@@ -159,6 +177,7 @@ class TwoDays(ClusterTest):
             morning = self.saved(cluster)
             diff = harness.plan("hplan", "diff", night, morning)
             self.assertLessEqual({"pod-failed", "replicas-missing"}, {one["code"] for one in diff["appeared"]})
+            self.assertEqual(diff["ended"], [])
             margins = {one["name"]: one["after"] - one["before"] for one in diff["margins"] if one["after"] is not None}
             self.assertTrue(margins["data_bytes"] > 0 > margins["host_failures"], margins)
             self.assertEqual(harness.plan("hplan", "diff", morning, night)["ended"], diff["appeared"])
@@ -213,6 +232,11 @@ class Summaries(ClusterTest):
         self.assertIn("lower automationOptions.maxConcurrentReplacements", text)
         text = self.text(self.fdb, "plan", "--set=processCounts.storage=11")
         self.assertIn(" 4 more of the nodes like", text)  # Two nodes are empty, and each takes one of the six pods.
+
+    def test_no_new_node_repairs_n_plus_one(self):
+        words = ["hspace", "-t", DATA / "ganeti/office.data", "--nodes-for=2", "--add-node=hv10"]
+        for options in ([], ["--no-worse"]):
+            self.assertIn("N+1 fails on 2 nodes", in_one_line(harness.run(*words, *options, status=(0, 1)).stdout))
 
     def test_a_shrink_replaces_nothing(self):
         spread = ["--set=faultDomain.distribution.enabled=true", "--set=faultDomain.distribution.desiredFaultDomains=4", "--set=processCounts.storage=10"]

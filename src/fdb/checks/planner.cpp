@@ -144,8 +144,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
              wave_notes(simulation, waves, [](std::size_t n) { return static_cast<int>(n); }));
   add_summaries(snapshot, desired, simulation, plan);
   add_layout(snapshot, simulation, plan);
-  if (plan.tolerance && !plan.steps.empty())
-    plan.fault_domains = {fault_domain_in(list.start()), fault_domain_in(simulation.world)};
+  if (!plan.steps.empty()) complete_tolerance(list.start(), simulation.world, plan);
   if (contains(simulation.steps, Action::CreatePod, &TraceStep::action)) {
     const Footprint more = extra_footprint(list.start(), simulation);
     plan.totals.extra = {more.pods,         more.cpu_milli,           more.cpu_unknown_pods,

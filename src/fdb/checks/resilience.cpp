@@ -29,6 +29,26 @@ std::string_view observed_unit(const World& world, const std::string& node,
   return std::ranges::any_of(labels, is_rack) ? "rack" : "";
 }
 
+bool has_unready_pod(const Worker& worker) {
+  return worker.is_up && worker.group != nullptr && worker.group->pod &&
+         !worker.group->pod->is_ready;
+}
+
+/// The status lists a process between two of its crashes, so the worse input counts.
+Workers dependable_workers(const World& world) {
+  Workers workers = workers_of(world);
+  for (Worker& worker : workers) worker.is_up = worker.is_up && !has_unready_pod(worker);
+  return workers;
+}
+
+/// How many fewer failures the database tolerates without the pods that are not Ready.
+std::int64_t doubtful_tolerance(const World& world) {
+  const Workers workers = workers_of(world);
+  if (std::ranges::none_of(workers, has_unready_pod)) return 0;
+  return std::max(0, assess(world, workers).zone_failures -
+                         assess(world, dependable_workers(world)).zone_failures);
+}
+
 std::optional<std::string> zone_loss_in(const World& world, const Availability& now) {
   if (!now.is_complete() || !now.loss().empty()) return std::nullopt;
   std::map<std::string, std::set<std::string_view>> nodes;
@@ -44,6 +64,13 @@ std::optional<std::string> zone_loss_in(const World& world, const Availability& 
     if (!loss.empty()) return fmt::format("without {}, {}", zone.first, loss);
   }
   return "";
+}
+
+plan::FaultDomain fault_domain_in(const World& world) {
+  operators::Resilience known;
+  if (!world.snapshot->node_labels.empty())
+    known.zone_loss = zone_loss_in(world, {world, dependable_workers(world)});
+  return {fault_unit(world), known.survives_zone_loss()};
 }
 
 /// Only the storage class counts, because data on the log pods endangers the commits.
@@ -90,16 +117,19 @@ std::string fault_unit(const World& world) {
   return units.empty() && is_default ? "host" : "fault domain";
 }
 
-plan::FaultDomain fault_domain_in(const World& world) {
-  operators::Resilience known;
-  if (!world.snapshot->node_labels.empty())
-    known.zone_loss = zone_loss_in(world, {world, workers_of(world)});
-  return {fault_unit(world), known.survives_zone_loss()};
+void complete_tolerance(const World& start, const World& end, plan::Plan& plan) {
+  if (!plan.tolerance) return;
+  plan.fault_domains = {fault_domain_in(start), fault_domain_in(end)};
+  plan::FaultTolerance& counts = *plan.tolerance;
+  const std::int64_t doubtful = doubtful_tolerance(start);
+  counts.before -= std::min(counts.before, doubtful);
+  counts.after -= std::min(counts.after, doubtful_tolerance(end));
+  counts.lowest = std::clamp<std::int64_t>(counts.lowest - doubtful, 0, counts.after);
 }
 
 operators::Resilience resilience_of(const World& world) {
   if (!world.db.is_given) return {};
-  const Workers workers = workers_of(world);
+  const Workers workers = dependable_workers(world);
   const Assessment state = assess(world, workers);
   operators::Resilience found{
       .hosts = 0, .data_bytes = world.replica.stored, .fullest = state.fullest_disk()};

@@ -13,7 +13,8 @@ namespace ballast::fdb {
 /// What a zone ID stands for: "host", "rack", "availability zone", or another noun.
 std::string fault_unit(const World& world);
 
-plan::FaultDomain fault_domain_in(const World& world);
+/// Gives the plan's tolerance its unit, and lowers it for the pods that are not Ready.
+void complete_tolerance(const World& start, const World& end, plan::Plan& plan);
 
 operators::Resilience resilience_of(const World& world);
 

@@ -3,10 +3,12 @@
 #include "operators/cli/goal.hpp"
 
 #include "ballast/fdb/model/counts.hpp"
+#include "core/strings.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/resilience.hpp"
 #include "fdb/cli/present.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -83,34 +85,30 @@ GoalChoice larger_storage_volumes(const Loaded& loaded, std::int64_t tenths) {
   return choice;
 }
 
-std::vector<operators::Ladder> fdb_ladders(const Loaded& loaded, const operators::Goal& goal) {
+std::vector<operators::Ladder> fdb_ladders(const Loaded& loaded, const operators::Goal& goal,
+                                           const std::string& unit) {
   const ClusterSpec& spec = loaded.desired;
   const std::int64_t needed = std::max<std::int64_t>(goal.hosts, goal.survives_zone ? 1 : 0);
-  std::vector<GoalChoice> layouts(1);
+  GoalChoice layout;
   // The other cluster objects of the database would have to make the same edit.
   if (!spec.shares_database()) {
+    // Replicas that are kept apart only by host survive a zone by the scheduler's luck.
+    if (goal.survives_zone && unit != report::kAvailabilityZone &&
+        !spec.redundancy().is_three_data_hall)
+      layout = zones_as_fault_domains(loaded);
     if (spec.redundancy().fault_tolerance < needed)
-      layouts[0].set.push_back(fmt::format("databaseConfiguration.redundancy_mode={}",
-                                           needed == 1 ? "double" : "triple"));
-    if (goal.survives_zone) {
-      layouts.insert(layouts.begin(), zones_as_fault_domains(loaded));
-      layouts.front().add(layouts.back());
-    }
+      layout.set.push_back(fmt::format("databaseConfiguration.redundancy_mode={}",
+                                       needed == 1 ? "double" : "triple"));
   }
   const std::int64_t pods = wanted_pods(spec)[index(ProcessClass::Storage)];
-  std::vector<operators::Ladder> ladders;
-  for (const GoalChoice& layout : layouts) {
-    const auto choice = [&loaded, layout, pods](std::int64_t more, std::int64_t tenths) {
-      GoalChoice one = layout;
-      if (more > 0) one.set.push_back(fmt::format("processCounts.storage={}", pods + more));
-      if (tenths > 0) one.add(larger_storage_volumes(loaded, tenths));
-      one.pods = more + (tenths > 0 ? pods : 0);
-      return one;
-    };
-    append_all(ladders,
-               storage_ladders(goal, pods, spec.of(ProcessClass::Storage).volume.bytes, choice));
-  }
-  return ladders;
+  const auto choice = [&loaded, layout, pods](std::int64_t more, std::int64_t tenths) {
+    GoalChoice one = layout;
+    if (more > 0) one.set.push_back(fmt::format("processCounts.storage={}", pods + more));
+    if (tenths > 0) one.add(larger_storage_volumes(loaded, tenths));
+    one.pods = more + (tenths > 0 ? pods : 0);
+    return one;
+  };
+  return storage_ladders(goal, pods, spec.of(ProcessClass::Storage).volume.bytes, choice);
 }
 
 operators::GoalTrial fdb_trial(const Loaded& loaded, const Settings& settings,
@@ -144,15 +142,15 @@ operators::GoalTrial fdb_trial(const Loaded& loaded, const Settings& settings,
 Answer present_goal(Loaded loaded, Settings settings, cli::Streams& streams) {
   const operators::Goal goal = operators::parse_goal(settings.goals).value();
   const Cluster& snapshot = loaded.snapshot;
+  const World now = make_world(snapshot, snapshot.spec, settings.plan);
   operators::GoalSpace space{
-      resilience_of(make_world(snapshot, snapshot.spec, settings.plan)),
-      snapshot.scheduling ? *snapshot.scheduling : kube::SchedulingState(),
+      resilience_of(now), snapshot.scheduling ? *snapshot.scheduling : kube::SchedulingState(),
       filtered(
           snapshot.groups,
           [](const ProcessGroup& one) { return one.process_class == ProcessClass::Storage; },
           [](const ProcessGroup& one) { return host_of(one); })};
   space.ladders = [&](const auto& /*zones*/) {
-    return std::vector<std::vector<operators::Ladder>>{fdb_ladders(loaded, goal)};
+    return std::vector<std::vector<operators::Ladder>>{fdb_ladders(loaded, goal, fault_unit(now))};
   };
   space.simulate = [&](const GoalChoice& choice, const kube::SchedulingState& added) {
     return fdb_trial(loaded, settings, choice, added);

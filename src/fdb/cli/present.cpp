@@ -319,10 +319,7 @@ tl::expected<plan::Plan, std::vector<Diagnostic>> temporary_drain(const Loaded& 
   operators::WavePart part = series.next(outage);
   judge::judge_wave(diagnose_for_drain(series.start, outage.nodes),
                     {outage.nodes, part.fails_over, settings.allow_unsafe}, part.drain);
-  if (part.drain.tolerance) {
-    const plan::FaultDomain domain = fault_domain_in(series.start);
-    part.drain.fault_domains = {domain, domain};
-  }
+  complete_tolerance(series.start, series.start, part.drain);
   return std::move(part.drain);
 }
 

@@ -90,6 +90,16 @@ std::string failure_lines(const World& now, const Simulation& rest) {
                                 time_of(std::ranges::min(times)),
                                 group.is_marked() ? "it is marked for removal" : fate_of(group)));
   }
+  // Beside a failure, the reader must know which other groups the operator does not replace.
+  for (const ProcessGroup& group : now.snapshot->groups) {
+    const auto all = group.conditions.list();
+    const Member* member = now.find(group.id);
+    if (lines.empty() || all.empty() || member == nullptr || member->is_marked() ||
+        std::ranges::any_of(member->conditions.list(), triggers_replacement))
+      continue;
+    lines.push_back(fmt::format("{} ({}) since {}; {}", group.id, name(all.front()),
+                                time_of(group.conditions.since(all.front())), fate_of(*member)));
+  }
   if (const std::size_t all = lines.size(); all > kMostLines) {
     lines.resize(kMostLines);
     lines.back() = fmt::format("and {} more (hfdb groups lists all)", all - kMostLines + 1);

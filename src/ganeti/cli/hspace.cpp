@@ -410,6 +410,17 @@ Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
                             too_few.placed, of_count(too_few.placed, "fits", "fit"), resource);
     if (!too_few.why.nodes.empty()) findings.why.push_back(too_few.why);
   }
+  if (const auto failing = std::ranges::count_if(whole_part(snapshot.cluster).nodes,
+                                                 [&](NodeId node) {
+                                                   return !snapshot.cluster[node].is_offline &&
+                                                          snapshot.state[node].fails_n1;
+                                                 });
+      failing > 0) {
+    headline += fmt::format(
+        " N+1 fails on {} already, which only moves can repair: run hbal with -S NAME, and ask "
+        "again with -t NAME.balanced.",
+        counted(failing, "node"));
+  }
   output.say(fitted(headline + "\n" +
                     (findings.why.empty() ? "" : why_text(findings, findings.why.front()))));
   report::Document document;

@@ -11,6 +11,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/plan/changes.hpp"
 #include "operators/plan/wave.hpp"
@@ -203,7 +204,7 @@ class GoalSearch {
   }
 
   [[nodiscard]] GoalAnswer answer(const GoalChoice& choice, const kube::NodesByZone& nodes) const {
-    GoalAnswer found{{"", choice.set}, new_nodes(nodes)};
+    GoalAnswer found{{"", choice.set}, new_nodes(nodes), {}, choice.trusts_scheduler};
     for (const auto& [name, value] : choice.settings)
       found.edit.commands.push_back(
           fmt::format("{} {} {}", space_.setting_command, name, shell_word(value)));
@@ -259,6 +260,7 @@ void GoalChoice::add(const GoalChoice& other) {
   settings.insert(other.settings.begin(), other.settings.end());
   pods += other.pods;
   volumes += other.volumes;
+  trusts_scheduler = trusts_scheduler || other.trusts_scheduler;
 }
 
 std::vector<Ladder> storage_ladders(
@@ -290,7 +292,14 @@ std::string grown_volume(std::int64_t bytes, std::int64_t tenths) {
 
 void GoalAnswer::add_to(plan::Plan& plan) const {
   plan.goal = edit;
-  if (plan.totals.added > 0)
+  if (trusts_scheduler)
+    plan.warnings.push_back(
+        {"W-GOAL-PLACEMENT",
+         plan::Severity::Warning,
+         "no scheduling rule keeps the new pods apart; confirm the goal with status afterwards",
+         {},
+         {}});
+  else if (plan.totals.added > 0)
     plan.assumptions.push_back(
         {"A-GOAL-PLACEMENT",
          "the new pods are spread as planned; confirm the goal with status afterwards"});
@@ -315,9 +324,9 @@ Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space) {
   const Resilience& now = space.now;
   if (model == nullptr || !now.hosts || !now.headroom) {
     return fail(
-        "a goal needs the pods, their nodes and the status of the database with its sizes; give "
-        "all of them, "
-        "or run kubectl ballast with the permission to exec");
+        "a goal needs the pods, their nodes and the status of the database with its sizes, and for "
+        "TiDB also PD's configuration and placement rules; give all of them, or run kubectl "
+        "ballast with the permission to exec");
   }
   if (goal.survives_zone && !now.zone_loss)
     return fail(fmt::format("the zones of some pods are not known; give each node the label {}",

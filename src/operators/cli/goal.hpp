@@ -42,6 +42,7 @@ struct GoalChoice {
   std::map<std::string, std::string> settings{};
   std::int64_t pods = 0;  ///< it creates at least this many
   double volumes = 0;     ///< the disk space that it adds, in data volumes of the present size
+  bool trusts_scheduler = false;  ///< no rule keeps its new pods as far apart as the goal needs
 
   void add(const GoalChoice& other);
 };
@@ -86,6 +87,7 @@ struct GoalAnswer {
   plan::GoalEdit edit;
   kube::SchedulingState added{};  ///< the plan must be made with these nodes
   std::optional<plan::Blocked> block{};
+  bool trusts_scheduler = false;
 
   /// `plan` is the ordinary plan of the edit.
   void add_to(plan::Plan& plan) const;

@@ -10,6 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "tidb/checks/drain.hpp"
+#include "tidb/checks/resilience.hpp"
 #include "tidb/checks/rules.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/simulation/assessment.hpp"
@@ -405,9 +406,20 @@ void find_unfinished_sets(const Examined& at, judge::Conditions& found) {
     add("W-NOT-SETTLED", std::move(text));
 }
 
-void find_store_troubles(const Examined& at, judge::Conditions& found) {
-  for (const plan::Warning& one : store_problems(at.input))
+void find_coming_troubles(const Examined& at, judge::Conditions& found) {
+  const auto problems = store_problems(at.input);
+  for (const plan::Warning& one : problems)
     found.push_back({.text = one.text, .codes = {one.code}, .subject = one.subject.name});
+  for (const Component component : {Component::Pd, Component::Tikv}) {
+    // The problems of the stores cover what their labels show.
+    if (row_of(component).holds_regions() && !problems.empty()) continue;
+    if (const std::string host = decisive_host(at.input, at.tikv, component); !host.empty())
+      found.push_back(
+          {.text = fmt::format(
+               "the loss of one host can stop the database, and several {} pods share {}",
+               name_of(component), host),
+           .codes = {"majority-on-host"}});
+  }
 }
 
 void find_unsettled_sets(const Examined& at, judge::Conditions& found) {
@@ -521,7 +533,7 @@ constexpr auto kTidbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::UnplannedRemoval, find_kept_offline_stores},
     {Kind::RolloutRunning, find_rollouts},
     {Kind::ChangeUnfinished, find_unfinished_sets},
-    {Kind::TroubleAhead, find_store_troubles},
+    {Kind::TroubleAhead, find_coming_troubles},
     {Kind::Locked, nullptr, "TiDB has no lock of the whole database"},
     {Kind::BackupLags, nullptr, "a backup is a resource of its own, which htidb does not read"},
     {Kind::Unsettled, find_unsettled_sets},

@@ -185,7 +185,11 @@ std::optional<plan::FaultTolerance> region_tolerance(const Input& input,
   const std::string& level = std::ranges::min(
       before.level, after.level, {},
       [&](const std::string& one) { return std::ranges::find(stores.labels, one); });
-  const auto count = [&](const Tolerance& one) { return one.level == level ? one.count : 0; };
+  const bool labels_mislead = contains(stores.labels, before.level) && before.count > 0 &&
+                              !decisive_host(input, stores, Component::Tikv).empty();
+  const auto count = [&](const Tolerance& one) {
+    return one.level == level && !labels_mislead ? one.count : 0;
+  };
   const int lowest = stopped.empty() ? std::min(count(before), count(after)) - (restarts ? 1 : 0)
                                      : count(assess(input.live, stores, stopped).tolerance);
   return plan::FaultTolerance{level.substr(level.rfind('/') + 1), count(before),

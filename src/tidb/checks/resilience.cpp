@@ -202,6 +202,18 @@ Resilience resilience_of(const Input& input) {
   return weakest_of(component_resilience(input, tikv_stores(input, input.live)));
 }
 
+std::string decisive_host(const Input& input, const StoreChanges& stores, Component component) {
+  VotesByPlace hosts;
+  for (const std::string& node : mapped(all_pods(input.live, component), &LivePod::node))
+    ++hosts[node];
+  if (hosts.empty()) return "";
+  const auto& [host, pods] =
+      *std::ranges::max_element(hosts, {}, &VotesByPlace::value_type::second);
+  if (pods < 2) return "";
+  const Resilience found = ResilienceReader(input, stores).of(component);
+  return found.hosts == 0 && !found.is_degraded ? host : "";
+}
+
 Input settled_state(const Input& input, std::span<const Line> lines) {
   Outcome outcome;
   outcome.steps.assign(lines.begin(), lines.end());

@@ -22,6 +22,10 @@ std::vector<operators::Resilience> component_resilience(const Input& input,
 
 operators::Resilience resilience_of(const Input& input);
 
+/// The node that alone has more pods of PD or TiKV than their majority can lose; empty if none
+/// does. The labels of the stores can hide that.
+std::string decisive_host(const Input& input, const StoreChanges& stores, Component component);
+
 /// The state once the operator and PD have finished.
 Input settled_state(const Input& input, std::span<const Line> lines);
 

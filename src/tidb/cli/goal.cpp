@@ -57,9 +57,17 @@ class ComponentEdits {
   [[nodiscard]] std::int64_t pods() const { return total_replicas(input_.desired.of(component_)); }
 
   /// To survive a zone must not depend on the scheduler's luck.
-  [[nodiscard]] bool may_scale() const {
-    return !goal_.survives_zone ||
-           std::ranges::all_of(sets_, [](const SetSpec* one) { return decides_zones(*one); });
+  [[nodiscard]] bool may_scale() const { return !goal_.survives_zone || has_zone_rules(); }
+
+  [[nodiscard]] bool has_zone_rules() const {
+    return std::ranges::all_of(sets_, [](const SetSpec* one) { return decides_zones(*one); });
+  }
+
+  /// Whether new pods can miss the goal by sharing a host.
+  [[nodiscard]] bool lacks_host_rules() const {
+    return goal_.hosts > 0 && std::ranges::any_of(sets_, [](const SetSpec* one) {
+             return !one->placement.pod || one->placement.pod->anti_affinity.empty();
+           });
   }
 
   [[nodiscard]] bool may_pin() const {
@@ -77,7 +85,13 @@ class ComponentEdits {
   [[nodiscard]] GoalChoice scaled_sets(std::int64_t more) const {
     auto replicas = mapped(sets_, [](const SetSpec* one) { return one->replicas; });
     for (std::int64_t i = 0; i < more; ++i) ++*std::ranges::min_element(replicas);
-    GoalChoice choice{.pods = more};
+    // The zone with the fewest stores limits the data.
+    const bool needs_zones = row_of(component_).holds_regions()
+                                 ? zones_.size() > 1
+                                 : goal_.survives_zone && has_groups();
+    GoalChoice choice{
+        .pods = more,
+        .trusts_scheduler = more > 0 && (lacks_host_rules() || (needs_zones && !has_zone_rules()))};
     for (std::size_t i = 0; i < sets_.size(); ++i) {
       if (replicas[i] != sets_[i]->replicas)
         choice.set.push_back(assignment(*sets_[i], "replicas", replicas[i]));
@@ -99,7 +113,7 @@ class ComponentEdits {
     for (std::int64_t i = 0; i < more; ++i)
       ++added[std::ranges::min(
           zones_, {}, [&](const auto& zone) { return counts[zone] + lookup(added, zone); })];
-    GoalChoice choice{.pods = more};
+    GoalChoice choice{.pods = more, .trusts_scheduler = more > 0 && lacks_host_rules()};
     for (const auto& [zone, replicas] : added) {
       const std::string name = set_name_in(zone);
       const std::string start = has_groups()
