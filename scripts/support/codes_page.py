@@ -14,7 +14,7 @@ EFFECTS = {
     "": "", "routine": "", "outage": "", "qualifies": "", "unmet": "",
     "confirms": "Passes the check", "fails": "Fails the check", "existing": "An existing problem for the check",
     "fails-if-danger": "As a danger, it fails the check", "worsens": "Worsens an existing problem for the check", "cures": "The plan cures",
-    "unchecked": "Not checked:", "assumes": "Not checked:", "denied": "Not checked:",
+    "unchecked": "Not checked:", "unseen": "Not checked:", "assumes": "Not checked:", "denied": "Not checked:",
     "lacks": "Not checked:", "premise": "Not checked, and left out of the verdict:", "doubts": "No check that needs evidence is made, nor",
 }
 MARKUP = re.compile(r"(`[^`]+`|\b[a-z][\w-]*\([1578]\))([.,;:)]*) *")

@@ -59,7 +59,7 @@ CodeRow code_row_of(std::string_view code, plan::Severity severity, const plan::
   const auto has_check = [&](std::string_view check) {
     return contains(table.checks, check, &CheckRow::code) || check == "input";
   };
-  const bool counts_always = is_failure(row.effect) || row.effect == Effect::Unchecked;
+  const bool counts_always = is_failure(row.effect) || is_always_open(row.effect);
   if (counts_always && std::ranges::none_of(split(row.checks, ' '), has_check))
     row.checks = table.other_check;
   return row;
@@ -147,11 +147,12 @@ void apply_mention(const Mention& mention, Findings& found, Review& review) {
     found.unknown(row.needs, clause);
     found.results.back().cause = mention.code;
     found.results.back().rule = mention.rule;
-    found.results.back().lacks_input = is_missing_evidence(row.effect);
+    found.results.back().lacks_input =
+        is_missing_evidence(row.effect) || row.effect == Effect::Unseen;
   };
   if (row.effect == Effect::Premise) return;
   if (is_failure(row.effect)) return add_failure(mention, found);
-  if (row.effect == Effect::Unchecked) return leave_open(row.clause);
+  if (is_always_open(row.effect)) return leave_open(row.clause);
   if (row.effect == Effect::Doubts && contains(split(row.checks, ' '), found.code()))
     return leave_open(row.clause);
   // The other effects concern only checks that the steps make relevant.

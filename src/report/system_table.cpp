@@ -30,7 +30,8 @@ constexpr std::string_view kEvidenceRows =
 /// In the order of Effect.
 constexpr auto kEffectWords = std::to_array<std::string_view>(
     {"", "routine", "fails", "existing", "unchecked", "assumes", "denied", "confirms", "worsens",
-     "cures", "doubts", "lacks", "premise", "fails-if-danger", "outage", "qualifies", "unmet"});
+     "cures", "doubts", "lacks", "premise", "fails-if-danger", "outage", "qualifies", "unmet",
+     "unseen"});
 
 /// In the order of plan::System.
 const std::array<SystemTable, 5>& system_tables() {

@@ -108,12 +108,18 @@ enum class Effect : std::uint8_t {
   FailsIfDanger,
   Outage,
   Qualifies,
-  Unmet
+  Unmet,
+  Unseen
 };
+
+/// Whether its checks are open whatever the steps are.
+inline bool is_always_open(Effect effect) {
+  return effect == Effect::Unchecked || effect == Effect::Unseen;
+}
 
 /// Whether a code with this effect says that something was not checked.
 inline bool leaves_open(Effect effect) {
-  return effect == Effect::Unchecked || effect == Effect::Assumes || effect == Effect::Denied ||
+  return is_always_open(effect) || effect == Effect::Assumes || effect == Effect::Denied ||
          effect == Effect::Lacks;
 }
 

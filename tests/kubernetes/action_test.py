@@ -36,7 +36,7 @@ CART = SHOP.replace("shop", "cart")
 GROWN = SHOP.replace("tikv\n    replicas: 3", "tikv\n    replicas: 5")
 WEB = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: web}\ndata: {color: red}\n"
 BOT = {"login": "github-actions[bot]", "type": "Bot", "id": 1}
-PASSED, DELETED = "Needs review: no danger found", "Not safe: deleted"
+PASSED, DELETED = "No danger found", "Not safe: deleted"
 
 
 class Api(http.server.BaseHTTPRequestHandler):

@@ -79,7 +79,12 @@ std::string failure_lines(const World& now, const Simulation& rest) {
   };
   std::vector<std::string> lines;
   for (const Member& group : now.groups) {
-    const auto times = filtered(group.conditions.list(), triggers_replacement,
+    // The exclusion of a marked group is the operator's own.
+    const auto is_failure = [&](Condition one) {
+      return triggers_replacement(one) &&
+             !(group.is_marked() && one == Condition::ProcessIsMarkedAsExcluded);
+    };
+    const auto times = filtered(group.conditions.list(), is_failure,
                                 [&](Condition one) { return group.conditions.since(one); });
     if (times.empty() || group.is_leaving()) continue;
     const auto& health = now.snapshot->object_health;

@@ -47,7 +47,7 @@ TEST_CASE("weak moments: a pod that is made anew costs a zone, and its coordinat
   REQUIRE(moments.size() == 2);
   CHECK(moments[0] == Weakest{1, "redundancy", "storage-1", 0, 0});
   CHECK(moments[1] == Weakest{3, "quorum", "3 coordinators", 1, 2});
-  CHECK(worst_moment_text(moments) == "storage-1 down, 0 more zones may fail (step 1)");
+  CHECK(worst_moment_text(moments) == "storage-1 down, 0 more fault domains may fail (step 1)");
 }
 
 TEST_CASE("weak moments: the worst of several is told, beyond the tolerance before a pause") {
@@ -75,7 +75,8 @@ TEST_CASE("weak moments: what is down from the start is told even if no step tak
   const auto moments = weakest(cluster, {step(Action::SetStatus, {})});
   REQUIRE(moments.size() == 1);
   CHECK(moments[0] == Weakest{std::nullopt, "redundancy", "storage-2", 0, 0});
-  CHECK(worst_moment_text(moments) == "storage-2 down, 0 more zones may fail (from the start)");
+  CHECK(worst_moment_text(moments) ==
+        "storage-2 down, 0 more fault domains may fail (from the start)");
   CHECK(weakest(cluster, {}).empty());
   cluster.groups[1].addresses.clear();  // it never ran, so it never held a copy
   CHECK(weakest(cluster, {step(Action::SetStatus, {})}).empty());

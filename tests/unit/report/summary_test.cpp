@@ -47,7 +47,7 @@ TEST_CASE("a check that lacks its input is named, and the plan is not called saf
   plan.assumptions = {{"A-STORES", "all stores are Up"}};
   CHECK(verdict_of(plan).safety == Safety::Caution);
   CHECK(verdict_of(plan).assessment ==
-        "Needs review: no danger found. Not checked: Region replicas and scheduling (give --pd "
+        "No danger found. Not checked: Region replicas and scheduling (give --pd "
         "STORES, --nodes).");
   plan.assumptions.push_back({"A-NO-NODES", "the plugin may not read the nodes"});
   CHECK(verdict_of(plan).assessment.find("--nodes") == std::string::npos);
@@ -56,8 +56,7 @@ TEST_CASE("a check that lacks its input is named, and the plan is not called saf
 TEST_CASE("a pass that rests on a premise names it") {
   plan::Plan plan = tikv_restart(2, 3);
   plan.assumptions = {{"A-STORES", "all stores are Up"}, {"A-HEALTHY", "the cluster is healthy"}};
-  CHECK(verdict_of(plan).assessment ==
-        "Needs review: no danger found, assuming that the cluster is healthy.");
+  CHECK(verdict_of(plan).assessment == "No danger found, assuming that the cluster is healthy.");
 }
 
 TEST_CASE("a summary reassures only about a change that is fully understood") {

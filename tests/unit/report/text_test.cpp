@@ -121,9 +121,8 @@ TEST_CASE("lowest margins and the peak read as sentences, whatever is known of t
   const std::string text = plan_to_text(plan);
   CHECK(text.find("after step 2: with storage-1 down, no further zone may fail\n") !=
         std::string::npos);
-  CHECK(text.find(
-            "with storage-1, storage-2 down, more zones are down than the database tolerates\n") !=
-        std::string::npos);
+  CHECK(text.find("with storage-1, storage-2 down, more fault domains are down than the database "
+                  "tolerates\n") != std::string::npos);
   CHECK(text.find("after step 2: 2 of 3 coordinators are reachable; a quorum needs 2\n") !=
         std::string::npos);
   CHECK(text.find("during step 1: servers of 7 groups restart at once, which causes a pause of "
