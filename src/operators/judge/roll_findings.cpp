@@ -99,7 +99,9 @@ void RollFindings::add_drain(const std::string& database, const plan::Plan& drai
   for (const plan::CodedText& one : drain.assumptions)
     assumptions_[{one.code, one.text}].insert(database);
   for (const plan::CodedText& note : drain.notes) {
-    if (report::has_effect(note.code, report::Effect::Unchecked)) append_once(plan_.notes, note);
+    if (report::has_effect(note.code, report::Effect::Unchecked) ||
+        report::has_effect(note.code, report::Effect::Unseen))
+      append_once(plan_.notes, note);
   }
   for (const report::Judged& check : report::review_of(drain).by_cause) {
     if (check.result == report::CheckResult::Passed || check.code == report::kCompletion) continue;
