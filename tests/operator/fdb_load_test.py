@@ -39,6 +39,11 @@ def loaded(files, seconds):
     return files
 
 
+def drain_storage(files):
+    process, _ = roles(files, "storage")[0]
+    return run(files, "drain", "--temporary", "--node", process["locality"]["machineid"])
+
+
 def log_time(plan):
     return min((one["left"] for one in plan["weakest"] if one["what"] == "log time"), default=None)
 
@@ -85,8 +90,28 @@ class Logs(unittest.TestCase):
     def test_the_peak_includes_the_healing_after_a_short_window(self):
         layout = database("double", 3)
         layout.pods = [dataclasses.replace(pod, used=45) for pod in layout.pods]
-        short, full = (drain(loaded(files_of(layout), seconds), 1)["totals"]["fullest_disk_percent"] for seconds in (700, 20000))
+        short, full = (drain_storage(loaded(files_of(layout), seconds))["totals"]["fullest_disk_percent"] for seconds in (700, 20000))
         self.assertTrue(short >= 67 > full, (short, full))
+
+    def test_an_unknown_log_time_is_named(self):
+        files = files_of(database("double", 4))
+        self.assertIn("log-rate-unknown", [one["code"] for one in drain_storage(files)["assumptions"]])
+        for process, role in roles(loaded(files, 20000), "log"):
+            del process["disk"], role["queue_disk_total_bytes"]
+        self.assertEqual({drain_storage(files)["verdict"], run(files, "roll")["verdict"]}, {"unchecked"})
+
+    def test_the_higher_of_two_rates_counts(self):
+        files = loaded(files_of(database("double", 4)), 3000)
+        rate = sum(role["input_bytes"]["hz"] for _, role in roles(files, "log")) / 2
+        files["status"]["cluster"]["workload"] = {"bytes": {"written": {"hz": 1.5 * rate}}}
+        self.assertAlmostEqual(log_time(drain_storage(files)), 2000, delta=1)
+
+    def test_an_edit_must_leave_the_logs_enough_time(self):
+        shrink = "--set=processes.log.volumeClaimTemplate.spec.resources.requests.storage=8Gi"
+        restart = "--set=processes.storage.podTemplate.spec.terminationGracePeriodSeconds=45"
+        for seconds, edit, severity in ((2400, shrink, "warning"), (30, restart, "danger")):
+            files = loaded(files_of(database("double", 4), workload={"bytes": {"written": {"hz": 90e9 / seconds}}}), seconds)
+            self.assertIn("log-deadline", texts(run(files, "plan", edit), severity))
 
     def test_only_a_storage_server_holds_the_logs_back(self):
         plan = drain(loaded(state(HEALTHY), 100), 5)

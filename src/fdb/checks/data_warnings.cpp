@@ -15,6 +15,7 @@
 #include "ballast/fdb/simulation/exclude.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/simulation/logs.hpp"
 #include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
@@ -346,6 +347,30 @@ void warn_of_small_log_volumes(WarningList& list) {
   }
 }
 
+/// The judge weighs the logs of the snapshot. An edit can also shrink them, or stop a storage
+/// server for longer than they last.
+void warn_of_log_time(WarningList& list) {
+  constexpr std::int64_t kRestartSeconds = 120;
+  if (list.simulation.steps.empty()) return;
+  const auto before = first_full_log_after_failure(list.start());
+  if (!before) return;
+  const LogDisk after = first_full_log_after_failure(list.simulation.world).value_or(*before);
+  const LogDisk& least = after.seconds() < before->seconds() ? after : *before;
+  const TraceStep* restart = find_where(list.simulation.steps, [](const TraceStep& step) {
+    return step.action == Action::DeletePod &&
+           (step.classes & class_bit(ProcessClass::Storage)) != 0;
+  });
+  if (restart != nullptr && least.seconds() < kRestartSeconds) {
+    list.add_for(
+        {list.number_of(*restart)}, "log-deadline", plan::Severity::Danger,
+        "The logs keep all writes while a storage pod is recreated: " + least.text() + ".");
+  } else if (after.seconds() < kLeastLogSeconds && before->seconds() >= kLeastLogSeconds) {
+    list.warn("log-deadline",
+              "If a storage server stops after this change, the logs keep all writes: " +
+                  after.text() + ".");
+  }
+}
+
 /// The formula of the database counts files instead of data, so it can be near its limit although
 /// the data fits. The files of a memory engine also grow and shrink with the writes.
 void warn_of_exclusion_margin(WarningList& list) {
@@ -387,6 +412,7 @@ void warn_of_space(WarningList& list) {
   }
   warn_of_exclusion_margin(list);
   warn_of_small_log_volumes(list);
+  warn_of_log_time(list);
   note_less_capacity(list);
 }
 

@@ -49,6 +49,15 @@ double usable_log_bytes(const Database& db, const Process& process, const LogDis
                                                       has_defaults ? kSpillThreshold : 0));
 }
 
+/// Its total is not positive if the status lacks a size.
+LogDisk log_disk_of(std::string_view group, const Process& process) {
+  const auto free = process.log_free_bytes ? process.log_free_bytes : process.disk_free_bytes;
+  const auto total = process.log_total_bytes ? process.log_total_bytes : process.disk_total_bytes;
+  if (!free || !total) return {};
+  return {std::string(group), static_cast<double>(*total),
+          static_cast<double>(std::min(*free, process.disk_free_bytes.value_or(*free)))};
+}
+
 class LogForecast {
  public:
   LogForecast(const World& world, const Workers& workers)
@@ -61,13 +70,15 @@ class LogForecast {
           sum_of(workers, [&](const Worker& one) { return pool.admits(one) ? log_input(one) : 0; });
       writes_ = std::max(writes_, input / pool.policy.replicas());
     }
-    // New logs report no rate for some seconds.
-    if (writes_ < db_.written_bytes_per_second / 2) writes_ = db_.written_bytes_per_second;
+    // The rate of the logs is noisy, and new logs report none for some seconds.
+    writes_ = std::max(writes_, db_.written_bytes_per_second);
   }
+
+  [[nodiscard]] bool has_writes() const { return writes_ >= 1; }
 
   /// `is_away` chooses the storage servers for which the logs keep their input.
   [[nodiscard]] std::optional<LogDisk> first_full(const WorkerFilter& is_away) const {
-    if (writes_ < 1) return std::nullopt;
+    if (!has_writes()) return std::nullopt;
     const bool stops_region = std::ranges::any_of(pools_, [&](const ReplicaPool& pool) {
       return pool.kind == Replicas::Logs && !pool.region.empty() && recruits(pool).empty();
     });
@@ -115,12 +126,8 @@ class LogForecast {
     std::vector<LogDisk> disks;
     for (const auto& [id, logs] : pods) {
       const Process& process = *logs.front().process;
-      const auto free = process.log_free_bytes ? process.log_free_bytes : process.disk_free_bytes;
-      const auto total =
-          process.log_total_bytes ? process.log_total_bytes : process.disk_total_bytes;
-      if (!free || !total || *total <= 0) continue;
-      LogDisk disk{std::string(id), static_cast<double>(*total),
-                   static_cast<double>(std::min(*free, process.disk_free_bytes.value_or(*free)))};
+      LogDisk disk = log_disk_of(id, process);
+      if (disk.total <= 0) continue;
       disk.usable = usable_log_bytes(db_, process, disk, static_cast<int>(logs.size()));
       disk.rate = sum_of(logs, [&](const Worker& one) { return std::max(log_input(one), share); });
       disks.push_back(std::move(disk));
@@ -168,6 +175,17 @@ std::optional<LogDisk> first_full_log(const World& world, const Workers& workers
 std::optional<LogDisk> first_full_log_after_failure(const World& world) {
   const Workers workers = workers_of(world);
   return LogForecast(world, workers).first_full(&Worker::holds_data);
+}
+
+bool shows_writes(const World& world, const Workers& workers) {
+  return LogForecast(world, workers).has_writes();
+}
+
+bool shows_log_sizes(const Workers& workers) {
+  return std::ranges::none_of(workers, [](const Worker& one) {
+    return one.is_up && (one.holds_log || is_log_class(one.process_class)) &&
+           log_disk_of(one.id, *one.process).total <= 0;
+  });
 }
 
 }  // namespace ballast::fdb

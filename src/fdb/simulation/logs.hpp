@@ -43,4 +43,8 @@ std::optional<LogDisk> first_full_log(const World& world, const Workers& workers
 /// The same if any storage server stopped now.
 std::optional<LogDisk> first_full_log_after_failure(const World& world);
 
+/// The forecast needs a write rate, and the size of each disk that has or may get a log.
+bool shows_writes(const World& world, const Workers& workers);
+bool shows_log_sizes(const Workers& workers);
+
 }  // namespace ballast::fdb

@@ -7,6 +7,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/kube/volume_binder.hpp"
 #include "ballast/operators/plan/journal.hpp"
 #include "kube/evictions.hpp"
