@@ -179,7 +179,7 @@ class ComponentEdits {
     if (rule.count <= 2 * failures)
       choices[0].settings["max-replicas"] = std::to_string(2 * failures + 1);
     if (failures > 0 && !stores.labels.empty() && rule.location_labels != stores.labels) {
-      choices.insert(choices.begin(), GoalChoice(choices[0]));
+      choices.push_back(choices[0]);
       choices[0].settings["location-labels"] = join(stores.labels, ",");
     }
     return choices;

@@ -91,8 +91,9 @@ TEST_CASE("a danger that exists already does not make a cure unsafe") {
   append_step(plan, "mark-for-removal", "log-1", "log");
   plan.weakest = {{std::nullopt, "redundancy", "log-1", -1, 0}};
   const Verdict verdict = verdict_of(plan);
-  CHECK(verdict.assessment.starts_with(
-      "Needs review: no danger found in the change. Existing problem: more zones are down"));
+  CHECK(
+      verdict.assessment.starts_with("Needs review: no danger found in the change. Existing "
+                                     "problem: more fault domains are down"));
 }
 
 TEST_CASE("only a new tag of a component's own image is understood") {

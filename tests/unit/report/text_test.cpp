@@ -14,6 +14,7 @@ TEST_CASE("the text tells steps, reasons, costs and the lowest margin") {
         R"(Apply 2 steps; the score goes from 1.50 to 1.12.
 Safe: no instance restarts unless it has always_failover; all nodes keep passing N+1.
 2 steps in 2 job sets, 40.0 GiB to copy. At least 6 min 50 s.
+To undo: save this plan first (--save-plan); hplan undo then plans the way back.
 hbal 0.1.0, name office.example.com, group default, 2024-05-01T10:00:00Z, snapshot 5f70bf18a086
 
 Warnings
@@ -119,7 +120,7 @@ TEST_CASE("lowest margins and the peak read as sentences, whatever is known of t
       {1, "availability", "servers of 7 groups restart at once", "a pause of seconds", {}}};
   plan.totals.peak = plan::Peak{9, 4400, 5, {}, 9, std::int64_t{1} << 30, 2};
   const std::string text = plan_to_text(plan);
-  CHECK(text.find("after step 2: with storage-1 down, no further zone may fail\n") !=
+  CHECK(text.find("after step 2: with storage-1 down, no further fault domain may fail\n") !=
         std::string::npos);
   CHECK(text.find("with storage-1, storage-2 down, more fault domains are down than the database "
                   "tolerates\n") != std::string::npos);
