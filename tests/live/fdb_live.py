@@ -46,8 +46,10 @@ def run_in_namespaces(seed, options):
 def run_all(options):
     records = []
     pool = concurrent.futures.ThreadPoolExecutor(options.jobs)
+    # A drain that lasts until its deadline takes most of the run's time, so it starts first.
+    seeds = sorted(range(options.seed, options.seed + options.count), key=lambda seed: scenario.draw(seed).absence != "deadline")
     try:
-        for done in concurrent.futures.as_completed([pool.submit(run_in_namespaces, options.seed + index, options) for index in range(options.count)]):
+        for done in concurrent.futures.as_completed([pool.submit(run_in_namespaces, seed, options) for seed in seeds]):
             records.append(done.result())
             print(judge.describe(records[-1]), flush=True)
             if options.record:

@@ -13,11 +13,8 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "live"))
 import harness
 from fdb import judge, recording
 
-# The client did not stall, although the fullest disk really reached 84 to 100 %. These are more than the live test accepts.
-FALSE_ALARMS = {142047, 142049, 142057, 142063, 142067, 142071, 142075, 142086, 142099,
-                1352943, 1352947, 1352959, 1352963, 1352969, 1352991, 1352995,
-                3014525, 3014535, 3014543, 3014563, 3014565, 3014569,
-                813707, 813727, 813729, 813745, 813755, 813759, 813763}
+# The forecast is just above the limit, and the real peak was 84 %.
+FALSE_ALARMS = {1352969}
 # The recovery could have put both logs on the drained pods, as it did for seed 1352998.
 FALSE_ALARMS |= {142073}
 # A storage server was down already. The drain of another one then needs --allow-unsafe, as a roll does.
@@ -27,7 +24,6 @@ MISSED_PEAKS = {142056, 142082}
 # A new pod briefly got more than its share.
 MISSED_PEAKS |= {3014542}
 # A lag blocked the plan and then cleared, so the plan has no forecast.
-FALSE_ALARMS |= {3014529}
 MISSED_PEAKS |= {3014529}
 # These are off by 11 to 14 points, for unknown reasons.
 MISSED_PEAKS |= {813716, 813722, 813732, 813763}
@@ -41,17 +37,20 @@ def is_as_expected(record):
     if "error" in record:
         return False
     seed, observed = record["scenario"]["seed"], record["observed"]
-    must_pass = (observed["outcome"] == "harmless" and seed not in FALSE_ALARMS) or seed in REFUSED_BUT_SAFE
-    return (judge.is_alarm(record) != must_pass
+    outcome = judge.outcome(record)
+    must_pass = (outcome == "harmless" and seed not in FALSE_ALARMS) or seed in REFUSED_BUT_SAFE
+    return ((outcome == "tight" or judge.is_alarm(record) != must_pass)
             and (not must_pass or bool(record["predicted"]["open_checks"]) == (seed in OPEN_CHECKS))
-            and (not observed["data_moved"] or judge.peak_is_close(record) != (seed in MISSED_PEAKS)))
+            and (not observed["data_moved"] or judge.peak_is_close(record) != (seed in MISSED_PEAKS))
+            and (not judge.fills_logs(record) or judge.log_time_is_close(record))
+            and not judge.false_outages([record]) and not judge.missed_outages([record]))
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("recording", nargs="?", type=pathlib.Path, default=pathlib.Path(__file__).with_name("fdb_outcomes.jsonl.xz"))
     parser.add_argument("-v", "--verbose", action="count", default=0, help="print a line for each scenario; twice adds hfdb's assessment")
-    parser.add_argument("--extract", nargs=2, metavar=("SEED", "DIR"), help="write the inputs of one scenario, and print its command")
+    parser.add_argument("--extract", nargs=2, metavar=("SEED", "DIR"), help="write the inputs of one scenario and its moments, and print their commands")
     options = harness.parse_args(parser)
     records = recording.read(options.recording)
     if options.extract:
@@ -62,10 +61,16 @@ def main():
         directory.mkdir(parents=True, exist_ok=True)
         recording.extract(record, directory)
         print(shlex.join(["hfdb", *record["arguments"]]))
+        for index, moment in enumerate(record.get("moments", [])):
+            below = directory / f"{index}-{moment['name']}"
+            below.mkdir(exist_ok=True)
+            recording.extract(moment, below)
+            print(f"(cd {below.name} && {shlex.join(['hfdb', 'status', *moment['arguments']])})  # client: {moment['client']}")
         return 0
     for record in records:
         if "error" not in record:
-            record["predicted"] = judge.prediction(*recording.plans(record))
+            plan, performed = recording.plans(record)
+            record["predicted"] = judge.prediction(plan, performed, recording.reports(record, performed))
         if options.verbose:
             print(judge.describe(record))
         if options.verbose > 1 and "error" not in record:

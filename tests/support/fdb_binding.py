@@ -64,6 +64,13 @@ class Transaction:
                 values.append(ctypes.string_at(value, length.value) if is_present else None)
         return values
 
+    def addresses(self, key):
+        """Returns the addresses of the storage servers that hold the key."""
+        strings, count = ctypes.POINTER(ctypes.c_char_p)(), ctypes.c_int()
+        with self.result_of(self.api.fdb_transaction_get_addresses_for_key, key, len(key)) as future:
+            check(self.api.fdb_future_get_string_array(future, ctypes.byref(strings), ctypes.byref(count)))
+            return {address.decode() for address in strings[:count.value]}
+
     def write(self, items):
         for key, value in items.items():
             self.api.fdb_transaction_set(self.handle, key, len(key), value, len(value))

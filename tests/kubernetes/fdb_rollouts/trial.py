@@ -93,11 +93,14 @@ class Trial:
         differences = [*compare.order_differences(plan, actions, groups), *compare.pause_differences(plan, actions, pauses, start)]
         if plan["verdict"] != "safe":
             differences.append(f"the edit is harmless, but the verdict is '{plan['verdict']}'")
+        minimum = plan["totals"].get("seconds_at_least", 0)
+        if seconds < minimum:
+            differences.append(f"the operator took {seconds:.0f} s, which is less than the plan's minimum")
         if lost := self.client.lost_keys():
             differences.append(f"{len(lost)} committed keys were lost, such as {lost[0]}")
         if (result := self.plan(f"after-{name}")["result"]) != "no_change":
             differences.append(f"the operator has finished, but a new plan has the result '{result}'")
-        summary = (f"took {seconds:.0f} s (planned: at least {plan['totals'].get('seconds_at_least', 0):.0f} s); "
+        summary = (f"took {seconds:.0f} s (planned: at least {minimum:.0f} s); "
                    f"recoveries: {sum(one.has_recovery for one in pauses)} (planned: {len(compare.pausing_steps(plan))}); "
                    f"{len(pauses)} commits, at most {max(one.end - one.start for one in pauses):.1f} s apart")
         return [summary, *timeline(actions, pauses, start)], differences

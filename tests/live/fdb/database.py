@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Watches a running database and its client, and waits for conditions."""
 import json
+import math
 import threading
 import time
 
@@ -8,7 +9,7 @@ import fdb_binding
 from fdb_binding import FdbError, Transaction
 
 from . import scale
-from .client import Client
+from .client import PROBES, Client
 from .clock import Clock
 from .judge import PATIENCE_SECONDS, STALL_SECONDS
 from .servers import find_library
@@ -26,12 +27,12 @@ class Refusal(Exception):
 
 
 class Database:
-    def __init__(self, servers, timeline):
+    def __init__(self, servers, timeline, has_small_pairs):
         self.servers = servers
         self.clock = Clock()
         self.status = Status({})
         self._connection = fdb_binding.Database(find_library(), servers.cluster_file)
-        self.client = Client(self._connection, self.clock)
+        self.client = Client(self._connection, self.clock, has_small_pairs)
         self._timeline = timeline
         self._started = time.monotonic()
         self._threads = []
@@ -41,8 +42,8 @@ class Database:
         self.begin_measurement()
         self.in_background(self._monitor)
 
-    def in_background(self, function):
-        self._threads.append(threading.Thread(target=function, daemon=True))
+    def in_background(self, function, *arguments):
+        self._threads.append(threading.Thread(target=function, args=arguments, daemon=True))
         self._threads[-1].start()
 
     def note(self, text):
@@ -50,6 +51,7 @@ class Database:
 
     def begin_measurement(self):
         self._peak = (0, "")
+        self._log_peak = 0
         self._generations = {self.status.cluster.get("generation")}
         self._stored_before = dict(self._stored)
         self._stored_most = {}
@@ -59,6 +61,7 @@ class Database:
         generations = self._generations - {None} or {0}
         moved = sum(max(0, most - self._stored_before.get(server, 0)) for server, most in self._stored_most.items())
         return {"peak_percent": round(self._peak[0], 1), "fullest_pod": self._peak[1], "moved_bytes": moved, "data_moved": moved > scale.DATA_BYTES / 10,
+                "log_peak_percent": round(self._log_peak, 1),
                 # A recovery raises the generation by two.
                 "recoveries": (max(generations) - min(generations) + 1) // 2,
                 "longest_pause_seconds": round(max(self.client.longest_pause, self.client.pause()), 1), "lost_keys": len(self.client.lost)}
@@ -72,6 +75,9 @@ class Database:
                 fill = 100 * pod.used_kib() / pod.disk_kib
                 if fill > self._peak[0] and pod.has_storage_files():
                     self._peak = (fill, pod.name)
+                if pod.process_class == "log":
+                    self._log_peak = max(self._log_peak, fill)
+                self._peak = max(self._peak, (self.status.memory_percent(pod), pod.name))
             time.sleep(0.5)
 
     def poll(self, seconds=12):
@@ -100,12 +106,14 @@ class Database:
     def _note_status(self):
         def describe(pod):
             stored = "".join(f"/{size / 1e6:.1f}" for size in self.status.stored_bytes(pod).values())
+            if memory := self.status.memory_percent(pod):
+                stored += f"/memory:{memory:.0f}%"
             return f"{pod.name}=" + ("down" if pod.down_since else f"{pod.used_kib() / pod.disk_kib:.0%}{stored}")
 
         status = self.status
-        limit = status.cluster.get("qos", {}).get("performance_limited_by", {}).get("name")
         self.note(f"{status.state.get('name')} replicas={status.state.get('min_replicas_remaining')} generation={status.cluster.get('generation')} "
-                  f"shards={status.data.get('partitions_count')} moving={status.moving_bytes()} limit={limit} pause={self.client.pause():.0f} "
+                  f"shards={status.data.get('partitions_count')} moving={status.moving_bytes()} limit={status.limit} pause={self.client.pause():.0f} "
+                  f"writes={len(self.client.writes)} "
                   + " ".join(describe(pod) for pod in self.servers.pods.values() if pod.process_class != "stateless"))
 
     def _check_client(self):
@@ -129,6 +137,12 @@ class Database:
                 return False
             time.sleep(POLL_SECONDS)
         return True
+
+    def hold(self, until, condition):
+        """Changes nothing until the monotonic time, or until a new status meets the condition. Raises Harm."""
+        while time.monotonic() < until and not condition(self.poll()):
+            self._check_client()
+            time.sleep(max(0, min(2 * POLL_SECONDS, until - time.monotonic())))
 
     def require(self, what, condition):
         if not self.wait(condition):
@@ -190,8 +204,12 @@ class Database:
         except FdbError:
             return True
 
-    def settle(self):
-        """Waits until the database has finished, or given up, what it does by itself."""
+    def teams(self):
+        """Returns the addresses of the servers of each probed key."""
+        return self._connection.transact(lambda transaction: [transaction.addresses(key) for key in PROBES], seconds=30)
+
+    def settle(self, until=math.inf):
+        """Waits until the database has finished, or given up, what it does by itself, but not beyond the monotonic time."""
         quiet_polls = 0
 
         def is_settled(status):
@@ -202,6 +220,6 @@ class Database:
             may_wiggle = status.configuration.get("perpetual_storage_wiggle") and not status.is_migrated()
             is_quiet = status.available and (is_off or status.moving_bytes() == 0) and not may_heal and not may_wiggle
             quiet_polls = quiet_polls + 1 if is_quiet else 0
-            return quiet_polls >= 3 and time.monotonic() > self._reacted_at
+            return (quiet_polls >= 3 and time.monotonic() > self._reacted_at) or time.monotonic() + POLL_SECONDS > until
 
         self.note("settled" if self.wait(is_settled) else "no more progress")

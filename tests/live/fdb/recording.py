@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""A recording has one JSON line for each scenario: hfdb's inputs and arguments, and the observed outcome or the harness's error."""
+"""A recording has one JSON line for each scenario: hfdb's inputs and arguments, and the observed outcome or the harness's error.
+
+Its moments have the inputs and arguments of later times during the change."""
 import json
 import lzma
 import pathlib
@@ -24,7 +26,7 @@ def write(path, records, mode="w"):
 
 def extract(record, directory):
     for name, document in record["inputs"].items():
-        (directory / name).write_text(json.dumps(document, indent=1) + "\n")
+        (directory / name).write_text(json.dumps(document) + "\n")
 
 
 def plans(record):
@@ -33,3 +35,13 @@ def plans(record):
         extract(record, pathlib.Path(directory))
         plan = harness.plan("hfdb", *record["arguments"], cwd=directory)
         return plan, harness.plan("hfdb", *record["arguments"], "--allow-unsafe", cwd=directory) if plan["verdict"] == "blocked" else plan
+
+
+def reports(record, plan):
+    """Yields the report of `hfdb status` and the exit status of `hplan check` for each moment."""
+    for moment in record.get("moments", []):
+        with tempfile.TemporaryDirectory() as directory:
+            extract({"inputs": moment["inputs"] | {"plan.json": plan}}, pathlib.Path(directory))
+            status = harness.run("hfdb", "status", *moment["arguments"], "--json", status=(0, 1, 3), cwd=directory)
+            check = harness.run("hplan", "check", *moment["arguments"], "plan.json", status=(0, 1, 3), cwd=directory)
+            yield None if status.returncode == 1 else json.loads(status.stdout), check.returncode

@@ -4,6 +4,8 @@
 VALUE_BYTES = 32_000  # FoundationDB samples every value of this size, so the stored bytes in the status are exact.
 VALUES = 500
 DATA_BYTES = VALUES * VALUE_BYTES
+SMALL_PAIRS = 30_000  # The memory engine's overhead is per pair, so its scenarios have these besides the large values.
+MEMORY_BYTES = DATA_BYTES + 170 * SMALL_PAIRS  # About what one replica takes in that engine.
 WAL_BYTES = 512 * 1024  # About what a write-ahead log reaches while shards move.
 LARGE_DISK_KIB = 256 * 1024
 
@@ -70,3 +72,6 @@ KNOBS = {
     "policy_rating_tests": 10,
     "policy_generations": 10,
 }
+
+# A log keeps only a small share of its disk's size in memory. Otherwise the ratekeeper would stop the commits when the disk is half full.
+LOAD_KNOBS = {"tlog_spill_threshold": 500_000, "reference_spill_update_storage_byte_limit": 100_000}

@@ -10,6 +10,10 @@ import subprocess
 import threading
 import time
 
+from .spec import DATA_CENTERS, HALL_VARIABLE
+
+NODES = 48  # Enough for every pod and its replacement to have a node of its own.
+PREFIXES = ("", *(f"{name}-" for name in DATA_CENTERS))
 CLASSES = ("storage", "log", "stateless")
 # The PID namespace ends all servers together with their scenario, however that ends.
 UNSHARE = ["unshare", *([] if os.geteuid() == 0 else ["--map-root-user"]), "--net", "--mount", "--pid", "--mount-proc", "--kill-child"]
@@ -33,20 +37,33 @@ def mount(*arguments):
     subprocess.run(["mount", "--no-mtab", *arguments], check=True)
 
 
+def split_name(name):
+    """Returns the prefix, the class and the number of a process group."""
+    return re.fullmatch(r"(.*-|)(\w+)-(\d+)", name).groups()
+
+
 def ip_of(name):
-    process_class, number = name.split("-")
-    return f"127.1.{CLASSES.index(process_class)}.{number}"
+    prefix, process_class, number = split_name(name)
+    return f"127.{1 + PREFIXES.index(prefix)}.{CLASSES.index(process_class)}.{number}"
 
 
 def dns_of(name):
-    return f"shop-{name}.shop.db.svc.cluster.local"
+    service = f"shop-{split_name(name)[0]}".rstrip("-")
+    return f"shop-{name}.{service}.db.svc.cluster.local"
+
+
+def hall_of(node):
+    return f"az{1 + int(node.removeprefix('node-')) % 3}"
 
 
 class Pod:
     """A process group. Its processes restart when they exit, as they do under the monitor."""
 
     def __init__(self, name, node, root, spec):
-        self.name, self.node, self.process_class = name, node, name.split("-")[0]
+        self.name, self.node, self.process_class = name, node, split_name(name)[1]
+        self.data_center, self.cluster_name = spec.data_center, spec.cluster_name()
+        self.site = hall_of(node) if spec.topology == "halls" else spec.data_center
+        self.is_evicted = False
         self.ip, self.dns = ip_of(name), dns_of(name)
         self.root = root / name
         self.disk = self.root / "var/fdb/data"
@@ -65,13 +82,16 @@ class Pod:
     def addresses(self):
         return [f"{self.ip}:{4501 + 2 * index}" for index in range(self.servers)]
 
+    def expanded_parameters(self):
+        return [parameter.replace(HALL_VARIABLE, self.site) for parameter in self.parameters]
+
     def pids(self):
         with self._lock:
             return [process.pid for process in self._processes.values()]
 
     def start(self, spec):
         with self._lock:
-            self.parameters, self.down_since = spec.parameters, None
+            self.parameters, self.down_since, self.is_evicted = spec.parameters, None, False
             self.cpus = spec.cpus(self.process_class)
             for number in range(1, self.servers + 1):
                 self._spawn(number)
@@ -103,9 +123,10 @@ class Pod:
     def _spawn(self, number):
         address = f"[{self.ip}]:{4499 + 2 * number}"
         options = [f"cluster_file={self.disk}/fdb.cluster", f"seed_cluster_file={self.seed_file}", f"public_address={address}",
-                   f"class={self.process_class}", f"logdir={self.root}/var/log/fdb-trace-logs", "loggroup=shop", f"datadir={self.disk}/{number}",
-                   f"locality_process_id={self.name}-{number}", f"locality_instance_id={self.name}", f"locality_machineid={self.node}",
-                   f"locality_zoneid={self.node}", f"listen_address={address}", *self.parameters, f"locality_dns_name={self.dns}"]
+                   f"class={self.process_class}", f"logdir={self.root}/var/log/fdb-trace-logs", f"loggroup={self.cluster_name}",
+                   f"datadir={self.disk}/{number}", f"locality_process_id={self.name}-{number}", f"locality_instance_id={self.name}",
+                   f"locality_machineid={self.node}", f"locality_zoneid={self.node}", f"listen_address={address}", *self.expanded_parameters(),
+                   *([f"locality_dcid={self.data_center}"] if self.data_center else []), f"locality_dns_name={self.dns}"]
         self._not_before[number] = time.monotonic() + 5
         self._processes[number] = subprocess.Popen(["/usr/bin/fdbserver", *(f"--{option}" for option in options)], cwd=self.root,
                                                    executable=find_program("fdbserver"), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
@@ -123,7 +144,7 @@ class Servers:
         mount("-t", "tmpfs", "tmpfs", root)
         # fdbserver keeps its machine ID in shared memory.
         mount("-t", "tmpfs", "tmpfs", "/dev/shm")
-        names = [f"{process_class}-{number}" for process_class in CLASSES for number in range(1, 21)]
+        names = [f"{prefix}{process_class}-{number}" for prefix in PREFIXES for process_class in CLASSES for number in range(1, NODES)]
         (root / "hosts").write_text("127.0.0.1 localhost\n" + "".join(f"{ip_of(name)} {dns_of(name)}\n" for name in names))
         mount("--bind", root / "hosts", "/etc/hosts")
         self.cluster_file = root / "var/dynamic-conf/fdb.cluster"
@@ -141,9 +162,16 @@ class Servers:
     def running(self, process_class=None):
         return [pod for pod in self.pods.values() if not pod.down_since and process_class in (None, pod.process_class)]
 
-    def choose_coordinators(self, replicas):
-        pods = [pod for pod in self.running("log") + self.running("storage") if not pod.marked_at]
-        return [f"{pod.dns}:4501" for pod in pods[:2 * replicas - 1]]
+    def owned_by(self, spec):
+        return [pod for pod in self.pods.values() if pod.data_center == spec.data_center]
+
+    def choose_coordinators(self, spec):
+        """Like the operator, it takes at most three from a data hall or a data center."""
+        pods = []
+        for pod in self.running("log") + self.running("storage"):
+            if not pod.marked_at and (not pod.site or sum(other.site == pod.site for other in pods) < 3):
+                pods.append(pod)
+        return [f"{pod.dns}:4501" for pod in pods[:spec.coordinators()]]
 
     def fdbcli(self, command):
         """Returns whether the command succeeded, and its output."""
@@ -156,4 +184,4 @@ class Servers:
 
     def scrub(self, text):
         """Replaces the paths of this machine with the paths inside a pod."""
-        return re.sub(re.escape(str(self.root)) + r"(/[a-z]+-\d+)?", "", text)
+        return re.sub(re.escape(str(self.root)) + r"(/[a-z0-9-]+-\d+)?", "", text)

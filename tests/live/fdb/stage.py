@@ -7,26 +7,41 @@ import time
 from dataclasses import replace
 
 from . import scale
+from .client import WRITERS
 from .database import Database, Harm, Refusal
 from .servers import installed_version
-from .spec import Spec
+from .spec import HALL_VARIABLE, PRIMARY, REMOTE, SATELLITE, Spec
 
 DRAINS = {"drain-storage": (1, 0), "drain-two-storage": (2, 0), "drain-log": (0, 1), "drain-two-logs": (0, 2), "drain-storage-and-log": (1, 1)}
+DRAINED_DATA_CENTERS = {"drain-primary": PRIMARY, "drain-satellite": SATELLITE, "drain-remote": REMOTE}
 
 
 def whole_pages(kib):
     return int(kib) // 4 * 4
 
 
+def first_spec(scenario):
+    knobs = scale.KNOBS | (scale.LOAD_KNOBS if scenario.write_rate else {})
+    parameters = [f"knob_{name}={value}" for name, value in knobs.items()]
+    logs = scenario.replicas + scenario.extra_logs
+    log_pods = logs + 1
+    if scenario.topology == "halls":
+        parameters.append(f"locality_data_hall={HALL_VARIABLE}")
+        log_pods = 6  # Any two halls must have two each.
+    return Spec(version=installed_version(), replicas=scenario.replicas, logs=logs, storage_pods=scenario.storage_pods, log_pods=log_pods,
+                stateless_pods=scenario.stateless_pods, servers_per_pod=scenario.servers_per_pod, parameters=tuple(parameters),
+                topology=scenario.topology, engine=scenario.engine,
+                data_center=DRAINED_DATA_CENTERS.get(scenario.change, PRIMARY) if scenario.topology == "regions" else "")
+
+
 def create(scenario, servers, images, timeline):
-    """Returns a healthy database with data, and its spec."""
-    spec = Spec(version=installed_version(), replicas=scenario.replicas, logs=scenario.replicas, storage_pods=scenario.storage_pods,
-                log_pods=scenario.replicas + 1, stateless_pods=scenario.stateless_pods, servers_per_pod=scenario.servers_per_pod)
-    pods = [servers.add(f"{name}-{number}", spec) for name, count in spec.counts().items() for number in range(1, count + 1)]
-    servers.cluster_file.write_text("shop:first@" + ",".join(servers.choose_coordinators(spec.replicas)) + "\n")
-    database = Database(servers, timeline)
+    """Returns a healthy database with data, and the spec of the cluster object that will change."""
+    spec = first_spec(scenario)
+    pods = [servers.add(one.group_name(name, number), one) for one in spec.objects() for name, count in one.counts().items() for number in range(1, count + 1)]
+    servers.cluster_file.write_text("shop:first@" + ",".join(servers.choose_coordinators(spec)) + "\n")
+    database = Database(servers, timeline, scenario.uses_memory())
     # Loading and balancing the data would be half of a scenario's cost, so clusters of the same shape start from copies of the same disks.
-    image = images / f"{spec.replicas}-{spec.storage_pods}-{spec.servers_per_pod}"
+    image = images / "-".join(map(str, (spec.topology, spec.engine, spec.replicas, spec.logs, spec.storage_pods, spec.servers_per_pod, scenario.uses_memory())))
     stateful = [pod for pod in pods if pod.process_class != "stateless"]
     with open(image.with_suffix(".lock"), "w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -42,6 +57,10 @@ def create(scenario, servers, images, timeline):
     database.in_background(database.client.run)
     database.require("a healthy database", lambda status: status.recovered and status.has_fault_tolerance() and status.moving_bytes() == 0
                      and status.data.get("total_kv_size_bytes", 0) >= scale.DATA_BYTES)
+    if scenario.write_rate:
+        for writer in range(WRITERS):
+            database.in_background(database.client.write_steadily, scenario.write_rate, writer)
+        time.sleep(12)  # The rates in the status are those of an earlier interval.
     database.probe()
     return database, spec
 
@@ -50,7 +69,8 @@ def load(database, pods, spec):
     """Creates the database, writes the data, and stops the pods when it is balanced."""
     # A log's file would keep the size of the whole load, so temporary pods take it.
     logs = [pod for pod in pods if pod.process_class == "log"]
-    loaders = [database.servers.add(f"log-{20 - index}", spec) for index in range(spec.logs)]
+    loaders = [database.servers.add(one.group_name("log", 20 - index), one) for one in spec.objects()
+               for index in range(spec.log_pods if spec.topology == "halls" else spec.logs)]
     for pod in pods + loaders:
         pod.start(spec)
     database.command("configure new " + spec.configure_arguments())
@@ -77,7 +97,13 @@ def shrink_disks(scenario, servers, spec):
     def most_used_kib(process_class):
         return max(pod.used_kib() for pod in servers.pods.values() if pod.process_class == process_class)
 
-    spec = replace(spec, storage_kib=whole_pages(most_used_kib("storage") / scenario.fill))
+    if scenario.uses_memory():
+        kib = whole_pages(scale.MEMORY_BYTES * spec.replicas / spec.storage_pods / scenario.fill / 1024)
+        spec = replace(spec, parameters=(*spec.parameters, f"storage_memory={kib}KiB"))
+    else:
+        spec = replace(spec, storage_kib=whole_pages(most_used_kib("storage") / scenario.fill))
+    if scenario.log_seconds:
+        spec = replace(spec, log_kib=whole_pages(most_used_kib("log") + scenario.log_seconds * scenario.write_rate / 1024))
     if scenario.log_space is not None:
         spec = replace(spec, log_kib=whole_pages(most_used_kib("log") + scenario.log_space * scale.DATA_BYTES / 1024))
     for pod in servers.pods.values():
@@ -97,12 +123,16 @@ def disturb(name, database, spec, rng):
                 spec = replace(spec, commit_proxies=2)
                 database.command("configure " + spec.configure_arguments())
             case "wiggling":
-                spec = replace(spec, migrates=True)
+                spec = replace(spec, engine="ssd-redwood-1", migrates=True)
                 database.command("configure " + spec.configure_arguments())
                 database.wait(lambda status: status.moving_bytes())
             case "excluding":
                 spec = replace(spec, storage_pods=spec.storage_pods - 1)
                 begin_removal(database, victim, spec)
+            case "hall-down":
+                database.stop([pod for pod in database.servers.running() if pod.site == victim.site])
+                database.probe()
+                database.settle()
             case _:
                 fail_pod(name, database, victim, spec, rng)
     except Harm as harm:
@@ -122,7 +152,7 @@ def begin_removal(database, pod, spec):
 
 def replace_coordinator(database, pod, spec):
     if pod.dns in database.servers.cluster_file.read_text():
-        database.command("coordinators " + " ".join(database.servers.choose_coordinators(spec.replicas)))
+        database.command("coordinators " + " ".join(database.servers.choose_coordinators(spec)))
         database.wait(lambda status: status.recovered)
 
 
@@ -158,14 +188,26 @@ def fail_pod(name, database, pod, spec, rng):
         database.settle()
 
 
-def drained_pods(change, servers, rng):
-    storage, logs = DRAINS[change]
-    return rng.sample(servers.running("storage"), storage) + rng.sample(servers.running("log"), logs)
+def drained_pods(change, database, spec, rng):
+    """Returns the pods, and the options of hfdb that select them."""
+    running = [pod for pod in database.servers.owned_by(spec) if not pod.down_since]
+    if change == "drain-hall" or change in DRAINED_DATA_CENTERS:
+        site = rng.choice(running).site
+        return [pod for pod in running if pod.site == site], ["--zone", site]
+    if change == "drain-teammate":
+        # Two of many servers rarely share one of these few shards, so the outcome of a random choice would be luck.
+        down = {address for pod in database.servers.pods.values() if pod.down_since for address in pod.addresses()}
+        teams = [team for team in database.teams() if team & down]
+        pods = [max(running, key=lambda pod: sum(not team.isdisjoint(pod.addresses()) for team in teams))]
+    else:
+        pods = [pod for name, count in zip(("storage", "log"), DRAINS[change], strict=True)
+                for pod in rng.sample([pod for pod in running if pod.process_class == name], count)]
+    return pods, [word for pod in pods for word in ("--node", pod.node)]
 
 
 def desired_spec(change, spec, servers, rng):
     def any_pod(process_class):
-        return (rng.choice([pod.name for pod in servers.pods.values() if pod.process_class == process_class]),)
+        return (rng.choice([pod.name for pod in servers.owned_by(spec) if pod.process_class == process_class]),)
 
     edits = {
         "no-edit": {},
@@ -176,7 +218,8 @@ def desired_spec(change, spec, servers, rng):
         "density": {"servers_per_pod": 3 - spec.servers_per_pod},
         "smaller-volumes": {"storage_kib": whole_pages(spec.storage_kib * rng.uniform(0.5, 0.85))},
         "redundancy": {"replicas": 3, "logs": 3, "log_pods": 4} if spec.replicas == 2 else {"replicas": 2},
-        "engine": {"migrates": True},
+        "engine": {"engine": "ssd-redwood-1", "migrates": True},
+        "to-memory": {"engine": "memory", "migrates": True},
         "knob": {"parameters": (*spec.parameters, "knob_max_trace_lines=2000000")},
         "recreate": {"storage_cpus": 3},
     }

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Runs one scenario from the first server to the last key."""
 import dataclasses
-import functools
 import os
 import random
 import time
@@ -30,34 +29,73 @@ def run(scenario, root, images, timeline):
     return record | {"seconds": round(time.monotonic() - started), "cpu_seconds": round(sum(os.times()[:4]))}
 
 
+def capture(database, spec, generation):
+    """Returns hfdb's input files for the present state, and the options that read them."""
+    status = database.snapshot()
+    return {"arguments": ["--current", "cluster.json", "--kube", "kube.json", "--status", "status.json", "--now", objects.timestamp(time.time())],
+            "inputs": {"cluster.json": objects.cluster_object(spec, database.servers, status, generation),
+                       "kube.json": objects.kube_objects(spec, database.servers), "status.json": trimmed(status.document)}}
+
+
+class Witness:
+    """Collects moments of a change: the inputs for `hfdb status` and `hplan check`, and what the client could do at that time."""
+
+    def __init__(self, database, spec, generation):
+        self.database, self.spec, self.generation = database, spec, generation
+        self.moments = []
+        self.facts = {}  # Measurements that only the performer of the change can make.
+
+    def _add(self, name):
+        self.database.note(f"moment {len(self.moments)}: {name}")
+        self.moments.append({"name": name, "client": "unknown"} | capture(self.database, self.spec, self.generation))
+        return self.moments[-1]
+
+    def look(self, name):
+        """The database works if the client commits and reads every shard before and after the snapshot, without a long pause between. Raises Harm."""
+        self.database.probe()
+        pauses = self.database.client.long_pauses
+        moment = self._add(name)
+        self.database.probe()
+        if self.database.client.long_pauses == pauses:
+            moment["client"] = "works"
+
+    def look_at_harm(self):
+        moment = self._add("harm")
+        if self.database.client.pause() > judge.STALL_SECONDS:
+            moment["client"] = "stalled"
+
+
 def plan_and_perform(scenario, servers, images, timeline, record):
     rng = random.Random(f"details {scenario.seed}")
     database, spec = stage.create(scenario, servers, images, timeline)
     spec = stage.disturb(scenario.disturbance, database, spec, rng)
-    if scenario.change in stage.DRAINS:
-        pods = stage.drained_pods(scenario.change, servers, rng)
-        arguments = ["drain", "--temporary", *(word for pod in pods for word in ("--node", pod.node))]
-        change = functools.partial(perform.drain, database, spec, pods=pods)
+    if scenario.change.startswith("drain-"):
+        desired = spec
+        pods, selection = stage.drained_pods(scenario.change, database, spec, rng)
+        arguments = ["drain", "--temporary", *selection]
+        change = perform.Drain(database, spec, pods, scenario).perform
     else:
         desired = stage.desired_spec(scenario.change, spec, servers, rng)
         arguments = ["plan", *set_options(spec.document(), desired.document())]
         change = perform.Operator(database, desired).perform
 
-    status = database.snapshot()
+    record |= capture(database, spec, generation=2)
+    record["arguments"][:0] = arguments
     database.begin_measurement()
-    record["arguments"] = [*arguments, "--current", "cluster.json", "--kube", "kube.json", "--status", "status.json", "--now", objects.timestamp(time.time())]
-    record["inputs"] = {"cluster.json": objects.cluster_object(spec, servers, status), "kube.json": objects.kube_objects(spec, servers),
-                        "status.json": trimmed(status.document)}
     plan, performed = recording.plans(record)
-    record["predicted"] = judge.prediction(plan, performed)
-    database.note(f"hfdb: {record['predicted']}")
-    must_migrate = scenario.change == "engine" or (scenario.change == "no-edit" and spec.migrates)
-    outcome, cause = observe(database, lambda: change(performed), must_migrate)
-    record["observed"] = {"outcome": outcome, "cause": cause} | database.measurement()
+    database.note(f"hfdb: {judge.prediction(plan, performed)}")
+    must_migrate = desired.engine != spec.engine or (scenario.change == "no-edit" and spec.migrates)
+    witness = Witness(database, desired, generation=2 if desired == spec else 3)
+    outcome, cause = observe(database, lambda: change(performed, witness), must_migrate, witness)
+    record["observed"] = {"outcome": outcome, "cause": cause} | database.measurement() | witness.facts
     database.note(f"observed: {record['observed']}")
+    if outcome == "harmful":
+        witness.look_at_harm()
+    record["moments"] = witness.moments
+    record["predicted"] = judge.prediction(plan, performed, recording.reports(record, performed))
 
 
-def observe(database, change, must_migrate):
+def observe(database, change, must_migrate, witness):
     """Returns the outcome and its cause. The first harm ends the scenario."""
     refusal = ""
     try:
@@ -68,6 +106,7 @@ def observe(database, change, must_migrate):
         database.expire_maintenance()
         database.settle()
         database.probe(all_keys=True)
+        witness.look("end")
     except Harm as harm:
         return "harmful", str(harm)
     if must_migrate and not refusal and not database.snapshot().is_migrated():
