@@ -36,12 +36,12 @@ REFUSED_BUT_SAFE = {813764}
 def is_as_expected(record):
     if "error" in record:
         return False
-    seed, observed = record["scenario"]["seed"], record["observed"]
+    seed = record["scenario"]["seed"]
     outcome = judge.outcome(record)
     must_pass = (outcome == "harmless" and seed not in FALSE_ALARMS) or seed in REFUSED_BUT_SAFE
     return ((outcome == "tight" or judge.is_alarm(record) != must_pass)
             and (not must_pass or bool(record["predicted"]["open_checks"]) == (seed in OPEN_CHECKS))
-            and (not observed["data_moved"] or judge.peak_is_close(record) != (seed in MISSED_PEAKS))
+            and (not judge.needs_forecast(record) or judge.peak_is_close(record) != (seed in MISSED_PEAKS))
             and (not judge.fills_logs(record) or judge.log_time_is_close(record))
             and not judge.false_outages([record]) and not judge.missed_outages([record]))
 

@@ -33,6 +33,7 @@ class Database:
         self.status = Status({})
         self._connection = fdb_binding.Database(find_library(), servers.cluster_file)
         self.client = Client(self._connection, self.clock, has_small_pairs)
+        self.teams = []  # The addresses of the servers of some shards, as of read_teams().
         self._timeline = timeline
         self._started = time.monotonic()
         self._threads = []
@@ -131,9 +132,9 @@ class Database:
         polls = []
         while not condition(self.poll()):
             self._check_client()
-            # A request for the status can hang during a recovery, so time alone is no evidence.
-            polls = [*(at for at in polls if at >= self._progress_at), self.clock.now]
-            if len(polls) >= 5 and self.clock.now > self._progress_at + PATIENCE_SECONDS:
+            # A request for the status can hang during a recovery, so time alone is weak evidence.
+            polls = [at for at in polls if at >= self._progress_at] + ([self.clock.now] if self.status.configuration else [])
+            if self.clock.now > self._progress_at + PATIENCE_SECONDS * (1 if len(polls) >= 5 else 4):
                 return False
             time.sleep(POLL_SECONDS)
         return True
@@ -204,9 +205,8 @@ class Database:
         except FdbError:
             return True
 
-    def teams(self):
-        """Returns the addresses of the servers of each probed key."""
-        return self._connection.transact(lambda transaction: [transaction.addresses(key) for key in PROBES], seconds=30)
+    def read_teams(self):
+        self.teams = [self._connection.transact(Transaction.addresses, key, seconds=30) for key in PROBES[::3]]
 
     def settle(self, until=math.inf):
         """Waits until the database has finished, or given up, what it does by itself, but not beyond the monotonic time."""

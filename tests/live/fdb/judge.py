@@ -96,9 +96,15 @@ def is_safe(record):
     return record["predicted"]["verdict"] in SAFE
 
 
+def needs_forecast(record):
+    """A plan whose check of the space is open claims no peak."""
+    predicted = record["predicted"]
+    return record["observed"]["data_moved"] and not (predicted["peak_percent"] is None and "free-space" in predicted["open_checks"])
+
+
 def peak_is_close(record):
     predicted = record["predicted"]["peak_percent"]
-    return predicted is not None and abs(predicted - record["observed"]["peak_percent"]) <= PEAK_POINTS
+    return predicted is not None and abs(predicted - real_peak(record)) <= PEAK_POINTS
 
 
 def describe(record):
@@ -112,8 +118,8 @@ def describe(record):
     parts = [outcome(record) + (f" ({observed['cause']})" if observed["cause"] else ""), f"hfdb: {predicted['verdict']}"]
     if predicted["open_checks"]:
         parts.append("open: " + ", ".join(predicted["open_checks"]))
-    if observed["data_moved"]:
-        parts.append(f"peak {observed['peak_percent']:.0f}, predicted {predicted['peak_percent']}" + ("" if peak_is_close(record) else " (OFF)"))
+    if needs_forecast(record):
+        parts.append(f"peak {real_peak(record):.0f}, predicted {predicted['peak_percent']}" + ("" if peak_is_close(record) else " (OFF)"))
     if fills_logs(record):
         parts.append(f"the logs lasted {observed['log_seconds']} s, predicted {predicted['log_seconds']}" + ("" if log_time_is_close(record) else " (OFF)"))
     parts += [f"WRONGLY {moment['health'].upper()} at '{moment['name']}'" for moment in false_outages([record]) + missed_outages([record])]
@@ -131,7 +137,7 @@ def summarize(records):
     judged = [record for record in records if "error" not in record]
     harmful, refused, tight, harmless = ([one for one in judged if outcome(one) == name] for name in ("harmful", "refused", "tight", "harmless"))
     filled = list(filter(fills_logs, judged))
-    moved = [record for record in judged if record["observed"]["data_moved"]]
+    moved = list(filter(needs_forecast, judged))
     for name, group in (("harmless", harmless), ("tight", tight), ("harmful", harmful), ("refused or never finished", refused)):
         verdicts = collections.Counter(record["predicted"]["verdict"] for record in group)
         print(f"{len(group)} {name}" + "".join(f"; {count} {verdict}" for verdict, count in verdicts.most_common()))

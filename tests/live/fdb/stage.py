@@ -57,6 +57,8 @@ def create(scenario, servers, images, timeline):
     database.in_background(database.client.run)
     database.require("a healthy database", lambda status: status.recovered and status.has_fault_tolerance() and status.moving_bytes() == 0
                      and status.data.get("total_kv_size_bytes", 0) >= scale.DATA_BYTES)
+    if scenario.change == "drain-teammate":
+        database.read_teams()  # Later, the database would heal in the time that this takes.
     if scenario.write_rate:
         for writer in range(WRITERS):
             database.in_background(database.client.write_steadily, scenario.write_rate, writer)
@@ -197,7 +199,7 @@ def drained_pods(change, database, spec, rng):
     if change == "drain-teammate":
         # Two of many servers rarely share one of these few shards, so the outcome of a random choice would be luck.
         down = {address for pod in database.servers.pods.values() if pod.down_since for address in pod.addresses()}
-        teams = [team for team in database.teams() if team & down]
+        teams = [team for team in database.teams if team & down]
         pods = [max(running, key=lambda pod: sum(not team.isdisjoint(pod.addresses()) for team in teams))]
     else:
         pods = [pod for name, count in zip(("storage", "log"), DRAINS[change], strict=True)

@@ -29,12 +29,11 @@ def run(scenario, root, images, timeline):
     return record | {"seconds": round(time.monotonic() - started), "cpu_seconds": round(sum(os.times()[:4]))}
 
 
-def capture(database, spec, generation):
+def capture(servers, status, spec, generation):
     """Returns hfdb's input files for the present state, and the options that read them."""
-    status = database.snapshot()
     return {"arguments": ["--current", "cluster.json", "--kube", "kube.json", "--status", "status.json", "--now", objects.timestamp(time.time())],
-            "inputs": {"cluster.json": objects.cluster_object(spec, database.servers, status, generation),
-                       "kube.json": objects.kube_objects(spec, database.servers), "status.json": trimmed(status.document)}}
+            "inputs": {"cluster.json": objects.cluster_object(spec, servers, status, generation),
+                       "kube.json": objects.kube_objects(spec, servers), "status.json": trimmed(status.document)}}
 
 
 class Witness:
@@ -45,22 +44,24 @@ class Witness:
         self.moments = []
         self.facts = {}  # Measurements that only the performer of the change can make.
 
-    def _add(self, name):
+    def _add(self, name, status):
         self.database.note(f"moment {len(self.moments)}: {name}")
-        self.moments.append({"name": name, "client": "unknown"} | capture(self.database, self.spec, self.generation))
+        self.moments.append({"name": name, "client": "unknown"} | capture(self.database.servers, status, self.spec, self.generation))
         return self.moments[-1]
 
     def look(self, name):
         """The database works if the client commits and reads every shard before and after the snapshot, without a long pause between. Raises Harm."""
         self.database.probe()
         pauses = self.database.client.long_pauses
-        moment = self._add(name)
+        status = self.database.snapshot()
+        moment = self._add(name, status)
         self.database.probe()
-        if self.database.client.long_pauses == pauses:
+        # A snapshot can fall entirely into a short recovery, and then shows no working database.
+        if self.database.client.long_pauses == pauses and (status.available or "commit_seconds" in status.cluster.get("latency_probe", {})):
             moment["client"] = "works"
 
     def look_at_harm(self):
-        moment = self._add("harm")
+        moment = self._add("harm", self.database.poll(seconds=30))
         if self.database.client.pause() > judge.STALL_SECONDS:
             moment["client"] = "stalled"
 
@@ -79,7 +80,7 @@ def plan_and_perform(scenario, servers, images, timeline, record):
         arguments = ["plan", *set_options(spec.document(), desired.document())]
         change = perform.Operator(database, desired).perform
 
-    record |= capture(database, spec, generation=2)
+    record |= capture(servers, database.snapshot(), spec, generation=2)
     record["arguments"][:0] = arguments
     database.begin_measurement()
     plan, performed = recording.plans(record)
