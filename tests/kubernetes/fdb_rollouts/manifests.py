@@ -10,7 +10,8 @@ REMOVAL_INTERVAL_SECONDS = 8
 WAIT_FLAGS = [
     "minimum-recovery-time-for-exclusion=10",
     # Like the default, this outlasts all deletions. If it ends among them, the number of inclusions depends on timing.
-    "minimum-recovery-time-for-inclusion=85",
+    # It may have begun before the edit, and each conflicting update of the cluster's status delays the operator by a minute.
+    "minimum-recovery-time-for-inclusion=240",
     "minimum-uptime-for-coordinator-change-with-undesired-process=10s",
     "minimum-uptime-for-coordinator-change-with-missing-process=10s",
     "minimum-uptime-for-configuration-changes=10s",
