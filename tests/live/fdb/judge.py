@@ -62,6 +62,7 @@ def health(report):
 def prediction(plan, performed, reports=()):
     return {"verdict": plan["verdict"], "assessment": plan.get("assessment", ""), "peak_percent": performed["totals"].get("fullest_disk_percent"),
             "open_checks": [check["code"] for check in plan.get("checks", []) if check["result"] == "not_checked"], "names_pause": names_pause(performed),
+            "warnings": [warning["code"] for warning in plan.get("warnings", [])],
             "log_seconds": log_seconds(performed), "moments": [{"health": health(report), "check": status} for report, status in reports]}
 
 
@@ -143,7 +144,8 @@ def summarize(records):
         print(f"{len(group)} {name}" + "".join(f"; {count} {verdict}" for verdict, count in verdicts.most_common()))
     print(f"{sum(map(is_safe, harmless))} harmless scenarios are called safe; {sum(not is_alarm(one) for one in harmful)} harmful ones got no alarm")
     print(f"{sum(map(has_unnamed_pause, harmless))} harmless scenarios had a recovery although the plan names no pause")
-    for text, group in (("of harmless plans that were called safe", moments(filter(is_safe, harmless), "works")), ("with a stalled client", moments(judged, "stalled"))):
+    for text, group in (("of harmless plans that were called safe", moments(filter(is_safe, harmless), "works")),
+                        ("with a stalled client", moments(judged, "stalled"))):
         print(f"hplan check accepted {sum(moment['check'] == 0 for moment in group)} of {len(group)} moments {text}")
 
     def target(text, count, group, least=None, most=None):
