@@ -5,6 +5,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 
 namespace ballast::kube {

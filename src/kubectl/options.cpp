@@ -42,8 +42,6 @@ constexpr const char* kExamples = R"(Examples:
   # Try an edit without a file
   kubectl ballast plan shop -n db --set tikv.replicas=5
 
-  # Find the edit with which the database survives the loss of a zone
-  kubectl ballast plan shop -n db --goal zone
   # Plan every cluster of a Helm chart
   helm template shop ./chart | kubectl ballast plan -f -
 

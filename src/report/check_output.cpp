@@ -308,7 +308,7 @@ std::string margin_change_text(const plan::Drift& drift) {
   const auto shown = [&](const Value& value) -> std::string {
     if (value.is_null()) return "unknown";
     if (const bool* holds = value.get<bool>()) return *holds ? "yes" : "no";
-    if (const double* factor = value.get<double>()) return fmt::format("{}", *factor);
+    if (const auto* factor = value.get<double>()) return fmt::format("{}", *factor);
     return is_size ? size_text(number_in(value)) : value_text(value);
   };
   std::string text =

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
 #include "fdb/cli/settings.hpp"
 #include "ganeti/planning/goals.hpp"

@@ -195,7 +195,7 @@ class Action(unittest.TestCase):
                     self.assertEqual(repository.rows(), rows)
                 self.assertEqual([text in one["body"] and repository.summary in one["body"] for one in repository.api.comments],
                                  [True] if text else [], repository.summary)
-                self.assertEqual("each cluster is healthy" in repository.summary, any("no danger" in row for row in rows or []))
+                self.assertEqual("each cluster is healthy" in repository.summary, any("no danger" in row.lower() for row in rows or []))
                 self.assertNotIn("Not checked", repository.summary)
         with self.subTest("later pushes"):
             repository = self.repository(layout(shop=SHOP, web=WEB))

@@ -24,7 +24,8 @@ OTHER_EDITS = {
                    "processes.storage.volumeClaimTemplate.spec.resources.requests.storage=200Gi", "processGroupsToRemove=[storage-1]"],
 }
 OPERATORS = {
-    "tidb-controller-manager": ({"app.kubernetes.io/name": "tidb-operator", "app.kubernetes.io/component": "controller-manager"}, "pingcap/tidb-operator:v1.6.6"),
+    "tidb-controller-manager": ({"app.kubernetes.io/name": "tidb-operator", "app.kubernetes.io/component": "controller-manager"},
+                                "pingcap/tidb-operator:v1.6.6"),
     "fdb-operator": ({"app": "fdb-operator"}, "foundationdb/fdb-kubernetes-operator:v2.33.0"),
 }
 

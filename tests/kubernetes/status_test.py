@@ -20,8 +20,9 @@ class StatusTest(PluginTest):
         self.assertIn(done.returncode, (0, 3), done.stderr)
         plan = json.loads(done.stdout)
         found = {code: text for code, text in assumptions(plan).items() if "DATABASE-STATUS" in code or "RULES" in code}
-        replayed = " ".join(self.run_tool(self.planner, "plan", "--current", self.saved).stdout.split())
-        for text in found.values():
+        summary, replayed = (" ".join(self.run_tool(self.planner, "plan", "--current", self.saved, *more).stdout.split()) for more in ([], ["-v"]))
+        for code, text in found.items():
+            self.assertIn(code, summary)
             self.assertIn(" ".join(text.split()), replayed)
         return found
 

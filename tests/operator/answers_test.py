@@ -136,6 +136,12 @@ class Goals(ClusterTest):
             for options in ([], ["-v"], ["--format=markdown"], ["--format=markdown", "--summary"], ["--format=html"]):
                 self.assertRegex(harness.run("hplan", "show", file, *options).stdout, f"--set ('|&#39;)?{assignment}")
 
+    def test_two_zones_need_nodes_in_a_third(self):
+        for node in self.fdb.of_kind("Node"):
+            node["metadata"]["labels"][ZONE] = node["metadata"]["labels"][ZONE].replace("north", "east")
+        plan = self.ask(self.fdb, "plan", "--goal=zone")
+        self.assertEqual((plan["blocked"][0]["code"], list(plan["goal"]["nodes"])), ("B-GOAL-NODES", ["new-zone-1"]))
+
     def test_an_unreachable_goal_is_blocked(self):
         self.assertEqual(self.ask(self.fdb, "plan", "--goal=hosts=3")["blocked"][0]["code"], "B-GOAL-UNREACHED")
 

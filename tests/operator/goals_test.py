@@ -17,7 +17,8 @@ import sys
 import tempfile
 import unittest
 
-sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / name) for name in ("support", "kubernetes")]
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "kubernetes"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 import roll_pools
 from roll_pools import HOST, ZONE
@@ -135,6 +136,10 @@ class FdbScenario(Scenario):
         database.layout.pods = [dataclasses.replace(pod, used=100 * self.fill) if pod.kind == "storage" else pod for pod in database.layout.pods]
         return list(database.objects()), {"status": database.layout.database()}
 
+    def is_enforced(self, edit):
+        """Otherwise the database survives a zone only while the pods and the coordinators happen to be spread."""
+        return not self.zone or ZONE_AS_DOMAIN[0] in edit.sets
+
     def finish(self, edit, _out):
         assert not edit.settings
 
@@ -161,13 +166,19 @@ class TidbScenario(Scenario):
         self.spread(database, responses["store"]["stores"], 100)
         return objects, responses
 
+    def is_enforced(self, edit):
+        """The sets have no scheduling rules, so their new pods can all land in one zone."""
+        present = {f"{component}.replicas={len(nodes)}" for component, nodes in self.nodes.items()}
+        return not self.zone or all(one in present for one in edit.sets if ".replicas=" in one)
+
     def spread(self, database, stores, capacity):
         """Gives the stores the replicas of the best isolated Regions. Sizes are in GiB."""
         counts = collections.Counter(itertools.chain(*database.regions))
         for i, store in enumerate(stores):
             share = counts[i] / len(database.regions)
             store["store"]["labels"] = [{"key": key, "value": value} for key, value in zip(database.location_labels, database.location(i), strict=True)]
-            store["status"].update(capacity=f"{capacity}GiB", used_size=f"{share * self.data:.3f}GiB", available=f"{max(0, capacity - share * self.data):.3f}GiB",
+            store["status"].update(capacity=f"{capacity}GiB", used_size=f"{share * self.data:.3f}GiB",
+                                   available=f"{max(0, capacity - share * self.data):.3f}GiB",
                                    region_count=round(3000 * share), leader_count=round(3000 * share / database.replicas))
 
     def finish(self, edit, out):
@@ -208,12 +219,13 @@ class RandomGoals(unittest.TestCase):
         if "nodes" in goal or not 0 < len(rivals) <= harness.OPTIONS.rivals:
             return
         counts["enumerated"] += 1
+        cheaper = set()
         for rival in rivals:
             other = scenario.carry_out(rival)
             if other is not None and other < cost - 0.01 and scenario.status_confirms(before):
                 print(f"{scenario.goals()}: {goal['set']} costs {cost:.2f}, but {rival.sets} costs {other:.2f}")
-                counts["with a cheaper edit"] += 1
-                return
+                cheaper.add("with a cheaper edit" if scenario.is_enforced(rival) else "with a cheaper edit that no zone rule enforces")
+        counts.update(cheaper)
 
     def test_the_edit_reaches_its_goal(self):
         counts = collections.Counter()

@@ -89,7 +89,7 @@ class Summaries(WithScratch):
     def test_order_of_consequences(self):
         self.assertRegex(prose("hfdb", "plan", "--current", DENSITY, "--set", "storageServersPerPod=2", *NOW),
                          r"1 -> 2.* Cannot be undone: .* pause twice.* new connection string.* 3 pods, 3.3 CPU, 24.8 GiB memory, 357.6 GiB disk.*"
-                         r" \+ Create .* Plan: .* Needs review")
+                         r" \+ Create .* Plan: .* No danger found")
 
     def test_a_refused_plan_still_answers_for_undo_and_clients(self):
         self.assertIn("If reverted: no step is irreversible, but",

@@ -98,6 +98,8 @@ class PlanGenerator {
           plan::Peak{maybe_integer(), maybe_integer(), maybe_integer(), maybe_integer(),
                      maybe_integer(), maybe_integer(), std::nullopt};
     if (random_.chance(30)) plan.tolerance = {word(), integer(), integer(), integer()};
+    if (plan.tolerance) plan.fault_domains = {{word()}, {word(), random_.chance(50)}};
+    if (random_.chance(20)) plan.goal = {word(), words(), words(), maybe_map(), maybe_word()};
     some([&] {
       plan::PlacedPod& pod = plan.pods.emplace_back(plan::PlacedPod{word(), word()});
       for (auto* place : {&pod.before, &pod.after}) {

@@ -565,11 +565,13 @@ class DifferenceReview {
   /// The key looks as if it chose the fault domain, but it only steers the scheduler.
   void check_fault_domain() {
     const FaultDomain& domain = desired_.fault_domain;
-    const bool is_by_host = (domain.value_from.empty() || domain.value_from == "spec.nodeName") &&
-                            domain.key != FaultDomain().key;
+    const auto source = [](const FaultDomain& one) {
+      return one.value_from == "spec.nodeName" ? "" : one.value_from;
+    };
+    const bool is_by_host = source(domain).empty() && domain.key != FaultDomain().key;
     const bool is_edited = domain.key != old_.fault_domain.key ||
                            domain.value != old_.fault_domain.value ||
-                           domain.value_from != old_.fault_domain.value_from;
+                           source(domain) != source(old_.fault_domain);
     if (!is_edited || plan_.steps.empty() || desired_.uses_distribution() ||
         !keeps_localities(snapshot_, desired_))
       return;

@@ -128,7 +128,7 @@ bool has_listed(const World& world, const Member& group) {
 }
 
 /// Of the groups that terminate those of which nothing is left.
-void include(World& world, const std::vector<Member*>& terminating) {
+void include(World& world, const std::vector<Member*>& terminating, bool removes_more) {
   std::vector<Member*> gone;
   std::vector<Member*> listed_groups;
   for (Member* group : terminating) {
@@ -150,8 +150,11 @@ void include(World& world, const std::vector<Member*>& terminating) {
     const std::int64_t age = world.options.flags.recovery_for_inclusion;
     if (!passes(world, {kRemover, age, true, ids_of(listed_groups)}) ||
         !takes_lock(world, kRemover, ids_of(listed_groups))) {
-      // The operator asks for a minute, but each event of its pods and PVCs wakes it earlier.
-      if (world.options.assumes_recoveries) world.delay_pass(60);
+      // The operator asks for a minute, but each event of its pods and PVCs wakes it earlier. Only
+      // the gap before the next removal is certain.
+      const std::int64_t gap =
+          removes_more ? world.spec.automation.wait_between_removals_seconds : 0;
+      world.delay_pass(world.options.assumes_recoveries ? 60 : std::min<std::int64_t>(60, gap));
       return;
     }
     world.release(kRemover, "recovery-age", age);
@@ -232,7 +235,7 @@ void remove_groups(World& world) {
   }
   std::erase_if(chosen, [](const Member* group) { return !has_leftovers(*group); });
   if (!chosen.empty()) delete_resources(world, chosen, zone);
-  include(world, terminating);
+  include(world, terminating, work.ready.size() > chosen.size());
 }
 
 void remove_services(World& world) {

@@ -133,7 +133,7 @@ class GoalSearch {
     if (choice.set.empty()) return {edit_cost(choice, 0, 0)};
     const plan::Plan plan = trial.plan();
     if (report::review_of(plan).level >= report::Level::Unsafe) {
-      rejected_ = trial.plan;
+      if (!rejected_) rejected_ = trial.plan;
       return {};
     }
     const plan::Totals& totals = plan.totals;

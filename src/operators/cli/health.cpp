@@ -174,7 +174,7 @@ void add_cluster_metrics(const report::Labels& cluster, const report::Document& 
     const Value* value = document.summary.find(figure.key);
     if (value == nullptr || value->is_null()) continue;
     auto number = static_cast<double>(*value == Value(true) ? 1 : report::number_in(*value));
-    if (const double* fraction = value->get<double>()) number = *fraction;
+    if (const auto* fraction = value->get<double>()) number = *fraction;
     metrics.add(fmt::format("cluster_{}", figure.key),
                 report::capitalized(std::string(figure.words)), cluster, number);
   }

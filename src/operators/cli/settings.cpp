@@ -117,7 +117,7 @@ cli::OptionTable goal_rows(CommonSettings& s) {
   return {
     // A plan records the assignments that were found, so that hplan checks the same edit.
     TableRow{"goal", "plan kubectl", cli::common(kStateHeading), InPlan::No, cli::field::parsed(s.goals, "GOAL", "none", read_goal).as_list(cli::ListKind::Repeated),
-     "find the edit to survive the loss of a zone (zone) or of N hosts (hosts=N), or to hold N times the data (data=N); repeatable"}.for_one_cluster(),
+     "find the edit for zone, hosts=N or data=FACTOR; repeatable"}.for_one_cluster(),
   };
 }
 
@@ -128,7 +128,7 @@ cli::OptionTable roll_rows(CommonSettings& s) {
       {"max-nodes", "roll kubectl", cli::common(kRulesHeading), InPlan::Reapplied, cli::field::integer(s.max_nodes, "N", {1, kMost}),
        "take at most N nodes down in a wave"},
       {"node-minutes", "roll kubectl", cli::common(kRulesHeading), InPlan::Reapplied, cli::field::integer(s.node_minutes, "N", {1, 100'000}),
-       "estimate the duration, if each node takes N minutes"},
+       "the minutes that each node takes"},
   };
 }
 

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
 #include "ballast/tidb/checks/replay.hpp"
 #include "ballast/tidb/cli/run.hpp"
@@ -34,11 +37,11 @@ bool decides_zones(const SetSpec& set) {
 class ComponentEdits {
  public:
   ComponentEdits(const Input& input, const operators::Goal& goal, Component component,
-                 const std::vector<std::string>& zones)
+                 std::vector<std::string> zones)
       : input_(input),
         goal_(goal),
         component_(component),
-        zones_(zones),
+        zones_(std::move(zones)),
         sets_(filtered(
             input.desired.of(component), [](const SetSpec& one) { return one.replicas > 0; },
             [](const SetSpec& one) { return &one; })) {}
