@@ -364,8 +364,10 @@ class Walker {
   void follow(std::size_t index, const Deployment& deployment) {
     // A deployer that deploys itself with a prefix gets a new name each time.
     constexpr std::size_t kDeepest = 12;
-    result_.documents[index].is_followed = deployment.remotes.empty();
     const Origin own = result_.documents[index].origin;
+    // A given deployer that names no source says nothing about what it deploys.
+    const bool is_bare = own.is_given && deployment.sources.empty() && deployment.generated.empty();
+    result_.documents[index].is_followed = deployment.remotes.empty() && !is_bare;
     const Origin& origin = deployment.origin;
     if (contains(own.deployers, origin.deployers.back().id, &Owner::id) ||
         own.deployers.size() > kDeepest || !space_.budget.spend(Budget::Deployers))
