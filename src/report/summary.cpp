@@ -17,6 +17,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/changes.hpp"
 #include "ballast/plan/effects.hpp"
+#include "ballast/plan/estimate.hpp"
 #include "ballast/report/causes.hpp"
 #include "ballast/report/words.hpp"
 #include "report/checks.hpp"
@@ -207,21 +208,28 @@ class Summariser {
     // If the steps needed this input, the verdict would ask for it.
     const bool is_needless = row != nullptr && row->effect == Effect::Assumes &&
                              !row->needs.empty() && !plan_.steps.empty();
-    // A recovery overrides the soft limits on purpose, and its verdict counts those moves.
-    if (is_recovery(plan_) && contains(plan_.notes, "LIMITS_EXCEEDED", &plan::CodedText::code) &&
-        contains(split("AGAINST_POLICY EXCLUSION_CONFLICT NOT_N_PLUS_ONE RATIO_EXCEEDED", ' '),
-                 code))
-      return true;
     return review_.reported.contains(code) || review_.premised.contains(code) || is_routine(code) ||
            is_needless || has_effect(code, Effect::Outage) || has_effect(code, Effect::Qualifies) ||
            is_superseded(plan_, code);
   }
 
+  /// A recovery overrides the soft limits on purpose, and a note lists those that stay exceeded.
+  [[nodiscard]] bool is_overridden(const std::string& code) const {
+    return is_recovery(plan_) && contains(plan_.notes, "LIMITS_EXCEEDED", &plan::CodedText::code) &&
+           contains(split("AGAINST_POLICY EXCLUSION_CONFLICT NOT_N_PLUS_ONE RATIO_EXCEEDED", ' '),
+                    code);
+  }
+
   void add_warnings(plan::Severity severity, std::string_view label, Safety level,
                     std::vector<Remark>& into) {
     Groups groups;
+    std::vector<std::string> overridden;
     for (plan::Warning warning : merged_warnings(plan_, severity)) {
       if (severity != plan::Severity::Danger && is_hidden(warning.code)) continue;
+      if (severity == plan::Severity::Warning && is_overridden(warning.code)) {
+        append_once(overridden, "[" + warning.code + "]");
+        continue;
+      }
       const bool is_unplanned = warning.subject.kind == plan::kUnplannedKind;
       if (warning.text.find(warning.subject.name) != std::string::npos) warning.subject = {};
       if (is_unplanned) warning.subject.kind.clear();
@@ -231,6 +239,8 @@ class Summariser {
       groups.add(warning.code, {label, with_code(plan_, text, warning.code), {}, level});
     }
     groups.move_to(into, severity == plan::Severity::Danger ? 6 : 4);
+    if (!overridden.empty())
+      into.push_back({label, "see -v " + joined(overridden, " "), {}, level});
   }
 
   /// The same command is permanent for one database and temporary for the other, so a drain first
@@ -282,7 +292,7 @@ class Summariser {
     }
     Groups groups;
     for (const plan::CodedText& risk : risks) {
-      if (is_hidden(risk.code)) continue;
+      if (is_hidden(risk.code) || is_overridden(risk.code)) continue;
       const std::string& text = risk.text.empty() ? risk.code : risk.text;
       groups.add(risk.code,
                  {"Risk", with_steps(plan_, text, steps[risk.text]), {}, Safety::Caution});

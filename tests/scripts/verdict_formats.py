@@ -22,7 +22,7 @@ from verdict_prose import PLANNERS, golden, plans_of
 FULL_FORMATS = {"text -v": ["-v"], "markdown": ["--markdown"], "html": ["--html"], "shell": ["--shell"]}
 SUMMARIES = {"text": [], "comment": ["--markdown", "--summary"]}
 OPENINGS = {"safe": "Safe", "existing-problem": "Needs review: no danger found in the change",
-            "unchecked": ("No danger found", "Needs review. ", "Needs review, assuming"),
+            "unchecked": ("No danger found", "Needs review. ", "Needs review: no danger found in the change"),
             "caution": "Needs review", "unsafe": "Not safe", "blocked": "Blocked"}
 DENSITY = "--current data/fdb/density/cluster.yaml --kube data/fdb/density/pods.json --status data/fdb/density/status.json --now 2026-11-28T12:00:00Z"
 FIG1 = "--current data/tidb/figures/values-fig1.yaml --kube data/tidb/state/fig1-healthy/kube.json --now 2026-11-28T12:00:00Z"
