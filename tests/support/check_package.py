@@ -75,7 +75,7 @@ def owner_problems(root, is_ours, when):
 def content_problems(package, libraries):
     programs, development = run("dpkg-deb", "-c", package), run("dpkg-deb", "-c", libraries)
     for name in ("doc/ballast/README.md", "doc/ballast/docs/install.md", "doc/ballast/examples/embed/main.cpp", "ballast/ganeti/office.data",
-                 "zsh/vendor-completions/_ballast"):
+                 "ballast/fdb/orders/status.json", "ballast/tidb/billing/pd.json", "zsh/vendor-completions/_ballast"):
         if f"./usr/share/{name}" not in programs:
             yield f"the package lacks /usr/share/{name}"
     for part in ("libballast_core.a", "usr/include/ballast/", "BallastConfig.cmake"):
