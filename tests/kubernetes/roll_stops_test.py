@@ -261,8 +261,10 @@ class Signals(Stop):
     def test_outage_of_the_api_server_during_a_drain(self):
         """It lasts for more polls than a command has attempts."""
         def cut():
-            forwarder.close()
+            # An eviction that is cut off after the check of its budget uses up that budget for 2 minutes, which is the script's timeout.
+            wait_for("all evictions have been granted", lambda: all(map(objects.is_terminating, objects.pods_on(server, ["a2"]))))
             pool.hooks |= {f"^sleep {POLL}(?#{i})": lambda: (0, "") for i in range(7)} | {f"^sleep {POLL}$": forwarder.open}
+            forwarder.close()
 
         forwarder = Forwarder(server.address.port)
         self.addCleanup(forwarder.close)

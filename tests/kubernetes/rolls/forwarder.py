@@ -8,12 +8,16 @@ import threading
 
 class Forwarder:
     def __init__(self, target_port):
-        self.target_port, self.port, self.sockets = target_port, 0, []
+        # This socket never listens. It keeps other programs from getting the port during an outage.
+        self.reservation = socket.socket()
+        self.reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        self.reservation.bind(("127.0.0.1", 0))
+        self.target_port, self.port, self.sockets = target_port, self.reservation.getsockname()[1], []
         self.open()
 
     def open(self):
         listener = socket.create_server(("127.0.0.1", self.port))
-        self.port, self.sockets = listener.getsockname()[1], [listener]
+        self.sockets = [listener]
         threading.Thread(target=self.accept, args=(listener,), daemon=True).start()
 
     def close(self):
