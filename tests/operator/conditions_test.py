@@ -312,7 +312,18 @@ def _(cluster):
 
 @example("space-unknown", is_of_victim=False)
 def _(cluster):
-    cluster.store(cluster.victim)["status"].update(capacity="0B", available="0B")
+    if cluster.db == "tidb":
+        cluster.store(cluster.victim)["status"].update(capacity="0B", available="0B")
+        return
+    fdb_status(cluster)["workload"] = {"bytes": {"written": {"hz": 1e6}}}
+    process = cluster.process(cluster.coordinators[0])
+    del process["disk"]
+    process["roles"] = [{key: value for key, value in role.items() if not key.endswith("_bytes")} for role in process["roles"]]
+
+
+@example("load-unknown", is_of_victim=False)
+def _(cluster):
+    fdb_status(cluster).pop("workload", None)
 
 
 @example("log-space-low", is_of_victim=False)
@@ -533,7 +544,7 @@ class Kinds(unittest.TestCase):
         for cell in cells:
             self.assertGreaterEqual(VERDICTS.index(verdict), VERDICTS.index(LEAST_VERDICT.get(cell, "unchanged")), what)
         if "A" in cells and plan["steps"]:
-            self.assertTrue({"A-NODES", "A-OPERATOR"} & {one["code"] for one in plan["assumptions"]}, what)
+            self.assertTrue({"A-NODES", "A-OPERATOR", "log-rate-unknown"} & {one["code"] for one in plan["assumptions"]}, what)
         if TABLE[kind][1] in ("Assumed", "Note", "Unseen") and "B" not in TABLE[kind][2].values():
             self.assertFalse(is_stop(verdict), what)
         if words[0] == "drain":

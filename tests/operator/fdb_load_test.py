@@ -99,6 +99,9 @@ class Logs(unittest.TestCase):
         for process, role in roles(loaded(files, 20000), "log"):
             del process["disk"], role["queue_disk_total_bytes"]
         self.assertEqual({drain_storage(files)["verdict"], run(files, "roll")["verdict"]}, {"unchecked"})
+        self.assertIn("space-unknown", conditions(run(files, "status")))
+        restart = run(files, "plan", "--set=processes.storage.podTemplate.spec.terminationGracePeriodSeconds=45")
+        self.assertIn("log-size-unknown", [one["code"] for one in restart["assumptions"]])
 
     def test_the_higher_of_two_rates_counts(self):
         files = loaded(files_of(database("double", 4)), 3000)

@@ -264,6 +264,20 @@ void add_filling_log(const Examined& at, std::int64_t from, std::int64_t to,
                      at.state.down, "bring the servers back, or reduce the writes", "storage"});
 }
 
+void find_unknown_log_space(const Examined& at, judge::Conditions& found) {
+  const Workers workers = workers_of(at.world);
+  if (shows_writes(at.world, workers) && !shows_log_sizes(workers))
+    found.push_back({.text = "the log disks, whose sizes the status lacks, do not fill",
+                     .role = "storage",
+                     .codes = {"log-size-unknown"}});
+}
+
+void find_unknown_load(const Examined& at, judge::Conditions& found) {
+  if (at.db.is_given && !shows_writes(at.world, workers_of(at.world)))
+    found.push_back(
+        {.text = "the logs do not fill, because the status shows no writes", .role = "storage"});
+}
+
 void find_short_log_time(const Examined& at, judge::Conditions& found) {
   add_filling_log(at, kLeastLogSeconds, kMaintenanceSeconds, found);
   if (first_full_log(at.world, workers_of(at.world))) return;
@@ -426,8 +440,8 @@ constexpr auto kFdbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::StartFails, nullptr,
      "the operator restarts for every new setting, which is a danger ahead"},
     {Kind::SpaceLow, find_low_space},
-    {Kind::SpaceUnknown, nullptr,
-     "the status itself says whether a lack of space limits the writes"},
+    {Kind::SpaceUnknown, find_unknown_log_space},
+    {Kind::LoadUnknown, find_unknown_load},
     {Kind::ReserveNear, nullptr, "a process reserves no space when it starts"},
     {Kind::ServerFull, nullptr, "one full disk throttles the whole database"},
     {Kind::SpaceExhausted, find_exhausted_space},

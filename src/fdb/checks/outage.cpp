@@ -69,8 +69,6 @@ class OutagePlanner {
             : fmt::format("Take {} down temporarily for {}{}.", outage_.subject, cluster,
                           stopped_.empty() ? "" : ": stop " + listed(stopped_ids(), 3));
     judge_inputs();
-    if (margin_ >= 0 && std::ranges::any_of(stopped_, &Worker::holds_data))
-      note_unknown_log_time(now.workers());
     plan_.totals.steps = plan_.totals.phases = std::ssize(plan_.steps);
     plan_.result = plan::outcome_of(plan_);
     // The commands of a step would be shown as those that the operator runs.
@@ -294,15 +292,6 @@ class OutagePlanner {
         "Maintenance mode ends after {}, which leaves the rest of the time to copy their data{}",
         duration_text(window_seconds()),
         stopped_bytes() ? " (" + size_text(stopped_bytes().value_or(0)) + ")" : "");
-  }
-
-  void note_unknown_log_time(const Workers& workers) {
-    if (!shows_writes(world_, workers))
-      plan_.assumptions.push_back(
-          {"log-rate-unknown", "the logs do not fill, because the status shows no writes"});
-    else if (!shows_log_sizes(workers))
-      note("log-size-unknown",
-           "the status lacks the size of a log disk, so the logs may fill at any time");
   }
 
   void report_deadline(const LogDisk& log, const World& world) {

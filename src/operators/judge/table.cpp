@@ -76,6 +76,7 @@ constexpr auto kKinds = std::to_array<KindRow>({
     {StartFails,        "start-fails",        Grade::Caution,   "E - -  - - = -  N - - D  - -", "", {"W-NOT-SETTLED", "", "U-SETTING-REJECTED"}},
     {SpaceLow,          "space-low",          Grade::Caution,   "E - =  - - - -  E - - -  - -", "", {"low-space", "tight-space"}, {"W-STORE-FULL"}},
     {SpaceUnknown,      "space-unknown",      Grade::Unseen,    "- - =  - U - -  - - U -  - -"},
+    {LoadUnknown,       "load-unknown",       Grade::Assumed,   "- - -  - A - -  - - A -  - -", "", {"log-rate-unknown"}},
     {ReserveNear,       "reserve-near",       Grade::Caution,   "E - =  - - C -  E - - C  - -", "", {"W-STORE-FULL", "", "W-STORE-TIGHT"}},
     {ServerFull,        "server-full",        Grade::Unhealthy, "E - =  - C - K  E - C -  - -", "", {"store-unhealthy", "W-UNHEALTHY", "W-WRITES-STOP"}},
     {SpaceExhausted,    "space-exhausted",    Grade::Unhealthy, "X - =  - D - K  X - D -  - -", "", {"throttled", "tight-space"}, {"store-unhealthy", "W-UNHEALTHY", "W-WRITES-STOP"}},

@@ -58,6 +58,7 @@ enum class Kind : std::uint8_t {
   StartFails,
   SpaceLow,
   SpaceUnknown,
+  LoadUnknown,
   ReserveNear,
   ServerFull,
   SpaceExhausted,

@@ -518,6 +518,7 @@ constexpr auto kTidbDetectors = std::to_array<judge::Detector<Examined>>({
     {Kind::StartFails, find_rejected_settings},
     {Kind::SpaceLow, find_full_stores},
     {Kind::SpaceUnknown, find_unknown_space},
+    {Kind::LoadUnknown, nullptr, "no check of an outage depends on the write rate"},
     {Kind::ReserveNear, find_stores_near_threshold},
     {Kind::ServerFull, find_rejecting_stores},
     {Kind::SpaceExhausted, find_stopped_writes},
