@@ -166,6 +166,12 @@ class CompleteSamples(unittest.TestCase):
                     self.assertIn("A-INPUT-TIME", assumed)
                     self.assertFalse(assumed & {"A-NODES", "A-OPERATOR", "log-rate-unknown", SKIPPED})
 
+    def test_cache_without_a_memory_limit(self):
+        """The stores request 16 GiB, and the nodes have 64 GiB."""
+        plans = [harness.plan("htidb", "plan", "--current", harness.ROOT / "data/tidb/billing", f"--set=tikv.config.storage.block-cache.capacity={size}GB")
+                 for size in (8, 16, 100)]
+        self.assertEqual([plan["verdict"] for plan in plans], ["safe", "unchecked", "unsafe"])
+
     def test_status_has_no_open_check(self):
         for tool, sample, *_ in self.SAMPLES:
             with self.subTest(sample=sample):

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <range/v3/view/concat.hpp>
 #include <range/v3/view/filter.hpp>
 #include <set>
 #include <span>
@@ -36,12 +37,19 @@ using operators::RuleFindings;
 struct SetSettings {
   const ClusterSpec& cluster;
   const SetSpec& set;
+  std::span<const kube::Machine> nodes{};
 
   std::string operator[](const std::string& path) const { return lookup(set.shown, path); }
 
-  /// 0 if the container has none.
+  /// `kind` is "limits" or "requests". 0 if the container has none.
+  [[nodiscard]] std::int64_t memory(const char* kind) const {
+    return database_pod(cluster, set).amount(name_of(set.component), kind, "memory");
+  }
+
+  /// A container without a limit gets at most the largest node. 0 if that is not known either.
   [[nodiscard]] std::int64_t memory_limit() const {
-    return database_pod(cluster, set).amount(name_of(set.component), "limits", "memory");
+    if (const std::int64_t own = memory("limits"); own > 0 || nodes.empty()) return own;
+    return std::ranges::max_element(nodes, {}, &kube::Machine::memory_bytes)->memory_bytes;
   }
 };
 
@@ -55,6 +63,8 @@ std::optional<std::int64_t> size_setting(const SetSettings& settings, std::strin
 constexpr auto kCaches = std::to_array<const char*>({"storage.block-cache.capacity",
                                                      "rocksdb.defaultcf.block-cache-size",
                                                      "rocksdb.writecf.block-cache-size"});
+
+constexpr std::array kOwnLimits{"memory-usage-limit", "performance.server-memory-quota"};
 
 bool reaches_memory_limit(const SetSettings& settings, std::string_view name) {
   const std::int64_t size = size_setting(settings, name).value_or(0);
@@ -79,13 +89,13 @@ bool has_tiny_size(const SetSettings& settings) {
     return bytes > 0 && bytes < least;
   };
   return is_below(kCaches.front(),
-                  std::max<std::int64_t>(1 << 20, settings.memory_limit() / 1000)) ||
+                  std::max<std::int64_t>(1 << 20, settings.memory("limits") / 1000)) ||
          is_below("memory-usage-limit", 128 << 20);
 }
 
 bool own_limit_exceeds_memory(const SetSettings& settings) {
-  return reaches_memory_limit(settings, "memory-usage-limit") ||
-         reaches_memory_limit(settings, "performance.server-memory-quota");
+  return std::ranges::any_of(
+      kOwnLimits, [&](const char* name) { return reaches_memory_limit(settings, name); });
 }
 
 bool capacity_exceeds_volume(const SetSettings& settings) {
@@ -129,8 +139,8 @@ bool has_debug_mode(const SetSettings& settings) {
 template <bool (*IsBroken)(const SetSettings&), Component... Components>
 void new_conflict(const SetEdit& edit, RuleFindings& found) {
   if (sizeof...(Components) > 0 && ((edit.spec.component != Components) && ...)) return;
-  const auto breaks = [](const ClusterSpec& cluster, const SetSpec& set) {
-    return set.replicas > 0 && IsBroken({cluster, set});
+  const auto breaks = [&](const ClusterSpec& cluster, const SetSpec& set) {
+    return set.replicas > 0 && IsBroken({cluster, set, edit.input.live.nodes});
   };
   found.add_if(breaks(edit.cluster, edit.spec) && (edit.live == nullptr || !edit.input.current ||
                                                    !breaks(*edit.input.current, edit.live->spec)));
@@ -146,17 +156,31 @@ void binlog_without_pump(const SetEdit& edit, RuleFindings& found) {
 
 /// A cache that does not fit may neither grow nor get less memory.
 void oversized_cache(const SetEdit& edit, RuleFindings& found) {
-  const SetSettings after{edit.cluster, edit.spec};
+  const SetSettings after{edit.cluster, edit.spec, edit.input.live.nodes};
   if (edit.spec.component != Component::Tikv || edit.spec.replicas == 0 ||
       !cache_exceeds_memory(after))
     return;
   if (edit.live == nullptr || !edit.input.current) return found.add_if(true);
-  const SetSettings before{*edit.input.current, edit.live->spec};
+  const SetSettings before{*edit.input.current, edit.live->spec, after.nodes};
   const auto grows = [&](const char* name) {
     return size_setting(after, name) > size_setting(before, name);
   };
   found.add_if(before.set.replicas == 0 || !cache_exceeds_memory(before) ||
                after.memory_limit() < before.memory_limit() || std::ranges::any_of(kCaches, grows));
+}
+
+/// The scheduler reserves only the request, and other pods may use the rest of the node.
+void unreserved_memory(const SetEdit& edit, RuleFindings& found) {
+  const auto unreserved = [](const SetSettings& settings) -> std::int64_t {
+    std::int64_t size = 0;
+    for (const char* name : ranges::views::concat(kCaches, kOwnLimits))
+      size = std::max(size, size_setting(settings, name).value_or(0));
+    if (size == 0 || settings.set.replicas == 0 || settings.memory("limits") > 0) return 0;
+    return std::max<std::int64_t>(0, size - settings.memory("requests") / 10 * 9);
+  };
+  const std::int64_t after = unreserved({edit.cluster, edit.spec});
+  found.add_if(after > 0 && (edit.live == nullptr || !edit.input.current ||
+                             after > unreserved({*edit.input.current, edit.live->spec})));
 }
 
 bool has_invalid_service_type(const SetSettings& settings) {
@@ -587,7 +611,8 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .passing = "version: v8.5.3, metadata: {annotations: null}"},
      leftover_force},
     {{.name = "oversized-block-cache",
-      .summary = "the block cache is not below the memory limit, so TiKV runs out of memory",
+      .summary = "the block cache is not below the memory limit or the size of the nodes, so TiKV "
+                 "runs out of memory",
       .consequence = Consequence::Outage,
       .code = "W-SETTINGS-CONFLICT",
       .failing = R"(tikv: {config: "[storage.block-cache]\ncapacity = '16GB'"})",
@@ -600,6 +625,14 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .failing = R"(tikv: {config: "[storage.block-cache]\ncapacity = '15GB'"})",
       .passing = R"(tikv: {config: "[storage.block-cache]\ncapacity = '8GB'"})"},
      new_conflict<cache_nears_memory, Component::Tikv>},
+    {{.name = "unreserved-memory",
+      .summary = "the block cache or the server's own limit needs more memory than the pod "
+                 "requests, so it may not fit on the node",
+      .consequence = Consequence::Unknown,
+      .before = "tikv: {limits: null}",
+      .failing = R"(tikv: {config: "[storage.block-cache]\ncapacity = '16GB'"})",
+      .passing = R"(tikv: {config: "[storage.block-cache]\ncapacity = '8GB'"})"},
+     unreserved_memory},
     {{.name = "own-memory-limit",
       .summary = "the server's own memory limit is not below that of its container, so the kernel "
                  "kills it first",
