@@ -22,6 +22,18 @@ bool is_plain_setting(std::string_view value) {
          (end == value.size() || is_one_of(value.substr(end), "m k M G T Ki Mi Gi Ti"));
 }
 
+/// `replacement` gets the USER:PASSWORD@ of each address, which may be empty.
+template <class Replacement>
+std::string with_credentials(std::string text, Replacement replacement) {
+  for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at)) {
+    at += 3;
+    const std::string_view rest = std::string_view(text).substr(at);
+    const std::size_t size = rest.substr(0, rest.find_first_of("/ \n")).rfind('@') + 1;
+    text.replace(at, size, replacement(text.substr(at, size)));
+  }
+  return text;
+}
+
 }  // namespace
 
 std::string Secrets::hidden(const std::string& value) {
@@ -43,14 +55,24 @@ doc::Tree Secrets::hidden(doc::Tree values) {
   return values;
 }
 
-std::string without_passwords(std::string text) {
-  for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at)) {
-    at += 3;
-    const std::string_view rest = std::string_view(text).substr(at);
-    // A token can stand in the place of the user, so that is removed too.
-    text.erase(at, rest.substr(0, rest.find_first_of("/ \n")).rfind('@') + 1);
+bool Secrets::hide_passwords(doc::Tree& node) {
+  const std::string text = with_credentials(node.text(), [&](const std::string& one) {
+    return has_text(one, ":") ? hidden(one) + "@" : one;
+  });
+  bool has_one = text != node.text();
+  if (has_one) {
+    node = doc::Tree::string(text);
+  } else if (node.is_map()) {
+    for (auto& entry : node.entries()) has_one = hide_passwords(entry.second) || has_one;
+  } else if (node.is_list()) {
+    for (doc::Tree& item : node.items()) has_one = hide_passwords(item) || has_one;
   }
-  return text;
+  return has_one;
+}
+
+std::string without_passwords(std::string text) {
+  // A token can stand in the place of the user, so that is removed too.
+  return with_credentials(std::move(text), [](const std::string&) { return ""; });
 }
 
 }  // namespace ballast::repo

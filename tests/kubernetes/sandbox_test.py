@@ -141,6 +141,13 @@ class Plugin(Gate):
         _, text = self.output({"app.yaml": application("db", "db", cluster=address, helm={"valueFiles": [f"{address}/a.yaml"]})})
         self.assertEqual(("git.example.invalid" in text, CANARY in text), (True, False), text)
 
+    def test_password_in_a_manifest_is_hidden(self):
+        def manifest(password):
+            return {"db.yaml": database(annotations={"sink": f"mysql://root:{password}@db.example.invalid/a"})}
+        self.start(manifest(f"{CANARY}a"))
+        status, text = self.output(manifest(f"{CANARY}b"))
+        self.assertEqual((status, "db.example.invalid" in text, CANARY in text), (2, True, False), text)
+
     def command(self):
         return {"args": [binaries() / "kubectl-ballast", "plan", "--offline", "--base=main"], "cwd": self.root, "text": True,
                 "env": os.environ | {"PATH": f"{TOOLS}{os.pathsep}{os.environ['PATH']}", "TMPDIR": str(self.outside), "BALLAST_CONFIG": ""}}
