@@ -12,6 +12,7 @@
 #include "ballast/kube/pod_rules.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "kubectl/applier.hpp"
 #include "operators/input/operator_scope.hpp"
 #include "operators/judge/pods.hpp"
 #include "repository/deletion.hpp"
@@ -222,6 +223,9 @@ std::optional<kube::Selector> pod_selector(const std::string& kind, const doc::T
   return kube::read_selector(&selector);
 }
 
+constexpr const char* kKeepFirst =
+    "Make that deployer keep its objects first, in a change of its own.";
+
 class DependencyCheck {
  public:
   DependencyCheck(const Options& options, const repo::Reading& reading, Capture& capture)
@@ -232,6 +236,7 @@ class DependencyCheck {
         after_(capture.manifests.front()) {}
 
   void run() {
+    needs_namespaces_of(after_);
     check_operator();
     check_objects();
     for (const Manifest& old : capture_.base) {
@@ -254,6 +259,20 @@ class DependencyCheck {
   static std::string label_of(const Document& one) {
     return repo::Remote::from_object(one.object) ? object_name(one.object)
                                                  : qualified_name(one.object);
+  }
+
+  /// The deletion of a namespace also deletes the deployers in it.
+  void needs_namespaces_of(const Document& one) {
+    namespaces_.push_back(object_namespace(one.object));
+    for (const repo::Owner& owner : one.origin.deployers)
+      namespaces_.push_back(owner.id.name_space);
+  }
+
+  /// The deployer that can delete the object, although the change only moves it. Otherwise empty.
+  [[nodiscard]] std::string deleter_of(const Document* before, const Document* after) const {
+    if (before == nullptr || after == nullptr) return "";
+    const auto removal = repo::removal_of(*before, after, reading_.head);
+    return removal && removal->deletion != repo::Deletion::Never ? removal->deployer : "";
   }
 
   void check_operator() {
@@ -282,6 +301,9 @@ class DependencyCheck {
     }
     if (!now) return;
     if (!old) return related_.push_back("hands it to the operator " + label_of(*now->document));
+    needs_namespaces_of(*now->document);
+    if (!deleter_of(old->document, now->document).empty())
+      related_.push_back("reinstalls its operator " + label_of(*now->document));
     if (now->is_stopped && !old->is_stopped)
       return add(
           "W-OPERATOR-STOPPED", plan::Severity::Warning,
@@ -318,7 +340,8 @@ class DependencyCheck {
     return true;
   }
 
-  enum class Tie : std::uint8_t { None, Related, Needed };
+  /// A holder, such as a namespace, takes its contents along even if it is created again.
+  enum class Tie : std::uint8_t { None, Related, Needed, Holder };
 
   [[nodiscard]] Tie tie_to(const Document& document) const {
     const doc::Tree& object = document.object;
@@ -339,11 +362,18 @@ class DependencyCheck {
           is_fdb == has_text(remote->address, "tidb-operator"))
         return Tie::None;
       return has_text(remote->address, "crd") && !has_any(remote->address, "backups restores")
-                 ? Tie::Needed
+                 ? Tie::Holder
                  : Tie::Related;
     }
-    if (id.kind == "CustomResourceDefinition") return related_if(id.name.ends_with(domain));
-    if (id.kind == "Namespace") return related_if(id.name == after_.name_space);
+    const auto crd_of = [&](const Manifest& one) {
+      return resource_of(*capture_.kind, one.object);
+    };
+    if (id.kind == "CustomResourceDefinition")
+      return contains(capture_.manifests, id.name, crd_of) ? Tie::Holder
+                                                           : related_if(id.name.ends_with(domain));
+    if (id.kind == "Namespace")
+      return id.name == after_.name_space || contains(namespaces_, id.name) ? Tie::Holder
+                                                                            : Tie::None;
     if (id.kind == "PersistentVolume")
       return related_if(
           contains(used_, "StorageClass/" + text_at(object, {"spec", "storageClassName"})) ||
@@ -372,6 +402,14 @@ class DependencyCheck {
            closeness(now, after_.origin) >= closeness(move.before->origin, before_.origin);
   }
 
+  /// Whether the object stays in Kubernetes when its manifest is removed.
+  [[nodiscard]] bool is_kept(const Document& one) const {
+    if (const auto removal = repo::removal_of(one, nullptr, reading_.head))
+      return removal->deletion == repo::Deletion::Never;
+    const doc::Tree& cluster = capture_.current.empty() ? before_.object : capture_.current.front();
+    return is_protected_from_pruning(choose_applier(options_, cluster).tool, one.object);
+  }
+
   void check_objects() {
     used_ = used_objects(capture_);
     Words removed;
@@ -382,9 +420,15 @@ class DependencyCheck {
           !concerns(reading_, change, change.before == nullptr ? after_ : before_))
         continue;
       const bool is_lost = is_lost_to(reading_, change, before_);
-      if (!is_lost && !change.is_edited() && stays_near(change)) continue;
-      if (tie == Tie::Needed && is_lost) {
+      const std::string deleter = deleter_of(change.before, change.after);
+      if (!is_lost && deleter.empty() && !change.is_edited() && stays_near(change)) continue;
+      if (tie >= Tie::Needed && is_lost && !is_kept(*change.before)) {
         append_once(removed, label_of(change.latest()));
+      } else if (tie == Tie::Holder && !deleter.empty()) {
+        add_danger_once("U-DEPLOYER-CHANGES",
+                        fmt::format("The change takes {} away from {}, which can then delete it "
+                                    "with all that it holds. {}",
+                                    label_of(*change.before), deleter, kKeepFirst));
       } else {
         append_once(related_, fmt::format("{} {}", change.verb(), label_of(change.latest())));
       }
@@ -432,9 +476,8 @@ class DependencyCheck {
           "U-DEPLOYER-CHANGES",
           fmt::format("The change takes this cluster away from {}, which can then delete it. {}",
                       removal->deployer,
-                      now.deployers.empty()
-                          ? "No deployer of this repository has it afterwards."
-                          : "Make that deployer keep its objects first, in a change of its own."));
+                      now.deployers.empty() ? "No deployer of this repository has it afterwards."
+                                            : kKeepFirst));
     } else if ((removal || old.deployers.empty()) && owner(old) != owner(now)) {
       append_once(related_, fmt::format("moves it from {} to {}", owner(old), owner(now)));
     } else if (removal || old.root != now.root) {
@@ -456,7 +499,8 @@ class DependencyCheck {
   const Manifest& before_;
   const Manifest& after_;
   Words used_;
-  Words related_;  ///< each completes "The change ..."
+  Words namespaces_;  ///< of the cluster, its operator and their deployers
+  Words related_;     ///< each completes "The change ..."
 };
 
 }  // namespace

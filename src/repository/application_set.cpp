@@ -7,6 +7,7 @@
 #include <yaml-cpp/binary.h>
 
 #include <algorithm>
+#include <cctype>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
@@ -227,6 +228,29 @@ class Generators {
   Deployment& deployment_;
 };
 
+/// Each expression that stays in a name is replaced by the parameters that it uses. That keeps the
+/// Applications apart, and is the real name if the expression only normalizes them.
+std::string approximate_name(std::string name, const Parameters& parameters) {
+  constexpr std::size_t kLongestRelease = 53;
+  std::string result;
+  while (has_text(name, "{{") && result.size() < kLongestRelease) {
+    const std::size_t open = name.find("{{");
+    const std::size_t end = std::min(name.find("}}", open), name.size() - 2) + 2;
+    const std::string expression = name.substr(open, end - open);
+    std::string values;
+    for (const auto& [key, value] : parameters) {
+      // `.path.basename` does not use the parameter `path`.
+      if (has_name(expression, key) && !has_text(expression, key + ".")) values += value;
+    }
+    result += name.substr(0, open) + first_of(values, "any");
+    name.erase(0, end);
+  }
+  result = lower_case(result + name).substr(0, kLongestRelease);
+  std::ranges::replace_if(
+      result, [](unsigned char c) { return std::isalnum(c) == 0; }, '-');
+  return first_of(std::string(trimmed(result, "-")), "release-name");
+}
+
 Tree generated_application(const Tree& set, const Tree& generator, const Parameters& parameters,
                            Budget& budget) {
   const Tree& spec = doc::value_at(set, {"spec"});
@@ -243,11 +267,16 @@ Tree generated_application(const Tree& set, const Tree& generator, const Paramet
       !doc::is_true(spec.at({"syncPolicy", "preserveResourcesOnDeletion"})))
     metadata.set("finalizers", Tree::list({Tree::string(kResourcesFinalizer)}));
   // An expression that stays may use any of the parameters. read_application() takes these keys.
+  one.set("set", Tree::string(qualified_name(set)));
   if (spec.find("templatePatch") != nullptr || has_text(doc::emit_json(one), "{{"))
     one.set("parameters",
             Tree::string(fmt::to_string(parameters) + text_at(spec, {"templatePatch"})));
   if (parameters.contains(kUnevaluated))
     one.set("generator", Tree::string(parameters.at(kUnevaluated)));
+  if (const std::string name = object_name(one); has_text(name, "{{")) {
+    one.set("expression", Tree::string(name));
+    doc::map_at(one, "metadata").set("name", Tree::string(approximate_name(name, parameters)));
+  }
   return one;
 }
 

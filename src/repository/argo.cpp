@@ -70,7 +70,7 @@ HelmRelease application_release(const Tree& object, const Tree& helm,
   HelmRelease release{first_of(text_at(helm, {"releaseName"}), object_name(object)),
                       first_of(text_at(helm, {"namespace"}),
                                text_at(object, {"spec", "destination", "namespace"}))};
-  // The name of a generated Application can depend on a cluster that only Argo CD knows.
+  // The release of a generated Application can depend on a cluster that only Argo CD knows.
   if (has_text(release.name, "{{")) release.name = "release-name";
   for (const Tree& file : doc::items_of(helm.find("valueFiles"))) {
     // Both /FILE and $SOURCE/FILE start at the root of a repository.
@@ -153,8 +153,12 @@ void add_application_source(const Tree& object, Tree source, const Context& cont
   }
   if (!directory || !is_rendered) return;
   context.note_source(address, revision, deployment.origin);
-  const std::string build_file =
+  // The settings of a tool select it. Otherwise, a kustomization wins over a chart.
+  std::string build_file =
       source.find("directory") == nullptr ? context.checkout.build_file(*directory) : "";
+  if (const std::string about = path_in(*directory, "Chart.yaml");
+      source.find("helm") != nullptr && context.checkout.find(about) != nullptr)
+    build_file = about;
   deployment.sources.push_back(
       {*directory,
        build_file.empty()
@@ -196,8 +200,11 @@ void read_application(const Tree& object, const Context& context, Deployment& de
   origin.sync_options = mapped(doc::items_of(spec.at({"syncPolicy", "syncOptions"})), &Tree::text);
   if (const Tree* parameters = object.find("parameters")) {
     origin.opaque["the parameters of its Application"] = parameters->text();
-    origin.unfollowed.emplace_back("the expressions in the template of its ApplicationSet");
+    origin.unfollowed.push_back("the expressions in the template of " + text_at(object, {"set"}));
   }
+  // Another expression can rename the Application, which deletes it.
+  if (const Tree* name = object.find("expression"))
+    origin.note_unknown_source("the name " + name->text() + " of its Application", "computed");
   if (const Tree* generator = object.find("generator"))
     origin.note_unknown_source("a generator of its ApplicationSet", generator->text());
   const Objects& sources = doc::items_of(spec.find("sources"));

@@ -55,10 +55,11 @@ bool shares_content(const Document* a, const Document* b) {
          without_chart_labels(a->object) == without_chart_labels(b->object);
 }
 
-/// Only a remote source needs this, because a database is compared with its deployers anyway.
+/// A database needs no such change, because it is compared with its deployers anyway.
 bool has_other_deployers(const Document* a, const Document* b) {
-  return text_at(a->object, {"kind"}) == kRemoteKind &&
-         mapped(a->origin.deployers, &Owner::label) != mapped(b->origin.deployers, &Owner::label);
+  const auto key_of = [](const Owner& one) { return std::pair(one.label(), one.chart); };
+  return !is_database(*a) &&
+         mapped(a->origin.deployers, key_of) != mapped(b->origin.deployers, key_of);
 }
 
 using Namesakes = std::vector<const Document*>;

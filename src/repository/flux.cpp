@@ -23,7 +23,12 @@ const Tree& referenced(const Tree& deployer, const Tree& reference, const Contex
   const Identity wanted{text_at(reference, {"kind"}), text_at(reference, {"name"}),
                         first_of(text_at(reference, {"namespace"}), object_namespace(deployer))};
   const Tree* found = context.find(wanted);
-  if (found == nullptr && !wanted.name.empty()) deployment.missing.push_back(wanted);
+  if (found != nullptr || wanted.name.empty()) return doc::or_null(found);
+  deployment.missing.push_back(wanted);
+  // An undefined source is taken for this checkout, but a change to or from it must be noticed.
+  if (is_one_of(wanted.kind, "GitRepository OCIRepository Bucket"))
+    deployment.origin.opaque[fmt::format("the source {}/{}", wanted.kind, wanted.name)] =
+        "undefined";
   return doc::or_null(found);
 }
 

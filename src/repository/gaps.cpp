@@ -24,11 +24,13 @@ bool may_be_database(const Document& one) {
 /// Whether the document comes through the source that has failed in the other revision.
 bool is_behind(const Document& document, const RenderFailure& failure) {
   const Words& sources = document.origin.sources;
-  // A directory can gain or lose its kustomization.
+  // A directory can gain or lose its kustomization or its chart.
+  const auto place_of = [](const std::string& one) {
+    return is_kustomization(one) || is_chart(one) ? directory_of(one) : one;
+  };
   const auto is_same = [&](const std::string& one) {
     const std::string& failed = failure.origin.sources.back();
-    return one == failed || one == directory_of(failed) ||
-           (is_kustomization(one) && directory_of(one) == failed);
+    return place_of(one) == place_of(failed) || one == directory_of(failed);
   };
   return document.origin.root == failure.origin.root && std::ranges::any_of(sources, is_same);
 }
@@ -56,6 +58,22 @@ std::size_t unread_definitions(const Revision& revision) {
     if (!one.is_partial) files.insert(one.database_files.begin(), one.database_files.end());
   }
   return files.size();
+}
+
+/// If a kustomization breaks and loses a database at once, as with a misspelled file name, its
+/// deployer deletes nothing.
+void distrust_partial_renderings(Reading& reading) {
+  for (RenderFailure& failure : reading.head.failures) {
+    const auto is_same = [&](const RenderFailure& one) {
+      return one.origin.sources == failure.origin.sources;
+    };
+    const auto is_lost = [&](const ObjectChange& one) {
+      return one.after == nullptr && is_database(*one.before) && is_behind(*one.before, failure);
+    };
+    if (std::ranges::none_of(reading.base.failures, is_same) &&
+        std::ranges::any_of(reading.changes, is_lost))
+      failure.is_partial = false;
+  }
 }
 
 void account_for_failures(const Request& options, Reading& reading) {
@@ -208,6 +226,7 @@ void add_gap(Reading& reading, Gap gap) {
 }
 
 void account_for_gaps(const Request& options, Workspace& space, Reading& reading) {
+  distrust_partial_renderings(reading);
   account_for_failures(options, reading);
   drop_uncompared(reading.head, reading.base);
   // If a deployer was broken, the base revision has its sources only as roots of their own.

@@ -55,10 +55,10 @@ class OtherTools {
     }
     if (!open_.empty())
       add_gap(reading_, {Gap::Weight::Review, "file/" + open_.front(),
-                         fmt::format("Not read: the change to {} may affect a database through {}, "
-                                     "which {} not rendered.{}",
-                                     listed(open_, 3), listed(affected_, 2),
-                                     of_count(affected_.size(), "is", "are"), kRenderingAdvice)});
+                         fmt::format("Not read: the change to {} may affect a database{}.{}",
+                                     listed(open_, 3),
+                                     open_ == affected_ ? "" : " through " + listed(affected_, 2),
+                                     kRenderingAdvice)});
     return definitions_;
   }
 

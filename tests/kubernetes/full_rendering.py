@@ -128,7 +128,8 @@ class Rendering:
         path, settings = self.root / source["path"], source.get("helm", {})
         if source["repoURL"] != ADDRESS:
             raise LookupError(source)
-        if (path / "Chart.yaml").exists():
+        # Argo CD's discovery lets a kustomization win over a chart, unless the source has settings for Helm.
+        if (path / "Chart.yaml").exists() and ("helm" in source or not (path / "kustomization.yaml").exists()):
             text = helm(path, [(path / one).read_text() for one in settings.get("valueFiles", [])],
                         *(f"--set={one['name']}={one['value']}" for one in settings.get("parameters", [])))
         else:

@@ -254,6 +254,15 @@ class Rendering(Gate):
             self.assertEqual(self.gate({"app.yaml": application("db", "db", **source)}), [3, "tc/shop unsafe"])
             self.assertIn("U-NOT-READ", self.findings())
 
+    def test_undefined_source(self):
+        self.start(bootstrap("prod") | {"prod/db.yaml": flux("db", "db"), "db/db.yaml": database()})
+        self.assertEqual(self.gate({"prod/db.yaml": flux("db", "db", sourceRef={"kind": "GitRepository", "name": "typo"})}), [2, "tc/shop unchecked"])
+
+    def test_kustomization_beside_a_chart(self):
+        for source, status in (({}, 1), ({"helm": {"releaseName": "db"}}, 0)):
+            self.start(chart("db") | {"app.yaml": application("db", "db", **source)})
+            self.assertEqual(self.gate({"db/kustomization.yaml": {"resources": ["missing.yaml"]}})[0], status, self.text)
+
     def test_nearest_crd_applies(self):
         def crd(*keys):
             fields = {key: {"x-kubernetes-preserve-unknown-fields": True} for key in (*database()["spec"], *keys)}
@@ -386,6 +395,17 @@ class Accounting(Gate):
         self.start(chart("chart") | {"set.yaml": application_set({"plugin": {"input": "a"}}, plain)})
         self.assertEqual((self.gate({"set.yaml": application_set({"plugin": {"input": "b"}}, plain)})[0], "a generator" in self.text), (2, True))
 
+    def test_application_with_a_computed_name(self):
+        def regions(name, *names):
+            return {"set.yaml": application_set({"list": {"elements": [{"region": one} for one in names]}}, application(name, "chart"))}
+        files = chart("chart")
+        files["chart/templates/cluster.yaml"] = files["chart/templates/cluster.yaml"].replace("shop", "{{ .Release.Name }}")
+        self.start(files | regions("r-{{.region | lower}}", "eu", "us"))
+        self.assertEqual(self.gate(regions("r-{{.region | lower}}", "us")), [3, "tc/r-eu deleted"])
+        self.assertEqual(self.gate(regions("r-{{.region}}", "eu", "us"))[0], 2)
+        self.assertEqual(self.gate(regions("r-{{.region | sha1sum}}", "eu", "us"))[0], 3)
+        self.assertIn("ApplicationSet/all", self.findings()["A-NOT-RENDERED"])
+
     def test_settings_of_a_deployer_that_is_not_in_the_repository(self):
         self.start({"data/db.yaml": database(), "data/fleet.yaml": {"defaultNamespace": "db"}})
         for edit, status in (({".sourceignore": "/data/"}, 2), ({".sourceignore": "*.md"}, 0), ({"data/fleet.yaml": {"defaultNamespace": "qa"}}, 2),
@@ -469,6 +489,21 @@ class Dependencies(Gate):
                          [2, "tc/shop unchecked"])
         for labels, result in (({"app": "web"}, [0]), ({"app.kubernetes.io/component": "tikv"}, [2, "tc/shop unchecked"]), ({}, [2, "tc/shop unchecked"])):
             self.assertEqual(self.gate({"net.yaml": thing("NetworkPolicy", "a", "db", spec={"podSelector": {"matchLabels": labels}})}), result)
+
+    def test_deployer_of_a_dependency_is_renamed(self):
+        for held, prunes, result in ((thing("Namespace", "db"), True, [3, "tc/shop unsafe"]), (thing("Namespace", "db"), False, [0]),
+                                     (thing("Namespace", "web"), True, [0]), (thing("StorageClass", "fast"), True, [2, "tc/shop unchecked"]),
+                                     (operator("pingcap/tidb-operator:v1.6.6"), True, [2, "tc/shop unchecked"])):
+            self.start({"prod/db.yaml": flux("db", "db"), "db/db.yaml": database(),
+                        "prod/infra.yaml": flux("infra", "infra", prune=prunes), "infra/one.yaml": held})
+            self.assertEqual(self.gate({"prod/infra.yaml": flux("platform", "infra", prune=prunes)}), result, held)
+
+    def test_namespaces_of_the_operator_and_the_deployer(self):
+        for prunes, result in ((True, [3, "tc/shop unsafe"]), (False, [2, "tc/shop unchecked"])):
+            spaces = {f"infra/{name}.yaml": thing("Namespace", name) for name in ("admin", "flux-system")}
+            self.start(spaces | {"prod/all.yaml": [flux("db", "db"), flux("infra", "infra", prune=prunes)], "db/db.yaml": database(),
+                                 "infra/operator.yaml": operator("pingcap/tidb-operator:v1.6.6")})
+            self.assertEqual([self.gate({name: None}) for name in spaces], [result] * 2)
 
     def test_remote_chart_that_defines_the_storage_class(self):
         self.start({"db/db.yaml": database(), "infra/csi.yaml": helm_release("csi", "csi-driver", REGISTRY, values={"storageClasses": [{"name": "fast"}]})})
