@@ -23,6 +23,7 @@ using operators::kStateHeading;
 
 constexpr std::int64_t kMany = 1'000'000;
 
+constexpr std::string_view kRareHeading = "Proposed designs and tests";
 constexpr std::string_view kSubcommandHeading = "Options of single subcommands";
 
 /// [RUNNING:]RELEASE, each as 1.55, 1.55.0 or v1.55.0.
@@ -97,7 +98,7 @@ cli::OptionTable database_rows(Settings& s) {
 cli::OptionTable operator_rows(Settings& s, const std::string& planning) {
   return {
       // A plan records the profile in a key of its own.
-      {"profile", "all hplan", kRulesHeading, InPlan::No,
+      {"profile", "all hplan", kRareHeading, InPlan::No,
        cli::field::choice(s.plan.profile, {{"today", Profile::Today}, {"original-design", Profile::Seed}, {"seed", Profile::Seed}})
            .then([&s] { s.load.is_seed = s.plan.profile == Profile::Seed; }),
        "operator rules: release " + release_name(since::kNewest) + " (default) or its original design; seed is an alias"},
@@ -109,13 +110,13 @@ cli::OptionTable operator_rows(Settings& s, const std::string& planning) {
        cli::field::custom("[RUNNING:]RELEASE", "none", [&s](OptionValue v) { return set_operator_version(s.load, *v); })
            .recorded_as([&s] { return operator_version_of(s.load); }),
        "the operator's release; one that is newer than the running one plans its upgrade"},
-      {"distribution-scope", planning + " (all)", kRulesHeading, InPlan::Reapplied, cli::field::choice(s.by_class, {{"cluster", false}, {"class", true}}),
+      {"distribution-scope", planning + " (all)", kRareHeading, InPlan::Reapplied, cli::field::choice(s.by_class, {{"cluster", false}, {"class", true}}),
        "which pods the anti-affinity between fault domains applies to (default cluster)"},
-      {"assume-recoveries", planning + " (all)", kRulesHeading, InPlan::Reapplied, cli::field::flag(s.plan.assumes_recoveries),
+      {"assume-recoveries", planning + " (all)", kRareHeading, InPlan::Reapplied, cli::field::flag(s.plan.assumes_recoveries),
        "assume a recovery after every exclusion and inclusion"},
-      {"max-passes", planning + " (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::integer(s.plan.max_passes, "N", {1, kMany}),
+      {"max-passes", planning + " (all) hplan", kRareHeading, InPlan::Reapplied, cli::field::integer(s.plan.max_passes, "N", {1, kMany}),
        "stop planning after this many reconciles"},
-      {"ids", planning + " (all)", kRulesHeading, InPlan::Reapplied,
+      {"ids", planning + " (all)", kRareHeading, InPlan::Reapplied,
        cli::field::choice(s.plan.ids, {{"lowest", NewIds::Lowest}, {"random-note", NewIds::RandomNote}}),
        "show the lowest free IDs, or also the range that the operator picks from (default lowest)"},
   };
@@ -123,7 +124,7 @@ cli::OptionTable operator_rows(Settings& s, const std::string& planning) {
 
 cli::OptionTable placement_rows(Settings& s, const std::string& planning) {
   return {
-      TableRow{"new-pod-zones", planning + " (all) hplan", kRulesHeading, InPlan::Reapplied,
+      TableRow{"new-pod-zones", planning + " (all) hplan", kRareHeading, InPlan::Reapplied,
        cli::field::choice(s.plan.existing_zones, {{"own", false}, {"existing", true}}),
        "assume that each new pod gets its own zone, or the emptiest one (default own)"}.always_recorded(),
   };
