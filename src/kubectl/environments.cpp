@@ -91,8 +91,9 @@ std::string later_environment(const Manifest& old, const Namesakes& both, std::s
   return name_of(found != nullptr ? *found : old);
 }
 
-/// A field whose variable has no known value gets a typical one, so that the rest can be planned.
-void fill_variables(doc::Tree& node, Manifest& manifest) {
+/// A field whose variable has no known value gets that of the `other` revision, or else a typical
+/// one. So the rest can be planned, and no change is made up.
+void fill_variables(doc::Tree& node, const doc::Tree& other, Manifest& manifest) {
   static constexpr auto kTypical =
       std::to_array<std::pair<std::string_view, std::string_view>>({{"storage", "100Gi"},
                                                                     {"storageSize", "100Gi"},
@@ -100,10 +101,12 @@ void fill_variables(doc::Tree& node, Manifest& manifest) {
                                                                     {"cpu", "4"},
                                                                     {"replicas", "3"}});
   for (std::size_t i = 0; node.is_list() && i < node.items().size(); ++i)
-    fill_variables(node.items()[i], manifest);
+    fill_variables(node.items()[i], i < other.items().size() ? other.items()[i] : doc::Tree(),
+                   manifest);
   if (!node.is_map()) return;
   for (auto& [key, value] : node.entries()) {
-    fill_variables(value, manifest);
+    const doc::Tree& known = doc::value_at(other, {key});
+    fill_variables(value, known, manifest);
     const auto* row = find_by(kTypical, key, &decltype(kTypical)::value_type::first);
     if (row == nullptr || !value.text().starts_with("${")) continue;
     const std::string what = "the value of " + value.text();
@@ -111,7 +114,20 @@ void fill_variables(doc::Tree& node, Manifest& manifest) {
     manifest.origin.opaque[what] += key;
     value = key == "replicas" ? doc::Tree::integer(std::string(row->second))
                               : doc::Tree::string(std::string(row->second));
+    if (!known.text().empty() && !known.text().starts_with("${")) value = known;
     manifest.text = doc::emit_json(manifest.object) + "\n";
+  }
+}
+
+void fill_variables(std::vector<Manifest>& manifests, const std::vector<Manifest>& others) {
+  for (Manifest& one : manifests) {
+    if (one.origin.is_given || !repo::has_text(one.text, "${")) continue;
+    const Manifest* same = find_where(others, [&](const Manifest& other) {
+      return other.origin.root == one.origin.root &&
+             other.origin.destination == one.origin.destination &&
+             repo::identity_of(other.object) == repo::identity_of(one.object);
+    });
+    fill_variables(one.object, same != nullptr ? same->object : doc::Tree(), one);
   }
 }
 
@@ -129,8 +145,7 @@ std::vector<Manifest> sort_documents(const repo::Documents& documents, UserCrds*
                                       object_namespace(object),
                                       object_name(object).empty() ? "" : qualified_name(object)});
     } else if (is_database(one)) {
-      Manifest& manifest = manifests.emplace_back(Manifest{one});
-      if (!one.origin.is_given) fill_variables(manifest.object, manifest);
+      manifests.push_back({one});
     } else if (auto deployer = one.is_followed ? std::nullopt : as_deployer(object)) {
       rendering.deployers.push_back(std::move(*deployer));
     } else if (crds != nullptr && operators::is_operator_crd(object)) {
@@ -192,6 +207,8 @@ std::vector<Input> inputs_of(const Options& options, const repo::Reading& readin
   Namesakes all{sort_documents(reading.base.documents, nullptr, inputs.front().base),
                 sort_documents(reading.head.documents, crds.get(), inputs.front().head)};
   adopt_namespaces(all[0], all[1]);
+  fill_variables(all[0], all[1]);
+  fill_variables(all[1], all[0]);
   const auto id_of = [&](const Manifest& one) {
     return cluster_of(one.object, object_namespace(one.object).empty()
                                       ? options.name_space

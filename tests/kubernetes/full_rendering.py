@@ -121,7 +121,9 @@ class Rendering:
             with tempfile.TemporaryDirectory() as name:
                 pathlib.Path(name, "all.yaml").write_text(text)
                 text = kustomize(pathlib.Path(name), renderer["kustomize"])
-        self.deploy(text, chain, spec.get("targetNamespace", "flux-system"))
+        # Flux's Helm controller uninstalls a release whose chart has another name.
+        about = yaml.safe_load((self.root / chart["chart"] / "Chart.yaml").read_text())
+        self.deploy(text, (*chain, about["name"]), spec.get("targetNamespace", "flux-system"))
 
     def application(self, spec, chain):
         source, destination = spec["source"], spec["destination"]

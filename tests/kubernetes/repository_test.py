@@ -161,6 +161,11 @@ class Rendering(Gate):
         self.assertEqual(self.gate(secret("b", "a")), [2, "tc/shop unchecked"])
         self.assertIn("${STORES}", self.findings()["W-RELATED-CHANGE"])
 
+    def test_variable_that_becomes_unknown(self):
+        self.start({"prod/db.yaml": flux("db", "db", postBuild={"substituteFrom": [{"kind": "ConfigMap", "name": "sizes"}]}),
+                    "prod/sizes.yaml": thing("ConfigMap", "sizes", data={"STORES": "5"}), "db/db.yaml": database("${STORES}")})
+        self.assertEqual((self.gate({"prod/sizes.yaml": None}), self.rows[0]["document"]["steps"]), ([2, "tc/shop unchecked"], []))
+
     def test_nothing_is_fetched_or_run(self):
         server = http.server.HTTPServer(("127.0.0.1", 0), lambda *_: calls.append(1))
         calls, address = [], f"http://127.0.0.1:{server.server_port}"
