@@ -7,11 +7,13 @@ ballast_script_test(compat/stored-values compat compat/stored_values.py --bin "$
 
 # The build fails if a released target, header or declaration is gone or has changed its type, if a small struct has a new field, or if a
 # function has its first overload.
-# The records are joined from the oldest to the newest, so that none sees the headers of a later release.
+# The records are joined from the oldest to the newest, so that none sees the headers of a later release. Each has only what its
+# release added, so the addresses of all functions are taken again at the end, when an overload in any later header is visible.
 foreach(name api api_search)
   file(GLOB records CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/compat/releases/*/${name}.inc")
   set(code "int main() {}\n")
   set(all_targets "")
+  set(addresses "")
   foreach(record IN LISTS records)
     cmake_path(GET record PARENT_PATH directory)
     file(STRINGS "${directory}/commit" commit)
@@ -21,7 +23,14 @@ foreach(name api api_search)
     if(EXISTS "${directory}/${name}_shapes.inc")
       ballast_join(code "${directory}/${name}_shapes.inc" shapes_${commit})
     endif()
+    file(GLOB parts "${directory}/${name}.inc" "${directory}/${name}_shapes.inc")
+    foreach(part IN LISTS parts)
+      file(STRINGS "${part}" lines REGEX "^  HAS_ADDRESS")
+      list(JOIN lines "\n" lines)
+      string(APPEND addresses "${lines}\n")
+    endforeach()
   endforeach()
+  string(APPEND code "${addresses}")
   ballast_joined_program(released_${name} "${code}" ${all_targets})
   target_compile_options(released_${name} PRIVATE -w -O0 -g0)
 endforeach()

@@ -5,6 +5,7 @@ FDB = "--current fdb/cluster.yaml --kube fdb/pods.json --status fdb/status.json 
 TIDB = "--current tidb/values-fig5.yaml --pd tidb/pd-store.json --now 2019-03-04T10:00:00Z"
 TIDB_PLAIN = "--current tidb/tidbcluster-fig3.yaml --now 2019-03-04T10:00:00Z"
 TIDB_SETS = "--current tidb/09-current.yaml --desired tidb/09-desired.yaml --now 2019-03-04T10:00:00Z"
+POOL_TIDB = "--current stored/saved-pool/db_tc_shop"
 
 # Name: (the command that writes the plan, the inputs for `hplan check`).
 PLANS = {
@@ -13,6 +14,9 @@ PLANS = {
     "balance-units": ("hbal -t two-tiers.data -l 3", "-t two-tiers.data"),
     "drain": ("hbal -t office.data -O hv03 -E -l 3", "-t office.data -O hv03"),
     "recovery": ("hbal -t office.data -O hv03 --recover", "-t office.data -O hv03"),
+    "drain-plain": ("hbal -t office.data -O hv05 -E --move-non-redundant", "-t office.data -O hv05"),
+    "make-room": ("hbal -t two-tiers.data --make-room instance=search2,disk0=+400g,memory=+8g", "-t two-tiers.data"),
+    "tier-of-one-disk": ("hcheck -t two-tiers.data --what-if tier=mail:vg-hdd,disk=0", "-t two-tiers.data"),
     "reboot": ("hroller -t two-tiers.data --ignore-non-redundant --one-step-only", "-t two-tiers.data"),
     "squeeze": ("hsqueeze -t squeeze.data", "-t squeeze.data"),
     "fdb-density": (f"hfdb plan {FDB} --set storageServersPerPod=2", FDB),
@@ -21,10 +25,13 @@ PLANS = {
     "fdb-upgrade": (f"hfdb plan {FDB} --set version=7.3.70", FDB),
     "fdb-outage": (f"hfdb drain {FDB} --node node-2 --temporary", FDB),
     "fdb-roll": (f"hfdb roll {FDB}", FDB),
+    "fdb-timed-roll": (f"hfdb roll {FDB} --node-minutes 4", FDB),
+    "fdb-goal": (f"hfdb plan {FDB} --nodes fdb-nodes.yaml --goal data=4", f"{FDB} --nodes fdb-nodes.yaml"),
     "tidb-grow": (f"htidb plan {TIDB_PLAIN} --set tikv.replicas=5", TIDB_PLAIN),
     "tidb-upgrade": (f"htidb plan {TIDB} --desired tidb/values-fig6.yaml", f"{TIDB} --desired tidb/values-fig6.yaml"),
     "tidb-remove-set": (f"htidb plan {TIDB} --desired tidb/06-desired.yaml", f"{TIDB} --desired tidb/06-desired.yaml"),
     "tidb-new-machines": (f"htidb plan {TIDB_SETS}", TIDB_SETS),
+    "tidb-goal": (f"htidb plan {POOL_TIDB} --goal hosts=2", POOL_TIDB),
 }
 
 # Run only when a release is frozen: they write the other stored files.
@@ -104,6 +111,10 @@ STRUCTURED = [
     f"BALLAST_CONFIG=subcommands.toml hfdb plan {FDB} --set processCounts.storage=4",
     "htidb status --current stored/saved-tidb --json",
     "hplan check --current stored/saved-pool stored/pool.json --json",
+    *(f"{command} --metrics own.prom >/dev/null; cat own.prom && rm own.prom" for command in (f"hfdb status {FDB}", f"htidb status {POOL_TIDB}")),
+    "hplan diff fdb stored/fdb-state --json --detailed-exit-code",
+    "hplan diff two-tiers.data stored/units.balanced --json",
+    "hspace -t two-tiers.data --nodes-for 25 --add-node rack1-a --disk-template drbd --standard-alloc 100g@vg-ssd+500g@vg-hdd,8g,4 --json",
     "hbal -t missing.data --json",
     "hfdb plan --current missing.yaml --json",
     "htidb plan --current missing.yaml --json",

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Records what a release offers, in a new directory under releases/. An existing directory is never changed.
+"""Records what a release adds to the earlier ones, in a new directory under releases/. An existing directory is never changed.
 
 Run it once after each release, with a checkout and a build of that release. It needs libclang's Python bindings (PyPI: libclang)
 and the control plane of tests/kubernetes. Afterwards, add a program.cpp that uses the release's libraries.
@@ -20,6 +20,7 @@ import unittest
 import commands
 import freeze_api
 import observe
+import records
 
 
 def codes_among(names, source):
@@ -59,7 +60,7 @@ def freeze_programs(release, programs, source):
     (release / "stored").mkdir()
     freeze_saved_directories(release / "stored", programs, source)
     plans = {name: inputs for name, (_, inputs) in commands.PLANS.items()} | freeze_saved_pool(release / "stored", programs, source)
-    with observe.workspace(programs, release / "stored") as (run, directory):
+    with observe.workspace(programs, release) as (run, directory):
         for command in [f"{command} --json > stored/{name}.json" for name, (command, _) in commands.PLANS.items()] + commands.WRITERS:
             if (done := run(command)).returncode != 0:
                 sys.exit(f"{command}: {done.stderr}")
@@ -68,7 +69,7 @@ def freeze_programs(release, programs, source):
                  for command in observe.option_commands() + commands.EXACT + commands.STRUCTURED}
     facts |= observe.source_facts(source)
     facts["names in the source"] = codes_among(facts["names in the source"], source)
-    (release / "facts.json").write_text(json.dumps({subject: sorted(found) for subject, found in facts.items()}, indent=1) + "\n")
+    (release / "facts.json").write_text(records.added_facts(facts, observe.RELEASES))
     (release / "plans.json").write_text(json.dumps(plans, indent=1) + "\n")
 
 
@@ -82,12 +83,15 @@ def main():
     release = observe.HERE / "releases" / f"{args.date}-{args.commit}"
     if release.exists():
         sys.exit(f"{release} exists, and a frozen release is never rewritten")
+    if release < observe.RELEASES[-1]:
+        sys.exit(f"{release.name} must sort after {observe.RELEASES[-1].name}; give a later date")
     release.mkdir()
     (release / "commit").write_text(f"{args.commit}\n")
     targets = re.findall(r"^ballast_(?:library|bundle)\((\w+)", (args.source / "src/CMakeLists.txt").read_text(), re.M)
-    (release / "targets.txt").write_text("".join(f"Ballast::{target}\n" for target in targets))
-    (release / "api.inc").write_text(freeze_api.program(args.source / "include"))
+    (release / "targets.txt").write_text(records.added_targets([f"Ballast::{target}" for target in targets], observe.RELEASES))
+    (release / "api.inc").write_text(records.added_uses(freeze_api.program(args.source / "include"), observe.RELEASES))
     freeze_programs(release, args.bin, args.source)
+    records.compress_stored_files(release)
 
 
 if __name__ == "__main__":

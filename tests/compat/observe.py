@@ -10,6 +10,8 @@ import shutil
 import subprocess
 import tempfile
 
+import records
+
 HERE = pathlib.Path(__file__).resolve().parent
 RELEASES = sorted((HERE / "releases").iterdir())
 # The values of these keys are identifiers that programs compare.
@@ -21,14 +23,14 @@ GANETI_TOOLS = ["hail", "hbal", "hcheck", "hinfo", "hroller", "hscan", "hspace",
 
 
 @contextlib.contextmanager
-def workspace(programs, stored):
-    """Yields a function that runs a shell command in a copy of the inputs, and that directory."""
+def workspace(programs, release):
+    """Yields a function that runs a shell command in a copy of the inputs and the release's stored files, and that directory."""
     environment = dict(os.environ, PATH=f"{programs}:{os.environ['PATH']}", LC_ALL="C.UTF-8", BALLAST_CONFIG="")
     environment.pop("HTOOLS", None)
     with tempfile.TemporaryDirectory() as name:
         directory = pathlib.Path(name)
         shutil.copytree(HERE / "inputs", directory, dirs_exist_ok=True)
-        shutil.copytree(stored, directory / "stored")
+        records.copy_stored_files(release, directory)
 
         def run(command):
             return subprocess.run(["bash", "-c", command], cwd=directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True,

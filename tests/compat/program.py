@@ -14,11 +14,11 @@ import observe
 
 def main():
     release, program = (pathlib.Path(argument).resolve() for argument in sys.argv[1:])
-    with observe.workspace(program.parent, release / "stored") as (run, _):
+    with observe.workspace(program.parent, release) as (run, directory):
         done = run(shlex.quote(str(program)))
-    printed = done.stdout.splitlines()
-    stored = [f"{name} {step['action']} {step['subject']['name']}" for name in dict.fromkeys(line.split()[0] for line in printed)
-              for step in json.loads((release / f"stored/{name}.json").read_text())["steps"]]
+        printed = done.stdout.splitlines()
+        stored = [f"{name} {step['action']} {step['subject']['name']}" for name in dict.fromkeys(line.split()[0] for line in printed)
+                  for step in json.loads((directory / f"stored/{name}.json").read_text())["steps"]]
     if done.returncode != 0 or not printed or printed != stored:
         sys.exit(f"status {done.returncode}: {done.stderr}\nprinted: {printed}\nstored:  {stored}")
     print(f"{len(printed)} steps equal those that {release.name} stored")

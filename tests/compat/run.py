@@ -12,14 +12,17 @@ import sys
 
 import corrections
 import observe
+import records
 
 
-def lost_facts(release, run, from_source):
+def lost_facts(release, run, observed):
+    """`observed` keeps the results that are the same for all releases."""
     frozen = json.loads((release / "facts.json").read_text())
     for subject, facts in frozen.items():
         is_exact = any(fact.startswith("output of") for fact in facts)
-        today = from_source[subject] if subject in from_source else observe.observe(run, subject, is_exact)
-        yield from (f"{subject}: lost: {fact}" for fact in facts if fact not in today)
+        if (subject, is_exact) not in observed or records.depends_on_workspace(subject):
+            observed[subject, is_exact] = observe.observe(run, subject, is_exact)
+        yield from (f"{subject}: lost: {fact}" for fact in facts if fact not in observed[subject, is_exact])
 
 
 def as_other_tools_save_it(value):
@@ -49,10 +52,10 @@ def main():
     parser.add_argument("--bin", type=lambda text: pathlib.Path(text).resolve(), required=True)
     programs = parser.parse_args().bin
     problems = []
-    from_source = observe.source_facts(observe.HERE.parents[1])
+    observed = {(subject, False): facts for subject, facts in observe.source_facts(observe.HERE.parents[1]).items()}
     for release in observe.RELEASES:
-        with observe.workspace(programs, release / "stored") as (run, directory):
-            problems += [f"{release.name}: {problem}" for problem in (*lost_facts(release, run, from_source), *stored_plan_problems(release, run, directory))]
+        with observe.workspace(programs, release) as (run, directory):
+            problems += [f"{release.name}: {problem}" for problem in (*lost_facts(release, run, observed), *stored_plan_problems(release, run, directory))]
     for pattern in corrections.CORRECTED:
         corrected = [problem for problem in problems if fnmatch.fnmatchcase(problem, pattern)]
         problems = [problem for problem in problems if problem not in corrected]

@@ -76,7 +76,7 @@ def problems_of(run, directory, file, command):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=lambda text: pathlib.Path(text).resolve(), required=True)
-    with observe.workspace(parser.parse_args().bin, observe.RELEASES[-1] / "stored") as (run, directory):
+    with observe.workspace(parser.parse_args().bin, observe.RELEASES[-1]) as (run, directory):
         (directory / "load.txt").write_text(LOADS)
         problems = [problem for file, command in READERS.items() for problem in problems_of(run, directory, file, command)]
     print("\n".join(problems) or f"{len(READERS)} readers, {len(FORMS) + 1} forms, {len(REJECTED)} kinds of rejected file")

@@ -57,7 +57,7 @@ REJECTED = [
 
 
 def run_edited(programs, release, command, edits):
-    with observe.workspace(programs, release / "stored") as (run, directory):
+    with observe.workspace(programs, release) as (run, directory):
         for name, old, new in edits:
             file = directory / "stored" / name
             text = file.read_text()
