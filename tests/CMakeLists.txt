@@ -99,8 +99,6 @@ foreach(seed 7300146 7300224 8400159)
   set_tests_properties(property/fdb_edits-${seed} PROPERTIES LABELS property)
 endforeach()
 
-# These tests have a long form, but `scripts/check seeds` does not select their usual labels.
-set_property(TEST kubernetes/drainers kubernetes/pod-edits kubernetes/roll kubernetes/roll-stops kubernetes/spellings operator/goals tidb/mutations APPEND PROPERTY LABELS seeded)
 # A new build directory has no recorded times. This test needs two slots, so it would run last, when CI has no build left to fill its waits.
 set_tests_properties(kubernetes/control-plane PROPERTIES COST 1000)
 

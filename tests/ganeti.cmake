@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-# Ours against the reference, one test per tool that has a module in differential/tools; 40 seeds here, more with BALLAST_LONG=1.
+# Ours against the reference, one test per tool that has a module in differential/tools; 15 seeds here, more with BALLAST_LONG=1.
 file(GLOB modules CONFIGURE_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/differential/tools/h*.py")
 foreach(module IN LISTS modules)
   get_filename_component(tool "${module}" NAME_WE)

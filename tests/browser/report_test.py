@@ -22,6 +22,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 DENSITY = "--current data/fdb/density/cluster.yaml --kube data/fdb/density/pods.json --status data/fdb/density/status.json --now 2026-11-28T12:00:00Z"
 FIG5 = "--current data/tidb/figures/values-fig5.yaml --pd data/tidb/state/fig5-healthy/pd-store.json"
+IS_LONG = bool(os.environ.get("BALLAST_LONG"))
 PLANS = {
     "hbal": "hbal -t data/ganeti/office.data --rate 100 --json",
     "hbal-units": "hbal -t data/ganeti/split-units.data --json",
@@ -33,7 +34,7 @@ PLANS = {
     "blocked": "cat tests/golden/hplan/inputs/blocked.json",
     "drain": "hbal -t tests/golden/hbal/evacuation-names-what-stays/cluster.data -O n1 -E --json",
     "hcheck-tier": "hcheck -t tests/golden/hcheck/what-if-tier/cluster.data --what-if 'tier=web*:drbd8/fast' --rate 100 --json",
-    "large": f"{sys.executable} {HERE / 'make_large.py'} data/plans/moves.json 1000 3000",
+    "large": f"{sys.executable} {HERE / 'make_large.py'} data/plans/moves.json {'1000 3000' if IS_LONG else '200 600'}",
 }
 GONE = "tests/golden/hplan/check-one-gone"
 # Pages without a plan.
@@ -182,7 +183,7 @@ def main():
         problems = [fault for page in pages for fault in page.faults()]
         light, said = probe(browser, pages, folder)
         small = [page for page in pages if page.name != "large"]
-        dark, said_dark = probe(browser, small, folder, "--blink-settings=preferredColorScheme=0")
+        dark, said_dark = probe(browser, small if IS_LONG else small[::6], folder, "--blink-settings=preferredColorScheme=0")
         problems += said + said_dark
         if not light or not dark:
             problems.append("not every page told what it found")

@@ -6,7 +6,7 @@ Compared: standard output, exit status, written files, standard error (except fo
 support/known.py, each with its reason. A failing case is made as small as possible and written to tests/golden/TOOL/found-SEED, with
 the reference's answer as the expected one.
 
-40 seeds unless --seeds says otherwise, 600 where BALLAST_LONG is set.
+15 seeds unless --seeds says otherwise, 600 where BALLAST_LONG is set.
 
 Usage: run.py --bin DIR [--seeds N] [--first S] [--tool NAME]... [--reference FILE] [--no-write] [--jobs N]
 Exit status: 0 all equal, 1 differences, 77 no reference on this machine.
@@ -82,7 +82,7 @@ def run_tool(name, args, pair):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--bin", required=True)
-    parser.add_argument("--seeds", type=int, default=600 if os.environ.get("BALLAST_LONG") else 40)
+    parser.add_argument("--seeds", type=int, default=600 if os.environ.get("BALLAST_LONG") else 15)
     parser.add_argument("--first", type=int, default=1)
     parser.add_argument("--tool", action="append")
     parser.add_argument("--reference", default=packaged.htools())

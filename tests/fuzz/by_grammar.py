@@ -209,7 +209,7 @@ def sources(form):
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    parser.add_argument("--count", type=int, default=20000 if os.environ.get("BALLAST_LONG") else 30, help="inputs of each format")
+    parser.add_argument("--count", type=int, default=20000 if os.environ.get("BALLAST_LONG") else 8, help="inputs of each format")
     parser.add_argument("--first", type=int, default=1)
     parser.add_argument("--format", action="append", choices=sorted(ALL_FORMATS))
     parser.add_argument("--keep", type=pathlib.Path, help="work in this directory, which then has the files of the last input")

@@ -25,7 +25,7 @@ LEAST_SECONDS = 1
 BYTES_PER_BYTE = 60
 MIB_OF_ITS_OWN = 120
 MOST_SECONDS = 120
-# At full size, these take longer than all others together. They get it with BALLAST_LONG, --timed or --table.
+# The size 4 n needs BALLAST_LONG, --timed or --table. These cases are slow even at n, so the short form gives them n / 4.
 SLOW = {"yaml: unknown keys of the spec", "request: networks", "tidb: unknown keys"}
 
 
@@ -84,8 +84,8 @@ def main():
             continue
         # Only the smallest and the largest input decide, so the one between them is for the table.
         sizes = [base // 2] if options.unmeasured else [base, 2 * base, 4 * base] if options.table else [base, 4 * base]
-        if name in SLOW and not (os.environ.get("BALLAST_LONG") or options.timed or options.table):
-            sizes = [base // 2]
+        if not (os.environ.get("BALLAST_LONG") or options.timed or options.table):
+            sizes = [base // 4 if name in SLOW else sizes[0]]
         for _ in range(options.tries):
             rows = [measured(options.bin.resolve(), maker, sizes[-1] // options.divide)]
             # A large input that takes so little time passes whatever the small one takes.

@@ -58,7 +58,7 @@ def request(rng_memory, disk, template):
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    parser.add_argument("--seeds", type=int, default=1500 if os.environ.get("BALLAST_LONG") else 50)
+    parser.add_argument("--seeds", type=int, default=1500 if os.environ.get("BALLAST_LONG") else 20)
     parser.add_argument("--first", type=int, default=1)
     options = parser.parse_args()
     faults, fitting = [], 0

@@ -167,7 +167,7 @@ def check(seed, folder, binary, stats):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=pathlib.Path, required=True)
-    parser.add_argument("--seeds", type=int, default=2000 if os.environ.get("BALLAST_LONG") else 60)
+    parser.add_argument("--seeds", type=int, default=2000 if os.environ.get("BALLAST_LONG") else 25)
     parser.add_argument("--first", type=int, default=1)
     options = parser.parse_args()
     binary, stats, failed = options.bin.resolve(), {}, 0

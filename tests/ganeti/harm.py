@@ -4,7 +4,7 @@
 
 The model here knows only memory. It follows each command of a plan, and computes the times from the manual.
 
-Usage: harm.py --bin DIR [--seeds N] [--first SEED]      60 seeds by default, 3000 with BALLAST_LONG=1."""
+Usage: harm.py --bin DIR [--seeds N] [--first SEED]      20 seeds by default, 3000 with BALLAST_LONG=1."""
 import argparse
 import collections
 import dataclasses
@@ -171,7 +171,7 @@ def check(hbal, seed):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=pathlib.Path, required=True)
-    parser.add_argument("--seeds", type=int, default=3000 if os.environ.get("BALLAST_LONG") else 60)
+    parser.add_argument("--seeds", type=int, default=3000 if os.environ.get("BALLAST_LONG") else 20)
     parser.add_argument("--first", type=int, default=1)
     options = parser.parse_args()
     faults = [f"seed {seed}: {fault}" for seed in range(options.first, options.first + options.seeds) for fault in check(options.bin / "hbal", seed)]

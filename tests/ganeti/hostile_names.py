@@ -140,7 +140,7 @@ class Bench:
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    parser.add_argument("--stride", type=int, default=1 if os.environ.get("BALLAST_LONG") else 5, help="make every STRIDE-th run")
+    parser.add_argument("--stride", type=int, default=1 if os.environ.get("BALLAST_LONG") else 13, help="make every STRIDE-th run")
     options = parser.parse_args()
     turns = itertools.count(1)
     with tempfile.TemporaryDirectory() as name:

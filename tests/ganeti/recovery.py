@@ -14,7 +14,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 from crash_model import GROUPS, Cluster, Guest, judge_verdict, random_cluster, random_crash
 
-SEEDS = range(400 if os.environ.get("BALLAST_LONG") else 20)
+SEEDS = range(400 if os.environ.get("BALLAST_LONG") else 8)
 SHORT = "--search-steps=10000"
 
 

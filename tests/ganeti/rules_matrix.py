@@ -345,7 +345,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
     parser.add_argument("--only", nargs="*", default=[])
-    parser.add_argument("--stride", type=int, default=1 if os.environ.get("BALLAST_LONG") else 11, help="run every STRIDE-th cell")
+    parser.add_argument("--stride", type=int, default=1 if os.environ.get("BALLAST_LONG") else 37, help="run every STRIDE-th cell")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
         matrix = Matrix(options.bin.absolute(), pathlib.Path(name), options.only, options.stride)

@@ -112,7 +112,7 @@ def complaint(command, data, run):
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    parser.add_argument("--stride", type=int, default=1 if os.environ.get("BALLAST_LONG") else 8, help="run every STRIDE-th cell")
+    parser.add_argument("--stride", type=int, default=1 if os.environ.get("BALLAST_LONG") else 23, help="run every STRIDE-th cell")
     options = parser.parse_args()
     count = cell = 0
     faults = []

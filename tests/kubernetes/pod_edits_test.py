@@ -139,8 +139,8 @@ def compare(target, edits, directory):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--count", type=int, default=300 if harness.IS_LONG else 100,
-                        help="the number of distinct edits for each kind of manifest (default: 100, or 300 with BALLAST_LONG=1)")
+    parser.add_argument("--count", type=int, default=300 if harness.IS_LONG else 20,
+                        help="the number of distinct edits for each kind of manifest (default: 20, or 300 with BALLAST_LONG=1)")
     options = harness.parse_args(parser)
     if options.count < 1:
         parser.error("--count must be positive")

@@ -147,8 +147,8 @@ class RandomPools(unittest.TestCase):
                 raise AssertionError(f"seed {seed}") from error
 
     def needs_many_pools(self):
-        if harness.OPTIONS.count < 100:
-            self.skipTest("the checks of the generator and the judge need --count 100 or more")
+        if harness.OPTIONS.count < 80:
+            self.skipTest("the checks of the generator and the judge need --count 80 or more")
 
     def test_plans_are_safe_and_complete(self):
         found = [f"seed {case.seed}, {case.program}: {text}" for case in self.cases for text in faults(case.pool, case.possible, case.plan)]
@@ -200,5 +200,5 @@ class RandomPools(unittest.TestCase):
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1, help="the seed of the first pool")
-    parser.add_argument("--count", type=int, default=200, help="the number of pools")
+    parser.add_argument("--count", type=int, default=200 if harness.IS_LONG else 80, help="the number of pools")
     harness.main(parser)

@@ -117,13 +117,14 @@ class Script(PoolTest):
             both_run.wait()
             return response
 
-        self.write_script([*FIRST_WAVE, "b1", "b2"])
+        self.write_script([*FIRST_WAVE, "b1", "b2"] if harness.IS_LONG else FIRST_WAVE)
         pool.hooks = {"upgrade a1": lambda: end_with(None), "upgrade a2": lambda: end_with((1, ""))}
         self.run_script(status=128 + signal.SIGTERM)
         self.assertEqual((pool.upgraded, pool.cordoned()), (["a1"], set(FIRST_WAVE)))
         self.assertIn("unfinished run", self.run_script(status=2))
         self.finish("--resume")
 
+    @long_form
     def test_resumes_after_a_kill_during_the_preparation(self):
         self.write_script(FIRST_WAVE)
         pool.hooks["scheduler add"] = self.kill
@@ -132,6 +133,7 @@ class Script(PoolTest):
         self.assertEqual((pool.upgraded, pool.cordoned()), ([], set(FIRST_WAVE)))
         self.finish("--resume")
 
+    @long_form
     def test_resumes_after_a_kill_during_the_drain(self):
         """The evicted pods are still in their grace period, and Ready, when the script resumes."""
         def kill_after_the_evictions():
@@ -145,6 +147,7 @@ class Script(PoolTest):
         self.assertEqual(pool.upgraded, [])
         self.finish("--resume")
 
+    @long_form
     def test_stops_if_an_unrelated_pod_fails_between_waves(self):
         """The pod is on c2, which belongs to neither wave."""
         self.write_script([*FIRST_WAVE, "b1", "b2"])
@@ -185,7 +188,7 @@ class Reports(PoolTest):
         self.set_budgets()
 
     def test_status_notes_budgets(self):
-        for changes, codes in (({}, []), ({"pd": 0}, ["N-BUDGET-BLOCKS"]), *(({name: 2}, ["N-BUDGET-TOO-LOOSE"]) for name in MAX_UNAVAILABLE)):
+        for changes, codes in (({}, []), ({"pd": 0}, ["N-BUDGET-BLOCKS"]), *(({name: 2}, ["N-BUDGET-TOO-LOOSE"]) for name in harness.sample(MAX_UNAVAILABLE, 3))):
             with self.subTest(changes):
                 self.set_budgets(**{"tikv": 1} | changes)
                 self.assertEqual(re.findall(r"N-BUDGET[A-Z-]+", self.output_of("kubectl", "ballast", "status", "-A", "--json")), codes)

@@ -55,6 +55,7 @@ class Server:
         self.connection = None
         self.kubectl_path = pathlib.Path((directory / "tools-path").read_text().strip()) / "bin/kubectl"
         self.environment = dict(os.environ, KUBECONFIG=str(directory / "kubeconfig"), KUBECACHEDIR=str(directory / "cache"), BALLAST_CONFIG="",
+                                GOGC="800", GOMAXPROCS="1",  # kubectl starts thousands of times, and needs less CPU time this way.
                                 PATH=os.pathsep.join([str(binaries), str(self.kubectl_path.parent), os.environ["PATH"]]))
         self.binaries = binaries
         self.last_request = 0.0

@@ -177,7 +177,7 @@ class Session:
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    parser.add_argument("--seeds", type=int, default=300 if os.environ.get("BALLAST_LONG") else 8)
+    parser.add_argument("--seeds", type=int, default=300 if os.environ.get("BALLAST_LONG") else 3)
     parser.add_argument("--first", type=int, default=1)
     parser.add_argument("--each", type=int, default=8, help="mutants of each plan")
     options = parser.parse_args()

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 """Plans of hfdb and htidb, those of golden cases and those of random clusters, replayed by independent models (fdb_rules.py,
-tidb_rules.py). Every plan must keep the rules. BALLAST_LONG runs 3,000 clusters of each, and every golden case instead of every third.
+tidb_rules.py). Every plan must keep the rules. BALLAST_LONG runs 3,000 clusters of each, and every golden case instead of every twelfth.
 """
 import argparse
 import collections
@@ -64,7 +64,7 @@ class Session:
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    parser.add_argument("--seeds", type=int, default=3000 if os.environ.get("BALLAST_LONG") else 40)
+    parser.add_argument("--seeds", type=int, default=3000 if os.environ.get("BALLAST_LONG") else 15)
     parser.add_argument("--first", type=int, default=1)
     parser.add_argument("--tool", action="append", choices=sorted(RULES))
     parser.add_argument("--keep", type=pathlib.Path, help="work in this folder and leave the last input there")

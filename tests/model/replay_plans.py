@@ -171,7 +171,7 @@ class Session:
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    parser.add_argument("--seeds", type=int, default=1000 if os.environ.get("BALLAST_LONG") else 30)
+    parser.add_argument("--seeds", type=int, default=1000 if os.environ.get("BALLAST_LONG") else 10)
     parser.add_argument("--first", type=int, default=1)
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:

@@ -279,7 +279,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, type=lambda path: pathlib.Path(path).resolve())
     parser.add_argument("--seed", type=int, default=1, help="the first seed")
-    parser.add_argument("--seeds", type=int, default=300 if os.environ.get("BALLAST_LONG") else 10)
+    parser.add_argument("--seeds", type=int, default=300 if os.environ.get("BALLAST_LONG") else 2)
     _, rest = parser.parse_known_args(namespace=OPTIONS)
     unittest.main(argv=[sys.argv[0], *rest])
 

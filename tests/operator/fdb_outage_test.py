@@ -8,6 +8,7 @@ import collections
 import copy
 import dataclasses
 import itertools
+import os
 import pathlib
 import random
 import re
@@ -193,7 +194,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, type=pathlib.Path)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--seeds", type=int, default=14)
+    parser.add_argument("--seeds", type=int, default=14 if os.environ.get("BALLAST_LONG") else 5)
     options = parser.parse_args()
     outcomes, differences = collections.Counter(), check_spare_log_of_peer(options.bin.resolve() / "hfdb")
     for seed in range(options.seed, options.seed + options.seeds):

@@ -79,6 +79,8 @@ def main():
             recording.extract(moment, below)
             print(f"(cd {below.name} && {shlex.join(['hfdb', 'status', *moment['arguments']])})  # client: {moment['client']}")
         return 0
+    if options.recording == parser.get_default("recording") and not options.verbose:
+        records = harness.sample(records, 5)
     for record in records:
         if "error" not in record:
             plan, performed = recording.plans(record)

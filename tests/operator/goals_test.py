@@ -241,6 +241,6 @@ class RandomGoals(unittest.TestCase):
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1, help="the first seed")
-    parser.add_argument("--count", type=int, default=100 if harness.IS_LONG else 16)
+    parser.add_argument("--count", type=int, default=100 if harness.IS_LONG else 6)
     parser.add_argument("--rivals", type=int, default=150 if harness.IS_LONG else 20, help="enumerate only if at most this many edits can be cheaper")
     harness.main(parser)

@@ -3,7 +3,8 @@
 """Runs the scripts of the Ganeti tools with sh, without standard input, against the model in fake_ganeti.py.
 
 Each script must reach the planned state without harming an instance: in one run, after a failed command, and after an interruption
-at each kind of command, or at each command with BALLAST_LONG=1. Every wait must be able to time out.
+at a command. Every wait must be able to time out. With BALLAST_LONG=1, every script meets every fault. Otherwise, every script runs
+once, and only the first with a kind of command or step meets the faults of that kind.
 Usage: ganeti_scripts.py --bin DIR [--only NAME]"""
 import argparse
 import contextlib
@@ -24,7 +25,6 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 TIERS = "hcheck -t tests/scripts/tiers.data --json --what-if"
 PLANS = {
-    "hbal": "hbal -t data/ganeti/office.data --json",
     "hbal with storage units": "hbal -t data/ganeti/split-units.data --json",
     "hbal drain": "hbal -t tests/golden/hbal/evacuation-names-what-stays/cluster.data -O n1 -E --json",
     "hail evacuation": "hail tests/golden/hail/plan-tells-why-instances-stay/request.json --plan /dev/stderr 2>&1 >/dev/null | "
@@ -37,6 +37,7 @@ PLANS = {
     "tier plain": f"{TIERS} 'tier=*:lvm-vg/ssd' --default-storage lvm-vg=xenvg",
     "tier drbd": f"{TIERS} 'tier=*:drbd8/ssd' --default-storage lvm-vg=xenvg",
     "tier with unknown default group": f"{TIERS} tier=shared:drbd8/xenvg",
+    "hbal": "hbal -t data/ganeti/office.data --json",
 }
 if os.environ.get("BALLAST_LONG"):
     PLANS["hroller office"] = "hroller -t data/ganeti/office.data --force --json"
@@ -48,6 +49,14 @@ printf '%s\\0' "${0##*/}" "$@" > "$FAKE/request"
 . "$FAKE/reply"
 """
 READ_ONLY = re.compile(r"(socat|sleep|gnt-\w+ (list|list-tags|info|power status)|gnt-cluster command -n \S+ (true|'test|'find))\b")
+tested_kinds = set()
+
+
+def is_due(*kinds):
+    """Whether this is the long form, or one of the kinds has not been tested yet."""
+    is_new = not tested_kinds.issuperset(kinds)
+    tested_kinds.update(kinds)
+    return is_new or bool(os.environ.get("BALLAST_LONG"))
 
 
 def cluster_before(plan, command):
@@ -169,11 +178,12 @@ class Script:
             return
         count = len(self.changes)
         numbers = range(1, count + 1) if count <= MOST_INTERRUPTIONS else range(2, count, count // 4)
-        if not os.environ.get("BALLAST_LONG"):
-            numbers = {numbers[0], *{self.kind_of(self.changes[number - 1]): number for number in numbers}.values()}
-        for number in numbers:
-            self.check_resumed(number, 143, interrupt_at=number)
-        for number in {1, (count + 1) // 2, count}:
+        for number in reversed(numbers):
+            if is_due(self.kind_of(self.changes[number - 1])):
+                self.check_resumed(number, 143, interrupt_at=number)
+        if not is_due(*(step["action"] for step in self.plan["steps"]), *(tuple(words[:2]) for words in self.changes)):
+            return
+        for number in {1, (count + 1) // 2, count} if os.environ.get("BALLAST_LONG") else [(count + 1) // 2]:
             self.check_resumed(number, 1, fail_at=number)
         self.check_timeouts()
         self.check_moved_instance()

@@ -35,6 +35,11 @@ def parse_args(parser=None):
     return parser.parse_args(namespace=OPTIONS)
 
 
+def sample(cases, stride):
+    """All cases in the long form, and otherwise the first of every `stride`."""
+    return list(cases)[::1 if IS_LONG else stride]
+
+
 def program(name):
     return OPTIONS.bin / name
 

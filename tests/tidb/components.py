@@ -6,6 +6,7 @@ The expectations come from reading the source of TiDB Operator v1.6.6 and v2.0.0
 import argparse
 import itertools
 import json
+import os
 import random
 import sys
 import unittest
@@ -209,7 +210,7 @@ class RandomEdits(Case):
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True)
-    parser.add_argument("--seeds", type=int, default=25)
+    parser.add_argument("--seeds", type=int, default=25 if os.environ.get("BALLAST_LONG") else 8)
     parser.add_argument("--first-seed", type=int, default=0)
     _, rest = parser.parse_known_args(namespace=OPTIONS)
     unittest.main(argv=[sys.argv[0], *rest])

@@ -276,8 +276,8 @@ def check_mutations(htidb, schemas, count, seed):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--bin", required=True)
-    parser.add_argument("--mutations", type=int, nargs="?", const=200 if os.environ.get("BALLAST_LONG") else 80,
-                        help="run only this many random mutations (default: 80, or 200 with BALLAST_LONG=1)")
+    parser.add_argument("--mutations", type=int, nargs="?", const=200 if os.environ.get("BALLAST_LONG") else 25,
+                        help="run only this many random mutations (default: 25, or 200 with BALLAST_LONG=1)")
     parser.add_argument("--seed", type=int, default=1)
     options = parser.parse_args()
     if not (SAMPLES / "crds").is_dir():

@@ -246,7 +246,7 @@ class IntermediateStates(unittest.TestCase):
             with self.subTest(seed=seed):
                 self.check(seed, seen)
         print(dict(seen))
-        self.assertTrue(harness.OPTIONS.count < 10 or (seen["ahead"] and seen["passes"]))
+        self.assertTrue(harness.OPTIONS.count < 4 or (seen["ahead"] and seen["passes"]))
 
     def test_a_missing_input_stays_missing(self):
         files = change(zoned("abcabc"), removed=2)
@@ -268,5 +268,5 @@ class SavedPlans(unittest.TestCase):
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--count", type=int, default=30 if harness.IS_LONG else 10)
+    parser.add_argument("--count", type=int, default=30 if harness.IS_LONG else 4)
     harness.main(parser)

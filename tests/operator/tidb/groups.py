@@ -164,7 +164,7 @@ def main():
     parser.add_argument("files", nargs="*")
     options = parser.parse_args()
     counts = collections.Counter()
-    for record, plan in recordings.planned(options.bin, recordings.read(options.files or recordings.files_in("recorded_v2"), options.seed)):
+    for record, plan in recordings.planned(options.bin, recordings.selected(options, "recorded_v2")):
         problem = difference(record, plan)
         is_planned = "error" not in plan
         if is_planned and says_no_changes(record, plan):

@@ -17,6 +17,9 @@ import events  # noqa: E402
 import known  # noqa: E402
 import recordings  # noqa: E402
 
+# These need the entries of known.py that the rest of the short form does not.
+RARE_DIFFERENCES = {("both", 3876), ("forced", 3506), ("midway", 267), ("midway", 4293), ("midway", 5139), ("midway", 5463)}
+
 
 def mutants(case):
     """The plan without the restart and scale steps of one component, for each component that the recording shows such steps of."""
@@ -35,7 +38,7 @@ def main():
     parser.add_argument("--strict", action="store_true", help="excuse nothing")
     parser.add_argument("files", nargs="*")
     args = parser.parse_args()
-    plans = list(recordings.planned(args.bin, recordings.read(args.files or recordings.files_in("recorded"), args.seed)))
+    plans = list(recordings.planned(args.bin, recordings.selected(args, "recorded", {*known.MISMATCHES, *RARE_DIFFERENCES})))
     needed, caught, problems, excused = collections.Counter(), collections.Counter(), [], 0
     mismatches = 0
     for record, plan in plans:
