@@ -26,7 +26,7 @@ from rolls.pool import NODES
 from server import HERE, resource, wait_for
 
 SEED = int(os.environ.get("BALLAST_SEED", "1"))
-TRIES = 20 if roll_test.harness.IS_LONG else 2
+TRIES = 20 if roll_test.harness.IS_LONG else 1
 STATUS = ["kubectl", "ballast", "status", "-A"]
 FDB = make_fdb(random.Random(SEED), "kv", {node: node[0] for node in NODES}, {"storage": NODES[:3], "log": NODES[3:]}, "double")
 

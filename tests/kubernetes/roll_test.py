@@ -106,6 +106,8 @@ class Script(PoolTest):
     def test_finishes(self):
         """One command of pd-ctl fails on the way, with the exit status 0."""
         self.assertEqual(self.write_script(), ["a1 a2", "b1 b2", "c1 c2"])
+        if not harness.IS_LONG:
+            self.write_script(FIRST_WAVE)
         pool.hooks["leader transfer"] = lambda: (0, 'Failed to transfer leadership: [500] "no valid pd to transfer etcd leader"\n\n')
         self.finish()
 
@@ -188,7 +190,8 @@ class Reports(PoolTest):
         self.set_budgets()
 
     def test_status_notes_budgets(self):
-        for changes, codes in (({}, []), ({"pd": 0}, ["N-BUDGET-BLOCKS"]), *(({name: 2}, ["N-BUDGET-TOO-LOOSE"]) for name in harness.sample(MAX_UNAVAILABLE, 3))):
+        loose = [({name: 2}, ["N-BUDGET-TOO-LOOSE"]) for name in harness.sample(MAX_UNAVAILABLE, 3)]
+        for changes, codes in (({}, []), ({"pd": 0}, ["N-BUDGET-BLOCKS"]), *loose):
             with self.subTest(changes):
                 self.set_budgets(**{"tikv": 1} | changes)
                 self.assertEqual(re.findall(r"N-BUDGET[A-Z-]+", self.output_of("kubectl", "ballast", "status", "-A", "--json")), codes)

@@ -7,8 +7,12 @@ import pathlib
 import shlex
 import shutil
 import subprocess
+import sys
 
 import yaml
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import golden
 
 GOLDEN = pathlib.Path(__file__).resolve().parent.parent / "golden"
 DATA = GOLDEN.parent.parent / "data"
@@ -47,7 +51,7 @@ def golden_plans(binaries, scratch, tool):
     (bin_folder / tool).chmod(0o755)
     environment = {**os.environ, "PATH": f"{bin_folder}:{binaries}:{os.environ['PATH']}", "NOTES": str(notes), "BALLAST_DATA": str(DATA),
                    "BALLAST_CONFIG": "", "LC_ALL": "C.UTF-8"}
-    for case in sorted(cmd.parent for cmd in (GOLDEN / tool).glob("*/cmd"))[::1 if os.environ.get("BALLAST_LONG") else 12]:
+    for case in golden.sample([tool], one_in=12):
         work = scratch / "case"
         shutil.rmtree(work, ignore_errors=True)
         shutil.rmtree(notes, ignore_errors=True)

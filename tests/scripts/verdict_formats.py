@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Every format shows the verdict, the checks, the warnings and the consequences that the JSON has.
 
-Renders the plans of the golden cases in every format: all with BALLAST_LONG, and otherwise enough to cover every trait of every twelfth case.
+Renders the plans of the golden cases in every format: all with BALLAST_LONG, and otherwise enough to cover every trait of a sample of the cases.
 Then runs the planners themselves in every format, which must not change the plan.
 """
 import argparse
@@ -141,7 +141,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, type=pathlib.Path)
     bin_folder = parser.parse_args().bin.resolve()
-    cases = golden.selected(list(PLANNERS))[::1 if os.environ.get("BALLAST_LONG") else 12]
+    cases = golden.sample(PLANNERS, one_in=12)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         found = pool.map(lambda case: plans_of(case, bin_folder), cases)
         plans = {plan["seal"]: (case.relative_to(golden.GOLDEN), plan) for case, own in zip(cases, found, strict=True) for plan in own}

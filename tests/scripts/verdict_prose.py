@@ -3,7 +3,7 @@
 """No decision depends on the wording of a plan.
 
 Runs the golden cases of the planners, collects their plans, and replaces every sentence in them with an opaque token. The checks, the verdict,
-the labels and grouping of the summary, and the exit status must stay the same. Without BALLAST_LONG, every 24th case runs.
+the labels and grouping of the summary, and the exit status must stay the same. Without BALLAST_LONG, a sample of the cases runs.
 """
 import argparse
 import json
@@ -72,7 +72,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, type=pathlib.Path)
     bin_folder = parser.parse_args().bin.resolve()
-    cases = golden.selected(list(PLANNERS))[::1 if os.environ.get("BALLAST_LONG") else 24]
+    cases = golden.sample(PLANNERS, one_in=24)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         results = list(pool.map(lambda case: check(case, bin_folder), cases))
     problems = [problem for _, found in results for problem in found]
