@@ -121,5 +121,5 @@ if __name__ == "__main__":
     install_tools()
     parser = argparse.ArgumentParser()
     parser.add_argument("--seed", type=int, default=0)
-    parser.add_argument("--count", type=int, default=10, help=f"the number of layouts, each with {EDITS_PER_LAYOUT} edits")
+    parser.add_argument("--count", type=int, default=10 if harness.IS_LONG else 2, help=f"the number of layouts, each with {EDITS_PER_LAYOUT} edits")
     harness.main(parser)
