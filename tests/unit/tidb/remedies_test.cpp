@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/tidb/checks/remedies.hpp"
 
+#include "ballast/tidb.hpp"
 #include "support/tidb_cluster.hpp"
 
 #include <doctest/doctest.h>
@@ -211,4 +212,10 @@ TEST_CASE("groups: an older component before keeps a newer version back") {
         "spec.upgradePolicy to NoConstraints, which disables the order");
   CHECK(outcome.remedies.front().set ==
         std::vector<std::string>{"pd.template.spec.version=v8.5.2"});
+}
+
+TEST_CASE("the library rejects a goal instead of ignoring it") {
+  const auto plan = ballast::tidb::plan_change({.options = {"--goal=zone"}});
+  REQUIRE_FALSE(plan.has_value());
+  CHECK(plan.error().message.starts_with("--goal works only"));
 }

@@ -44,6 +44,10 @@ OrLines<plan::Plan> plan_from_words(const System<Settings>& system,
   const auto read =
       read_words({system.program, system.usage(), system.options(settings), &settings, {}}, words);
   if (!read) return tl::unexpected(read.error());
+  // Without this, the caller would get a plan without steps, as if the goal were reached.
+  if (const CommonSettings& common = settings; !common.goals.empty())
+    return tl::unexpected(std::vector<std::string>{
+        "--goal works only in the programs; give the assignments that they print"});
   return system.make_plan(settings, is_rollback);
 }
 
