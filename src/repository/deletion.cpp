@@ -60,7 +60,8 @@ std::optional<Removal> removal_of(const Document& before, const Document* after,
   for (; lost < chain.size(); ++lost) {
     const Owner* now = successor_of(before.origin, lost, after, head);
     is_uninstalled =
-        now != nullptr && (now->release != chain[lost].release || now->chart != chain[lost].chart);
+        now != nullptr && (now->release != chain[lost].release || now->chart != chain[lost].chart ||
+                           !may_be_equal(now->release_namespace, chain[lost].release_namespace));
     if (now == nullptr || is_uninstalled) break;
     deletion = now->pruning;
   }

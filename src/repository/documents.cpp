@@ -57,7 +57,9 @@ bool shares_content(const Document* a, const Document* b) {
 
 /// A database needs no such change, because it is compared with its deployers anyway.
 bool has_other_deployers(const Document* a, const Document* b) {
-  const auto key_of = [](const Owner& one) { return std::pair(one.label(), one.chart); };
+  const auto key_of = [](const Owner& one) {
+    return Words{one.label(), one.release_namespace, one.chart};
+  };
   return !is_database(*a) &&
          mapped(a->origin.deployers, key_of) != mapped(b->origin.deployers, key_of);
 }

@@ -45,7 +45,8 @@ struct Protection {
 /// A deployer on the way to an object. deletion.hpp explains its settings.
 struct Owner {
   Identity id;
-  std::string release{};  ///< Flux uninstalls a HelmRelease if this or its chart changes
+  std::string release{};  ///< Flux uninstalls a HelmRelease if this or one of the next two changes
+  std::string release_namespace{};
   std::string chart{};
   Deletion pruning = Deletion::Automatic;  ///< of an object that leaves its source
   bool cascades = true;                    ///< its own deletion deletes its objects

@@ -334,6 +334,7 @@ void read_helm_release(const Tree& object, const Context& context, Deployment& d
   note_repository(spec, repository, context, deployment.origin);
   Owner& owner = deployment.origin.deployers.back();
   owner.release = path_in(text_at(spec, {"storageNamespace"}), release.name);
+  owner.release_namespace = release.name_space;
   owner.cascades = !owner.is_suspended;
   const std::string address = text_at(repository, {"spec", "url"});
   const auto copies = artifact_copies(doc::or_null(direct), context, deployment);

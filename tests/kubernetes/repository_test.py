@@ -320,6 +320,10 @@ class Deletion(Gate):
         self.start(bootstrap("prod") | {"prod/db.yaml": remote})
         self.assertEqual(self.gate({"prod/db.yaml": None, "archive/db.yaml": remote}), [3, "HelmRelease/db not-read"])
 
+    def test_release_moves_to_another_namespace(self):
+        self.start(chart("db") | {"db/templates/cluster.yaml": database(), "prod/db.yaml": helm_release("db", "db", releaseName="db")})
+        self.assertEqual(self.gate({"prod/db.yaml": helm_release("db", "db", releaseName="db", targetNamespace="db")}), [3, "tc/shop unsafe"])
+
     def test_application(self):
         for deletes, renamed, emptied in ((True, 3, "deleted"), (False, 2, "may-be-deleted")):
             self.start({"app.yaml": application("db", "db", deletes=deletes), "db/db.yaml": database()})
