@@ -484,6 +484,12 @@ class DependencyCheck {
       append_once(related_,
                   fmt::format("moves its deployer from {} to {}", repo::first_of(old.root, "."),
                               repo::first_of(now.root, ".")));
+    } else if (const std::string& start = old.sources.front();
+               (repo::is_chart(start) || repo::is_kustomization(start)) &&
+               repo::name_of(start) != repo::name_of(now.sources.front()) &&
+               reading_.both.head.files().contains(start)) {
+      // The loose files beside a chart or a kustomization have the same root as its objects.
+      append_once(related_, "takes it out of " + start);
     }
     for (const repo::Owner& one : now.deployers) {
       const auto* earlier =

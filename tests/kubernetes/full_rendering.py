@@ -74,7 +74,8 @@ class Rendering:
                     path = self.root / directory
                     text = kustomize(path) if values is None else helm(path, [(self.root / one).read_text() for one in values])
                     # Flux's own Kustomization deploys the entry point, so all else depends on it.
-                    own = [one["spec"]["path"] for one in objects_in(text) if (one["kind"], one["metadata"]["name"]) == ("Kustomization", "flux-system")]
+                    own = [one["spec"]["path"] for one in objects_in(text)
+                           if (one["kind"], one["metadata"]["name"]) == ("Kustomization", "flux-system") and one["apiVersion"]]
                     self.deploy(text, tuple(own), "")
 
     @contextlib.contextmanager

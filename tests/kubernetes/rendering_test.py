@@ -112,7 +112,8 @@ class RandomEdits(Gate):
                 after = Rendering(self.root, entries)
                 result = self.gate(edit)
                 with self.subTest(seed=seed, layout=layout, edit=edit, result=result, text=self.text):
-                    shown = self.compare(before, after, result, kind != "move" or layout.parent in ("bootstrap", "nested"), all("web" in name for name in edit))
+                    is_of_web = all("web" in name or name.endswith("/moved.yaml") for name in edit)
+                    shown = self.compare(before, after, result, kind != "move" or layout.parent in ("bootstrap", "nested"), is_of_web)
                     counts[f"{shown} (status {result[0]})"] += 1
         print(f"{counts.total()} of {harness.OPTIONS.count * EDITS_PER_LAYOUT} agree: {dict(sorted(counts.items()))}")
 

@@ -238,6 +238,12 @@ class Rendering(Gate):
         commit(self.root, {"apps/data/kustomization.yaml": {"resources": ["db.yaml"]}})
         self.assertEqual(self.gate({"apps/kustomization.yaml": {"resources": []}}), [3, "tc/shop deleted"])
 
+    def test_manifest_moves_beside_its_chart_or_kustomization(self):
+        self.start(chart("db") | {"db/templates/cluster.yaml": database()})
+        self.assertEqual(self.gate({"db/templates/cluster.yaml": None, "db/old.yaml": database()})[:2], [2, "tc/shop unchecked"])
+        self.start({"db/kustomization.yaml": {"resources": ["db.yaml"]}, "db/db.yaml": database()})
+        self.assertEqual(self.gate({"db/kustomization.yaml": {"resources": []}, "db/db.yaml": None, "db/old.yaml": database()}), [2, "tc/shop unchecked"])
+
     def test_directory_loses_its_kustomization(self):
         self.start(bootstrap("prod") | {"prod/db.yaml": flux("db", "db"), "db/db.yaml": database()})
         self.assertEqual(self.gate({"prod/flux-system/kustomization.yaml": None}), [0])
