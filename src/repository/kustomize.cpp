@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <span>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/doc/access.hpp"
@@ -179,6 +180,10 @@ class KustomizationStager {
 
   void add(const std::string& directory, Tree kustomization) {
     if (!kustomizations_.try_emplace(directory).second) return;
+    const std::size_t earlier_remotes = result_.remotes.size();
+    const Tree transformers = Tree::map(filtered(kustomization.entries(), [](const auto& one) {
+      return !is_one_of(folded(one.first), "apiversion kind resources bases helmcharts");
+    }));
     const Words charts = rendered_charts(directory, kustomization);
     kustomization.erase("helmCharts");
     kustomization.erase("helmGlobals");
@@ -200,6 +205,10 @@ class KustomizationStager {
     }
     for (const std::string& text : charts) add_generated(directory, kustomization, text);
     kustomizations_[directory] = std::move(kustomization);
+    // The transformers cannot be applied to a remote database, so they are only compared.
+    for (Remote& one : std::span(result_.remotes).subspan(earlier_remotes)) {
+      if (one.suggests_database()) one.settings = Tree::list({one.settings, transformers});
+    }
   }
 
   std::string write_generated(const std::string& directory, const std::string& text) {

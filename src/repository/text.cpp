@@ -103,8 +103,10 @@ Mentions mentions_in(std::string_view text) {
   found.cluster_secret = has_text(text, kArgoSecretType);
   // Every spelling of the names below has one of these parts, and most files have none.
   if (!has_any(text, "pingcap oundation idb iDB TiKV fdb")) return found;
-  found.database =
-      has_any(text, kDatabaseApis) || has_text(text, "/tidb-cluster") || defines_database(text);
+  found.database = has_any(text, kDatabaseApis) || has_text(text, "/tidb-cluster") ||
+                   defines_database(text) ||
+                   (has_text(text, "helmCharts") &&
+                    std::ranges::any_of(values_of(text, "name"), names_database));
   found.database_operator = has_any(text, kOperatorNames) ||
                             has_any(text, "tidbclusters foundationdbclusters .core.pingcap.com");
   return found;

@@ -460,6 +460,13 @@ class Accounting(Gate):
         self.start(files)
         self.assertEqual(self.gate({template: files[template] + "{{- if .Values.live }}\n  paused: true\n{{- end }}"}), [2, f"file/{template} unchecked"])
 
+    def test_kustomization_around_a_remote_database(self):
+        for remote in ({"resources": ["https://git.example.invalid/team/tidb-cluster"]}, {"helmCharts": [{"name": "tidb-cluster", "namespace": "db"}]}):
+            self.start({"base/kustomization.yaml": remote, "prod/kustomization.yaml": {"resources": ["../base"]}, "other/db.yaml": database()})
+            for edit, status in (({"namePrefix": "a-"}, 2), ({"resources": ["../base", "web.yaml"]}, 0)):
+                result = self.gate({"prod/kustomization.yaml": {"resources": ["../base"]} | edit, "prod/web.yaml": thing("Service", "web")})
+                self.assertEqual(result[0], status, (remote, edit))
+
     def test_database_of_a_remote_base(self):
         overlay = {"resources": ["https://git.example.invalid/team/data//prod?ref=v1"], "patches": store_patch(3)}
         self.start({"kustomization.yaml": overlay})
