@@ -526,10 +526,11 @@ plan::Plan recheck_roll(Pool pool, const plan::Plan& saved) {
   if (!pool.objects.nodes.empty()) nodes = common_nodes(nodes, known_nodes(pool));
   const auto identities = identities_of(pool);
   for (const auto& [name, id] : report::object_facts(saved, "identity", "id")) {
-    if (const std::string today = lookup(identities, name); !today.empty() && id != Value(today))
+    // A saved plan returns a long numeric ID, such as PD's, as an integer.
+    const std::string planned = report::value_text(id);
+    if (const std::string today = lookup(identities, name); !today.empty() && planned != today)
       blocked.push_back(block_with_fix(
-          "B-OTHER-CLUSTER",
-          fmt::format("{} has the ID {} instead of {}", name, today, report::value_text(id)),
+          "B-OTHER-CLUSTER", fmt::format("{} has the ID {} instead of {}", name, today, planned),
           "give the state of the cluster for which the roll was planned"));
   }
   RollSettings settings{saved.options.find("allow_unsafe") != nullptr, {}};
