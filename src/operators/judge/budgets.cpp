@@ -206,6 +206,10 @@ class BudgetReview {
     if (has_work_ && !state_.has_statefulsets)
       return "the budget depends on the number of pods, so status prints it when the operator has "
              "finished";
+    // A server can fail while its pod stays Ready, which no budget notices.
+    if (group.tolerated > 0 && !budgets_.empty() &&
+        !fatal_eviction(mapped(pods, &kube::PodRules::name), 1, state_.survives).empty())
+      return "no budget helps until the database can spare a pod";
     if (group.tolerated <= 0)
       return fmt::format(
           "no budget suits the {} pods, because the loss of one can already cause an outage",
