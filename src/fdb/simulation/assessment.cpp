@@ -109,9 +109,18 @@ void add_present_fill(const World& world, const Workers& workers, Assessment& st
 }
 
 /// The status keeps the last error of a process, so such a disk may still work, but is no reserve.
-void add_failing_disks(const Availability& availability, Assessment& state) {
+/// A restart clears the message, but does not repair the disk.
+void add_failing_disks(const World& world, const Availability& availability, Assessment& state) {
+  const auto had_errors = filtered(
+      world.snapshot->groups,
+      [](const ProcessGroup& one) {
+        return std::ranges::any_of(one.processes, &Process::has_io_error);
+      },
+      &ProcessGroup::id);
   for (const Worker& one : availability.workers()) {
-    if (one.is_up && one.process->has_io_error && (one.holds_data || one.holds_log))
+    if (!one.is_up || (!one.holds_data && !one.holds_log)) continue;
+    if (one.process->has_io_error ||
+        (one.member != nullptr && !one.member->is_new && contains(had_errors, one.id)))
       append_once(state.failing_disks, std::string(one.id));
   }
   const auto is_failing = [&](const Worker& one) { return contains(state.failing_disks, one.id); };
@@ -183,7 +192,7 @@ Assessment assess(const World& world, const Workers& workers) {
     const int most = availability.is_complete() ? promised : promised - state.down_zones;
     state.zone_failures = availability.tolerated(
         FailureUnit::Zone, std::max(0, std::min(most, world.db.zone_failures.value_or(most))));
-    add_failing_disks(availability, state);
+    add_failing_disks(world, availability, state);
   }
   add_present_fill(world, workers, state);
   add_reported_outage(world.db, state);
