@@ -11,6 +11,7 @@
 #include "core/notations.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/spec.hpp"
+#include "operators/input/operator_scope.hpp"
 
 namespace ballast::fdb {
 
@@ -28,6 +29,8 @@ class ObjectReader {
 
   void run(const std::vector<Tree>& objects) {
     for (const Tree& object : objects) read(object);
+    // An export of the operator alone says nothing about the pods of the database.
+    if (has_operator_pod_ && (own_ > 0 || cluster_.groups.empty())) cluster_.given.pods = true;
     if (has_peers_ && own_ == 0) {
       cluster_.given.pods = false;
       cluster_.given.volumes = false;
@@ -67,6 +70,12 @@ class ObjectReader {
     const bool is_claim = kind == "PersistentVolumeClaim";
     const bool is_service = kind == "Service";
     if (!is_pod && !is_claim && !is_service) return;
+    if (is_pod && !belongs(*metadata) &&
+        std::ranges::any_of(doc::items_of(node.at({"spec", "containers"})),
+                            operators::runs_any_operator)) {
+      has_operator_pod_ = true;
+      return;
+    }
     if (is_pod) cluster_.given.pods = true;
     if (is_claim) cluster_.given.volumes = true;
     if (is_service) cluster_.given.services = true;
@@ -209,6 +218,7 @@ class ObjectReader {
 
   Cluster& cluster_;
   const ReadContext& context_;
+  bool has_operator_pod_ = false;
   bool has_peers_;
   std::optional<Place> foreign_place_;
   int own_ = 0;
