@@ -15,6 +15,7 @@
 #include "ballast/tidb/simulation/engine.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
+#include "report/verdict.hpp"
 #include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
@@ -61,6 +62,31 @@ std::optional<operators::DeadEnd> dead_end_of(const Outcome& outcome) {
   return operators::DeadEnd{stuck->code, stuck->object};
 }
 
+std::vector<plan::Warning> reviewed_dangers(const Input& input, Outcome outcome) {
+  review(input, outcome);
+  return filtered(outcome.warnings,
+                  [](const auto& one) { return one.severity == Severity::Danger; });
+}
+
+/// A fix that gets the operator through can still cost Regions their protection, which only PD's
+/// forecast shows.
+void price_dangers(const Input& input, const Outcome& outcome, std::vector<Candidate>& candidates) {
+  if (!input.live.store_labels_known || candidates.empty()) return;
+  const auto known = reviewed_dangers(input, outcome);
+  for (auto& [remedy, apply] : candidates) {
+    if (remedy.loss >= Loss::Redundancy) continue;
+    Input changed = input;
+    apply(changed);
+    for (const plan::Warning& danger : reviewed_dangers(changed, plan_steps(changed))) {
+      if (contains(known, danger.code, &plan::Warning::code)) continue;
+      remedy.loss = Loss::Redundancy;
+      remedy.cost += fmt::format("{}not safe: {}", remedy.cost.empty() ? "" : "; ",
+                                 report::first_clause(danger.text));
+      break;
+    }
+  }
+}
+
 }  // namespace
 
 void add_remedies(const Input& input, Outcome& outcome) {
@@ -69,8 +95,10 @@ void add_remedies(const Input& input, Outcome& outcome) {
   }
   const Line* block = outcome.first_block();
   if (block == nullptr) return;
+  std::vector<Candidate> candidates = candidates_for(input, *block);
+  price_dangers(input, outcome, candidates);
   outcome.remedies =
-      operators::tried_out(input, *dead_end_of(outcome), candidates_for(input, *block),
+      operators::tried_out(input, *dead_end_of(outcome), std::move(candidates),
                            [](const Input& changed) { return dead_end_of(plan_steps(changed)); });
   for (const Remedy& remedy : outcome.remedies) {
     if (outcome.snippet.empty()) outcome.snippet = remedy.snippet;
