@@ -101,8 +101,8 @@ void fill_variables(doc::Tree& node, const doc::Tree& other, Manifest& manifest)
                                                                     {"cpu", "4"},
                                                                     {"replicas", "3"}});
   for (std::size_t i = 0; node.is_list() && i < node.items().size(); ++i)
-    fill_variables(node.items()[i], i < other.items().size() ? other.items()[i] : doc::Tree(),
-                   manifest);
+    fill_variables(node.items()[i],
+                   doc::or_null(i < other.items().size() ? &other.items()[i] : nullptr), manifest);
   if (!node.is_map()) return;
   for (auto& [key, value] : node.entries()) {
     const doc::Tree& known = doc::value_at(other, {key});
@@ -127,7 +127,7 @@ void fill_variables(std::vector<Manifest>& manifests, const std::vector<Manifest
              other.origin.destination == one.origin.destination &&
              repo::identity_of(other.object) == repo::identity_of(one.object);
     });
-    fill_variables(one.object, same != nullptr ? same->object : doc::Tree(), one);
+    fill_variables(one.object, doc::or_null(same != nullptr ? &same->object : nullptr), one);
   }
 }
 
