@@ -112,6 +112,11 @@ def _(cluster):
     cluster.withheld.add("nodes")
 
 
+@example("node-not-listed")
+def _(cluster):
+    cluster.objects.remove(cluster.node_of(cluster.victim))
+
+
 @example("pod-failed", "server-failed", "replicas-missing")
 def _(cluster):
     cluster.crash(cluster.victim)
@@ -506,7 +511,7 @@ class Kinds(unittest.TestCase):
         recreation = ["NeedsRecreation"] if cluster.db == "fdb" else []
         return {"nothing": (["plan"], ["Edits"]),
                 "restart": (["plan", *cluster.restart], ["Edits", "NeedsOperator", *(["RestartsIt"] if is_of_victim else ["RestartsPeer"])]),
-                "removal": (["plan", *cluster.removal], ["NeedsOperator", "MovesData"]),
+                "removal": (["plan", *cluster.removal], ["NeedsOperator", "MovesData", "Shrinks"]),
                 "drain-peer": (drain(cluster.target), ["Drains", "EvictsPeer", "StopsLastSpare", *recreation]),
                 "drain-it": (drain(cluster.victim), [*(["EvictsIt"] if is_of_victim else []), *recreation])}
 

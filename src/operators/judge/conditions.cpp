@@ -152,12 +152,20 @@ class SharedKinds {
     if (nodes_.empty() && state_.has_pods)
       add(Kind::NodesNotGiven, {"the nodes are Ready and accept their pods (give --nodes)"});
     std::map<std::string, std::vector<std::string>> unready;
+    NameSet unlisted;
     for (const Pod& pod : state_.pods) {
       const kube::Machine* node = lookup(nodes_, pod.node);
+      // A pod that has failed may outlive its node.
+      if (node == nullptr && !pod.node.empty() && pod.failure.empty() && !pod.is_leaving)
+        unlisted.insert(pod.node);
       if (node != nullptr && !node->ready && !pod.is_leaving &&
           absence_of(pod) != Kind::PlannedOutage)
         unready[pod.node].push_back(pod.id);
     }
+    if (!nodes_.empty() && state_.has_pods && !unlisted.empty())
+      add(Kind::NodeNotListed,
+          {fmt::format("the pods on {}, which the list of nodes lacks, keep running",
+                       listed(mapped(unlisted, std::identity()), 3))});
     for (const auto& [node, pods] : unready) {
       add(Kind::NodeNotReady, {fmt::format("node {} of {} is not Ready", node, listed(pods, 3)),
                                pods, "repair or delete the node"});

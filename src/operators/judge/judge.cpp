@@ -16,13 +16,15 @@ namespace {
 
 // What a command does.
 
-enum class Verb : std::uint8_t { Restarts, Evicts, Removes, Awaits };
+/// A bounce restarts the processes, but keeps their pods and volumes.
+enum class Verb : std::uint8_t { Restarts, Bounces, Evicts, Removes, Awaits };
 
 /// The other actions leave the pods and their volumes alone.
 constexpr auto kVerbs = std::to_array<std::pair<std::string_view, Verb>>({
     {"delete-pod", Verb::Restarts},
     {"restart-pod", Verb::Restarts},
     {"stop-pods", Verb::Restarts},
+    {"kill-processes", Verb::Bounces},
     {"stop-processes", Verb::Evicts},
     {"stop-pod", Verb::Evicts},
     {"move-pod", Verb::Evicts},
@@ -49,6 +51,8 @@ struct Effects {
   NameSet nodes{};  ///< of a wave
 };
 
+std::string role_in_group(const std::string& group) { return group.substr(0, group.find('/')); }
+
 void add_step_effects(const Diagnosis& diagnosis, const plan::Plan& plan, Effects& effects) {
   std::map<std::string_view, const Pod*> known;
   for (const Pod& pod : diagnosis.pods) known.emplace(pod.id, &pod);
@@ -62,7 +66,7 @@ void add_step_effects(const Diagnosis& diagnosis, const plan::Plan& plan, Effect
     std::vector<plan::Subject> subjects = step.targets;
     subjects.push_back(step.subject);
     for (const plan::Subject& subject : subjects) {
-      const std::string role = subject.group.substr(0, subject.group.find('/'));
+      const std::string role = role_in_group(subject.group);
       if (const Pod* pod = lookup(known, subject.name)) {
         effects.pods.push_back({row->second, *pod, step.n});
         if (row->second == Verb::Removes && pod->holds_data && step.cost.bytes != 0)
@@ -85,6 +89,14 @@ Effects effects_of_edit(const Diagnosis& diagnosis, const plan::Plan& plan) {
   Effects effects{.base = Effect::Edits, .step = plan.steps.empty() ? 0 : 1};
   if (!plan.steps.empty()) effects.whole.push_back(Effect::NeedsOperator);
   add_step_effects(diagnosis, plan, effects);
+  std::map<std::string, int> growth;
+  for (const plan::PlacedPod& pod : plan.pods)
+    growth[role_in_group(pod.group)] += (pod.after ? 1 : 0) - (pod.before ? 1 : 0);
+  for (const auto& [verb, pod, step] : effects.pods) {
+    if (verb == Verb::Removes && pod.holds_data && pod.failure.empty() && !pod.is_leaving &&
+        growth[pod.role] < 0)
+      append_once(effects.whole, Effect::Shrinks);
+  }
   return effects;
 }
 
@@ -140,7 +152,11 @@ Ruling weigh(const Condition& condition, const Effects& effects, const NameSet& 
   NameSet affected = own;
   for (const auto& [verb, pod, step] : effects.pods) {
     const bool stops = verb == Verb::Restarts || verb == Verb::Evicts;
-    if (own.contains(pod.id)) {
+    if (verb == Verb::Bounces) {
+      // All processes stop at once, so nothing waits for a failed one. The simulation covers the
+      // conditions of the whole database.
+      if (!affected.empty() && !down.contains(pod.id)) apply(Effect::RestartsOther, step);
+    } else if (own.contains(pod.id)) {
       if (stops) apply(verb == Verb::Evicts ? Effect::EvictsIt : Effect::RestartsIt, step);
       if (verb == Verb::Removes) kept.erase(pod.id);
       // After a restart or a wait, an operator continues only if the pod is healthy.

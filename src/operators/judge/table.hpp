@@ -23,6 +23,7 @@ enum class Kind : std::uint8_t {
   NodeNotReady,
   NodePressure,
   NodesNotGiven,
+  NodeNotListed,
   EvictionPending,
   GoingDown,
   RollUnfinished,
@@ -88,6 +89,7 @@ enum class Effect : std::uint8_t {
   Edits,  ///< every plan that the operator carries out, even one without steps
   NeedsOperator,
   MovesData,
+  Shrinks,  ///< a running pod with data is removed, and its role ends with fewer pods
   RestartsOther,
   RestartsPeer,
   RestartsIt,

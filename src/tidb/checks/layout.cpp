@@ -196,15 +196,34 @@ std::optional<plan::FaultTolerance> region_tolerance(const Input& input,
                               std::max(0, lowest), count(after)};
 }
 
-plan::FaultDomains fault_domains_of(const Input& input, std::span<const Line> lines,
+/// `settled` is absent if it is not known, or if the plan leaves the pods as they are.
+plan::FaultDomains fault_domains_of(const Input& input, const std::optional<Input>& settled,
                                     const std::string& level) {
   plan::FaultDomain before{level == "hostname" ? "host" : level};
-  if (level == "zone") before.unit = report::kAvailabilityZone;
+  if (level == "zone")
+    before.unit = has_logical_zones(input) ? "PD zone" : report::kAvailabilityZone;
   if (input.live.nodes_known) before.survives_zone_loss = resilience_of(input).survives_zone_loss();
   plan::FaultDomain after = before;
-  if (before.survives_zone_loss && !lines.empty())
-    after.survives_zone_loss = resilience_of(settled_state(input, lines)).survives_zone_loss();
+  if (before.survives_zone_loss && settled)
+    after.survives_zone_loss = resilience_of(*settled).survives_zone_loss();
   return {before, after};
+}
+
+void warn_of_single_hosts(const Input& input, Input settled, plan::Plan& plan) {
+  for (const Component component : newly_exposed(input, std::move(settled))) {
+    // The forecast of the stores and the size of PD have findings of their own.
+    if (row_of(component).holds_regions()
+            ? plan.tolerance && plan.tolerance->after == 0
+            : row_of(component).is_member() &&
+                  contains(plan.warnings, "W-PD-SMALL", &plan::Warning::code))
+      continue;
+    plan.warnings.push_back({"W-SINGLE-HOST",
+                             plan::Severity::Warning,
+                             "it survives the loss of any host now, but not afterwards. Keep "
+                             "enough pods on different hosts",
+                             {},
+                             {"", std::string(name_of(component)), ""}});
+  }
 }
 
 }  // namespace
@@ -214,7 +233,11 @@ void add_layout(const Input& input, std::span<const Line> lines,
   plan.pods = PodLayout(input).after(lines);
   if (plan.steps.empty()) return;
   plan.tolerance = region_tolerance(input, lines, stopped);
-  if (plan.tolerance) plan.fault_domains = fault_domains_of(input, lines, plan.tolerance->level);
+  std::optional<Input> settled;
+  if (!lines.empty() && (input.live.nodes_known || input.live.pods_known))
+    settled = settled_state(input, lines);
+  if (plan.tolerance) plan.fault_domains = fault_domains_of(input, settled, plan.tolerance->level);
+  if (settled && plan.blocked.empty()) warn_of_single_hosts(input, std::move(*settled), plan);
   plan.totals.extra = extra_capacity(input, lines);
 }
 

@@ -33,15 +33,22 @@ class ResilienceReader {
   ResilienceReader(const Input& input, const StoreChanges& stores)
       : input_(input), live_(input.live), stores_(stores) {
     std::map<std::string_view, std::string> zones;
-    for (const Machine& node : live_.nodes) zones[node.name] = kube::availability_zone(node.labels);
+    constexpr const char* kHostLabel = "kubernetes.io/hostname";
+    std::map<std::string, std::string> hosts;  // The label can differ from the name of the node.
+    for (const Machine& node : live_.nodes) {
+      zones[node.name] = kube::availability_zone(node.labels);
+      if (node.labels.contains(kHostLabel)) hosts[node.labels.at(kHostLabel)] = node.name;
+    }
     for (const Store& store : live_.stores) places_[store.pod].zone = zone_of_store(store);
     for (const LiveSet& set : all_sets(live_)) {
       // A simulated restart keeps the pod's node, even if its new template moves it.
       const std::string pinned = pinned_value(set.spec, node_keys_of("zone"));
+      const std::string host = lookup(hosts, pinned_value(set.spec, {kHostLabel}));
       for (const LivePod& pod : set.pods) {
         PodLocation& place = places_[pod.name];
-        place.host = pod.node;
-        const std::string zone = pod.updated && !pinned.empty() ? pinned : lookup(zones, pod.node);
+        place.host = pod.updated && !host.empty() ? host : pod.node;
+        const std::string zone =
+            pod.updated && !pinned.empty() ? pinned : lookup(zones, place.host);
         if (!zone.empty()) place.zone = zone;
       }
     }
@@ -55,6 +62,15 @@ class ResilienceReader {
     Resilience found = of_pods(pd.up, pd.spare(), "PD would have no quorum");
     found.is_degraded = !pd.down.empty();
     return found;
+  }
+
+  [[nodiscard]] bool has_shared_zone() const {
+    std::map<std::string, std::string> labels;
+    return std::ranges::any_of(live_.stores, [&](const Store& store) {
+      const std::string label = zone_of_store(store);
+      return !store.tiflash && store.state != StoreState::Tombstone && !label.empty() &&
+             labels.try_emplace(places_.at(store.pod).zone, label).first->second != label;
+    });
   }
 
  private:
@@ -212,6 +228,24 @@ std::string decisive_host(const Input& input, const StoreChanges& stores, Compon
   if (pods < 2) return "";
   const Resilience found = ResilienceReader(input, stores).of(component);
   return found.hosts == 0 && !found.is_degraded ? host : "";
+}
+
+bool has_logical_zones(const Input& input) { return ResilienceReader(input, {}).has_shared_zone(); }
+
+std::vector<Component> newly_exposed(const Input& before, Input after) {
+  // No client depends on the Service of a new set yet.
+  std::erase_if(after.live.of(Component::Tidb), [&](const LiveSet& set) {
+    return before.live.find(set.component, set.name) == nullptr;
+  });
+  const auto now = component_resilience(before, tikv_stores(before, before.live));
+  const auto then = component_resilience(after, tikv_stores(after, after.live));
+  std::vector<Component> exposed;
+  for (std::size_t i = 0; i < now.size(); ++i) {
+    const Component component = kServingComponents.at(i);
+    if (!before.live.of(component).empty() && now[i].hosts > 0 && then[i].hosts == 0)
+      exposed.push_back(component);
+  }
+  return exposed;
 }
 
 Input settled_state(const Input& input, std::span<const Line> lines) {

@@ -26,6 +26,12 @@ operators::Resilience resilience_of(const Input& input);
 /// does. The labels of the stores can hide that.
 std::string decisive_host(const Input& input, const StoreChanges& stores, Component component);
 
+/// Whether stores with different zone labels run in one availability zone.
+bool has_logical_zones(const Input& input);
+
+/// The components that survive the loss of any host before a change, but not after it.
+std::vector<Component> newly_exposed(const Input& before, Input after);
+
 /// The state once the operator and PD have finished.
 Input settled_state(const Input& input, std::span<const Line> lines);
 
