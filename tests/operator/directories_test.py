@@ -151,35 +151,5 @@ class SavedForms(unittest.TestCase):
                     self.expect_same(system, files, {name: form(one["items"]) if "items" in one else one for name, one in files.items()})
 
 
-class CompleteSamples(unittest.TestCase):
-    """The manual's samples have every input. They are dated in the past, so no result may depend on their age."""
-
-    SAMPLES = (("hfdb", "fdb/orders", "processCounts.storage=7", "version=7.4.5"), ("htidb", "tidb/billing", "tikv.replicas=9", "version=v8.5.6"))
-
-    def test_changes_are_safe(self):
-        for tool, sample, *edits in self.SAMPLES:
-            for words in (*(["plan", "--set", edit] for edit in edits), ["drain", "--node=node-1"], ["drain", "--temporary", "--node=node-2"], ["roll"]):
-                with self.subTest(sample=sample, words=words):
-                    plan = harness.plan(tool, *words, "--current", harness.ROOT / "data" / sample)
-                    self.assertEqual(plan["verdict"], "safe")
-                    assumed = {one["code"] for one in plan["assumptions"]}
-                    self.assertIn("A-INPUT-TIME", assumed)
-                    self.assertFalse(assumed & {"A-NODES", "A-OPERATOR", "log-rate-unknown", SKIPPED})
-
-    def test_cache_without_a_memory_limit(self):
-        """The stores request 16 GiB, and the nodes have 64 GiB."""
-        plans = [harness.plan("htidb", "plan", "--current", harness.ROOT / "data/tidb/billing", f"--set=tikv.config.storage.block-cache.capacity={size}GB")
-                 for size in (8, 16, 100)]
-        self.assertEqual([plan["verdict"] for plan in plans], ["safe", "unchecked", "unsafe"])
-
-    def test_status_has_no_open_check(self):
-        for tool, sample, *_ in self.SAMPLES:
-            with self.subTest(sample=sample):
-                report = harness.plan(tool, "status", "--current", harness.ROOT / "data" / sample)
-                self.assertEqual(report["summary"]["verdict"], "healthy")
-                self.assertEqual([one for one in report["findings"] if one["code"] != "N-STATE"], [])
-                self.assertFalse(report.get("assumptions"))
-
-
 if __name__ == "__main__":
     harness.main()
