@@ -134,13 +134,16 @@ class Billing(Faults, unittest.TestCase):
         self.assertIn("7300000000000000002 instead of", harness.run("hplan", "check", self.work / "plan.json", "--current", self.inputs, status=3).stdout)
 
     def test_new_single_point_of_failure(self):
-        (self.inputs / "volumes.yaml").unlink()
-        pin = "nodeSelector.kubernetes.io/hostname=node-7"
-        for edit, verdict in (("tidb.replicas=1", "caution"), (f"tidb.{pin}", "caution"), (f"pd.{pin}", "unsafe"),
-                              ("tidb.replicas=3", "safe"), ("+extra.tidb.replicas=1", "safe")):
-            with self.subTest(edit):
-                plan = self.ask("plan", "--set", edit)
-                self.assertEqual((plan["verdict"], "W-SINGLE-HOST" in [one["code"] for one in plan["warnings"]]), (verdict, verdict != "safe"))
+        def expect(edit, verdict):
+            plan = self.ask("plan", "--set", edit)
+            self.assertEqual((plan["verdict"], "W-SINGLE-HOST" in [one["code"] for one in plan["warnings"]]), (verdict, verdict != "safe"), edit)
+
+        expect("tidb.replicas=3", "safe")
+        expect("+extra.tidb.replicas=1", "safe")
+        expect("tidb.replicas=1", "caution")
+        expect("tidb.nodeSelector.kubernetes.io/hostname=node-7", "caution")
+        (self.inputs / "volumes.yaml").unlink()  # They tie the members of PD to their zones.
+        expect("pd.nodeSelector.kubernetes.io/hostname=node-7", "unsafe")
 
     def test_zone_labels_within_one_availability_zone(self):
         self.assertEqual(self.ask("plan", "--set=tikv.replicas=5")["fault_domains"]["before"]["unit"], "availability zone")
