@@ -219,7 +219,8 @@ class TiDB(Case):
     def test_a_change_inherits_cures_or_worsens_a_failure(self):
         self.fail_store(4)
         self.assertEqual(self.plan(), ("existing-problem", {("service", "inherited")}, [0, 0]))
-        self.assertEqual(self.plan("tidb.replicas=1"), ("existing-problem", {("service", "inherited")}, [0, 0]))
+        self.assertEqual(self.plan("tidb.service.type=NodePort"), ("existing-problem", {("service", "inherited")}, [0, 0]))
+        self.assertEqual(self.plan("tidb.replicas=1"), ("caution", {("service", "inherited"), ("service", "introduced")}, [0, 3]))
         # Without PD's stores and configuration, the removal may never finish.
         self.assertIn(("service", "inherited"), self.plan("tikv.replicas=4")[1])
         config = self.write("config.json", {"replication": {"max-replicas": 3, "enable-placement-rules": "false"}, "schedule": {}})
