@@ -9,7 +9,8 @@ warn() { say "$*" >&2; }
 # has LIST WORD
 has() { case " $1 " in *" $2 "*) ;; *) return 1 ;; esac; }
 holds() { (eval "$1") >/dev/null 2>&1 </dev/null; }
-is_alive() { kill -0 "$1" 2>/dev/null && ! ps -o stat= -p "$1" 2>/dev/null | awk '/Z/ { z = 1 } END { exit !z }'; }
+# kill also fails for the process of another account.
+is_alive() { { kill -0 "$1" 2>/dev/null || ps -p "$1" >/dev/null 2>&1; } && ! ps -o stat= -p "$1" 2>/dev/null | awk '/Z/ { z = 1 } END { exit !z }'; }
 
 # Each limit of the databases is reported once, when the pods have been down for that long.
 report_deadlines() {
@@ -48,6 +49,11 @@ run() { retry attempt "$1" "$2" || stop 1 "Failed: $3"; }
 drain_once() {
   seconds_left=$((down_since + timeout - $(date +%s)))
   [ "$has_failed" = no ] || [ "$seconds_left" -gt 0 ] || stop 1 "The drain of $wave_nodes has not ended within $timeout s."
+  # The wait since the last attempt may have taken long.
+  for one in $wave_nodes; do
+    [ "$is_checked" = yes ] || is_empty "$one" || { check "$wave_nodes" true; break; }
+  done
+  is_checked=no
   list_nodes || return 1
   while [ $# -gt 0 ]; do
     if has "$present" "$1"; then

@@ -5,7 +5,9 @@
 
 # list_nodes [OPTION...]: sets $present and $ready.
 list_nodes() {
-  present=$(kubectl get nodes "$@" -o json | jq -enr 'input.items | (., map(select(any(.status.conditions[]?;
+  # kubectl prints an empty list when it fails.
+  present=$(kubectl get nodes "$@" -o json) || return 1
+  present=$(say "$present" | jq -enr 'input.items | (., map(select(any(.status.conditions[]?;
     .type == "Ready" and .status == "True")))) | map(.metadata.name) | join(" ") + ":"') || return 1
   ready=$(say "$present" | sed -n '2s/:$//p') present=${present%%:*}
 }
@@ -15,7 +17,7 @@ on_node() { "$@" || { list_nodes && ! has "$present" "$node"; }; }
 is_pod_down() { ! kubectl -n "$1" get pod "$2" -o json | jq -en 'input | any(.status.conditions[]?; .type == "Ready" and .status == "True")' >/dev/null; } 2>/dev/null
 is_empty() {
   kubectl get node "$1" -o json | jq -en 'input | .spec.unschedulable' >/dev/null &&
-    kubectl get pods -A "--field-selector=spec.nodeName=$1" -o json |
+    pods=$(kubectl get pods -A "--field-selector=spec.nodeName=$1" -o json) && say "$pods" |
     jq -en 'input | all(.items[]; any(.metadata.ownerReferences[]?; .kind == "DaemonSet" or .kind == "Node"))' >/dev/null
 }
 
@@ -28,7 +30,7 @@ perform() {
     def names: [$step | .subject, .targets[]? | .name];
     def title: select(.action | IN("wait", "maintain-node") | not) | @sh "say \("  \(.action) \(names | join(" "))")";
     # A command that runs in a pod is repeated in other pods if it fails and the guard agrees.
-    def anywhere($guard): . as $text | (capture("-n (?<space>\\S+) exec (?<pod>\\S+) -c ")
+    def anywhere($guard): . as $text | (capture("-n (?<space>[a-z0-9-]+) exec (?<pod>[a-z0-9.-]+) -c ")
       | [$databases[$step.subject.group // ""].clients[]? as $pod | $text | "{ \(gsub(" exec \\S+ -c "; @sh " exec \($pod) -c ")); }"] as $others
       | "{ \($text); } || { \($guard) \(.space) \(.pod) && { \($others + ["false"] | join(" || ")); }; }") // $text;
     def waits: .done_when[]? | @sh "await \(.text) \(.command | anywhere("is_pod_down"))";
@@ -121,7 +123,7 @@ watch_deadlines() {
 }
 drain() {
   watch_deadlines ''
-  has_failed=no
+  has_failed=no is_checked=yes
   retry drain_once "$@" || stop 1 "Failed to drain $wave_nodes."
   say "$down_since" >"$state/drained"
 }
@@ -131,6 +133,7 @@ run_commands() {
   upgrades_since=$(date +%s) started='' failures=''
   for node in $wave_nodes; do
     if [ -e "$state/done/$node" ] || ! has "$present" "$node"; then continue; fi
+    retry is_empty "$node" || stop 1 "It is not confirmed that $node is cordoned and empty."
     say "  running your command for $node"
     rm -f "$state/ended/$node"
     started="$started $node"
