@@ -71,7 +71,7 @@ foreach(table IN LISTS code_tables)  # The programs need neither the heading nor
   string(APPEND rows "${content}")
 endforeach()
 file(CONFIGURE OUTPUT embedded/codes.inc CONTENT "R\"codes(\n@rows@)codes\"\n" @ONLY)
-foreach(asset report.css report.js roll/processes.sh roll/record.sh roll/waves.sh roll/main.sh)  # Each becomes a string literal in report/html_page.cpp or report/pool.cpp.
+foreach(asset report.css report.js roll/actions.sh roll/processes.sh roll/record.sh roll/waves.sh roll/main.sh)  # Each becomes a string literal in report/html_page.cpp or report/pool.cpp.
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "report/${asset}")
   file(READ "report/${asset}" content)
   file(CONFIGURE OUTPUT "embedded/${asset}.inc" CONTENT "R\"asset(\n@content@)asset\"\n" @ONLY)

@@ -24,9 +24,13 @@ ballast_script_test(kubernetes/read-only kubernetes kubernetes/read_only_test.py
 ballast_script_test(kubernetes/roll-files kubernetes kubernetes/roll_files_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(kubernetes/roll-model kubernetes kubernetes/roll_model_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(kubernetes/roll kubernetes kubernetes/roll_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(kubernetes/roll-faults-tidb kubernetes kubernetes/roll_faults_test.py --bin "${CMAKE_BINARY_DIR}/bin" TidbFaults)
+ballast_script_test(kubernetes/roll-faults-fdb kubernetes kubernetes/roll_faults_test.py --bin "${CMAKE_BINARY_DIR}/bin" FdbFaults Checks)
+ballast_script_test(kubernetes/roll-records kubernetes kubernetes/roll_records_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(kubernetes/roll-stops kubernetes kubernetes/roll_stops_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(kubernetes/drainers kubernetes kubernetes/drainers_test.py --bin "${CMAKE_BINARY_DIR}/bin")
-set_tests_properties(kubernetes/roll kubernetes/roll-stops PROPERTIES TIMEOUT 1200)
+set_tests_properties(kubernetes/roll kubernetes/roll-stops kubernetes/roll-faults-tidb kubernetes/roll-faults-fdb kubernetes/roll-records
+  PROPERTIES TIMEOUT 1200)
 # Skips unless BALLAST_TIDB_OPERATOR names the operator's program.
 ballast_script_test(kubernetes/operator kubernetes kubernetes/operator_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(kubernetes/operator PROPERTIES TIMEOUT 1800 PROCESSORS 2)

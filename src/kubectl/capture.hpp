@@ -118,7 +118,7 @@ struct Capture {
   std::string environment;                                ///< empty unless it has a namesake
   std::vector<plan::Warning> findings;                    ///< about what the planner does not see
   std::pair<std::string, std::string> operator_versions;  ///< before and after; empty if not known
-  std::string status_failure;  ///< why the status of the database was not read at all
+  std::string status_failure;  ///< why the status of the database, or a part, was not read
 
   /// KIND/NAME, as the plugin accepts it.
   [[nodiscard]] std::string label() const {

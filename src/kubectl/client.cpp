@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
@@ -59,6 +60,12 @@ Failure failure_of(std::string_view errors) {
   if (mentions(errors, "doesn't have a resource type"))
     failure.kind = Failure::Kind::UnknownResource;
   return failure;
+}
+
+Words exec_words(const std::string& pod, const std::string& container, const Words& command) {
+  Words words{"exec", pod, "--container=" + container, "--"};
+  append_all(words, command);
+  return words;
 }
 
 /// Cuts the items out of a JSON List while it arrives, and drops the indentation. Skipping the
@@ -129,9 +136,9 @@ class ItemSplitter {
 }  // namespace
 
 Words Client::command_line(Words arguments) const {
-  Words flags = connection_flags_;
-  if (!namespace_.empty()) flags.push_back("--namespace=" + namespace_);
-  arguments.insert(arguments.begin() + 1, flags.begin(), flags.end());
+  if (!namespace_.empty()) arguments.insert(arguments.begin() + 1, "--namespace=" + namespace_);
+  arguments.insert(std::ranges::find(arguments, "--"), connection_flags_.begin(),
+                   connection_flags_.end());
   arguments.insert(arguments.begin(), "kubectl");
   return arguments;
 }
@@ -147,7 +154,8 @@ Reply<repo::ProcessEnd> Client::run(repo::Process process) {
              line.starts_with("The connection");
     };
     if (lines.empty() || std::ranges::any_of(lines, is_from_kubectl)) return;
-    streams_.err_verbatim(errors.substr(shown));
+    // The text can also come from a pod.
+    streams_.err_verbatim(joined(lines, "\n", visible));
     shown = errors.size();
   };
   auto end = repo::run_process(process);
@@ -185,8 +193,9 @@ Reply<Objects> Client::call_for_objects(Words arguments) {
   return kube::flatten_lists(std::move(*documents));
 }
 
-Reply<void> Client::list(const Words& arguments, const std::function<void(doc::Tree)>& take,
-                         Keys skipped, bool (*needs_all)(const doc::Tree&)) {
+Reply<void> Client::call_for_items(const Words& arguments,
+                                   const std::function<void(doc::Tree)>& take, Keys skipped,
+                                   bool (*needs_all)(const doc::Tree&)) {
   bool is_valid = true;
   ItemSplitter splitter(skipped, [&](std::string_view item, std::string_view whole_item) {
     auto parsed = doc::parse_json(item, "");
@@ -195,13 +204,19 @@ Reply<void> Client::list(const Words& arguments, const std::function<void(doc::T
     is_valid = is_valid && parsed && parsed->size() == 1;
     if (is_valid) take(std::move(parsed->front()));
   });
+  auto done =
+      call({command_line(arguments), [&](std::string_view bytes) { splitter.feed(bytes); }}, false);
+  if (!done || (is_valid && splitter.is_complete())) return done;
+  return other_failure(
+      fmt::format("kubectl {} {} did not print a JSON List", arguments[0], arguments[1]));
+}
+
+Reply<void> Client::list(const Words& arguments, const std::function<void(doc::Tree)>& take,
+                         Keys skipped, bool (*needs_all)(const doc::Tree&)) {
   Words words{"get"};
   words.insert(words.end(), arguments.begin(), arguments.end());
   words.emplace_back("--output=json");
-  auto done =
-      call({command_line(words), [&](std::string_view bytes) { splitter.feed(bytes); }}, false);
-  if (!done || (is_valid && splitter.is_complete())) return done;
-  return other_failure(fmt::format("kubectl get {} did not print a JSON List", arguments.front()));
+  return call_for_items(words, take, skipped, needs_all);
 }
 
 Reply<Objects> Client::list(const Words& arguments) {
@@ -284,8 +299,7 @@ Reply<Objects> Client::dry_run(Words arguments) {
 Reply<Printed> Client::exec(const std::string& pod, const std::string& container,
                             const Words& command) {
   constexpr std::chrono::seconds kTimeLimit{45};
-  Words words{"exec", pod, "--container=" + container, "--"};
-  words.insert(words.end(), command.begin(), command.end());
+  const Words words = exec_words(pod, container, command);
   std::string output;
   const auto end =
       run({command_line(words), [&](std::string_view bytes) { output += bytes; }, {}, kTimeLimit});
@@ -296,6 +310,11 @@ Reply<Printed> Client::exec(const std::string& pod, const std::string& container
   if (!end->succeeded) return tl::unexpected(failure_of(both));
   const bool is_silent = both.find_first_not_of(" \n") == std::string::npos;
   return Printed{std::move(output), is_silent ? "no output" : one_line(both)};
+}
+
+Reply<void> Client::exec_list(const std::string& pod, const std::string& container,
+                              const Words& command, const std::function<void(doc::Tree)>& take) {
+  return call_for_items(exec_words(pod, container, command), take, {}, nullptr);
 }
 
 Reply<std::string> Client::kustomize(const std::string& directory) {

@@ -76,6 +76,10 @@ class Client {
   Reply<Objects> dry_run(Words arguments);
   /// Fails unless the command in the container ends with status 0.
   Reply<Printed> exec(const std::string& pod, const std::string& container, const Words& command);
+  /// For a command that prints a mapping with one large list. It passes the items on like list(),
+  /// and has no time limit.
+  Reply<void> exec_list(const std::string& pod, const std::string& container, const Words& command,
+                        const std::function<void(doc::Tree)>& take);
   /// Runs kubectl kustomize, or kustomize itself if kubectl is not installed.
   Reply<std::string> kustomize(const std::string& directory);
 
@@ -83,6 +87,8 @@ class Client {
   [[nodiscard]] Words command_line(Words arguments) const;
   Reply<repo::ProcessEnd> run(repo::Process process);
   Reply<void> call(repo::Process process, bool forwards_warnings);
+  Reply<void> call_for_items(const Words& arguments, const std::function<void(doc::Tree)>& take,
+                             Keys skipped, bool (*needs_all)(const doc::Tree&));
   Reply<Objects> call_for_objects(Words arguments);
 
   Words connection_flags_;

@@ -264,6 +264,8 @@ void declare_commands(CLI::App& app, const PlannerTables& tables, Options& optio
       ->type_name("NAME")
       ->group(kCommonGroup)
       ->allow_extra_args(false);
+  roll->add_option("--ask", options.question, "Answer a question of the script by the exit status")
+      ->type_name("QUESTION");
   add_plan_options(*plan, options);
   drain->add_option("--node", options.nodes, "A node to drain; repeatable")
       ->type_name("NAME")

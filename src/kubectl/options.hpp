@@ -40,7 +40,8 @@ struct Options : repo::Request {
   cli::FailOn fail_on = cli::FailOn::Nothing;
   bool detailed_exit_code = false;
   bool quiet_if_nothing = false;
-  std::string metrics;  ///< the file of --metrics, which is also among planner_flags
+  std::string metrics;   ///< the file of --metrics, which is also among planner_flags
+  std::string question;  ///< of a roll's script
 
   [[nodiscard]] bool is_roll() const { return command == "roll"; }
   [[nodiscard]] bool wants_one_cluster() const {

@@ -65,30 +65,19 @@ bool describes_scheduling(const doc::Tree& document) {
   return tidb::read_scheduling(document, scheduling, errors) && errors.empty();
 }
 
-struct Response {
-  std::string text;
-  doc::Tree document;
-};
-
-/// Warnings can come before the JSON. PD's errors, such as `[500] "..."`, are two JSON values.
 std::optional<Response> find_response(std::string_view output, std::string_view key) {
-  for (const std::string_view line : split(output, '\n')) {
-    if (!line.starts_with('{') && !line.starts_with('[')) continue;
-    const auto rest = output.substr(static_cast<std::size_t>(line.data() - output.data()));
-    auto documents = doc::parse_json(rest, "");
-    if (!documents || documents->size() != 1) continue;
-    const doc::Tree& document = documents->front();
-    const doc::Tree& first =
-        document.is_list() && !document.items().empty() ? document.items().front() : document;
-    const auto is_absent = [&](std::string_view one) {
-      return doc::value_at(first, {one}).is_null();
-    };
-    if (key.empty() ? !describes_scheduling(document)
-                    : std::ranges::all_of(split(key, '|'), is_absent))
-      return std::nullopt;
-    return Response{std::string(rest), std::move(documents->front())};
-  }
-  return std::nullopt;
+  auto response = json_response(output);
+  if (!response) return std::nullopt;
+  const doc::Tree& document = response->document;
+  const doc::Tree& first =
+      document.is_list() && !document.items().empty() ? document.items().front() : document;
+  const auto is_absent = [&](std::string_view one) {
+    return doc::value_at(first, {one}).is_null();
+  };
+  if (key.empty() ? !describes_scheduling(document)
+                  : std::ranges::all_of(split(key, '|'), is_absent))
+    return std::nullopt;
+  return response;
 }
 
 bool is_available(const doc::Tree& fdb_status) {
@@ -110,11 +99,12 @@ std::set<std::string> gaps_in(const doc::Tree& fdb_status) {
   return names;
 }
 
-Words pd_ctl(const Capture& capture) {
+std::string_view client_program(const Capture& capture) {
+  if (capture.kind->owner == Operator::Fdb) return "fdbcli";
   const bool uses_tls = std::ranges::any_of(capture.current, [](const doc::Tree& object) {
     return doc::is_true(object.at({"spec", "tlsCluster", "enabled"}));
   });
-  return tidb::pd_ctl_in_pod(uses_tls);
+  return uses_tls ? "pd-ctl-tls" : "pd-ctl";
 }
 
 class StatusReader {
@@ -171,9 +161,14 @@ class StatusReader {
       const auto needed = files.find(query.needed_file);
       if (needed == files.end() || needed->second.find(query.needed_text) == std::string::npos)
         continue;
-      if (auto response = ask_any_pod({query.file, query.words, "", "", ""}))
+      if (auto response = ask_any_pod({query.file, query.words, "", "", ""})) {
         files[std::string(query.file)] = std::move(response->text);
+      } else if (query.words.starts_with("scheduler") && first_failure.empty()) {
+        // Only the schedulers tell a roll's own evictions from those of somebody else.
+        first_failure = failure_;
+      }
     }
+    capture_.status_failure = first_failure;
     // The planner would take the members that PD merely lists for healthy ones.
     if (!files.contains("pd-health.json")) files.erase("pd-member.json");
     for (auto& [name, text] : files) capture_.add_file(capture_.index.pd, name, std::move(text));
@@ -205,12 +200,8 @@ class StatusReader {
   std::optional<Response> ask(const std::string& pod, const Query& query) {
     if (unreachable_.contains(pod)) return std::nullopt;
     const bool is_fdb = capture_.kind->owner == Operator::Fdb;
-    Words command = is_fdb ? Words{"fdbcli", "--timeout=40", "--exec", std::string(query.words)}
-                           : pd_ctl(capture_);
-    if (!is_fdb) {
-      for (const std::string_view word : split(query.words, ' ')) command.emplace_back(word);
-    }
-    const auto printed = client_.exec(pod, is_fdb ? "foundationdb" : "pd", command);
+    const DatabaseQuery command = database_query(client_program(capture_), query.words);
+    const auto printed = client_.exec(pod, command.container, command.words);
     if (printed) {
       if (auto response = find_response(printed->output, query.key)) return response;
     }
@@ -239,6 +230,26 @@ class StatusReader {
 };
 
 }  // namespace
+
+DatabaseQuery database_query(std::string_view program, std::string_view query) {
+  if (program == "fdbcli")
+    return {"foundationdb", {"fdbcli", "--timeout=40", "--exec", std::string(query)}};
+  DatabaseQuery command{"pd", tidb::pd_ctl_in_pod(program == "pd-ctl-tls")};
+  for (const std::string_view word : split(query, ' ')) command.words.emplace_back(word);
+  return command;
+}
+
+/// Warnings can come before the JSON. PD's errors, such as `[500] "..."`, are two JSON values.
+std::optional<Response> json_response(std::string_view output) {
+  for (const std::string_view line : split(output, '\n')) {
+    if (!line.starts_with('{') && !line.starts_with('[')) continue;
+    const auto rest = output.substr(static_cast<std::size_t>(line.data() - output.data()));
+    auto documents = doc::parse_json(rest, "");
+    if (documents && documents->size() == 1)
+      return Response{std::string(rest), std::move(documents->front())};
+  }
+  return std::nullopt;
+}
 
 void read_database_status(const Options& options, Client& client, Capture& capture) {
   if (capture.current.empty()) return;

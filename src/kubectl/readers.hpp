@@ -54,4 +54,20 @@ Surroundings read_resources(const Options& options, Client& client, std::vector<
 /// Runs fdbcli or pd-ctl in a pod. Any failure becomes an assumption.
 void read_database_status(const Options& options, Client& client, Capture& capture);
 
+struct DatabaseQuery {
+  std::string container;
+  Words words;
+};
+
+/// The command that makes the query in a pod. `program` is "fdbcli", "pd-ctl" or "pd-ctl-tls".
+DatabaseQuery database_query(std::string_view program, std::string_view query);
+
+struct Response {
+  std::string text;
+  doc::Tree document;
+};
+
+/// The JSON in the output of such a command; none if it has only printed an error.
+std::optional<Response> json_response(std::string_view output);
+
 }  // namespace ballast::kubectl

@@ -10,10 +10,14 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/kube/object.hpp"
 #include "fdb/cli/settings.hpp"
 #include "kubectl/origins.hpp"
+#include "kubectl/roll_questions.hpp"
 #include "operators/cli/saved_pool.hpp"
 #include "operators/cli/settings.hpp"
+#include "operators/judge/checked_field.hpp"
 #include "tidb/cli/settings.hpp"
 
 namespace ballast::kubectl {
@@ -76,6 +80,32 @@ void take_pool_assumptions(Capture& capture, operators::Pool& pool) {
   });
 }
 
+/// The CRD allows any text here, but no pod can have such a label. The labels become part of a
+/// command, and the script of release 0.6.0 would run some of that text.
+Status check_match_labels(const Capture& capture) {
+  using operators::Syntax;
+  for (const doc::Tree& object : capture.current) {
+    for (const auto& [key, value] : doc::entries_of(object.at({"spec", "labels", "matchLabels"}))) {
+      std::string_view demand = unmet_demand(Syntax::LabelKey, key);
+      if (demand.empty() && !value.text().empty())
+        demand = unmet_demand(Syntax::LabelValue, value.text());
+      if (!demand.empty())
+        return fail(fmt::format("spec.labels.matchLabels: {} {}", quoted(key), demand));
+    }
+  }
+  return {};
+}
+
+/// The planners check the names of a database's own objects, but these reach a script too.
+Status check_pool_names(const kube::SchedulingState& objects) {
+  Words names = mapped(objects.nodes, &kube::Machine::name);
+  for (const kube::DisruptionBudget& budget : objects.budgets)
+    names.push_back(budget.meta.name_space);
+  const std::string* invalid = find_where(names, std::not_fn(kube::is_object_name));
+  if (invalid == nullptr) return {};
+  return fail(quoted(*invalid) + " is not a valid name of a node or a namespace");
+}
+
 Value recorded_options(const Options& options, const operators::CommonSettings& settings) {
   Value recorded =
       cli::with_recorded(Value::map(), pool_rows, settings, cli::KeyStyle::Underscores);
@@ -105,15 +135,14 @@ Result<operators::CommonSettings> pool_settings(const Options& options) {
   return settings;
 }
 
-Result<int> run_roll(const Options& options, std::vector<Capture>& captures,
-                     const Surroundings& surroundings,
-                     const std::function<Status(Capture&)>& complete, const std::string& temporary,
-                     cli::Streams& streams) {
-  const auto settings = pool_settings(options);
-  if (!settings) return fail(settings.error());
+Result<operators::Pool> read_pool(const Options& options, std::vector<Capture>& captures,
+                                  const Surroundings& surroundings,
+                                  const std::function<Status(Capture&)>& complete,
+                                  const std::string& temporary) {
   if (!surroundings.has_nodes())
     return fail(
         captures.front().error.value_or(Error{"found no nodes; check that you may list them", {}}));
+  if (Status valid = check_pool_names(surroundings.pool); !valid) return fail(valid.error());
   const bool saves = !options.save.empty();
   if (Status cleared = saves ? clear_saved_pool(options.save) : Status(); !cleared)
     return fail(cleared.error());
@@ -123,7 +152,11 @@ Result<int> run_roll(const Options& options, std::vector<Capture>& captures,
     operators::UnreadDatabase unread{
         capture.index.name_space + "/" + capture.label(), "",
         capture.has_pod_list && !capture.error ? std::optional(capture.nodes) : std::nullopt};
-    const Status ready = capture.unplanned ? fail(capture.unplanned->summary) : complete(capture);
+    Status ready = capture.unplanned ? fail(capture.unplanned->summary) : complete(capture);
+    if (ready) ready = check_match_labels(capture);
+    // A plan can name what it assumes in the place of a response, but a running script cannot.
+    if (ready && !options.question.empty() && !capture.status_failure.empty())
+      ready = fail(capture.status_failure);
     if (!ready) {
       pool.unread.emplace_back(unread).reason = to_string(ready.error());
       continue;
@@ -150,8 +183,25 @@ Result<int> run_roll(const Options& options, std::vector<Capture>& captures,
   if (saves && !repo::write_scratch_file(
                    file, operators::saved_pool_text(pool, surroundings.pool_text.text())))
     return fail("cannot write the file", {file});
+  return pool;
+}
+
+Result<int> run_roll(const Options& options, const std::function<Result<operators::Pool>()>& read,
+                     Client& client, cli::Streams& streams) {
+  const auto settings = pool_settings(options);
+  if (!settings) return fail(settings.error());
+  if (!options.question.empty())
+    return answer_script(options.question,
+                         {.client = client,
+                          .streams = streams,
+                          .read_pool = read,
+                          .settings = {settings->allow_unsafe, settings->node_minutes},
+                          .nodes = {options.nodes.begin(), options.nodes.end()}});
+
+  auto pool = read();
+  if (!pool) return fail(pool.error());
   const auto answer =
-      operators::present_roll(kRollProgram, std::move(pool), options.nodes, *settings,
+      operators::present_roll(kRollProgram, std::move(*pool), options.nodes, *settings,
                               recorded_options(options, *settings), streams);
   if (!answer) return fail(answer.error().front().message, answer.error().front().place);
   return *answer;

@@ -152,12 +152,10 @@ class PluginRun {
         streams_(streams) {}
 
   Result<int> run() {
-    if (Status read = read_clusters(); !read) return fail(read.error());
-    if (options_.is_roll()) {
+    if (options_.is_roll())
       return run_roll(
-          options_, captures_, surroundings_, [this](Capture& one) { return complete(one); },
-          temporary_, streams_);
-    }
+          options_, [this] { return pool(); }, client_, streams_);
+    if (Status read = read_clusters(); !read) return fail(read.error());
     if (!has_table()) return present_one(captures_.front());
     // The table writes the metrics of all clusters to one file.
     if (options_.command == "analyze")
@@ -177,6 +175,13 @@ class PluginRun {
   }
 
  private:
+  Result<operators::Pool> pool() {
+    if (Status read = read_clusters(); !read) return fail(read.error());
+    return read_pool(
+        options_, captures_, surroundings_, [this](Capture& one) { return complete(one); },
+        temporary_);
+  }
+
   [[nodiscard]] bool has_table() const {
     if (captures_.size() != 1 || !rows_.empty() || captures_.front().unplanned) return true;
     if (options_.all_namespaces || !options_.accepted.empty()) return true;

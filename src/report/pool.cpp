@@ -8,10 +8,10 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/json_writer.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
-#include "ballast/plan/gate.hpp"
 #include "ballast/plan/match.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
@@ -21,6 +21,8 @@ namespace ballast::report {
 namespace {
 
 constexpr std::array kScriptParts{
+#include "roll/actions.sh.inc"
+    ,
 #include "roll/processes.sh.inc"
     ,
 #include "roll/record.sh.inc"
@@ -95,15 +97,37 @@ std::string kubectl_function(const plan::Plan& plan) {
   if (const ValueList* list = given == nullptr ? nullptr : given->get<ValueList>()) {
     for (const Value& flag : *list) flags += " " + shell_quoted(one_line(value_text(flag)));
   }
-  return fmt::format(R"(kubectl() {{
-  if [ "$1" = ballast ]; then
-    command kubectl "$@" ${{context:+"--context=$context"}}{0}
-  else
-    "$launch" kubectl ${{context:+"--context=$context"}}{0} "$@"
-  fi
+  return fmt::format(R"(exec_kubectl() {{
+  [ "$1" != ballast ] || TMPDIR=$scratch exec kubectl "$@" ${{context:+"--context=$context"}}{0}
+  exec kubectl ${{context:+"--context=$context"}}{0} "$@"
 }}
 )",
                      flags);
+}
+
+std::string option_text(const plan::Plan& plan, std::string_view name) {
+  const Value* value = plan.options.find(name);
+  return value == nullptr ? "" : one_line(value_text(*value));
+}
+
+/// What the plugin compares each live plan with.
+std::string reviewed_json(const plan::Plan& plan) {
+  const auto text = [](std::string_view raw) {
+    return json_string(raw, [](std::string& out, char32_t code, std::string_view bytes) {
+      out += is_hidden(code) ? json_escape(code) : std::string(bytes);
+    });
+  };
+  const bool can_grow = plan.options.find("node") == nullptr &&
+                        !contains(plan.assumptions, "A-POOL", &plan::CodedText::code);
+  return fmt::format(
+      R"({{"databases": [{}], "findings": [{}], "identities": {{{}}}, )"
+      R"("selector": {}, "can_grow": {}, "nodes": [{}]}})",
+      joined(affected_databases(plan), ", ", text),
+      joined(flagged_objects(plan, "finding", "is_acceptable"), ", ", text),
+      joined(object_facts(plan, "identity", "id"), ", ",
+             [&](const auto& id) { return text(id.first) + ": " + text(value_text(id.second)); }),
+      text(option_text(plan, "selector")), can_grow,
+      joined(selected_zones(plan), ", ", [&](const auto& node) { return text(node.first); }));
 }
 
 }  // namespace
@@ -231,36 +255,24 @@ PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today) {
 
 std::string roll_script(const plan::Plan& plan) {
   const auto waves = waves_in(plan);
-  const auto word = [](const std::string& text) { return shell_word(one_line(text)); };
-  const std::string reviewed =
-      fmt::format(R"({{"databases": {}, "findings": {}, "identities": {{{}}}}})",
-                  plan::jq_list(affected_databases(plan)),
-                  plan::jq_list(flagged_objects(plan, "finding", "is_acceptable")),
-                  joined(object_facts(plan, "identity", "id"), ", ", [](const auto& one) {
-                    return plan::jq_text(one.first) + ": " + plan::jq_text(value_text(one.second));
-                  }));
-  const Value* selector = plan.options.find("selector");
-  const bool can_grow = plan.options.find("node") == nullptr &&
-                        !contains(plan.assumptions, "A-POOL", &plan::CodedText::code);
-  std::string text = fmt::format(
-      "\nset "
-      "-euf\n\nwaves={}\nplanned={}\nselector={}\ncan_grow={}\nlabel={}\nreviewed={}\nallow_unsafe="
-      "{}\n{}",
-      waves.size(),
-      shell_quoted(
-          one_line(joined(selected_zones(plan), " ", [](const auto& one) { return one.first; }))),
-      shell_quoted(selector == nullptr ? "" : one_line(value_text(*selector))),
-      can_grow ? "yes" : "no", kPreparedLabel, shell_quoted(reviewed),
-      plan.options.find("allow_unsafe") == nullptr ? "" : "--allow-unsafe", kubectl_function(plan));
-  const Value* minutes = plan.options.find("node_minutes");
-  text += fmt::format("node_minutes={}\n", minutes == nullptr ? "" : word(value_text(*minutes)));
+  const std::string wave_list = joined(waves, "", [](const PlannedWave& wave) {
+    return fmt::format("wave {} {}\n", wave.drain->phase, one_line(join(wave.nodes, " ")));
+  });
+  const std::vector<std::pair<std::string_view, std::string>> variables{
+      {"waves", "\n" + wave_list},
+      {"wave_count", std::to_string(waves.size())},
+      {"verdict", one_line(verdict_of(plan).assessment)},
+      {"reviewed", reviewed_json(plan)},
+      {"allow_unsafe", plan.options.find("allow_unsafe") == nullptr ? "" : "--allow-unsafe"},
+      {"node_minutes", option_text(plan, "node_minutes")},
+      {"label", kPreparedLabel}};
+
+  std::string text = "\nset -euf\n\n";
+  for (const auto& [name, value] : variables)
+    text += fmt::format("{}={}\n", name, shell_quoted(value));
+  text += kubectl_function(plan);
   for (const std::string_view part : kScriptParts) text += part.substr(part.find("\n\n") + 1);
-  if (waves.empty()) return text;
-  text += fmt::format("\nsay {}\n",
-                      shell_quoted("As reviewed: " + one_line(verdict_of(plan).assessment)));
-  for (const PlannedWave& wave : waves)
-    text += fmt::format("wave {} {}\n", wave.drain->phase, joined(wave.nodes, " ", word));
-  return text + "finish\n";
+  return text;
 }
 
 }  // namespace ballast::report

@@ -89,7 +89,6 @@ class ScriptPrinter {
           "end of this script.' >&2");
     if (is_roll()) {
       out_ += roll_script(plan_);
-      for (const plan::Step& step : plan_.steps) describe_step(step);
     } else {
       for (const PhaseRange& range : phases_of(plan_)) print_phase(range);
     }
@@ -134,8 +133,10 @@ class ScriptPrinter {
       comment(
           "This script drains nodes; see its --help. Pods and leaders move meanwhile, so it plans "
           "each wave");
-      comment("again and runs those commands. The comments at the end show the expected ones.");
-      return comment("shellcheck disable=SC2317 # Many functions are called only through eval.");
+      comment("again. Its first functions are all that it can do to the nodes and the databases.");
+      return comment(
+          "shellcheck disable=SC2317,SC2329 # Functions are passed to retry, each and trap by "
+          "name.");
     }
     if (plan_.steps.empty()) return line("set -eu");
     if (is_watch_) {

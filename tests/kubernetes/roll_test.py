@@ -20,6 +20,8 @@ import harness
 from control_plane import start_for_module
 from databases import NAMESPACE
 from rolls import budgets, objects
+from rolls.forwarder import Forwarder
+from rolls.memory import outage_reply
 from rolls.pool import LABEL, MAX_UNAVAILABLE, NODES, POLL, VOLUMES, Pool
 from server import wait_for
 
@@ -170,6 +172,19 @@ class Script(PoolTest):
             pool.set_health("shop-tikv-5", True)
         self.run_script("--abort", status=0)
         self.assertEqual((pool.upgraded, pool.cordoned(), pool.pd.evicting), ([], set(), set()))
+
+    def test_cluster_in_memory_fails_like_kubectl(self):
+        """kubectl has cached the server's resources when the outage begins, as it has during a roll."""
+        forwarder = Forwarder(server.address.port)
+        self.addCleanup(forwarder.close)
+        kubectl = [server.kubectl_path, f"--server=https://127.0.0.1:{forwarder.port}"]
+        self.output_of(*kubectl, "get", "nodes")
+        forwarder.close()
+        for call in ("get nodes --output=json", "get pods --all-namespaces --output=json", "get configmap/ballast-roll --ignore-not-found --output=json",
+                     "cordon a1", "drain a1", "label node a1 a=b", "exec shop-pd-0 -- true", "delete configmap ballast-roll --ignore-not-found"):
+            with self.subTest(call):
+                done = server.run(*kubectl, *call.split())
+                self.assertEqual((done.returncode, done.stderr.strip().replace(str(forwarder.port), "6443"), done.stdout), outage_reply(call))
 
     def test_never_accepts_an_unread_status(self):
         script = self.output_of(*ROLL, "--node=a1", "--no-exec", "-o", "shell")

@@ -29,6 +29,8 @@
 namespace ballast::fdb {
 namespace {
 
+using operators::FactKind;
+
 struct UnitRow {
   FailureUnit unit;
   const char* key;  ///< in the JSON
@@ -162,6 +164,7 @@ class OutagePlanner {
     full_log_ = first_full_log(prepared, down.workers());
     const bool keeps_data = prepare_storage(down) && prepare_distributor(down, moves);
     if (std::ranges::any_of(stopped_, &Worker::holds_data)) {
+      wave_.add_fact(FactKind::HealthyData);
       wave_.complete({"wait",
                       {{"cluster", snapshot_.name, ""}},
                       "the database may have to copy data",
@@ -233,6 +236,9 @@ class OutagePlanner {
     const auto running = std::ranges::count_if(workers_of(world_), [](const Worker& one) {
       return one.is_up && !one.is_excluded && (one.group == nullptr || !one.group->is_marked());
     });
+    const auto term = [](const auto& label) { return label.first + "=" + label.second; };
+    wave_.add_fact(FactKind::SettledPods, {joined(snapshot_.spec.match_labels, ",", term)});
+    wave_.add_fact(FactKind::Processes, {std::to_string(running)});
     wave_.restore(
         {"wait",
          group_subjects(stopped_ids()),
@@ -249,6 +255,7 @@ class OutagePlanner {
   void change_coordinators(const World& moved) {
     moved_ = moved;
     const auto addresses = coordinator_addresses(moved);
+    wave_.add_fact(FactKind::Coordinators, {joined(addresses, ",")});
     wave_.prepare(
         {"change-coordinators",
          group_subjects(mapped(moved.db.coordinators, &CoordinatorState::held_by)),
@@ -334,6 +341,7 @@ class OutagePlanner {
     const bool is_plain = zones.front().find_first_of(" ;\"\\") == std::string::npos;
     const std::string command = fmt::format(
         "maintenance on {} {}", is_plain ? zones.front() : plan::jq_text(zones.front()), seconds);
+    wave_.add_fact(FactKind::Maintenance, {zones.front(), std::to_string(seconds)});
     const std::vector<plan::Subject> zone{{"zone", zones.front(), ""}};
     const std::string name = plan::jq_text(zones.front());
     wave_.prepare(
@@ -377,6 +385,7 @@ class OutagePlanner {
           {"pause-rebalancing", cluster, "after a recovery, it would empty the stopped servers",
            operators::by_hand(fdbcli("datadistribution disable rebalance"))},
           false);
+      wave_.add_fact(FactKind::RebalancingPause);
       wave_.restore({"resume-rebalancing", cluster, "the processes are back",
                      operators::by_hand(fdbcli("datadistribution enable rebalance"))});
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "ballast/core/terminal_text.hpp"
+#include "ballast/fdb/checks/queries.hpp"
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/outage.hpp"
 #include "fdb/simulation/assessment.hpp"
@@ -33,6 +34,7 @@ class FdbInPool : public operators::PoolDatabase {
                                [](const auto& one) { return to_string(one.address); });
     facts_.uid = snapshot_.uid;
     facts_.knows_siblings = true;
+    facts_.client_program = "fdbcli";
     facts_.diagnosis = diagnose_for_drain(series_.start, {});
     for (const Worker& worker : workers_of(series_.start)) {
       if (!node_of(worker).empty()) facts_.nodes.emplace(node_of(worker));
@@ -87,6 +89,12 @@ class FdbInPool : public operators::PoolDatabase {
     return Availability(series_.start, workers_of(series_.start))
         .without(Outage{"", nodes, {}})
         .loss();
+  }
+
+  [[nodiscard]] bool is_fully_replicated() const override {
+    const Analysis analysis = analyse(snapshot_, snapshot_.spec, options_);
+    return analysis.is_known && analysis.is_available && analysis.replication.empty() &&
+           analysis.coordinators_reachable == analysis.coordinators_total;
   }
 
  private:

@@ -187,10 +187,15 @@ void CheckedField::has(Syntax syntax) const {
   if (*this) has(syntax, text());
 }
 
-void CheckedField::has(Syntax syntax, std::string_view part) const {
+std::string_view unmet_demand(Syntax syntax, std::string_view text) {
   const name_syntax::Row& row = name_syntax::kRows.at(static_cast<std::size_t>(syntax));
   assert(row.syntax == syntax);
-  require(row.allows(part), row.demand);
+  return row.allows(text) ? std::string_view() : row.demand;
+}
+
+void CheckedField::has(Syntax syntax, std::string_view part) const {
+  const std::string_view demand = unmet_demand(syntax, part);
+  require(demand.empty(), demand);
 }
 
 void CheckedField::within(std::int64_t least, std::int64_t most) const {

@@ -31,6 +31,9 @@ enum class Syntax : std::uint8_t {
   RelativePath,
 };
 
+/// What Kubernetes demands of the text, as a predicate; empty if the text meets that.
+std::string_view unmet_demand(Syntax syntax, std::string_view text);
+
 /// Each demand adds a finding if it is not met. Only require(), required() and one_source() make
 /// demands on an absent field. As in Go, an empty string or list counts as absent.
 class CheckedField {

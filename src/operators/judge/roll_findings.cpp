@@ -24,14 +24,6 @@ bool passes_by_itself(const report::Judged& check) {
   return grade_of(*kind) == judge::Grade::Progress || grade_of(*kind) == judge::Grade::Strain;
 }
 
-bool is_database_pod(const kube::PodRules& pod) {
-  constexpr auto kComponents = std::to_array<std::string_view>({"pd", "tikv", "tidb", "tiflash"});
-  const bool is_v1 = lookup(pod.labels, "app.kubernetes.io/managed-by") == "tidb-operator";
-  return pod.labels.contains("foundationdb.org/fdb-process-group-id") ||
-         contains(kComponents, lookup(pod.labels, is_v1 ? "app.kubernetes.io/component"
-                                                        : "pingcap.com/component"));
-}
-
 std::string qualified_pod(const kube::PodRules& pod) { return pod.name_space + "/" + pod.name; }
 
 /// As NAMESPACE/NAME.
@@ -44,7 +36,25 @@ NameSet pods_of_databases(const Pool& pool) {
   return owned;
 }
 
-/// Some pods on different nodes, for an undo command whose own pod has failed meanwhile.
+/// Whether the condition says no more than that the `evicted` pods are down.
+bool follows_from(const NameSet& evicted, const judge::Condition& condition) {
+  using judge::Kind;
+  constexpr std::array kAbsences{Kind::PodFailed,     Kind::PodStarting,  Kind::PodTerminating,
+                                 Kind::PlannedOutage, Kind::ServerFailed, Kind::ReplicasMissing};
+  return contains(kAbsences, condition.kind) && !condition.pods.empty() &&
+         std::ranges::all_of(condition.pods, [&](const auto& id) { return evicted.contains(id); });
+}
+
+}  // namespace
+
+bool is_database_pod(const kube::PodRules& pod) {
+  constexpr auto kComponents = std::to_array<std::string_view>({"pd", "tikv", "tidb", "tiflash"});
+  const bool is_v1 = lookup(pod.labels, "app.kubernetes.io/managed-by") == "tidb-operator";
+  return pod.labels.contains("foundationdb.org/fdb-process-group-id") ||
+         contains(kComponents, lookup(pod.labels, is_v1 ? "app.kubernetes.io/component"
+                                                        : "pingcap.com/component"));
+}
+
 std::vector<std::string> spare_clients(const DatabaseFacts& facts, const NameSet& selected) {
   constexpr std::size_t kMostClients = 3;
   std::vector<std::string> clients;
@@ -59,8 +69,6 @@ std::vector<std::string> spare_clients(const DatabaseFacts& facts, const NameSet
   }
   return clients;
 }
-
-}  // namespace
 
 std::map<std::string, std::string> identities_of(const Pool& pool) {
   std::map<std::string, std::string> ids{{"kubernetes", pool.cluster_uid}};
@@ -110,12 +118,15 @@ void RollFindings::add_drain(const std::string& database, const plan::Plan& drai
     if (!check.is_denied && report::is_optional(check)) continue;
     const bool has_failed = check.result == report::CheckResult::Failed;
     const std::string text = check.moment.empty() ? check.text : check.moment;
-    record(database,
-           fmt::format("{}{}", check.cause.empty() ? check.code : check.cause,
-                       check.is_danger ? " danger" : ""),
-           has_failed ? text : "not checked: " + text,
-           (allows_unsafe_ || !check.is_danger) && !check.is_denied &&
-               (check.is_preexisting || !passes_by_itself(check)));
+    Value& finding = record(database,
+                            fmt::format("{}{}", check.cause.empty() ? check.code : check.cause,
+                                        check.is_danger ? " danger" : ""),
+                            has_failed ? text : "not checked: " + text,
+                            (allows_unsafe_ || !check.is_danger) && !check.is_denied &&
+                                (check.is_preexisting || !passes_by_itself(check)));
+    // A query without a complete response can hide any failure.
+    if (check.cause == "A-QUERY-FAILED" || check.cause == "A-PARTIAL-DATABASE-STATUS")
+      finding.set("is_failure", true);
     // Only the steps and margins of the drain show these. A danger of this kind is an outage, which
     // the margin of the wave reports.
     if (check.cause.empty() && !check.is_danger) {
@@ -204,6 +215,22 @@ void RollFindings::add_local_volumes(const Pool& pool, const NameSet& nodes) {
                                       is_known && local.size() == 1 ? "its" : "their")});
 }
 
+/// The expected pods that are terminating or have left the nodes, as the conditions name them.
+NameSet RollFindings::evicted_pods(const Pool& pool, const DatabaseFacts& facts,
+                                   const NameSet& selected) const {
+  if (expected_.empty()) return {};
+  NameSet evicted = expected_;
+  for (const kube::PodPointer& pod : pool.objects.pods) {
+    if (selected.contains(pod->node) && !pod->is_terminating) evicted.erase(qualified_pod(*pod));
+  }
+
+  NameSet ids;
+  for (const judge::Pod& pod : facts.diagnosis.pods) {
+    if (evicted.contains(facts.name_space + "/" + pod.name)) ids.insert(pod.id);
+  }
+  return ids;
+}
+
 /// The script looks for these again after the preparation.
 void RollFindings::add_failures(const Pool& pool, const NameSet& selected) {
   const auto add_failure = [&](const std::string& label, const std::string& key,
@@ -216,20 +243,23 @@ void RollFindings::add_failures(const Pool& pool, const NameSet& selected) {
   for (const UnreadDatabase& one : pool.unread) add_failure(one.label, "unread", one.reason);
   for (const auto& database : pool.databases) {
     const DatabaseFacts& facts = database->facts();
+    const NameSet evicted = evicted_pods(pool, facts, selected);
     for (const judge::Condition& one : facts.diagnosis.conditions) {
       // The preparation itself can hold up the operator's remaining work.
       const bool is_ahead =
           one.kind == judge::Kind::ChangeBlocked || one.kind == judge::Kind::DangerAhead;
-      if (grade_of(one.kind) == judge::Grade::Unhealthy && !is_ahead)
+      if (grade_of(one.kind) == judge::Grade::Unhealthy && !is_ahead && !follows_from(evicted, one))
         add_failure(facts.label(), key_of(one), one.clause());
     }
     for (const judge::Pod& pod : facts.diagnosis.pods) {
-      if (!pod.failure.empty() && !pod.is_leaving)
+      if (!pod.failure.empty() && !pod.is_leaving && !evicted.contains(pod.id))
         add_failure(facts.label(), "down " + pod.id, pod.id + " is down");
     }
-    for (const judge::Condition& one : judge::late_obstacles(facts.diagnosis, selected))
+    for (const judge::Condition& one : judge::late_obstacles(facts.diagnosis, selected)) {
+      if (follows_from(evicted, one)) continue;
       add_failure(facts.label(), key_of(one), one.clause(),
                   allows_unsafe_ && grade_of(one.kind) != judge::Grade::Progress);
+    }
   }
 }
 

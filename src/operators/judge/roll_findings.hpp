@@ -16,6 +16,13 @@ namespace ballast::operators {
 /// The IDs that tell the Kubernetes cluster and its databases from others with the same names.
 std::map<std::string, std::string> identities_of(const Pool& pool);
 
+/// Whether its labels are those of a FoundationDB or TiDB server.
+bool is_database_pod(const kube::PodRules& pod);
+
+/// Some pods on different nodes for the database's client, so that a command survives the failure
+/// of one. Those on the `selected` nodes come last.
+std::vector<std::string> spare_clients(const DatabaseFacts& facts, const NameSet& selected);
+
 class RollFindings {
  public:
   /// The arguments must outlive it.
@@ -28,11 +35,13 @@ class RollFindings {
   /// Adds a danger if the logs of the database fill before the nodes are back.
   void add_log_time(const std::string& database, std::int64_t seconds,
                     std::optional<std::int64_t> node_minutes, int step);
-  /// Takes PoolDatabase::loss_at_once() of all selected nodes, which the script reads just before
-  /// it drains them.
+  /// Takes PoolDatabase::loss_at_once() of all selected nodes, which counts just before the
+  /// script drains them.
   void add_loss(const std::string& database, std::string loss) {
     losses_[database] = std::move(loss);
   }
+  /// The pod, as NAMESPACE/NAME, is no failure once a drain has evicted it.
+  void expect_outage(std::string pod) { expected_.insert(std::move(pod)); }
   /// Adds what concerns all waves, after the last drain. `nodes` are those of the `selected` ones
   /// that go down, and `affected` has the labels of the databases on them.
   void finish(const Pool& pool, const NameSet& selected, const NameSet& nodes,
@@ -47,6 +56,8 @@ class RollFindings {
   void warn(const std::string& database, plan::Warning warning, int step);
   void add_other_pods(const Pool& pool, const NameSet& nodes);
   void add_local_volumes(const Pool& pool, const NameSet& nodes);
+  [[nodiscard]] NameSet evicted_pods(const Pool& pool, const DatabaseFacts& facts,
+                                     const NameSet& selected) const;
   void add_failures(const Pool& pool, const NameSet& selected);
   void add_inventory(const Pool& pool, const NameSet& selected, const NameSet& affected);
 
@@ -57,6 +68,7 @@ class RollFindings {
   /// The script stops at a finding that the reviewed plan does not have, so each has a stable key.
   std::map<std::string, Value> recorded_;
   std::map<std::string, std::string> losses_;
+  NameSet expected_;
   std::map<std::tuple<std::string, std::string, plan::Severity>, std::size_t> warnings_;
   std::map<std::size_t, NameSet> other_texts_;  ///< of the warnings that one stands for
   std::map<std::pair<std::string, std::string>, NameSet> assumptions_;  ///< with their databases

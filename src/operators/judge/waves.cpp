@@ -8,6 +8,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/kube/object.hpp"
@@ -112,6 +113,19 @@ class RollPlanner {
     return finish();
   }
 
+  LiveWave plan_live(const RollFacts& recorded) {
+    const NameSet present = known_nodes(pool_);
+    first_wave_.push_back({FactKind::Present, {present.begin(), present.end()}});
+    if (!contains(recorded, FactKind::Node, &RollFact::kind))
+      return {search(nodes_.size()), first_wave_};
+
+    for (const RollFact& fact : recorded) {
+      if (fact.kind == FactKind::Pod) findings_.expect_outage(join(fact.words, "/"));
+    }
+    add_wave(nodes_);
+    return {finish(), first_wave_};
+  }
+
  private:
   void block_database(const std::string& label, plan::Blocked blocked) {
     affected_.insert(label);
@@ -142,7 +156,9 @@ class RollPlanner {
     const DatabaseFacts& facts = database.facts();
     if (common_nodes(facts.nodes, nodes_).empty()) return;
     affected_.insert(facts.label());
-    findings_.add_loss(facts.label(), database.loss_at_once(nodes_));
+    std::string loss = database.loss_at_once(nodes_);
+    if (!loss.empty()) first_wave_.push_back({FactKind::Loss, {facts.label()}});
+    findings_.add_loss(facts.label(), std::move(loss));
     for (plan::Blocked& blocked : judge::blocks_of(facts.diagnosis, nodes_))
       block_database(facts.label(), std::move(blocked));
     add_rule({facts.nodes, [this, &database](const NameSet& nodes) {
@@ -264,6 +280,12 @@ class RollPlanner {
     return usable;
   }
 
+  /// The wait would never end for a lack of replicas that the wave does not touch.
+  [[nodiscard]] static bool awaits_replication(const DatabaseFacts& facts) {
+    return !facts.diagnosis.has(judge::Kind::ReplicasMissing) &&
+           !facts.diagnosis.has(judge::Kind::ReplicasUnverified);
+  }
+
   [[nodiscard]] static Task replication_wait(const DatabaseFacts& facts) {
     return {"wait",
             {{"cluster", facts.label(), ""}},
@@ -280,6 +302,9 @@ class RollPlanner {
     Task task{"wait", {}, "the next wave needs their evictions"};
     for (const kube::Allowance* one : evictions_.allowances_on(nodes)) {
       const kube::ObjectMeta& meta = one->budget->meta;
+      // Kubernetes allows spaces in this name. The script of release 0.6.0 searches each command
+      // for the words of kubectl exec, and would run what it finds between them.
+      const std::string name = joined(split(plan::jq_text(meta.name), ' '), "\\u0020");
       task.subjects.push_back({"budget", one->name(), ""});
       task.done_when.push_back(plan::json_gate(
           fmt::format("the pods of PodDisruptionBudget {} are Ready", one->name()),
@@ -287,7 +312,7 @@ class RollPlanner {
                       shell_word(meta.name_space)),
           fmt::format("all(.items[] | select(.metadata.name == {}).status; .disruptionsAllowed >= "
                       "{} or .currentHealthy >= .expectedPods)",
-                      plan::jq_text(meta.name), one->now)));
+                      name, one->now)));
     }
     return task;
   }
@@ -321,16 +346,55 @@ class RollPlanner {
         add_procedure(*facts, part.procedure, writer);
     }
     for (const auto& [facts, part] : parts) {
-      // The wait would never end for a lack of replicas that this wave does not touch.
-      if (!facts->diagnosis.has(judge::Kind::ReplicasMissing) &&
-          !facts->diagnosis.has(judge::Kind::ReplicasUnverified))
-        writer.complete(replication_wait(*facts));
+      if (awaits_replication(*facts)) writer.complete(replication_wait(*facts));
     }
     if (Task wait = budget_wait(nodes); !wait.subjects.empty()) writer.complete(std::move(wait));
     record_wave(nodes, parts, writer.end_with_steps(nodes, join(margins, "; ")));
     if (node_minutes_)
       add_known(plan_.totals.seconds_at_least,
                 60 * *node_minutes_ + writer.procedure().settling_seconds);
+
+    if (plan_.totals.phases > 1) return;
+    add_node_facts(nodes, writer.procedure().settling_seconds);
+    for (const auto& [facts, part] : parts) add_database_facts(nodes, *facts, part.procedure);
+  }
+
+  void add_node_facts(const NameSet& nodes, int settling_seconds) {
+    for (const std::string& node : nodes) {
+      first_wave_.push_back({FactKind::Node, {node}});
+      first_wave_.push_back({FactKind::Label, {node}});
+      if (!cordoned_.contains(node)) first_wave_.push_back({FactKind::Cordon, {node}});
+    }
+    for (const kube::Allowance* allowance : evictions_.allowances_on(nodes)) {
+      const kube::ObjectMeta& meta = allowance->budget->meta;
+      first_wave_.push_back(
+          {FactKind::Budget, {meta.name_space, meta.name, std::to_string(allowance->now)}});
+    }
+
+    if (settling_seconds > 0)
+      first_wave_.push_back({FactKind::Settling, {std::to_string(settling_seconds)}});
+    for (const auto& [seconds, effect] : deadlines_) {
+      first_wave_.push_back({FactKind::Deadline, {std::to_string(seconds)}});
+      for (const std::string_view word : split(effect, ' '))
+        first_wave_.back().words.emplace_back(word);
+    }
+  }
+
+  void add_database_facts(const NameSet& nodes, const DatabaseFacts& database,
+                          const Procedure& procedure) {
+    for (const auto& [pod, node] : database.pods) {
+      if (nodes.contains(node)) first_wave_.push_back({FactKind::Pod, {database.name_space, pod}});
+    }
+
+    RollFacts facts;
+    if (!prepared_elsewhere_.contains(database.label())) facts = procedure.facts;
+    if (awaits_replication(database)) facts.push_back({FactKind::Replication});
+    if (auto pods = spare_clients(database, nodes); !pods.empty()) {
+      pods.insert(pods.begin(), database.client_program);
+      facts.push_back({FactKind::Clients, std::move(pods)});
+    }
+    for (RollFact& fact : facts) fact.words.insert(fact.words.begin(), database.label());
+    append_all(first_wave_, facts);
   }
 
   void add_procedure(const DatabaseFacts& facts, Procedure procedure, WaveWriter& writer) {
@@ -428,6 +492,7 @@ class RollPlanner {
   NameSet cordoned_;                                       ///< before the roll
   NameSet planned_;
   std::map<std::int64_t, std::string> deadlines_;
+  RollFacts first_wave_;
   bool is_halted_ = false;   ///< no wave can start
   bool is_saved_ = false;    ///< the waves are those of a saved plan
   bool lacks_peak_ = false;  ///< some drain does not know its fullest disk
@@ -468,6 +533,11 @@ Pool pool_of(std::unique_ptr<PoolDatabase> database, const kube::SchedulingState
 
 plan::Plan plan_waves(Pool pool, NameSet nodes, std::size_t most, RollSettings settings) {
   return RollPlanner(std::move(pool), std::move(nodes), settings).search(most);
+}
+
+LiveWave plan_live_wave(Pool pool, NameSet nodes, RollSettings settings,
+                        const RollFacts& recorded) {
+  return RollPlanner(std::move(pool), std::move(nodes), settings).plan_live(recorded);
 }
 
 Result<NameSet> selected_nodes(const Pool& pool, const std::vector<std::string>& names,

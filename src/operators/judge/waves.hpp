@@ -26,6 +26,7 @@ struct DatabaseFacts {
   std::string uid{};                   ///< of its custom resource, if known
   std::string database_id{};           ///< the one that the database itself reports, if any
   std::vector<std::string> clients{};  ///< the pods in which its command-line client can run
+  std::string client_program{};        ///< "fdbcli", "pd-ctl" or "pd-ctl-tls"
 
   [[nodiscard]] std::string label() const { return name_space + "/" + resource; }
 };
@@ -49,6 +50,8 @@ class PoolDatabase {
   [[nodiscard]] virtual std::optional<plan::Blocked> obstacle(const NameSet& nodes) const = 0;
   /// What is lost if the nodes go down now, without any preparation; empty if nothing is.
   [[nodiscard]] virtual std::string loss_at_once(const NameSet& nodes) const = 0;
+  /// Whether all replicas, and all members of its quorum, are known to be up.
+  [[nodiscard]] virtual bool is_fully_replicated() const = 0;
   /// Plans the temporary drain of the nodes. Later calls see the roles that it has moved.
   virtual WavePart next_wave(const NameSet& nodes) = 0;
 };
@@ -85,6 +88,16 @@ struct RollSettings {
 
 /// Groups the nodes into waves of at most `most`. The caller sets the tool and the options.
 plan::Plan plan_waves(Pool pool, NameSet nodes, std::size_t most, RollSettings settings);
+
+struct LiveWave {
+  plan::Plan plan;
+  RollFacts facts;  ///< of its first wave
+};
+
+/// Plans the nodes for a running script. If `recorded` has a wave, the nodes stay together whatever
+/// blocks them, and the pods that its drain has stopped are no failures.
+LiveWave plan_live_wave(Pool pool, NameSet nodes, RollSettings settings, const RollFacts& recorded);
+
 /// Judges the waves of a saved plan on the pool as it is now. A wave that is no longer safe has a
 /// block, and nodes that no longer exist are left out.
 plan::Plan recheck_roll(Pool pool, const plan::Plan& saved);

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "ballast/plan/plan.hpp"
+#include "operators/plan/roll_facts.hpp"
 
 namespace ballast::operators {
 
@@ -37,6 +38,9 @@ struct Procedure {
   std::vector<Task> completions;  ///< after that pause
   std::map<std::int64_t, std::string>
       deadlines;  ///< what happens if a pod is down for so many seconds
+  /// The same preparations and waits, for the script of a roll. Each lacks its first word, which is
+  /// the label of the database.
+  RollFacts facts;
 };
 
 class WaveWriter {
@@ -51,6 +55,9 @@ class WaveWriter {
   void prepare(Task task, bool is_step = true);
   void restore(Task task) { procedure_.restorations.push_back(std::move(task)); }
   void complete(Task task, int settling_seconds = 0);
+  void add_fact(FactKind kind, std::vector<std::string> words = {}) {
+    procedure_.facts.push_back({kind, std::move(words)});
+  }
   void limit_time(std::int64_t seconds, std::string effect) {
     procedure_.deadlines[seconds] = std::move(effect);
   }

@@ -24,6 +24,8 @@ namespace ballast::tidb {
 
 namespace {
 
+using operators::FactKind;
+
 /// A node, or a zone that kubectl selects by a label.
 struct DrainTarget {
   std::string name;
@@ -200,10 +202,15 @@ class DrainPlanner {
     }
   }
 
+  [[nodiscard]] std::vector<std::string> stopped_store_ids() const {
+    return filtered(
+        live_.stores, [&](const Store& store) { return store.id != 0 && stops(store.pod); },
+        [](const Store& store) { return std::to_string(store.id); });
+  }
+
   /// A jq condition for a peer on one of the stopped stores. Empty if there is none.
   [[nodiscard]] std::string is_on_stopped_store() const {
-    const auto ids = filtered(
-        live_.stores, [&](const Store& one) { return one.id != 0 && stops(one.pod); }, &Store::id);
+    const auto ids = stopped_store_ids();
     return ids.empty() ? "" : fmt::format(".store_id | IN({})", joined(ids, ", "));
   }
 
@@ -222,6 +229,9 @@ class DrainPlanner {
                    {},
                    filtered(
                        pods_, [](const DrainedPod& one) { return one.pod->ready; }, is_back)});
+    for (const DrainedPod& drained : pods_) {
+      if (drained.pod->ready) wave_.add_fact(FactKind::ReadyPod, {drained.pod->name});
+    }
     const auto stores = filtered(
         pods_, [](const DrainedPod& one) { return row_of(one.set->component).is_store(); },
         subject_of);
@@ -235,6 +245,7 @@ class DrainPlanner {
           fmt::format(".count >= 0 and all(.regions[]?.{}_peers[]? | .peer // .; {} | not)", kind,
                       is_on_stopped_store())));
     }
+    if (!wait.done_when.empty()) wave_.add_fact(FactKind::Peers, stopped_store_ids());
     // PD shows a store as Up for 20 s after it has stopped.
     wave_.complete(std::move(wait), 30);
   }
@@ -245,6 +256,7 @@ class DrainPlanner {
         pods_, [](const DrainedPod& one) { return row_of(one.set->component).holds_regions(); },
         subject_of);
     if (!state_.regions.needs_isolation || is_on_stopped_store().empty() || stores.empty()) return;
+    wave_.add_fact(FactKind::Isolation, stopped_store_ids());
     wave_.prepare(
         {"wait",
          stores,
@@ -284,6 +296,7 @@ class DrainPlanner {
                                       pd_change("member leader transfer " + shell_word(name))),
                    {plan::json_gate(name + " is the PD leader", pd_ctl("member"),
                                     ".leader.name == " + plan::jq_text(name))}});
+    wave_.add_fact(FactKind::PdLeader, {name});
   }
 
   /// PD would move the leadership back to a member with a higher priority. Each command that this
@@ -298,6 +311,8 @@ class DrainPlanner {
                                      shell_word(member_name(input_, member.name)), value));
       };
       commands += set_to(highest) + " && ";
+      wave_.add_fact(FactKind::PdPriority, {member_name(input_, member.name),
+                                            std::to_string(highest), std::to_string(priority)});
       wave_.restore({"restore-priority",
                      {{"pod", member.name, ""}},
                      "it may lead PD again",
@@ -328,7 +343,10 @@ class DrainPlanner {
          operators::by_hand(pd_change("scheduler add evict-leader-scheduler " + id)),
          {plan::json_gate(one.pod->name + " leads no Region", stores,
                           fmt::format("[{} | .status.leader_count // 0] | add == 0", select))}});
-    if (may_be_evicted(live_, *store)) return;
+    const bool is_lasting = may_be_evicted(live_, *store);
+    wave_.add_fact(is_lasting ? FactKind::LastingEviction : FactKind::Eviction,
+                   {std::to_string(store->id)});
+    if (is_lasting) return;
     // The scheduler ends with its last store.
     const plan::Gate ended{
         one.pod->name + " may lead Regions again",

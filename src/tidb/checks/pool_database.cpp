@@ -40,6 +40,7 @@ class TidbInPool : public operators::PoolDatabase {
     facts_.uid = live.uid;
     facts_.database_id = live.cluster_id;
     facts_.clients = mapped(all_pods(live, Component::Pd), &LivePod::name);
+    facts_.client_program = input_.desired.tls ? "pd-ctl-tls" : "pd-ctl";
     facts_.diagnosis = diagnose(input_, {judge::Purpose::Drain, {}, &rest}, true);
     for (const LiveSet& set : all_sets(live)) {
       for (const LivePod& pod : set.pods) {
@@ -89,6 +90,13 @@ class TidbInPool : public operators::PoolDatabase {
 
   [[nodiscard]] std::string loss_at_once(const operators::NameSet& nodes) const override {
     return obstacle(nodes).value_or(plan::Blocked()).text;
+  }
+
+  [[nodiscard]] bool is_fully_replicated() const override {
+    const Live& live = input_.live;
+    const Assessment state = assess(live, stores_->changes);
+    return live.members_known && live.stores_known && state.pd.down.empty() &&
+           state.writes.down.empty();
   }
 
  private:

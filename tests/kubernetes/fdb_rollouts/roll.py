@@ -2,6 +2,7 @@
 """Runs the script of `kubectl ballast roll`. The command for each node waits until the client has used the database without that node."""
 import json
 import shutil
+import signal
 import subprocess
 import time
 
@@ -39,6 +40,19 @@ def leftovers(trial):
             *(f"{node['metadata']['name']} is still cordoned" for node in trial.server.list("Node") if node["spec"].get("unschedulable"))]
 
 
+def start_script(trial, *options):
+    with (trial.directory / "roll.log").open("a") as output:
+        return subprocess.Popen(["sh", "roll.sh", "--timeout=420", *options, *HOOK], cwd=trial.directory, env=trial.server.environment,
+                                stdout=output, stderr=output)
+
+
+def resume_elsewhere(trial, script):
+    """Only the lock tells the second process what the first has prepared."""
+    assert script.wait(120) == 128 + signal.SIGTERM, (trial.directory / "roll.log").read_text()
+    shutil.rmtree(trial.directory / "roll.sh.state")
+    return start_script(trial, "--resume")
+
+
 def run_roll(trial):
     """Returns the lines that describe the run, and its faults."""
     counts = trial.manifest["spec"]["processCounts"]
@@ -50,8 +64,7 @@ def run_roll(trial):
     (trial.directory / "roll.sh").write_text(trial.kubectl("ballast", "roll", "-A", "-o", "shell", "--save-plan", file))
     verdict = json.loads(file.read_text())["verdict"]
     lines, faults, stopped, first = [], [f"the verdict is '{verdict}'"] * (verdict != "safe"), set(), len(trial.client.samples)
-    with log.open("w") as output:
-        script = subprocess.Popen(["sh", "roll.sh", "--timeout=420", *HOOK], cwd=trial.directory, env=trial.server.environment, stdout=output, stderr=output)
+    script = start_script(trial)
     while script.poll() is None:
         time.sleep(1)
         nodes = {marker.name for marker in markers.iterdir()}
@@ -61,12 +74,16 @@ def run_roll(trial):
         lines.append(f"wave {len(lines) + 1}: {commits} commits, and all keys read, without {', '.join(down) or 'any loss'}")
         faults += found
         storage = [group for group in down if group.startswith("storage")]
-        if storage and not any(group.startswith("storage") for group in stopped):
+        is_first_storage = storage and not any(group.startswith("storage") for group in stopped)
+        if is_first_storage:
             wipe_disk(trial, storage[0])
-            lines[-1] += f"; {storage[0]} comes back empty"
+            lines[-1] += f"; {storage[0]} comes back empty; the script is interrupted and resumed"
+            script.terminate()
         stopped.update(group for group in down if not group.startswith("stateless"))
         for node in nodes:
             (markers / node).unlink()
+        if is_first_storage:
+            script = resume_elsewhere(trial, script)
     if script.returncode != 0:
         return lines, [*faults, f"the script ended with {script.returncode}:\n{log.read_text()}"]
     if len(stopped) != counts["storage"] + counts["log"]:

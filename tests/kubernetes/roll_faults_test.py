@@ -1,0 +1,243 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""The script of a roll fails closed: each of its calls of kubectl, and of the plugin's, fails in turn on a cluster in memory."""
+import pathlib
+import shutil
+import subprocess
+import sys
+import tempfile
+import threading
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import harness
+from rolls import memory
+from rolls.memory import Cluster, Fdb, Tidb, outage_reply
+
+# Only the pause between two polls moves the script's clock. Functions cost much less than stand-in programs.
+LAUNCH = """
+date() { read -r now <clock; echo "$now"; }
+sleep() { case $1 in 1) command sleep 0.05 ;; 100) echo $(($(date) + 100)) >clock; command kubectl sleep ;; esac; }
+. "$0"
+"""
+UPGRADE = ("kubectl", "upgrade")
+
+
+class MemoryTest(unittest.TestCase):
+    maxDiff = None
+    is_observed = True
+
+    def setUp(self):
+        self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.script, self.state = self.directory / "roll.sh", self.directory / "roll.sh.state"
+        self.server = memory.serve(self.directory)
+        self.addCleanup(self.server.server_close)
+        self.addCleanup(self.server.shutdown)
+        self.environment = {"PATH": f"{self.directory}:{harness.environment()['PATH']}", "LC_ALL": "C", "TMPDIR": str(self.directory)}
+
+    def reset(self, kind):
+        self.cluster = self.server.cluster = Cluster(kind)
+        shutil.rmtree(self.state, ignore_errors=True)
+        (self.directory / "clock").write_text("1000\n")
+        return self.cluster
+
+    def write_script(self, status=0):
+        self.script.write_text(harness.run("kubectl-ballast", "roll", "-A", "--node=a1", "-o", "shell", env=self.environment, status=status).stdout)
+        self.cluster.calls.clear()
+
+    def begin(self, kind):
+        self.reset(kind)
+        self.write_script()
+        return self.cluster
+
+    def roll(self, *words, status=None):
+        done = subprocess.run(["sh", "-c", LAUNCH, self.script, "--timeout=500", "--interval=100", *words], cwd=self.directory,
+                              env=harness.environment(self.environment), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8",
+                              timeout=120, check=False)
+        if self.is_observed:
+            self.assertEqual(self.cluster.violations, [], done.stdout)
+        if status is not None:
+            self.assertEqual(done.returncode, status, done.stdout)
+        return done
+
+    def assert_done(self, output=""):
+        cluster = self.cluster
+        self.assertEqual((cluster.upgraded, cluster.leftovers(), cluster.evicted, cluster.database.lags()), (["a1"], [], {}, False), output)
+
+    def once(self, text, action):
+        """Runs the action at the next call that has the text. If it returns a reply, the call has no other effect."""
+        def intercept(call):
+            if text not in call:
+                return None
+            self.cluster.intercept = lambda _: None
+            return action()
+
+        self.cluster.intercept = intercept
+
+
+class TidbFaults(MemoryTest):
+    kind = Tidb
+
+    def calls_of_a_roll(self):
+        self.begin(self.kind)
+        self.assert_done(self.roll(*UPGRADE, status=0).stdout)
+        self.lock_call = self.cluster.calls.index("create -f=-")
+        return [(number, call) for number, call in enumerate(self.cluster.calls) if self.is_tested(call)]
+
+    def is_tested(self, _call):
+        return True
+
+    def roll_with(self, is_failing, reply=outage_reply):
+        """`is_failing` gets the number of a call and its text."""
+        cluster, failed = self.reset(self.kind), []
+
+        def intercept(call):
+            if not is_failing(len(cluster.calls) - 1, call):
+                return None
+            failed.append(call)
+            return reply(call)
+
+        cluster.intercept = intercept
+        done = self.roll(*UPGRADE)
+        self.assertTrue(failed, "no call has failed")
+        self.assertNotIn("unexpected error", done.stdout)
+        if done.returncode == 0:
+            self.assert_done(done.stdout)
+        return done
+
+    def test_each_call_fails_once(self):
+        for number, call in self.calls_of_a_roll():
+            with self.subTest(number=number, call=call):
+                done = self.roll_with(lambda at, _, number=number: at == number)
+                # Once the script has the lock, it repeats everything except the user's command, which runs beside an update of the lock.
+                if number > self.lock_call and self.cluster.calls[number] != "upgrade a1":
+                    self.assertEqual(done.returncode, 0, done.stdout)
+
+    def test_each_call_fails_for_good(self):
+        """All later calls fail too."""
+        for number, call in self.calls_of_a_roll():
+            with self.subTest(number=number, call=call):
+                self.assertNotEqual(self.roll_with(lambda at, _, number=number: at >= number).returncode, 0)
+
+    def test_database_stops_answering(self):
+        """Kubernetes still works, and pd-ctl reports its errors with the status 0."""
+        for number, call in self.calls_of_a_roll():
+            if call.startswith("exec "):
+                with self.subTest(number=number, call=call):
+                    self.roll_with(lambda at, text, number=number: at >= number and text.startswith("exec "), lambda _: self.kind.error)
+
+    def test_no_lasting_failure_hides_a_failed_peer(self):
+        """The peer fails during the preparation, and so does one kind of call from then on."""
+        def roll_without(failing):
+            def begin_failures():
+                cluster.fail(self.kind.peer)
+                cluster.calls.clear()
+                cluster.intercept = lambda call: outage_reply(call) if call == failing else None
+
+            cluster = self.reset(self.kind)
+            self.once(self.kind.last_preparation, begin_failures)
+            self.assertNotEqual(self.roll(*UPGRADE).returncode, 0)
+            self.assertEqual(cluster.evicted, {})
+            return cluster.calls
+
+        self.begin(self.kind)
+        for call in sorted(filter(self.is_tested, set(roll_without(None)))):
+            with self.subTest(call):
+                roll_without(call)
+
+    def test_peer_that_only_the_unread_status_shows(self):
+        def fail_silently():
+            cluster.database.stop(self.kind.peer)
+            cluster.intercept = lambda call: self.kind.error if call.endswith((" store", " status json")) else None
+
+        cluster = self.begin(self.kind)
+        self.once("may-drain", fail_silently)
+        self.roll(*UPGRADE, status=3)
+
+    def test_repeated_drain(self):
+        """The pods that the first attempt has evicted are no failures, but a peer is."""
+        for evicted, peer_fails in ((0, True), (1, True), (1, False), (9, False)):
+            def fail_drain(evicted=evicted, peer_fails=peer_fails):
+                for pod in self.cluster.pods_on("a1")[:evicted]:
+                    self.cluster.evict(pod)
+                if peer_fails:
+                    self.cluster.fail(self.kind.peer)
+                return outage_reply("drain a1")
+
+            with self.subTest(evicted=evicted, peer_fails=peer_fails):
+                self.begin(self.kind)
+                self.once("drain a1", fail_drain)
+                self.roll(*UPGRADE, status=3 if peer_fails else 0)
+
+
+class FdbFaults(TidbFaults):
+    kind = Fdb
+
+    def is_tested(self, call):
+        """The other calls are the same for both databases."""
+        return call.startswith(("exec ", "get foundationdbclusters", "get services", "get pods"))
+
+
+class Checks(MemoryTest):
+    def test_drain_that_leaves_a_pod(self):
+        self.begin(Tidb)
+        self.once("drain a1", lambda: (0, "", ""))
+        self.assertIn("db/db-tikv-0 runs on a1", self.roll(*UPGRADE, status=1).stdout)
+        self.assert_done(self.roll("--resume", *UPGRADE, status=0).stdout)
+
+    def test_pod_that_tolerates_the_cordon_returns(self):
+        for name, status in (("web-0", 0), ("db-tidb-0", 1)):
+            with self.subTest(name):
+                spec = self.begin(Tidb).find("Pod", name)["spec"]
+                self.once("are-empty", lambda spec=spec: spec.update(nodeName="a1", tolerations=[{"operator": "Exists"}]))
+                self.roll("true", status=status)
+
+    def test_hung_call_ends_at_the_timeout(self):
+        def hang():
+            # The clock must move after the script has read it for this call, and stand still during its next call.
+            cluster, now = self.cluster, 2000
+            cluster.intercept = lambda _: ended.set()
+            while not ended.wait(0.2):
+                now += 100
+                (self.directory / "later").write_text(f"{now}\n")
+                (self.directory / "later").rename(self.directory / "clock")
+            return 0, "", ""
+
+        # A change has a shorter limit, and is then tried in another pod.
+        for text, status in (("region check", 4), ("scheduler add", 0), ("get pods", 4), ("drain a1", 1)):
+            with self.subTest(text):
+                ended = threading.Event()
+                self.addCleanup(ended.set)
+                self.begin(Tidb)
+                self.once(text, hang)
+                self.assertRegex(self.roll(*UPGRADE, status=status).stdout, "within (60|500) s")
+
+    def test_repeated_preparation_moves_a_leader_that_has_returned(self):
+        pd = self.begin(Tidb).database.pd
+        pd.leader = "db-pd-1"
+        self.roll("--prepare", "a1", status=0)
+        pd.leader = "db-pd-0"
+        self.roll("--check", "a1", status=0)
+        self.roll("--prepare", "a1", status=0)
+        self.assertNotEqual(pd.leader, "db-pd-0")
+        self.roll("--restore", "a1", status=0)
+        self.assertEqual(self.cluster.leftovers(), [])
+
+    def test_leader_that_returns_before_the_drain(self):
+        pd = self.begin(Tidb).database.pd
+        self.once("scheduler add", lambda: setattr(pd, "leader", "db-pd-0"))
+        self.assert_done(self.roll(*UPGRADE, status=0).stdout)
+
+    def test_maintenance_of_somebody_else_stays(self):
+        settings = self.begin(Fdb).database.settings
+        self.roll("false", status=1)
+        settings["maintenance_zone"] = "c1"
+        self.cluster.intercept = lambda call: Fdb.error if "status json" in call else None
+        self.roll("--abort", status=1)
+        self.cluster.intercept = lambda _: None
+        self.roll("--abort", status=0)
+        self.assertEqual(settings, {"maintenance_zone": "c1"})
+
+
+if __name__ == "__main__":
+    harness.main()
