@@ -49,18 +49,23 @@ Status in_any_pod(Client& client, const RollFacts& facts, const std::string& dat
   return last ? last : fail(database + ": " + last.error().message);
 }
 
+bool has_message(const doc::Tree& status, std::string_view name) {
+  return contains(items_of(status.at({"cluster", "messages"})), name,
+                  [](const doc::Tree& message) { return text_at(message, {"name"}); });
+}
+
 /// A status has no maintenance zone either if the database could not read its configuration.
 bool is_usable_status(const doc::Tree& status) {
-  const auto hides_configuration = [](const doc::Tree& message) {
-    const std::string name = text_at(message, {"name"});
-    return name == "unreadable_configuration" || name == "full_replication_timeout";
-  };
   return doc::is_true(status.at({"client", "database_status", "available"})) &&
-         std::ranges::none_of(items_of(status.at({"cluster", "messages"})), hides_configuration);
+         !has_message(status, "unreadable_configuration") &&
+         !has_message(status, "full_replication_timeout");
 }
 
 /// The status lists a dead process for some seconds, but without its locality.
 bool have_caught_up(const doc::Tree& status, std::int64_t processes) {
+  // Such a status omits the storage roles, and so their lag.
+  if (has_message(status, "storage_servers_error")) return false;
+
   constexpr double kMostLagSeconds = 10;
   for (const auto& [id, process] : doc::entries_of(status.at({"cluster", "processes"}))) {
     if (process.at({"locality", "zoneid"}) == nullptr || doc::is_true(process.find("excluded")))

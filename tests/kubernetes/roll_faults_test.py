@@ -228,6 +228,12 @@ class Checks(MemoryTest):
         self.once("scheduler add", lambda: setattr(pd, "leader", "db-pd-0"))
         self.assert_done(self.roll(*UPGRADE, status=0).stdout)
 
+    def test_status_without_the_storage_roles_ends_no_wait(self):
+        settings = self.begin(Fdb).database.settings
+        self.once("uncordon", lambda: settings.update(messages=[{"name": "storage_servers_error"}]))
+        self.roll(*UPGRADE, status=4)
+        self.assertIn("maintenance_zone", settings)
+
     def test_maintenance_of_somebody_else_stays(self):
         settings = self.begin(Fdb).database.settings
         self.roll("false", status=1)
