@@ -5,8 +5,10 @@
 #include <algorithm>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/ganeti/allocate/emptying.hpp"
+#include "ballast/ganeti/backend/simulate.hpp"
 #include "ballast/ganeti/driver/sources.hpp"
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/messages.hpp"
@@ -281,6 +283,22 @@ Result<FoundPlan> room_to_grow(const Snapshot& snapshot, const Part& part,
   return growth_plan(cluster, grown, id, part, std::move(*room), *commands);
 }
 
+/// Like htools, hbal reads an upper-case unit as decimal. gnt-instance reads it as binary.
+void note_decimal_sizes(std::string_view request, Output& output) {
+  for (const std::string_view part : split(request, ',')) {
+    if (!part.starts_with("memory=") && !part.starts_with("disk")) continue;
+    for (const std::string_view amount : split(part.substr(part.find('=') + 1), '+')) {
+      const std::string_view size = amount.substr(0, amount.find('@'));
+      const auto given = parse_size(size);
+      const auto binary = parse_size(lower_case(size));
+      if (!given || !binary || *given == *binary) continue;
+      output.note(fmt::format(
+          "Note: {} is decimal here ({} MiB), unlike in gnt-instance. For {} MiB, write {}.\n",
+          size, *given, *binary, lower_case(size)));
+    }
+  }
+}
+
 }  // namespace
 
 OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
@@ -289,6 +307,7 @@ OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const Hba
   simple.room = wish.room.value_or(RoomSpec());
   const Result<RoomRequest> request =
       wish.room_text.empty() ? simple : parse_room_request(wish.room_text);
+  if (request) note_decimal_sizes(wish.room_text, output);
   Result<FoundPlan> found = request.and_then([&](const RoomRequest& one) {
     return (one.instance.empty() ? room_for_new : room_to_grow)(snapshot, part, settings, one);
   });
