@@ -120,6 +120,15 @@ class DnsNames(Case):
         self.lose_quorum()
         self.assert_not_repairable("none of this cluster's has a new address")
 
+    def test_the_connection_string_cannot_leave_its_comment(self):
+        del self.files["status"]
+        status = self.files["current"]["status"]
+        status["processGroups"][0]["addresses"].insert(0, "10.7.0.1")
+        status["connectionString"] = "a\necho injected #:random@10.7.0.1:4501"
+        head, commands = self.hfdb("fix-addresses", "--format", "shell").split("set -e\n")
+        self.assertIn("pkill", commands)
+        self.assertEqual([line for line in head.splitlines() if not line.startswith("#")], [])
+
     def test_pods_are_gone(self):
         del self.files["status"]
         self.files["kube"]["items"] = [item for item in self.files["kube"]["items"] if item["metadata"]["name"] not in ("bank-log-1", "bank-log-2")]

@@ -22,6 +22,7 @@
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
+#include "ballast/plan/gate.hpp"
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/states.hpp"
 
@@ -295,15 +296,16 @@ std::vector<plan::Remedy> steps_for(const Cluster& cluster, const std::string& c
     }
   }
   steps.push_back(std::move(files));
-  steps.push_back({"Update the ConfigMap, for pods that start later",
-                   {},
-                   {patch("configmap " + shell_quoted(config_map_name(cluster.name)),
-                          fmt::format(R"({{"data":{{"cluster-file":"{}"}}}})", connection))}});
   steps.push_back(
-      {"Update the connection string in the status",
+      {"Update the ConfigMap, for pods that start later",
        {},
-       {patch(object + " --subresource=status",
-              fmt::format(R"({{"status":{{"connectionString":"{}"}}}})", connection))}});
+       {patch("configmap " + shell_quoted(config_map_name(cluster.name)),
+              fmt::format(R"({{"data":{{"cluster-file":{}}}}})", plan::jq_text(connection)))}});
+  steps.push_back({"Update the connection string in the status",
+                   {},
+                   {patch(object + " --subresource=status",
+                          fmt::format(R"({{"status":{{"connectionString":{}}}}})",
+                                      plan::jq_text(connection)))}});
   // With no running pod there is nothing to ask, and the operator must stay paused.
   steps.push_back({"Wait until the database is available, and stop after 60 attempts",
                    {},

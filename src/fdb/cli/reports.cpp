@@ -14,6 +14,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/object.hpp"
+#include "ballast/report/words.hpp"
 #include "core/terminal_layout.hpp"
 #include "fdb/cli/present.hpp"
 #include "operators/input/object_health.hpp"
@@ -319,9 +320,11 @@ std::string fixed_addresses_to_text(const FixedAddresses& fixed, const std::stri
 std::string fixed_addresses_to_shell(const FixedAddresses& fixed, const std::string& obstacle) {
   std::string text = "#!/bin/sh\n";
   if (!obstacle.empty())
-    return fmt::format("{}echo {} >&2\nexit 1\n", text, shell_quoted(obstacle));
+    return fmt::format("{}printf '%s\\n' {} >&2\nexit 1\n", text,
+                       shell_quoted(report::one_line(obstacle)));
   if (!fixed.changes()) return text + "echo 'nothing to do'\n";
-  text += "# from " + fixed.before + "\n# to   " + fixed.after + "\nset -e\n";
+  text += "# from " + report::one_line(fixed.before) + "\n# to   " + report::one_line(fixed.after) +
+          "\nset -e\n";
   for (const plan::Remedy& step : fixed.steps) {
     text += "\n# " + step.text + "\n";
     for (const std::string& command : step.commands) text += command + "\n";
