@@ -15,6 +15,7 @@ ballast_script_test(scripts/run scripts scripts/run.py --bin "${CMAKE_BINARY_DIR
 ballast_script_test(scripts/ganeti scripts scripts/ganeti_scripts.py --bin "${CMAKE_BINARY_DIR}/bin")
 # It starts thousands of short processes, which is slow on a busy machine.
 set_tests_properties(scripts/ganeti PROPERTIES TIMEOUT 1800)
+ballast_script_test(scripts/failed-calls scripts scripts/failed_calls.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/long_runs scripts scripts/long_runs.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/cron scripts scripts/cron.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/exit_statuses scripts scripts/exit_statuses.py --bin "${CMAKE_BINARY_DIR}/bin")

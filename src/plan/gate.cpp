@@ -2,16 +2,14 @@
 #include "ballast/plan/gate.hpp"
 
 #include "ballast/core/json_writer.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "plan/query.hpp"
 
 #include <fmt/format.h>
 
 namespace ballast::plan {
 
 Gate json_gate(std::string text, std::string_view source, std::string_view filter) {
-  // Of an empty input, jq -e alone says yes.
-  return {std::move(text),
-          fmt::format("{} | jq -en {}", source, shell_quoted(fmt::format("input | {}", filter)))};
+  return {std::move(text), checked_pipe(source, jq_test(filter))};
 }
 
 Gate gone_gate(std::string text, std::string_view source) {

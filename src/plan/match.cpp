@@ -5,6 +5,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/plan/changes.hpp"
 #include "plan/diff.hpp"
+#include "plan/query.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -70,8 +71,12 @@ bool is_same_change(const Change& stored, const Change& today) {
 
 /// Commands may improve from one release to the next, and the first release wrote none.
 bool has_same_gates(const Step& stored, const Step& today, bool is_same_release) {
+  // The pipes were corrected without a new version number.
+  const auto is_same = [](const Gate& old, const Gate& now) {
+    return old.command == now.command || has_unchecked_pipe(old.command);
+  };
   return !is_same_release || stored.done_when.empty() ||
-         std::ranges::equal(stored.done_when, today.done_when, {}, &Gate::command, &Gate::command);
+         std::ranges::equal(stored.done_when, today.done_when, is_same);
 }
 
 /// The parts in which a stored step differs from today's step on the same snapshot. Prose does not

@@ -34,8 +34,8 @@ struct ScriptHead {
   bool copies_disks = false;  ///< some step gives a DRBD instance a new secondary node
 };
 
-/// Options (--resume-from, --timeout, --interval), and the functions begin, unexpected, failed,
-/// await, resumes, resync and recheck that the steps are made of.
+/// Options (--resume-from, --timeout, --interval), and the functions begin, require, failed,
+/// await, resumes, is_due, resync and recheck that the steps are made of.
 std::string script_functions(const ScriptHead& head);
 
 // The shell format. For Ganeti, the script runs the steps in order and verifies each one. For a
@@ -144,6 +144,7 @@ class ScriptPrinter {
       comment("This script changes nothing. Apply the change yourself; the operator then performs");
       comment("the steps, and this script waits for each of them.");
     }
+    comment("shellcheck disable=SC2317 # Some functions are called only indirectly.");
     line("");
     if (std::ranges::any_of(plan_.steps, removes_instance)) line(kRemovalGuard);
     ScriptHead head;
@@ -197,12 +198,13 @@ class ScriptPrinter {
     }
     const bool can_resume = !under_way.empty() && std::ranges::any_of(step.commands, is_check);
     if (can_resume)
-      line(fmt::format("under_way() {{ resumes {} && {{ {}; }} >/dev/null; }}", step.n, under_way));
+      line(fmt::format("under_way() {{ resumes {} && {{ {}; }}; }}", step.n, under_way));
     for (const plan::Command& command : step.commands) {
       if (!is_check(command)) continue;
-      line(fmt::format("[ \"$first\" -gt {0} ] || {{ {1}; }}{2} || unexpected {0} {3} {4}{5}",
-                       step.n, one_line(command.text), can_resume ? " || under_way" : "",
-                       done_before, quoted_line(subject_text(step.subject)),
+      const std::string test = one_line(command.text);
+      line(fmt::format("holds() {{ {}; }}", can_resume ? "{ " + test + "; } || under_way" : test));
+      line(fmt::format("require {} {} {}{}", step.n, done_before,
+                       quoted_line(subject_text(step.subject)),
                        command.condition.empty() ? "" : " " + quoted_line(command.condition)));
     }
   }
@@ -260,8 +262,8 @@ class ScriptPrinter {
     const std::string text = one_line(command.text);
     const std::string run = fmt::format("{} || failed {} {}", text, step.n, shell_quoted(text));
     if (command.skip_if.empty()) return line("  " + run);
-    line(fmt::format("  if ! resumes {} || ! {{ {}; }} >/dev/null; then", step.n,
-                     one_line(command.skip_if)));
+    line(fmt::format("  holds() {{ {}; }}", one_line(command.skip_if)));
+    line(fmt::format("  if is_due {}; then", step.n));
     line("    " + run);
     line("  fi");
   }
@@ -309,6 +311,15 @@ class ScriptPrinter {
     }
   }
 
+  /// An operator's step without a gate is confirmed only by the gate of a later step.
+  [[nodiscard]] std::string unconfirmed_notice() const {
+    if (!is_watch_ || is_roll() || plan_.steps.empty() || has_gate(plan_.steps.back())) return {};
+    const auto confirmed = std::find_if(plan_.steps.rbegin(), plan_.steps.rend(), has_gate);
+    return fmt::format(
+        "This script cannot confirm the plan from step {} on. Check the database's status.",
+        confirmed.base()->n);
+  }
+
   void print_end() {
     line("");
     for (const plan::Blocked& blocked : plan_.blocked) {
@@ -322,6 +333,7 @@ class ScriptPrinter {
     if (unseen != nullptr && plan_.steps.empty()) notice = unseen->text;
     if (notice.empty() && plan_.goal && !plan_.goal->commands.empty())
       notice = "The goal is not reached until you run: " + joined(plan_.goal->commands, "; ");
+    if (notice.empty() && plan_.blocked.empty()) notice = unconfirmed_notice();
     // Earlier releases stored some blocks only as warnings.
     const bool is_blocked = review_of(plan_).level == Level::Blocked;
     if (is_blocked && plan_.blocked.empty()) notice = verdict_of(plan_).assessment;
@@ -408,11 +420,83 @@ trap 'stopped "$step" 130' INT
 trap 'stopped "$step" 143' TERM
 )";
 
+/// A plan's command lines, also those of earlier releases, use pipes, negations and substitutions,
+/// all of which lose the status of a program. So an alias sends every program through `call`, which
+/// records a failure in a file that all subshells see. sh allows no function named gnt-node, and
+/// macOS has no timeout(1).
+constexpr std::string_view kQueries = R"sh(
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+: >"$work/ok"
+limit=''
+# call PROGRAM...: once a program has failed, no other one runs before the next `ask`
+call() {
+  if [ -e "$work/ok" ] && ${limit:+query} "$@"; then return 0; fi
+  rm -f "$work/ok"
+  return 1
+}
+# query PROGRAM...: prints the output only if the program succeeds within $limit seconds
+query() {
+  "$@" >"$work/output" &
+  program=$!
+  {
+    while [ "$limit" -gt 0 ] && [ -d "$work" ]; do
+      command -p sleep 1 || :
+      limit=$((limit - 1))
+    done
+    echo "$1 did not respond in time" >&2
+    kill -KILL "$program"
+  } >/dev/null &
+  timer=$! status=0
+  wait "$program" 2>/dev/null || status=$?
+  { kill -KILL "$timer" && wait "$timer"; } 2>/dev/null
+  [ "$status" -eq 0 ] && is_complete "$@" <"$work/output" || return 1
+  cat "$work/output" || : # The reader may stop early.
+}
+# ask SECONDS: true if `holds` and all of its queries succeed; a query gets at least 5 s
+ask() {
+  : >"$work/ok"
+  limit=$(($1 > 5 ? $1 : 5))
+  { set +e; holds; } >/dev/null 2>"$work/errors" &
+  limit=''
+  wait $! && [ -e "$work/ok" ]
+}
+print_errors() {
+  LC_ALL=C tr -c '\n -~' '[?*]' <"$work/errors" >&2
+}
+)sh";
+
+/// The gates of an operator's plan test the content themselves.
+constexpr std::string_view kOperatorPrograms = R"(is_complete() { :; }
+alias kubectl='call kubectl' fdbcli='call fdbcli' pd-ctl='call pd-ctl'
+)";
+
+constexpr std::string_view kGanetiPrograms =
+    R"(# is_complete PROGRAM...: tests the output; gnt-cluster exits with 0 even if it does not reach the node
+is_complete() {
+  case "$1 $2" in
+    'gnt-cluster command') tail -n 1 | grep -qx 'return code = [01]' ;;
+    'gnt-job list' | 'gnt-node list-tags' | 'gnt-node power') ;;
+    *) grep -q '^' ;;
+  esac || { printf '%s\n' "no result from: $*" >&2; return 1; }
+}
+alias gnt-cluster='call gnt-cluster' gnt-instance='call gnt-instance' gnt-job='call gnt-job' gnt-node='call gnt-node'
+# decide STEP [CONDITION]: asks once; a failed query is neither yes nor no, so it stops the script
+decide() {
+  if ask "${timeout:-3600}"; then return 0; fi
+  [ ! -e "$work/ok" ] || return 1
+  print_errors
+  echo "step $1: a query failed${2:+, so it is not confirmed that $2}. If the cluster has changed, make a new plan." >&2
+  stopped "$1" 1
+}
+)";
+
 /// Resuming the same script would stop at the same check, so the user needs a new one.
-constexpr std::string_view kUnexpected =
-    R"(# unexpected STEP DONE NAME [CONDITION]: a precondition of STEP is false; DONE is the last step of the previous phase
-unexpected() {
+constexpr std::string_view kRequire =
+    R"(# require STEP DONE NAME [CONDITION]: stops unless `holds`, a precondition of STEP, succeeds; DONE is the last finished step
+require() {
   made=$(($2 >= first ? $2 : first - 1))
+  if [ "$first" -gt "$1" ] || decide $((made + 1)) "${4:-}"; then return 0; fi
   echo "step $1: not in the expected state: $3" >&2
   [ $# -lt 4 ] || echo "The step requires that $4." >&2
   echo "stopped after $made of $steps steps. The cluster differs from the plan, so this script would stop here again." >&2
@@ -427,18 +511,17 @@ await() {
   patience=${timeout:-$((3600 + $2))}
   since=$(date +%s)
   waited=0
-  while :; do
-    if errors=$(holds 2>&1 >/dev/null); then return 0; fi
+  until ask $((patience - waited)); do
     [ "$waited" -gt 0 ] || echo "  waiting: $3"
+    elapsed=$(($(date +%s) - since))
+    [ "$waited" -ge "$elapsed" ] || waited=$elapsed
     if [ "$waited" -ge "$patience" ]; then
       echo "step $1: timed out after $waited s, waiting until $3" >&2
-      [ -z "$errors" ] || echo "$errors" >&2
+      print_errors
       stopped "$1" 4
     fi
     sleep "$interval"
     waited=$((waited + (interval > 0 ? interval : 1)))
-    elapsed=$(($(date +%s) - since))
-    [ "$waited" -ge "$elapsed" ] || waited=$elapsed
   done
 }
 )";
@@ -448,10 +531,14 @@ constexpr std::string_view kResume =
 resumes() {
   [ "$resumed" = yes ] && [ "$1" -eq "$first" ]
 }
+# is_due STEP: false if `holds` shows that an earlier run is past the next command
+is_due() {
+  ! resumes "$1" || ! decide "$1"
+}
 # A Ganeti job outlives the command that submitted it. Wait for it, so that it is not submitted twice.
 if resumes "$first"; then
   holds() {
-    jobs=$(gnt-job list --no-headers -o status,summary) && ! echo "$jobs" | grep -E \
+    jobs=$(gnt-job list --no-headers -o status,summary) && ! printf %s "$jobs" | grep -E \
       '^(queued|waiting|running|canceling) .*(INSTANCE_(MIGRATE|FAILOVER|MOVE|REPLACE|SET|SHUTDOWN|STARTUP|(DE)?ACTIVATE)|NODE_(ADD|SET)|OOB_|TAGS_)' >&2
   }
   await "$first" 0 'the jobs of the interrupted run have finished'
@@ -465,8 +552,9 @@ constexpr std::string_view kResync =
 resync() {
   resumes "$1" || return 0
   copied=$3
-  now=$(gnt-instance list --no-headers --separator=: -o pnode,snodes,forthcoming,admin_state,disks_active -- "$3") ||
-    failed "$1" "gnt-instance list $3"
+  holds() { gnt-instance list --no-headers --separator=: -o pnode,snodes,forthcoming,admin_state,disks_active -- "$copied"; }
+  decide "$1"
+  now=$(cat "$work/output")
   case :$now: in *:"$4":*) ;; *) return 0 ;; esac
   case $now in
     *:Y:*:?) return 0 ;;
@@ -475,9 +563,9 @@ resync() {
       gnt-instance deactivate-disks -- "$3" || failed "$1" "gnt-instance deactivate-disks $3" ;;
   esac
   holds() {
-    info=$(gnt-instance info -- "$copied") && ! echo "$info" | grep -E '[*](RECOVERING|DEGRADED|MISSING DISK|UNCERTAIN STATE)[*]' >&2
+    info=$(gnt-instance info -- "$copied") && ! printf %s "$info" | grep -E '[*](RECOVERING|DEGRADED|MISSING DISK|UNCERTAIN STATE)[*]' >&2
   }
-  holds 2>/dev/null ||
+  ask "${timeout:-3600}" ||
     printf '%s\n' "  The copy of $3 is incomplete. If $4 is up, gnt-instance activate-disks continues it. If not, make a new plan." >&2
   await "$1" "$2" 'the interrupted copy is complete'
 }
@@ -486,9 +574,11 @@ resync() {
 constexpr std::string_view kRecheck =
     R"(# recheck STEP CONDITION: after the last step, fails unless `holds` still succeeds
 recheck() {
-  if errors=$(holds 2>&1 >/dev/null); then return 0; fi
-  echo "step $1: the cluster is not in the planned state. The plan expects that $2." >&2
-  [ -z "$errors" ] || echo "$errors" >&2
+  if ask "${timeout:-3600}"; then return 0; fi
+  problem='the cluster is not in the planned state'
+  [ -e "$work/ok" ] || problem='a query failed, so the final state is unknown'
+  echo "step $1: $problem. The plan expects that $2." >&2
+  print_errors
   echo "No step is left to run. To see what differs: hplan check -L PLAN.json" >&2
   exit 1
 }
@@ -497,7 +587,7 @@ recheck() {
 }  // namespace
 
 std::string script_functions(const ScriptHead& head) {
-  std::string text = "set -eu\n\n";
+  std::string text = "set -eu\nPOSIXLY_CORRECT=1  # Otherwise, bash ignores aliases.\n\n";
   text += fmt::format("steps={}\n", head.steps);
   text += kOptions;
   if (!head.tools.empty()) {
@@ -508,8 +598,12 @@ std::string script_functions(const ScriptHead& head) {
         "done\n";
   }
   text += kFunctions;
-  if (head.has_checks) text += kUnexpected;
-  if (head.has_gates || head.submits_jobs) text += kAwait;
+  if (!head.has_gates && !head.submits_jobs) return text;
+
+  text += kQueries;
+  text += head.submits_jobs ? kGanetiPrograms : kOperatorPrograms;
+  if (head.has_checks) text += kRequire;
+  text += kAwait;
   if (head.submits_jobs) text += kResume;
   if (head.copies_disks) text += kResync;
   if (head.has_gates && head.submits_jobs) text += kRecheck;

@@ -30,7 +30,7 @@ def read_state(cluster, objects, status):
 
 def holds(gate, state):
     """None if the state lacks the object that the condition reads."""
-    words = shlex.split(gate["command"])
+    words = shlex.split(gate["command"].removeprefix("answer=$("))
     if words[0] == "fdbcli":
         document = state["status"]
     elif words[4] == "foundationdbcluster":

@@ -218,11 +218,8 @@ class OutagePlanner {
                        shell_quoted(command));
   }
 
-  /// fdbcli can print warnings before the JSON.
   [[nodiscard]] plan::Gate status_gate(std::string text, const std::string& filter) const {
-    return plan::json_gate(
-        std::move(text),
-        fdbcli("status json") + (outage_.client.empty() ? "" : " | sed -n '/^{/,$p'"), filter);
+    return {std::move(text), status_test(fdbcli("status json"), filter)};
   }
 
   /// Under maintenance, the status counts the replicas of a stopped server as healthy. It also
@@ -354,8 +351,7 @@ class OutagePlanner {
       plan_.steps.back().system = ValueMap{{"shortened_seconds", seconds}};
     // By then, the maintenance may be that of somebody else.
     const plan::Gate ended =
-        status_gate("the maintenance has ended",
-                    ".client.database_status.available and .cluster.maintenance_zone != " + name);
+        status_gate("the maintenance has ended", ".cluster.maintenance_zone != " + name);
     wave_.restore({"end-maintenance",
                    zone,
                    "the processes are back",

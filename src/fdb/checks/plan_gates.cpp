@@ -17,6 +17,7 @@
 #include "ballast/operators/plan/kube_gates.hpp"
 #include "ballast/plan/gate.hpp"
 #include "fdb/checks/planner.hpp"
+#include "plan/query.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -144,6 +145,7 @@ class GateWriter {
 
  private:
   void require(std::string text, std::string_view source, std::string_view filter) {
+    if (source == kStatus) return gates_.push_back({std::move(text), status_test(source, filter)});
     gates_.push_back(plan::json_gate(std::move(text), source, filter));
   }
   /// A condition on the step's known groups. It is left out if there are none.
@@ -208,8 +210,8 @@ class GateWriter {
     if (!snapshot_.database.timestamp) return;
     require_of_groups(
         "the processes of " + names() + " have restarted", kStatus,
-        fmt::format(".client.database_status.available and (.client.timestamp as $now | "
-                    "[.cluster.processes[] | select({}) | $now - .uptime_seconds >= {}] | all)",
+        fmt::format(".client.timestamp as $now | "
+                    "[.cluster.processes[] | select({}) | $now - .uptime_seconds >= {}] | all",
                     is_target(".locality.instance_id"), *snapshot_.database.timestamp));
   }
 
@@ -351,6 +353,19 @@ class GateWriter {
 };
 
 }  // namespace
+
+std::string status_test(std::string_view query, std::string_view filter) {
+  // fdbcli exits with 0 even if it reaches no server. After each of these messages, the status
+  // omits exclusions, the maintenance zone or roles (fdbserver/Status.actor.cpp).
+  constexpr std::string_view kIsComplete =
+      R"(.client.database_status.available and all(.cluster.messages[]?.name; )"
+      R"(IN("unreadable_configuration", "full_replication_timeout", "storage_servers_error", )"
+      R"("log_servers_error") | not))";
+  const std::string test = plan::jq_test(fmt::format("{} and ({})", kIsComplete, filter));
+
+  // fdbcli can print warnings before the JSON.
+  return plan::checked_pipe(query, "sed -n '/^{/,$p' | " + test);
+}
 
 void add_gates(const Cluster& snapshot, const ClusterSpec& desired, const Simulation& simulation,
                plan::Plan& plan) {

@@ -57,6 +57,9 @@ std::string label_selector(const Cluster& snapshot);
 
 /// What a person runs or watches for the step.
 void add_commands(const Cluster& snapshot, const TraceStep& step, plan::Step& out);
+/// A shell line that succeeds if `query` prints a complete `status json` of which the jq program
+/// `filter` is true.
+std::string status_test(std::string_view query, std::string_view filter);
 /// What shows that each step is made. Precondition: the plan has the steps of the simulation.
 void add_gates(const Cluster& snapshot, const ClusterSpec& desired, const Simulation& simulation,
                plan::Plan& plan);

@@ -173,7 +173,7 @@ plan::Gate mirrors_in_sync(const Cluster& cluster, const std::vector<InstanceId>
                                                   : fmt::format("{} instances", instances.size());
   // If the query fails, nothing is known to be in sync.
   return {fmt::format("the DRBD disks of {} are in sync", whose),
-          fmt::format("info=$(gnt-instance info{}) && ! echo \"$info\" | grep -E "
+          fmt::format("info=$(gnt-instance info{}) && ! printf %s \"$info\" | grep -E "
                       "'[*](RECOVERING|DEGRADED|MISSING DISK|UNCERTAIN STATE)[*]' >&2",
                       names)};
 }

@@ -8,6 +8,7 @@
 
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/plan/gate.hpp"
+#include "plan/query.hpp"
 
 namespace ballast::operators {
 
@@ -48,13 +49,14 @@ plan::Gate KubeGates::has_new_revision(std::string_view statefulset, std::string
 }
 
 plan::Gate KubeGates::runs_newest(std::string_view pod, std::string_view statefulset) const {
-  return {fmt::format("pod {} runs the newest revision", pod),
-          fmt::format("revision=$({}get statefulset {} -o jsonpath={}) && test -n \"$revision\" && "
-                      "{} | jq -en --arg revision \"$revision\" {}",
-                      kubectl_, shell_word(statefulset), shell_quoted("{.status.updateRevision}"),
-                      get("pod", pod),
-                      shell_quoted("input | .metadata.labels[\"controller-revision-hash\"] == "
-                                   "$revision"))};
+  const std::string test =
+      plan::jq_test(R"(.metadata.labels["controller-revision-hash"] == $revision)",
+                    R"(--arg revision "$revision")");
+  return {
+      fmt::format("pod {} runs the newest revision", pod),
+      fmt::format("revision=$({}get statefulset {} -o jsonpath={}) && test -n \"$revision\" && {}",
+                  kubectl_, shell_word(statefulset), shell_quoted("{.status.updateRevision}"),
+                  plan::checked_pipe(get("pod", pod), test))};
 }
 
 std::optional<plan::Problem> PodState::apply(const plan::Step& step) {

@@ -14,6 +14,7 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
+#include "plan/query.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
@@ -347,15 +348,15 @@ class DrainPlanner {
     wave_.add_fact(is_lasting ? FactKind::LastingEviction : FactKind::Eviction,
                    {std::to_string(store->id)});
     if (is_lasting) return;
-    // The scheduler ends with its last store.
-    const plan::Gate ended{
-        one.pod->name + " may lead Regions again",
-        fmt::format(
-            "{} || {} | jq -en --arg id {} 'input | .[\"store-id-ranges\"] | keys | all(. != $id)'",
-            plan::json_gate("", pd_ctl("scheduler show"),
-                            "all(.[]; startswith(\"evict-leader\") | not)")
-                .command,
-            pd_ctl("scheduler config evict-leader-scheduler"), id)};
+    // The scheduler ends with its last store. The ID is empty if its query has failed.
+    const std::string has_no_scheduler = plan::checked_pipe(
+        pd_ctl("scheduler show"), plan::jq_test(R"(all(.[]; startswith("evict-leader") | not))"));
+    const std::string omits_store = plan::checked_pipe(
+        pd_ctl("scheduler config evict-leader-scheduler"),
+        plan::jq_test(R"($id != "" and (.["store-id-ranges"] | keys | all(. != $id)))",
+                      "--arg id " + id));
+    const plan::Gate ended{one.pod->name + " may lead Regions again",
+                           fmt::format("{{ {}; }} || {{ {}; }}", has_no_scheduler, omits_store)};
     wave_.complete({"return-leaders",
                     {subject_of(one)},
                     "the store is back",

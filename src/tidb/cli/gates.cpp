@@ -16,6 +16,7 @@
 #include "ballast/operators/plan/kube_gates.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/tidb/simulation/input.hpp"
+#include "plan/query.hpp"
 #include "tidb/cli/parts.hpp"
 
 namespace ballast::tidb {
@@ -199,15 +200,15 @@ class GateWriter {
       pods += std::ranges::count_if(group->pods, &LivePod::updated);
     pods = std::min(pods, desired_replicas(step));
     const std::string filter = fmt::format(
-        "input | [.items[] | select(.metadata.labels[\"pingcap.com/instance-revision-hash\"] == "
+        "[.items[] | select(.metadata.labels[\"pingcap.com/instance-revision-hash\"] == "
         "$revision and {})] | length >= {}",
         operators::kPodIsReady, pods);
+    const std::string test = plan::jq_test(filter, R"(--arg revision "$revision")");
     return {{fmt::format("group {} has {} ready pods of the newest revision", step.set, pods),
-             fmt::format("revision=$({}get {} {} -o jsonpath={}) && test -n \"$revision\" && {} | "
-                         "jq -en --arg revision \"$revision\" {}",
+             fmt::format("revision=$({}get {} {} -o jsonpath={}) && test -n \"$revision\" && {}",
                          kube_.kubectl(), group_resource(step), shell_word(step.set),
-                         shell_quoted("{.status.updateRevision}"), get_group_pods(step),
-                         shell_quoted(filter))}};
+                         shell_quoted("{.status.updateRevision}"),
+                         plan::checked_pipe(get_group_pods(step), test))}};
   }
 
   /// Ready, and PD says the same of its store or member.

@@ -29,7 +29,7 @@ std::string namespace_of(const Input& input) {
 }
 
 std::string kubectl(const Input& input, std::string_view rest) {
-  return fmt::format("kubectl -n {} {}", namespace_of(input), rest);
+  return fmt::format("kubectl -n {} {}", shell_word(namespace_of(input)), rest);
 }
 
 namespace {

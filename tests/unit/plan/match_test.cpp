@@ -175,6 +175,10 @@ TEST_CASE("a stored step is compared without prose, key order, number spelling a
     today.steps[0].after = Value::map().set("pods", 3);
     CHECK(problems() == 1);
   }
+  SUBCASE("a completion check with the plain pipe of 0.6.0 does not count") {
+    stored.steps[0].done_when[0].command = "kubectl get pod a -o json | jq -en 'input | .spec'";
+    CHECK(problems() == 0);
+  }
   SUBCASE("a changed completion check counts only within one release") {
     today.steps[0].done_when[0].command = "new command";
     CHECK(problems() == 1);

@@ -110,8 +110,7 @@ TEST_CASE("shell: names are quoted and stay in their line") {
 TEST_CASE("shell: checks come before the steps of their phase") {
   const std::string script = plan_to_shell(test::ganeti_plan());
   const std::size_t check = script.find(
-      "[ \"$first\" -gt 1 ] || { gnt-instance list --no-headers -o pnode web1 | grep -qx node1; } "
-      "|| unexpected 1");
+      "holds() { gnt-instance list --no-headers -o pnode web1 | grep -qx node1; }\nrequire 1");
   REQUIRE(check != std::string::npos);
   CHECK(script.find("\n  gnt-instance migrate -f web1 || failed 1 ") > check);
   CHECK(has(script, "\n# watch: gnt-job list\n"));
@@ -142,6 +141,14 @@ TEST_CASE("shell: steps without a gate lend their time to the next one") {
   plan.steps[1].cost = {100 * 1024 * 1024, {}, 5};
   plan.steps[1].done_when = {{"done", "true"}};
   CHECK(has(plan_to_shell(plan), "\n  await 2 90 'done'\n"));
+}
+
+TEST_CASE("shell: a watch does not report success for a last step that it cannot see") {
+  plan::Plan plan = test::ganeti_plan();
+  plan.system = plan::System::Tidb;
+  plan.steps[0].done_when = {{"done", "true"}};
+  CHECK(has(plan_to_shell(plan), "cannot confirm the plan from step 2 on"));
+  CHECK(plan_to_shell(plan).ends_with("\nexit 3\n"));
 }
 
 TEST_CASE("shell: an empty plan does nothing, a blocked one ends with 3") {
