@@ -64,11 +64,6 @@ def every_call(calls):
     return range(len(calls))
 
 
-def distinct_calls(calls):
-    """For a large script, the short form fails a command only at its first call."""
-    return [index for index, words in enumerate(calls) if harness.IS_LONG or words not in calls[:index]]
-
-
 class Outage:
     """Stands between a script and a cluster. The call with the given index fails, and if it `lasts`, so does every repetition."""
 
@@ -218,7 +213,7 @@ class FailedCalls(unittest.TestCase):
     def test_hroller(self):
         (self.directory / "cluster.data").write_text(TWO_NODES)
         master = self.ganeti(f"hroller -t {self.directory}/cluster.data")
-        self.fail_each_call(master, self.check_ganeti, select=distinct_calls)
+        self.fail_each_call(master, self.check_ganeti)
         self.fail_resumed_calls(master, "shutdown -r", select=lambda _: range(4))
 
     def test_resumed_tier_move(self):
@@ -228,7 +223,7 @@ class FailedCalls(unittest.TestCase):
     def test_hfdb(self):
         steps = self.plan("hfdb plan --current data/fdb/density --set processGroupsToRemove=[storage-1]")["steps"]
         first = next(step["n"] for step in steps if step["action"] == "exclude")
-        self.fail_each_call(FdbRemoval(), self.check_watch, f"--resume-from={first}", select=distinct_calls)
+        self.fail_each_call(FdbRemoval(), self.check_watch, f"--resume-from={first}")
 
     def test_htidb(self):
         self.plan("htidb plan --current data/tidb/ledger --set tikv.replicas=5")
