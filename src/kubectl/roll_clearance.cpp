@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "kubectl/roll_clearance.hpp"
 
+#include <algorithm>
+
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/report/words.hpp"
@@ -40,6 +42,10 @@ class Clearance {
     return contains(inquiry_.facts, FactKind::Node, &RollFact::kind);
   }
   [[nodiscard]] const RollFacts& facts() const { return live_.facts; }
+  /// If the operator ends each maintenance, the plan counts on the copying of the data instead.
+  [[nodiscard]] bool relies_on_maintenance() const {
+    return !contains(live_.plan.warnings, "maintenance-reset", &plan::Warning::code);
+  }
 
   /// Call it only after the preparation, which may be what lets a database survive.
   void require_survival() {
@@ -53,7 +59,7 @@ class Clearance {
 
   /// Yes with `printed`, unless there is an objection or a live fact of these kinds does not hold.
   [[nodiscard]] Result<ScriptAnswer> answer(const RollFacts& printed,
-                                            std::initializer_list<FactKind> kinds = {}) const {
+                                            const std::vector<FactKind>& kinds = {}) const {
     if (!objections_.empty()) return yes_unless(objections_);
     const Objections found = RollObserver(inquiry_.client, live_.facts).unmet(live_.facts, kinds);
     return found ? yes_unless(*found, printed) : fail(found.error());
@@ -118,14 +124,37 @@ class Clearance {
   Words objections_;
 };
 
-/// A priority that is lowered twice must still return to its first value.
-RollFact with_original_priority(RollFact fact, const RollFacts& recorded) {
-  for (const RollFact& earlier : recorded) {
-    if (fact.kind == FactKind::PdPriority && earlier.kind == fact.kind &&
-        earlier.words[0] == fact.words[0] && earlier.words[1] == fact.words[1])
-      fact.words.back() = earlier.words.back();
+/// The recorded fact of the kind whose first `count` words are those of `fact`, or null.
+const RollFact* counterpart(const RollFacts& recorded, FactKind kind, const RollFact& fact,
+                            int count) {
+  return find_where(recorded, [&](const RollFact& earlier) {
+    return earlier.kind == kind &&
+           std::equal(fact.words.begin(), fact.words.begin() + count, earlier.words.begin());
+  });
+}
+
+/// What a recorded wave needs now. The state to which it must return stays that of its first check.
+RollFacts further_preparations(const RollFacts& live, const RollFacts& recorded) {
+  const bool has_all_pods = std::ranges::all_of(recorded, [&](const RollFact& fact) {
+    return fact.kind != FactKind::Pod || contains(live, fact);
+  });
+
+  RollFacts needed;
+  for (RollFact fact : live) {
+    // The wave's own maintenance starts again, but not once the logs have begun to fill.
+    if (fact.kind == FactKind::Window && has_all_pods &&
+        counterpart(recorded, FactKind::Maintenance, fact, 2) != nullptr)
+      fact.kind = FactKind::Maintenance;
+    // A priority that is lowered twice must still return to its first value.
+    if (fact.kind == FactKind::PdPriority) {
+      if (const RollFact* first = counterpart(recorded, fact.kind, fact, 2))
+        fact.words.back() = first->words.back();
+    }
+    if (is_preparation(fact.kind) ||
+        (fact.kind == FactKind::Clients && counterpart(recorded, fact.kind, fact, 1) == nullptr))
+      needed.push_back(std::move(fact));
   }
-  return fact;
+  return needed;
 }
 
 }  // namespace
@@ -135,18 +164,7 @@ Result<ScriptAnswer> may_prepare(Inquiry& inquiry) {
   if (!pool) return fail(pool.error());
   const Clearance clearance(inquiry, std::move(*pool));
   if (!clearance.is_recorded()) return clearance.answer(clearance.facts());
-
-  // The state to which the wave must return stays that of the first check.
-  RollFacts needed;
-  for (const RollFact& fact : clearance.facts()) {
-    if (is_preparation(fact.kind)) needed.push_back(with_original_priority(fact, inquiry.facts));
-    const auto is_same_kind = [&](const RollFact& earlier) {
-      return earlier.kind == fact.kind && earlier.words[0] == fact.words[0];
-    };
-    if (fact.kind == FactKind::Clients && std::ranges::none_of(inquiry.facts, is_same_kind))
-      needed.push_back(fact);
-  }
-  return clearance.answer(needed);
+  return clearance.answer(further_preparations(clearance.facts(), inquiry.facts));
 }
 
 Result<ScriptAnswer> may_go(Inquiry& inquiry) {
@@ -163,10 +181,12 @@ Result<ScriptAnswer> may_drain(Inquiry& inquiry) {
   Clearance clearance(inquiry, std::move(*pool));
   clearance.require_survival();
 
-  // A leader can have moved back while another preparation took its time.
-  return clearance.answer(
-      node_facts(FactKind::Node, words_of(clearance.facts(), FactKind::Node)),
-      {FactKind::Cordon, FactKind::PdLeader, FactKind::Eviction, FactKind::LastingEviction});
+  // One preparation can have lost its effect while another took its time.
+  std::vector kinds{FactKind::Cordon, FactKind::PdLeader, FactKind::Eviction,
+                    FactKind::LastingEviction};
+  if (clearance.relies_on_maintenance()) kinds.push_back(FactKind::Maintenance);
+  return clearance.answer(node_facts(FactKind::Node, words_of(clearance.facts(), FactKind::Node)),
+                          kinds);
 }
 
 }  // namespace ballast::kubectl

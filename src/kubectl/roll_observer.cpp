@@ -312,7 +312,7 @@ Objections RollObserver::unmet(const RollFact& fact) {
   }
 }
 
-Objections RollObserver::unmet(const RollFacts& facts, std::initializer_list<FactKind> kinds) {
+Objections RollObserver::unmet(const RollFacts& facts, const std::vector<FactKind>& kinds) {
   Words all;
   for (const RollFact& fact : facts) {
     if (!contains(kinds, fact.kind)) continue;

@@ -21,7 +21,7 @@ class RollObserver {
   /// All nodes of the cluster.
   Result<std::vector<kube::Machine>> nodes();
   /// Why those of `facts` that have one of the `kinds` do not hold.
-  Objections unmet(const RollFacts& facts, std::initializer_list<FactKind> kinds);
+  Objections unmet(const RollFacts& facts, const std::vector<FactKind>& kinds);
   /// Why the preparation is not known to be undone.
   Objections unreverted(const RollFact& fact);
   /// The pods that a drain has yet to remove from the node.

@@ -20,6 +20,15 @@
 namespace ballast::report {
 namespace {
 
+constexpr const char* kScriptStart = R"sh(
+set -euf
+
+# The script's own variables are in lower case. If you have exported such a name, your command gets your value back.
+BALLAST_NAMES=$(awk 'BEGIN { for (name in ENVIRON) if (name ~ /^[a-z][a-z_]*$/) print name }')
+for BALLAST_NAME in $BALLAST_NAMES; do export "BALLAST_SAVED_$BALLAST_NAME=$(printenv "$BALLAST_NAME")"; done
+
+)sh";
+
 constexpr std::array kScriptParts{
 #include "roll/actions.sh.inc"
     ,
@@ -95,14 +104,15 @@ std::string kubectl_function(const plan::Plan& plan) {
   std::string flags;
   const Value* given = plan.options.find("connection");
   if (const ValueList* list = given == nullptr ? nullptr : given->get<ValueList>()) {
-    for (const Value& flag : *list) flags += " " + shell_quoted(one_line(value_text(flag)));
+    for (const Value& flag : *list) flags += " " + shell_word(one_line(value_text(flag)));
   }
-  return fmt::format(R"(exec_kubectl() {{
+  return fmt::format(R"(connection={1}
+exec_kubectl() {{
   [ "$1" != ballast ] || TMPDIR=$scratch exec kubectl "$@" ${{context:+"--context=$context"}}{0}
   exec kubectl ${{context:+"--context=$context"}}{0} "$@"
 }}
 )",
-                     flags);
+                     flags, shell_quoted(flags));
 }
 
 std::string option_text(const plan::Plan& plan, std::string_view name) {
@@ -267,7 +277,7 @@ std::string roll_script(const plan::Plan& plan) {
       {"node_minutes", option_text(plan, "node_minutes")},
       {"label", kPreparedLabel}};
 
-  std::string text = "\nset -euf\n\n";
+  std::string text = kScriptStart;
   for (const auto& [name, value] : variables)
     text += fmt::format("{}={}\n", name, shell_quoted(value));
   text += kubectl_function(plan);

@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
 """The script of a roll fails closed: each of its calls of kubectl, and of the plugin's, fails in turn on a cluster in memory."""
+import os
 import pathlib
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -11,11 +13,12 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
-from rolls import memory
+from rolls import memory, objects
 from rolls.memory import Cluster, Fdb, Tidb, outage_reply
 
 # Only the pause between two polls moves the script's clock. Functions cost much less than stand-in programs.
 LAUNCH = """
+echo $$ >process
 date() { read -r now <clock; echo "$now"; }
 sleep() { case $1 in 1) command sleep 0.05 ;; 100) echo $(($(date) + 100)) >clock; command kubectl sleep ;; esac; }
 . "$0"
@@ -26,6 +29,7 @@ UPGRADE = ("kubectl", "upgrade")
 class MemoryTest(unittest.TestCase):
     maxDiff = None
     is_observed = True
+    shell = "sh"
 
     def setUp(self):
         self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -51,7 +55,7 @@ class MemoryTest(unittest.TestCase):
         return self.cluster
 
     def roll(self, *words, status=None):
-        done = subprocess.run(["sh", "-c", LAUNCH, self.script, "--timeout=500", "--interval=100", *words], cwd=self.directory,
+        done = subprocess.run([self.shell, "-c", LAUNCH, self.script, "--timeout=500", "--interval=100", *words], cwd=self.directory,
                               env=harness.environment(self.environment), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8",
                               timeout=120, check=False)
         if self.is_observed:
@@ -233,6 +237,54 @@ class Checks(MemoryTest):
         self.once("uncordon", lambda: settings.update(messages=[{"name": "storage_servers_error"}]))
         self.roll(*UPGRADE, status=4)
         self.assertIn("maintenance_zone", settings)
+
+    def test_rejected_preparation_of_an_empty_node_stays_rejected(self):
+        cluster = self.begin(Tidb)
+        cluster.objects.append(objects.node("spare", {}))
+        self.once("cordon spare", lambda: cluster.fail(Tidb.peer))
+        for _ in range(2):
+            self.roll("--prepare", "spare", status=3)
+
+    def test_control_plane_keeps_its_majority(self):
+        for call in ("may-prepare", "may-drain"):
+            cluster = self.begin(Tidb)
+            cluster.objects += [objects.node(name, {"node-role.kubernetes.io/control-plane": ""}) for name in ("m1", "m2", "m3")]
+            self.once(call, lambda: self.cluster.find("Node", "m2")["status"]["conditions"][0].update(status="Unknown"))
+            self.assertIn("control plane", self.roll("--prepare", "m1", status=3).stdout)
+
+    def test_command_gets_the_environment_of_the_user(self):
+        self.begin(Tidb)
+        self.environment |= {"namespace": "my space", "label": "$mine"}
+        self.assertIn("<my space|$mine>", self.roll("sh", "-c", 'echo "<$namespace|$label>"', status=0).stdout)
+
+    def test_lock_whose_reply_is_lost_does_not_stay(self):
+        def lose_reply(words, *rest):
+            reply = perform(words, *rest)
+            return outage_reply("create") if words == ["create"] else reply
+
+        perform, self.cluster.perform = self.begin(Tidb).perform, lose_reply
+        self.roll(*UPGRADE, status=1)
+        self.assertEqual(self.cluster.leftovers(), [])
+
+    def test_failed_query_after_a_signal(self):
+        """In a trap of bash, a return without a number has the status from before the trap."""
+        def interrupt():
+            self.cluster.intercept = outage_reply
+            self.cluster.deferred.append(lambda: os.kill(int((self.directory / "process").read_text()), signal.SIGTERM))
+
+        self.shell = "bash"
+        self.begin(Tidb)
+        self.once("which-left", interrupt)
+        self.assertIn("could not be updated", self.roll(*UPGRADE, status=128 + signal.SIGTERM).stdout)
+
+    def test_maintenance_is_confirmed_and_renewed(self):
+        settings = self.begin(Fdb).database.settings
+        self.once("disable rebalance", settings.clear)
+        self.roll("--prepare", "a1", status=0)
+        self.assertIn("maintenance_zone", settings)
+        self.cluster.calls.clear()
+        self.roll("--prepare", "a1", status=0)
+        self.assertIn("maintenance on a1 3600", " ".join(self.cluster.calls))
 
     def test_maintenance_of_somebody_else_stays(self):
         settings = self.begin(Fdb).database.settings

@@ -144,6 +144,18 @@ class Holder(RecordTest):
                 self.cluster.lock()["data"] = data | change
                 self.assertEqual("--force" in self.roll("--abort", status=status).stdout, status != 0)
 
+    def test_former_holder_leaves_the_processes_of_its_successor(self):
+        def take_over():
+            successor = {"holder": "successor", "pid": str(os.getpid())}
+            self.cluster.lock()["data"] |= successor
+            for name, text in successor.items():
+                (self.state / name).write_text(text)
+
+        self.begin(Tidb)
+        self.once("may-drain", take_over)
+        self.roll(*UPGRADE, status=3)
+        self.assertIn("has not ended", self.roll("--abort", status=1).stdout)
+
     def test_shared_directory_proves_nothing(self):
         self.begin(Tidb)
         self.roll("false", status=1)

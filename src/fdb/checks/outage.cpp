@@ -333,7 +333,10 @@ class OutagePlanner {
     const std::int64_t seconds = window_seconds();
     const bool lasts_too_long =
         seconds < kMaintenanceSeconds && world_.db.maintenance_until > world_.now + seconds;
-    if (zones.front() == world_.db.maintenance_zone && !lasts_too_long) return true;
+    if (zones.front() == world_.db.maintenance_zone && !lasts_too_long) {
+      wave_.add_fact(FactKind::Window, {zones.front(), std::to_string(seconds)});
+      return true;
+    }
     // fdbcli splits words and commands outside of double quotes.
     const bool is_plain = zones.front().find_first_of(" ;\"\\") == std::string::npos;
     const std::string command = fmt::format(

@@ -40,6 +40,10 @@ class RollFindings {
   void add_loss(const std::string& database, std::string loss) {
     losses_[database] = std::move(loss);
   }
+  /// A failure outside the databases, which stops the script even after its preparation.
+  void add_pool_failure(const std::string& key, const std::string& text) {
+    record("", key, text, false).set("is_failure", true);
+  }
   /// The pod, as NAMESPACE/NAME, is no failure once a drain has evicted it.
   void expect_outage(std::string pod) { expected_.insert(std::move(pod)); }
   /// Adds what concerns all waves, after the last drain. `nodes` are those of the `selected` ones

@@ -232,6 +232,13 @@ class RollPlanner {
     };
     limit(masters, 1, "the control plane would lose several nodes", "take them down one at a time");
     limit(unready, 0, "a node that is not Ready cannot be drained", "repair or delete the node");
+
+    const std::size_t failed = common_nodes(masters, unready).size();
+    if (failed == 0 || 2 * (failed + 1) < masters.size()) return;
+    const char* text =
+        "the control plane has a node that is not Ready, and would lose its majority";
+    limit(masters, 0, text, "repair or delete that node");
+    if (!common_nodes(masters, nodes_).empty()) findings_.add_pool_failure("control-plane", text);
   }
 
   void add_stranded_pods() {

@@ -41,6 +41,8 @@ constexpr auto kFactRows = std::to_array<FactRow>({
     {FactKind::Settling, "settling", "c"},
     {FactKind::Drained, "drained", "c"},
     {FactKind::Started, "started", "n", 'n'},
+    {FactKind::Cleared, "cleared", "n", 'n'},
+    {FactKind::Window, "window", "dtc"},
     {FactKind::Label, "label", "n"},
     {FactKind::Cordon, "cordon", "n"},
     {FactKind::PdPriority, "pd-priority", "dnii"},

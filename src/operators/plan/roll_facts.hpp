@@ -41,6 +41,8 @@ enum class FactKind : std::uint8_t {
   Settling,  ///< SECONDS until the databases notice a server that is not back
   Drained,   ///< TIME at which the drain began, once it has ended
   Started,   ///< NODE... on which the user's command has started
+  Cleared,   ///< NODE... for which the last --prepare has succeeded
+  Window,    ///< DB ZONE SECONDS for a maintenance that is already on
 
   // These are the preparations.
   Label,             ///< NODE

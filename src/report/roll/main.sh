@@ -32,18 +32,23 @@ need() { sh -c 'command -v "$0"' "$1" >/dev/null || stop 1 "$0: $1 was not found
 stop() {
   trap '' HUP INT TERM
   set +e
-  status=$1 retries='' timeout=10
+  status=$1 is_ending=yes timeout=10
   shift
   end_processes "$watcher $caller $drains"
   drains=''
   for line; do warn "$line"; done
+  if [ "$is_locked" = maybe ]; then
+    is_locked=no
+    delete_lock || warn "$lock_name may have been created. If so, release it with $self --abort."
+  fi
   [ "$is_locked" = yes ] || exit "$status"
 
   list_leftovers
-  [ "$operation" = abort ] || warn "To continue: sh $0 $again"
-  ! has_progress || warn "To undo what is left and release the lock: sh $0 --abort"
+  [ "$operation" = abort ] || warn "To continue: $self $again"
+  ! has_progress || warn "To undo what is left and release the lock: $self --abort"
   # A second interrupt ends the script at once. The commands then finish alone, and the run stays locked.
-  trap - EXIT INT TERM
+  trap 'rm -rf "$scratch"' EXIT
+  trap 'exit "$status"' INT TERM
   [ -z "$upgrades" ] || warn "Waiting for the commands that are still running."
   await_upgrades
   unlock
@@ -69,11 +74,15 @@ hook() {
     prepare)
       lock
       # A controller calls its hook again and again, also when its own drain has stopped the pods.
-      { has_wave && ask are-empty; } || retry prepare_and_check || reject
+      if [ -z "$(values cleared)" ] || ! ask are-empty; then
+        forget cleared "$(values cleared)"
+        retry prepare_and_check || reject
+        note cleared "$*"
+      fi
       unlock
-      say "$* can be drained now. Afterwards, run: sh $0 --restore $*" ;;
+      say "$* can be drained now. Afterwards, run: $self --restore $*" ;;
     restore)
-      [ "$proceeding" != unrecorded ] || { say "No preparation is recorded for $*."; return; }
+      [ "$proceeding" != unrecorded ] || { say "No preparation is recorded for $*."; return 0; }
       lock
       ! has_wave || restore
       end_run
@@ -162,14 +171,13 @@ timeout=$(say "$timeout" | sed 's/^0*\(.\)/\1/')
 scratch=$(mktemp -d)
 directory=$0.state state=$scratch input=$scratch/input output=$scratch/output log=$scratch/log
 has_lock=yes is_locked=no only_prints=no context='' retries='' caller='' watcher='' drains='' upgrades=''
-nodes='' skipped='' objections='' down_since='' reported=''
+self="sh$(quote "$0")" processes=$$ is_ending=no nodes='' skipped='' objections='' down_since='' reported=''
 trap clean_up EXIT
 trap : PIPE
 trap 'stop 129 "Interrupted."' HUP
 trap 'stop 130 "Interrupted."' INT
 trap 'stop 143 "Interrupted."' TERM
 touch "$state/facts" "$input" "$log"
-say $$ >"$state/pid"
 exec 4<"$log"
 holder=$(say "$$@$(uname -n),$(date -u +%Y-%m-%dT%H:%M:%SZ)" | tr -cd 'A-Za-z0-9@.,:-')
 # Containers can share a host name, but not this namespace of process IDs.
@@ -183,6 +191,7 @@ case $operation:$wave_count in
     need "$1"
     roll "$@" ;;
   abort:*)
+    is_ending=yes
     look_up_run
     lock
     undo_wave

@@ -35,7 +35,7 @@ watch() {
       sleep 1 >/dev/null 2>&1
       escape <&4
       [ -z "$drains" ] || report_deadlines
-      [ "$(seconds_since "$watched_since")" -le "$2" ] || { : >"$scratch/late"; end_processes "$1"; return; }
+      [ "$(seconds_since "$watched_since")" -le "$2" ] || { : >"$scratch/late"; end_processes "$1"; return 0; }
     done
   done
 }
@@ -55,14 +55,14 @@ call() {
 
   if [ -e "$scratch/late" ]; then
     rm "$scratch/late"
-    warn "No response within $limit s: kubectl$(quote "$@")"
-    [ "$limit" -lt "$timeout" ] || [ -z "$retries" ] || stop 4 "Timed out."
+    say "no response within $limit s from kubectl$(quote "$@")" >"$output"
+    [ "$limit" -lt "$timeout" ] || [ "$is_ending" = yes ] || stop 4 "Timed out: $(reasons)"
     return 4
   fi
   return "$result"
 }
 change() {
-  [ "$only_prints" = no ] || { warn "  kubectl$(quote "$@")"; return; }
+  [ "$only_prints" = no ] || { warn "  kubectl$(quote "$@")"; return 0; }
   call $((timeout < 60 ? timeout : 60)) "$@" || { escape <"$output"; return 1; }
 }
 
@@ -72,12 +72,18 @@ ask() {
     "force $force" "split $split" "replacement $awaits_replacement" "subject ${2:-}" '' | cat - "$state/facts" >"$input" || return 1
   set -- "--ask=$1" ${allow_unsafe:+"$allow_unsafe"} ${node_minutes:+"--node-minutes=$node_minutes"}
   for name in $nodes; do set -- "$@" "--node=$name"; done
-  call "$timeout" ballast roll -A "$@" || return
+  call "$timeout" ballast roll -A "$@" || return $?
   [ ! -s "$output" ] || ! LC_ALL=C grep -q -e "[^A-Za-z0-9_.,:/=@' \\-]" -e ' -[^0-9]' "$output" ||
     stop 1 "The plugin's answer is not a list of plain words."
 }
 reasons() { cat "$output"; }
 
+pause() {
+  sleep "$1" &
+  caller=$!
+  wait "$caller"
+  caller=''
+}
 # await CONDITION QUESTION [FACT]
 await() {
   since=$(date +%s) is_first=yes
@@ -87,7 +93,7 @@ await() {
     report_deadlines
     [ "$(seconds_since "$since")" -lt "$timeout" ] ||
       stop 4 "Timed out after $timeout s, waiting until $1:" "$(reasons)" "See kubectl ballast status -A."
-    sleep "$interval"
+    pause "$interval"
   done
 }
 # A database rejects commands for a moment after its leader has changed. An outage of the API server costs only one attempt.
@@ -95,7 +101,7 @@ retry() {
   for _ in $retries; do
     ! "$@" || return 0
     await 'the API server responds' which-left
-    sleep "$interval"
+    pause "$interval"
   done
   "$@"
 }
@@ -112,6 +118,7 @@ report_deadlines() {
 
 # No signal for the script reaches a process in another session. macOS has perl, but no setsid.
 detach() {
+  for BALLAST_NAME in $BALLAST_NAMES; do export "$BALLAST_NAME=$(printenv "BALLAST_SAVED_$BALLAST_NAME")"; done
   ! command -v setsid >/dev/null || exec setsid "$@"
   ! command -v perl >/dev/null || exec perl -MPOSIX -e 'setsid; exec @ARGV' "$@"
   trap '' HUP
@@ -126,7 +133,7 @@ upgrade() {
       { (shift && "$@") 3>&- && echo "done $1" >>"$0/facts"; echo $? >"$0/ended/$1"; } 2>&1 >&3 | relay >&2
     } 3>&1 | relay' "$state" "$@" "$1" </dev/null 4<&- &
   upgrades="$upgrades $1:$!"
-  say $! >>"$state/pid"
+  note_processes "$processes $!"
 }
 # A node must not be left in the middle of its upgrade, so a command that takes too long is reported and never ended.
 await_upgrades() {

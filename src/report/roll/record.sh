@@ -23,19 +23,26 @@ forget() { edit_facts grep -vxF "$*"; }
 end_wave() { edit_facts grep -E '^(run|cluster|pool|hook|done|replacement) '; }
 has_wave() { grep -q '^node ' "$state/facts"; }
 has_progress() { grep -Eq '^(node|done) ' "$state/facts"; }
+# After --force, the directory can belong to another process.
+note_processes() {
+  processes=$1
+  ! grep -qsxF "$holder" "$state/holder" || say "$processes" >"$state/pid"
+}
 
 json_text() { sed 's/\\/\\\\/g; s/$/\\n/' "$1" | tr -d '\n'; }
 lock_data() {
   printf '{"version": "2", "holder": "%s", "machine": "%s", "pid": "%s", "facts": "%s"}' \
-    "$holder" "$machine" "$(json_text "$state/pid")${1:-}" "$(json_text "$state/facts")"
+    "$holder" "$machine" "$processes${1:+ $1}" "$(json_text "$state/facts")"
 }
 create_lock() {
   note run "$holder"
   printf '{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"namespace": "kube-system", "name": "ballast-roll"}, "data": %s}' \
     "$(lock_data)" >"$input"
+  # The server can create it although the call fails or is interrupted.
+  is_locked=maybe
   ! change create -f - || return 0
   case $directory:$(cat "$log") in
-    *'(AlreadyExists)'*) stop 3 "Another roll has just taken the lock, $lock_name." ;;
+    *'(AlreadyExists)'*) is_locked=no && stop 3 "Another roll has just taken the lock, $lock_name." ;;
     ?*.state:*'(Forbidden)'*) has_lock=no && forget run "$holder" ;;
     *) stop 1 "Failed to create $lock_name." ;;
   esac
@@ -71,7 +78,7 @@ look_up_run() {
   elif call "$timeout" config current-context 2>/dev/null; then
     context=$(cat "$output")
   fi
-  ask may-start || stop $? "$0 cannot start: $(reasons)"
+  ask may-start || stop $? "$0 cannot start: $(reasons | grep . || say 'the plugin has given no answer. If it is older than this script, update it.')"
   read -r proceeding former_holder <"$output"
   sed 1d "$output" >"$state/facts"
 }
@@ -103,7 +110,7 @@ lock() {
 # A run that has done nothing must not hold up other rolls.
 unlock() {
   is_locked=no
-  : >"$state/pid"
+  note_processes ''
   if has_progress; then write_lock "$holder"; else delete_lock; fi ||
     warn "$lock_name could not be updated, so another machine needs --force."
 }

@@ -11,11 +11,24 @@ check() {
 }
 reject() { stop 3 "$rejection:" "$objections"; }
 
+describe() {
+  case $1 in
+    label | cordon) say "the $1 of $2" ;;
+    pd-priority) say "the lower leader priority of $3 in $2" ;;
+    pd-leader) say "the move of the PD leader to $3 in $2" ;;
+    *eviction) say "the eviction of Region leaders from store $3 in $2" ;;
+    isolation) say "the check of all Regions in $2" ;;
+    coordinators) say "the change of the coordinators in $2" ;;
+    maintenance) say "maintenance mode for zone $3 in $2" ;;
+    rebalancing-pause) say "the pause of rebalancing in $2" ;;
+  esac
+}
+
 # An autoscaler may remove a node at any time, which then needs neither a label nor a cordon.
 try_to_apply() { apply "$@" || { has 'label cordon' "$1" && ask is-applied "$*"; }; }
 must_apply() {
-  say "  prepare: $*"
-  retry try_to_apply "$@" || stop 1 "Failed to prepare: $*"
+  say "  preparing: $(describe "$@")"
+  retry try_to_apply "$@" || stop 1 "Failed to prepare $(describe "$@")."
   has 'label cordon pd-priority rebalancing-pause' "$1" || await 'the preparation has taken effect' is-applied "$*"
 }
 # Each call plans the wave again. It records the facts before any change, so that they can be undone after any interruption.
@@ -41,17 +54,17 @@ try_to_drain() {
   objections='' down_since=${down_since:-$(date +%s)}
   seconds_left=$((timeout - $(seconds_since "$down_since")))
   for node in $(values node "$output"); do
-    say "  drain $node"
+    say "  draining $node"
     exec_drain "$node" $((seconds_left > 0 ? seconds_left : 1)) </dev/null >>"$log" 2>&1 &
     drains="$drains $!"
-    say $! >>"$state/pid"
+    note_processes "$processes $!"
   done
 
   watch "$drains" $((seconds_left > 0 ? seconds_left + 10 : 10))
   has_failed=no
   for job in $drains; do wait "$job" || has_failed=yes; done
   drains=''
-  say $$ >"$state/pid"
+  note_processes $$
   rm -f "$scratch/late"
   [ "$has_failed" = yes ] || return 0
   [ "$(seconds_since "$down_since")" -lt "$timeout" ] || stop 1 "The drain of $nodes has not ended within $timeout s."
@@ -75,7 +88,7 @@ run_commands() {
   done
   write_lock "$holder" || :
   await_upgrades
-  say $$ >"$state/pid"
+  note_processes $$
 
   for node in $empty; do
     has "$(values 'done')" "$node" || failures="$failures${failures:+, }$node (status $(cat "$state/ended/$node" || say unknown))"
@@ -90,10 +103,10 @@ try_to_revert() {
   else
     revert "$@" || ask is-reverted "$*" || return 1
   fi
-  say "  undone: $*"
+  say "  undone: $(describe "$@")"
   forget "$@"
 }
-must_revert() { retry try_to_revert "$@" || stop 1 "Failed to undo: $*" "$(reasons)"; }
+must_revert() { retry try_to_revert "$@" || stop 1 "Failed to undo $(describe "$@"): $(reasons)"; }
 restore() {
   forget drained "$(values drained)"
   save
@@ -102,8 +115,10 @@ restore() {
   await 'the pods are back' are-back
   each 'pd-priority maintenance rebalancing-pause' must_revert
 
-  # The databases take time to notice a server that is not back with its data.
-  for seconds in $(values settling); do sleep "$seconds"; done
+  for seconds in $(values settling); do
+    say "    waiting $seconds s, in which the databases would notice a server that is not back with its data"
+    pause "$seconds"
+  done
   await 'the servers have caught up' have-caught-up
   each eviction must_revert
   await 'the next wave has the full fault tolerance' are-redundant
@@ -120,7 +135,7 @@ undo() {
   if [ "$1" = cordon ] && ! ask may-uncordon "$*"; then
     warn "  $2 stays cordoned: $(reasons)"
   elif [ "$1" != label ] || ! has "$(values cordon)" "$2"; then
-    try_to_revert "$@" || { warn "  Failed to undo $*: $(reasons)"; has_failed=yes; }
+    try_to_revert "$@" || { warn "  Failed to undo $(describe "$@"): $(reasons)"; has_failed=yes; }
   fi
 }
 # Restores what it can at once. The label stays where `kubectl ballast status` still has something to report.
@@ -132,12 +147,13 @@ undo_wave() {
   if [ "$has_failed" = yes ] || [ -n "$(values cordon)" ]; then stop 1 "Not everything could be undone."; fi
 }
 list_leftovers() {
-  has_wave || { warn "This run has left no node cordoned and no database prepared."; return; }
-  warn "These commands undo the rest of the wave${context:+, in the context $context}:"
+  has_wave || { warn "This run has left no node cordoned and no database prepared."; return 0; }
+  warn "These commands undo the rest of the wave${context:+, in the context $context}${connection:+, if you add$connection}:"
   only_prints=yes
   each 'cordon pd-priority maintenance rebalancing-pause eviction' revert
   each label revert
   only_prints=no
+  [ -z "$(values maintenance)" ] || warn "End the maintenance only if it is still that of this wave's zone."
   [ "$operation" != abort ] ||
     warn "If they are no longer needed, remove the label, delete $state, and run: kubectl -n kube-system delete configmap ballast-roll"
 }
