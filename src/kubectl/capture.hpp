@@ -16,6 +16,7 @@
 #include "kubectl/client.hpp"
 #include "kubectl/cluster_kinds.hpp"
 #include "kubectl/manifests.hpp"
+#include "kubectl/unknown_values.hpp"
 
 namespace ballast::kubectl {
 
@@ -119,6 +120,7 @@ struct Capture {
   std::vector<plan::Warning> findings;                    ///< about what the planner does not see
   std::pair<std::string, std::string> operator_versions;  ///< before and after; empty if not known
   std::string status_failure;  ///< why the status of the database, or a part, was not read
+  LiveSecrets secrets;
 
   /// KIND/NAME, as the plugin accepts it.
   [[nodiscard]] std::string label() const {

@@ -12,6 +12,7 @@
 #include "kubectl/capture.hpp"
 #include "kubectl/origins.hpp"
 #include "repository/checkout.hpp"
+#include "repository/secrets.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -91,43 +92,15 @@ std::string later_environment(const Manifest& old, const Namesakes& both, std::s
   return name_of(found != nullptr ? *found : old);
 }
 
-/// A field whose variable has no known value gets that of the `other` revision, or else a typical
-/// one. So the rest can be planned, and no change is made up.
-void fill_variables(doc::Tree& node, const doc::Tree& other, Manifest& manifest) {
-  static constexpr auto kTypical =
-      std::to_array<std::pair<std::string_view, std::string_view>>({{"storage", "100Gi"},
-                                                                    {"storageSize", "100Gi"},
-                                                                    {"memory", "16Gi"},
-                                                                    {"cpu", "4"},
-                                                                    {"replicas", "3"}});
-  for (std::size_t i = 0; node.is_list() && i < node.items().size(); ++i)
-    fill_variables(node.items()[i],
-                   doc::or_null(i < other.items().size() ? &other.items()[i] : nullptr), manifest);
-  if (!node.is_map()) return;
-  for (auto& [key, value] : node.entries()) {
-    const doc::Tree& known = doc::value_at(other, {key});
-    fill_variables(value, known, manifest);
-    const auto* row = find_by(kTypical, key, &decltype(kTypical)::value_type::first);
-    if (row == nullptr || !value.text().starts_with("${")) continue;
-    const std::string what = "the value of " + value.text();
-    append_once(manifest.origin.unfollowed, what);
-    manifest.origin.opaque[what] += key;
-    value = key == "replicas" ? doc::Tree::integer(std::string(row->second))
-                              : doc::Tree::string(std::string(row->second));
-    if (!known.text().empty() && !known.text().starts_with("${")) value = known;
-    manifest.text = doc::emit_json(manifest.object) + "\n";
-  }
-}
-
 void fill_variables(std::vector<Manifest>& manifests, const std::vector<Manifest>& others) {
   for (Manifest& one : manifests) {
-    if (one.origin.is_given || !repo::has_text(one.text, "${")) continue;
+    if (one.origin.is_given || !repo::has_placeholder(one.text)) continue;
     const Manifest* same = find_where(others, [&](const Manifest& other) {
       return other.origin.root == one.origin.root &&
              other.origin.destination == one.origin.destination &&
              repo::identity_of(other.object) == repo::identity_of(one.object);
     });
-    fill_variables(one.object, doc::or_null(same != nullptr ? &same->object : nullptr), one);
+    fill_unknown_values(one, doc::or_null(same != nullptr ? &same->object : nullptr));
   }
 }
 

@@ -21,6 +21,7 @@ struct Manifest : repo::Document {
   std::optional<doc::Tree> previous{};  ///< the same object in --previous
   SyncOptions sync_options{};           ///< its own, and those of its Application
   Words unfollowed{};                   ///< the settings of its deployer that are not simulated
+  std::optional<doc::Tree> unfilled{};  ///< the object with its placeholders, if it had any
 };
 
 /// A document that may describe a cluster, but that cannot be parsed or has a misspelled type.

@@ -42,6 +42,17 @@ std::string resource_and_name(const ClusterKind& kind, const doc::Tree& object) 
   return resource_of(kind, object) + "/" + object_name(object);
 }
 
+/// The API server quotes each value that it rejects.
+bool rejects_placeholder(std::string_view message) {
+  constexpr std::string_view kLead = " value: \"";
+  bool has_value = false;
+  for (std::size_t at = 0; (at = message.find(kLead)) != std::string_view::npos; has_value = true) {
+    message.remove_prefix(at + kLead.size());
+    if (!repo::has_placeholder(message.substr(0, message.find('"')))) return false;
+  }
+  return has_value;
+}
+
 class DesiredReader {
  public:
   DesiredReader(const Options& options, const std::string& scratch_file, Client& client,
@@ -193,6 +204,8 @@ class DesiredReader {
     } else if (stored.error().message.find(fmt::format(
                    "namespaces \"{}\" not found", client_.name_space())) != std::string::npos) {
       assume_accepted("the namespace does not exist yet");
+    } else if (options_.compares() && rejects_placeholder(stored.error().message)) {
+      assume_accepted("the dry run needs a value that the repository does not show");
     } else {
       return fail("the dry run failed: " + stored.error().message,
                   rejected_place(edits, stored.error().message).value_or(file));
@@ -233,7 +246,8 @@ class DesiredReader {
     }
     const bool is_merged = edit.live != nullptr && !options_.is_offline;
     std::erase_if(found, [&](const operators::Violation& one) {
-      return one.is_wrong_type() || (is_merged && one.kind == operators::Violation::Kind::Missing);
+      return one.is_wrong_type() || (options_.compares() && repo::has_placeholder(one.message)) ||
+             (is_merged && one.kind == operators::Violation::Kind::Missing);
     });
     if (found.empty()) return {};
     const std::string waiver =
@@ -393,18 +407,6 @@ void follow_pause(const Options& options, Capture& capture) {
   }
 }
 
-/// The live object has the real value of each secret that has a stand-in in its manifest. Without
-/// this, the plan would print it as a change.
-void hide_live_secrets(const doc::Tree& written, doc::Tree& live) {
-  if (repo::has_text(written.text(), repo::kStandIn)) live = written;
-  for (const auto& [key, value] : written.entries()) {
-    if (doc::Tree* own = live.find(key)) hide_live_secrets(value, *own);
-  }
-  for (std::size_t i = 0;
-       live.is_list() && i < std::min(written.items().size(), live.items().size()); ++i)
-    hide_live_secrets(written.items()[i], live.items()[i]);
-}
-
 /// CRDs are large, so the planner gets them only if it may meet a field that it does not know.
 Status add_crd_file(const Options& options, Client& client, Capture& capture) {
   Objects objects = capture.current;
@@ -434,14 +436,13 @@ Status read_desired(const Options& options, const std::string& scratch_file, Cli
   client.set_namespace(capture.index.name_space);
   if (Status added = add_crd_file(options, client, capture); !added) return added;
   if (manifests.empty() && options.sets.empty()) return {};
-  for (const Manifest& one : manifests) {
-    if (doc::Tree* live = find_by(capture.current, qualified_name(one.object), qualified_name))
-      hide_live_secrets(one.previous.value_or(one.object), *live);
-  }
+  resolve_unknown_values(options, capture);
   capture.desired = capture.current;
   DesiredReader reader(options, scratch_file, client, capture);
   if (Status applied = reader.apply_manifests(manifests); !applied) return applied;
   if (capture.unplanned) return {};
+  // A dry run returns the live values of the fields that a manifest omits.
+  for (doc::Tree& object : capture.desired) capture.secrets.conceal(object);
   if (!plan_deletions(capture)) {
     capture.unplanned = deletion_of(options, capture, {});
     return {};

@@ -26,6 +26,7 @@
 #include "kubectl/readers.hpp"
 #include "kubectl/roll.hpp"
 #include "operators/cli/planner.hpp"
+#include "repository/secrets.hpp"
 #include "tidb/cli/settings.hpp"
 
 namespace ballast::kubectl {
@@ -239,7 +240,8 @@ class PluginRun {
     for (Capture& capture : captures_) {
       if (!capture.is_plannable()) continue;
       if (Status read = read_desired(options_, scratch_file_, client_, capture); !read)
-        capture.error = read.error();
+        capture.error = {capture.secrets.concealed(read.error().message), read.error().place,
+                         read.error().fault};
     }
     if (options_.is_offline) return {};
     surroundings_ = read_resources(options_, client_, captures_);
@@ -303,6 +305,9 @@ class PluginRun {
   /// The surroundings are large, so they are added only to a copy that is not kept.
   Status write_input(Capture capture, Surroundings::Extent extent) const {
     surroundings_.add_files(capture, extent);
+    capture.secrets.conceal_files(capture.files);
+    for (Remark& assumption : capture.index.assumptions)
+      assumption.text = capture.secrets.concealed(assumption.text);
     std::error_code ignored;
     std::filesystem::remove(scratch_file_, ignored);
     return options_.save.empty() ? write_temporary_capture(capture, temporary_)
@@ -367,7 +372,14 @@ class PluginRun {
     streams_.hold();
     const operators::Results results = run_planner(capture, format, streams_);
     const int status = results.status;
-    if (status == cli::kFailed) return report_errors(capture, errors_in(capture, results));
+    if (status == cli::kFailed) {
+      const PlannerErrors errors = errors_in(capture, results);
+      if (!options_.one_cluster_option.empty() || !are_errors_inherited(capture, errors))
+        return report_errors(capture, errors);
+      streams_.forget();
+      streams_.release();
+      return present_overview(options_, {inherited_error_row(capture, errors)}, streams_);
+    }
     streams_.release();
     if (capture.is_touched || status == cli::kDone ||
         (status == cli::kWrongUsage && !options_.detailed_exit_code))
@@ -451,7 +463,42 @@ class PluginRun {
       return unplanned_row(
           options_, capture,
           {Rank::Unchecked, "Not compared: the base revision is invalid at " + text});
+    if (are_errors_inherited(capture, errors)) return inherited_error_row(capture, errors);
     return error_row(capture, text);
+  }
+
+  /// Whether each error is about an unknown value, or is also one of the base revision.
+  bool are_errors_inherited(const Capture& capture, const PlannerErrors& errors) {
+    if (!options_.compares() || !capture.is_touched || errors.all.empty()) return false;
+    const auto errors_of = [&](const std::vector<Manifest>& manifests) {
+      Capture alone;
+      alone.kind = capture.kind;
+      alone.index.kind = capture.index.kind;
+      alone.index.name = capture.index.name;
+      alone.desired = mapped(manifests, [](const Manifest& one) { return as_written(one.object); });
+      add_cluster_files(alone);
+      const bool is_written =
+          !manifests.empty() && options_.save.empty() && write_temporary_capture(alone, temporary_);
+      return is_written ? results_of(alone).errors : std::vector<operators::Diagnostic>();
+    };
+
+    // A planner can stop at the errors of the base revision, before it reads the new one.
+    std::vector<operators::Diagnostic> found = errors_of(capture.manifests);
+    append_all(found, errors.all);
+    const auto key_of = [](const operators::Diagnostic& one) { return one.path + one.message; };
+    const Words earlier = mapped(errors_of(capture.base), key_of);
+    return std::ranges::all_of(found, [&](const operators::Diagnostic& one) {
+      return !one.place.file.empty() &&
+             (repo::has_placeholder(one.message) || contains(earlier, key_of(one)));
+    });
+  }
+
+  [[nodiscard]] Row inherited_error_row(const Capture& capture, const PlannerErrors& errors) const {
+    return unplanned_row(options_, capture,
+                         {Rank::Unchecked,
+                          "Not planned, because a value is not known or is also "
+                          "invalid in the base revision: " +
+                              to_string(errors.all.back())});
   }
 
   /// Whether the planner also rejects the manifests as those of a new cluster.

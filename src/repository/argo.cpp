@@ -82,6 +82,7 @@ HelmRelease application_release(const Tree& object, const Tree& helm,
     const bool exists = path && context.checkout.find(*path) != nullptr;
     if (!path || (!exists && has_any(name, "$ {{ *"))) {
       origin.unfollowed.push_back("the values in " + without_passwords(name));
+      origin.note_unknowns(Unknowns::AnyValue);
     } else if (exists || !doc::is_true(helm.find("ignoreMissingValueFiles"))) {
       release.value_files.push_back(*path);
     }

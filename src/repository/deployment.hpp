@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,7 +18,8 @@ namespace ballast::repo {
 struct Variables {
   std::map<std::string, std::string> known;
   std::map<std::string, std::string> encrypted;
-  bool is_complete = true;  ///< all ConfigMaps and Secrets with values were found
+  std::set<std::string> doubtful;  ///< known, but an object that was not found can override them
+  bool is_complete = true;         ///< all ConfigMaps and Secrets with values were found
 
   [[nodiscard]] bool empty() const { return is_complete && known.empty() && encrypted.empty(); }
   /// A variable whose value is not known stays in the text, and is noted in `origin`.

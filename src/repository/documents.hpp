@@ -2,6 +2,7 @@
 // The objects that a revision deploys, where they come from, and how two revisions differ.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -61,6 +62,14 @@ struct Owner {
   [[nodiscard]] std::string label() const;
 };
 
+/// Which values of an object can come from an input that is hidden, encrypted or absent.
+enum class Unknowns : std::uint8_t {
+  None,
+  Placeholders,
+  AnyText,   ///< a template can have transformed a stand-in
+  AnyValue,  ///< the object shows a default, or lacks the field
+};
+
 /// How an object gets from the repository to a Kubernetes cluster.
 struct Origin {
   std::string root{};         ///< the directory at which its deployment starts
@@ -77,7 +86,9 @@ struct Origin {
   std::map<std::string, std::string> opaque{};
   /// Those of them because of which the checkout may not be what is deployed at all.
   std::set<std::string> unknown_sources{};
+  Unknowns unknowns = Unknowns::None;
 
+  void note_unknowns(Unknowns more) { unknowns = std::max(unknowns, more); }
   void note_unknown_source(const std::string& what, const std::string& text) {
     opaque[what] += text;
     unknown_sources.insert(what);

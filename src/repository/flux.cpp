@@ -64,12 +64,16 @@ Variables variables_of(const Tree& object, const Context& context, Deployment& d
   const auto set = [&](const std::string& name, std::string value) {
     std::erase(value, '\n');
     variables.known.erase(name);
+    variables.doubtful.erase(name);
     (is_encrypted(value) ? variables.encrypted : variables.known)[name] = value;
   };
   for (const Tree& reference : doc::items_of(object.at({"spec", "postBuild", "substituteFrom"}))) {
     const auto data = data_of(object, reference, context, deployment);
     variables.is_complete = variables.is_complete && data;
-    if (!data) continue;
+    if (!data) {
+      for (const auto& entry : variables.known) variables.doubtful.insert(entry.first);
+      continue;
+    }
     for (auto [name, value] : *data) {
       std::erase(value, '\n');
       set(name,
@@ -199,6 +203,7 @@ void add_values_from(const Tree& object, const Context& context, Deployment& dep
       const std::string what = fmt::format("the values in {}/{}", text_at(reference, {"kind"}),
                                            text_at(reference, {"name"}));
       deployment.origin.unfollowed.push_back(what);
+      deployment.origin.note_unknowns(Unknowns::AnyValue);
       if (data) deployment.origin.opaque[what] += text;
     } else if (!path.empty()) {
       release.flags.push_back(fmt::format(
@@ -240,13 +245,18 @@ std::string expanded(const Variables& variables, std::string_view expression, Or
   std::string value = lookup(variables.known, name);
   std::string written = fmt::format("${{{}}}", expression);
   const std::string what = "the value of " + written;
+  if (variables.doubtful.contains(name)) origin.note_unknowns(Unknowns::AnyValue);
+  if (has_placeholder(value)) origin.note_unknowns(Unknowns::Placeholders);
+
   if ((!is_known && variables.encrypted.contains(name)) || !(rest.empty() || has_default)) {
     append_once(origin.unfollowed, what);
     origin.opaque[what] = value + lookup(variables.encrypted, name);
+    origin.note_unknowns(Unknowns::Placeholders);
     return written;
   }
   if (!is_known && !variables.is_complete) {
     append_once(origin.unfollowed, what);
+    origin.note_unknowns(has_default ? Unknowns::AnyValue : Unknowns::Placeholders);
     if (!has_default) return written;
   }
   return value.empty() && has_default

@@ -4,23 +4,24 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
-#include "ballast/core/strings.hpp"
+#include "ballast/core/sha256.hpp"
+#include "core/value_types.hpp"
 #include "repository/text.hpp"
 
 namespace ballast::repo {
 namespace {
 
-bool is_plain_setting(std::string_view value) {
-  constexpr std::size_t kMostDigits = 4;
-  if (value.empty() || is_one_of(value, "true false")) return true;
-  if (value.starts_with('v')) value.remove_prefix(1);
-  const std::size_t end = std::min(value.find_first_not_of("0123456789."), value.size());
-  const auto numbers = split(value.substr(0, end), '.');
-  return !numbers.empty() && numbers.size() <= 3 &&
-         std::ranges::all_of(numbers, [](auto one) { return one.size() <= kMostDigits; }) &&
-         (end == value.size() || is_one_of(value.substr(end), "m k M G T Ki Mi Gi Ti"));
-}
+constexpr std::string_view kValidName = "unknown-value-";
+
+struct Spelling {
+  std::string_view start;
+  char end;  ///< 0 if the placeholder ends with its first number
+};
+
+constexpr auto kPlaceholders = std::to_array<Spelling>(
+    {{kStandIn, 0}, {kValidName, 0}, {"${", '}'}, {"ENC[", ']'}, {"<path:", '>'}});
 
 /// `replacement` gets the USER:PASSWORD@ of each address, which may be empty.
 template <class Replacement>
@@ -36,8 +37,35 @@ std::string with_credentials(std::string text, Replacement replacement) {
 
 }  // namespace
 
+std::string_view first_placeholder(std::string_view text) {
+  constexpr std::string_view kDigits = "0123456789";
+  for (; !text.empty(); text.remove_prefix(1)) {
+    for (const auto& [start, end] : kPlaceholders) {
+      if (!text.starts_with(start)) continue;
+      if (end == 0)
+        return text.substr(0, text.find_first_not_of(kDigits, text.find_first_of(kDigits)));
+      return text.substr(0, std::min(text.find(end), text.size()) + 1);
+    }
+  }
+  return {};
+}
+
+std::string with_valid_names(std::string_view text) {
+  std::string result;
+  for (auto next = first_placeholder(text); !next.empty(); next = first_placeholder(text)) {
+    const std::size_t at = text.find(next);
+    result += text.substr(0, at);
+    result += next.starts_with(kStandIn)
+                  ? std::string(next)
+                  : fmt::format("{}{}", kValidName,
+                                std::stoul(sha256_hex(next).substr(0, 6), nullptr, 16));
+    text.remove_prefix(at + next.size());
+  }
+  return result.append(text);
+}
+
 std::string Secrets::hidden(const std::string& value) {
-  if (is_plain_setting(value)) return value;
+  if (is_plain_value(value)) return value;
   const std::size_t number = numbers_.try_emplace(value, numbers_.size() + 1).first->second;
   // Several lines are usually a configuration file, and a comment is valid in most of them.
   if (has_text(value, "\n")) return fmt::format("# {}{}\n", kStandIn, number);
@@ -49,7 +77,7 @@ doc::Tree Secrets::hidden(doc::Tree values) {
     for (auto& entry : values.entries()) entry.second = hidden(std::move(entry.second));
   } else if (values.is_list()) {
     for (doc::Tree& item : values.items()) item = hidden(std::move(item));
-  } else if (!is_plain_setting(values.text())) {
+  } else if (!is_plain_value(values.text())) {
     return doc::Tree::string(hidden(values.text()));
   }
   return values;

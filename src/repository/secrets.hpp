@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Keeps secrets out of the output. A template can transform a value, so filtering the output would
 // not be enough. Instead, a secret is replaced before anything is rendered with it.
+//
+// The stand-in is one spelling of a placeholder, which is a value that the rendering does not show.
+// The others are a variable that stays, as in ${NAME}, a value that SOPS has encrypted, and a
+// reference of the Argo CD Vault Plugin. No later stage tells them apart.
 #pragma once
 
 #include <map>
@@ -13,11 +17,16 @@ namespace ballast::repo {
 /// Every stand-in contains this.
 inline constexpr std::string_view kStandIn = "hidden-secret-";
 
+/// A part of `text`. Empty if it has no placeholder.
+std::string_view first_placeholder(std::string_view text);
+inline bool has_placeholder(std::string_view text) { return !first_placeholder(text).empty(); }
+/// Spells each placeholder so that it is valid in a name, a label or an image.
+std::string with_valid_names(std::string_view text);
+
 /// Equal values get the same stand-in, so a changed value still shows as a change.
 class Secrets {
  public:
-  /// Booleans, versions and numbers of up to four digits with an optional unit stay as they are,
-  /// because plans depend on them.
+  /// A plain value (core/value_types.hpp) stays as it is, because plans depend on it.
   std::string hidden(const std::string& value);
   /// The same for each scalar.
   doc::Tree hidden(doc::Tree values);

@@ -294,6 +294,8 @@ class Walker {
     for (const std::string& file : files) {
       origin.sources.back() = file;
       if (is_chart(file)) {
+        if (has_placeholder(doc::emit_json(source.release.merged_values(checkout_))))
+          origin.note_unknowns(origin.unfollowed.empty() ? Unknowns::AnyText : Unknowns::AnyValue);
         add_rendered(run_helm(directory_of(file), source.release, checkout_, space_.sandbox),
                      {file}, source, origin);
       } else if (is_kustomization(file)) {

@@ -161,6 +161,19 @@ class Rendering(Gate):
         self.assertEqual(self.gate(secret("b", "a")), [2, "tc/shop unchecked"])
         self.assertIn("${STORES}", self.findings()["W-RELATED-CHANGE"])
 
+    def test_unknown_value_is_not_held_against_the_author(self):
+        def orders(storage, **spec):
+            return {"db/db.yaml": fdb() | {"spec": fdb()["spec"] | {"processCounts": {"storage": storage}} | spec}}
+        deployer = {"prod/db.yaml": flux("db", "db", postBuild={"substituteFrom": [{"kind": "Secret", "name": "values"}]}),
+                    "prod/secret.yaml": thing("Secret", "values", stringData={"P": "ENC[a]", "MODE": "double"})}
+        for spec, verdict in (({"version": "${P}"}, "unchecked"), ({"version": "seven"}, "unchecked"),
+                              ({"databaseConfiguration": {"redundancy_mode": "${MODE}"}}, "no-danger")):
+            self.start(deployer | orders(5, **spec))
+            self.assertEqual(self.gate(orders(6, **spec)), [2, f"fdb/orders {verdict}"], self.text)
+            self.assertEqual(self.gate(orders("six", **spec)), [1, "fdb/orders error"], self.text)
+        tidb = {"baseImage": "${P}/tidb", "replicas": 2, "config": "token-limit = ${P}", "nodeSelector": {"pool": "${P}"}}
+        self.assertEqual(self.gate({"db/new.yaml": database(tidb=tidb)}), [2, "tc/shop unchecked"], self.text)
+
     def test_variable_that_becomes_unknown(self):
         self.start({"prod/db.yaml": flux("db", "db", postBuild={"substituteFrom": [{"kind": "ConfigMap", "name": "sizes"}]}),
                     "prod/sizes.yaml": thing("ConfigMap", "sizes", data={"STORES": "5"}), "db/db.yaml": database("${STORES}")})

@@ -19,7 +19,7 @@ import time
 
 from server import HERE, SHARED, Server
 
-STAGES = ["manifests", "plugin", "appliers", "gate", "scripts", "proposals", "schemas", "placement"]
+STAGES = ["manifests", "plugin", "appliers", "gate", "canaries", "scripts", "proposals", "schemas", "placement"]
 
 
 def run_stages(options, directory):
