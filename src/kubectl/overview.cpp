@@ -163,6 +163,20 @@ Status write_metrics(const std::string& file, const std::vector<Row>& rows) {
 
 }  // namespace
 
+report::FreeText free_text_of(const Capture& capture) {
+  Objects objects = capture.current;
+  for (const auto* manifests : {&capture.base, &capture.manifests})
+    append_all(objects, mapped(*manifests, &Manifest::object));
+
+  report::FreeText text;
+  for (const doc::Tree& object : mapped(objects, as_written)) {
+    text.add("spec", doc::value_at(object, {"spec"}).to_value());
+    for (const char* key : {"labels", "annotations"})
+      text.add(key, doc::value_at(object, {"metadata", key}).to_value());
+  }
+  return text;
+}
+
 Row error_row(const Capture& capture, std::string message) {
   std::ranges::replace(message, '\n', ' ');
   return {capture.index.name_space, capture.label(), Rank::Error, std::move(message)};
@@ -226,6 +240,15 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
     add("", "", Rank::Unchecked,
         "Not compared: the base revision cannot be read at " + to_string(one->error));
   }
+  for (Row& row : rows) {
+    for (const Rendering* revision : {&input.base, &input.head}) {
+      for (const Unreadable& one : revision->unreadable) {
+        // The error of a document that has a name is about its kind.
+        if (one.name.empty()) row.free_text.add("", one.text);
+      }
+    }
+  }
+
   using Weight = repo::Gap::Weight;
   for (const repo::Gap& gap : input.reading->gaps) {
     constexpr std::array kRanks{Rank::Error, Rank::MayBeDeleted, Rank::NotRead, Rank::Unchecked};
@@ -280,6 +303,7 @@ Row plan_row(const Options& options, const Capture& capture, plan::Plan plan,
             ? fmt::format("Change what {} depends on, but not its manifest.", capture.index.name)
             : fmt::format("Change {} of {}, without any step.", listed(edits), capture.index.name);
   }
+  if (prints_comment(options)) plan = free_text_of(capture).for_comment(std::move(plan));
   row.needs_attention = false;
   if (results.needs_attention || is_changed) judge(row, plan);
   for (const plan::Warning& one : capture.findings) row.summary += " " + one.text;
@@ -331,6 +355,10 @@ int present_overview(const Options& options, std::vector<Row> rows, cli::Streams
                                                   row.name_space.empty() ? "" : " ", row.cluster)
                                     : "";
     streams.err(visible(fmt::format("{}: {}{}", kTool, subject, row.summary)) + "\n");
+  }
+  // Standard error has the whole message, because a CI system masks its secrets in the log.
+  for (Row& row : rows) {
+    if (prints_comment(options) && !row.plan) row.summary = row.free_text.withheld(row.summary);
   }
   if (const std::string note = unused_note(options, rows);
       !note.empty() && options.format == PlanFormat::Json)

@@ -10,6 +10,7 @@
 #include "kubectl/capture.hpp"
 #include "kubectl/options.hpp"
 #include "operators/cli/planner.hpp"
+#include "report/free_text.hpp"
 
 namespace ballast::kubectl {
 
@@ -57,11 +58,18 @@ struct Row {
   Words accepted{};             ///< the findings that --accept lets pass
   Words unaccepted{};  ///< the findings that fail the run, or else those that give the verdict
   bool lacks_only_inputs = false;  ///< its open checks leave nothing to review
+  report::FreeText free_text{};    ///< of its manifests and live objects
 };
 
 inline std::string acceptance_of(const Row& row, std::string_view finding) {
   return acceptance(row.name_space, row.cluster, finding);
 }
+
+/// Whether the output is a comment or a job summary, which shows no free text.
+inline bool prints_comment(const Options& options) {
+  return options.format == cli::PlanFormat::Markdown && options.style.summary;
+}
+report::FreeText free_text_of(const Capture& capture);
 
 Row error_row(const Capture& capture, std::string message);
 Row unplanned_row(const Options& options, const Capture& capture, const Unplanned& result);

@@ -168,6 +168,7 @@ class PluginRun {
       Row& row = rows_.emplace_back(row_of(capture));
       row.is_touched = capture.is_touched;
       row.accepted = capture.accepted;
+      if (prints_comment(options_) && !capture.unplanned) row.free_text = free_text_of(capture);
     }
     // A script has no table, and must not look like one without steps.
     if (options_.format == cli::PlanFormat::Shell)
@@ -189,6 +190,7 @@ class PluginRun {
     if (contains(captures_.front().findings, plan::Severity::Danger, &plan::Warning::severity))
       return true;
     if (options_.command == "analyze") return options_.fail_on != cli::FailOn::Nothing;
+    if (options_.compares() && prints_comment(options_)) return true;
     // Programs read the other formats, and expect the document of one plan.
     return options_.compares() && !options_.wants_one_cluster() &&
            (options_.format == cli::PlanFormat::Text ||
@@ -209,6 +211,7 @@ class PluginRun {
     rows_ = input_rows(options_, inputs.front());
     if (options_.wants_one_cluster()) {
       const auto unreadable = new_unreadable(inputs.front().head, inputs.front().base);
+      if (!unreadable.empty() && prints_comment(options_)) return {};
       if (!unreadable.empty()) return fail(unreadable.front()->error);
       for (const Row& row : std::exchange(rows_, {})) {
         if (row.rank <= Rank::NotRead && row.cluster != "-" && row.is_touched)
@@ -397,7 +400,7 @@ class PluginRun {
     if (errors.are_captured || is_comment) streams_.forget();
     streams_.release();
     const Words lines = operators::lines_of(errors.all);
-    if (is_comment) return fail(join(lines, " "));
+    if (is_comment) return fail(free_text_of(capture).withheld(join(lines, " ")));
     if (!errors.are_captured) return cli::kFailed;
     for (const std::string& line : lines) streams_.err(fmt::format("{}: {}\n", kTool, line));
     if (options_.is_json) {
@@ -422,8 +425,10 @@ class PluginRun {
     Row row = planned_row(capture,
                           is_sampled ? Surroundings::Extent::Sample : Surroundings::Extent::Merged);
     if (is_sampled && may_lack_nodes(row)) row = planned_row(capture, Surroundings::Extent::Merged);
-    if (row.plan && !row.plan->blocked.empty() && !options_.accepted.empty())
+    if (row.plan && !row.plan->blocked.empty() && !options_.accepted.empty()) {
       look_past_block(capture, *row.plan);
+      if (prints_comment(options_)) row.plan = free_text_of(capture).for_comment(*row.plan);
+    }
     capture.files.clear();
     if (!row.plan) return row;
     for (plan::Warning& one : row.plan->warnings)

@@ -18,6 +18,7 @@
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "report/consequences.hpp"
+#include "report/free_text.hpp"
 #include "report/system_table.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
@@ -346,7 +347,7 @@ void add_list(std::string& text, std::string_view title, const std::vector<std::
 }  // namespace
 
 std::string plan_to_comment(const plan::Plan& plan) {
-  Summary summary = summary_of(plan);
+  Summary summary = summary_of(has_operator(plan.system) ? FreeText().for_comment(plan) : plan);
   Verdict& verdict = summary.verdict;
   for (std::string* part : {&verdict.goal, &verdict.assessment, &verdict.effort})
     *part = clipped(*part);

@@ -20,6 +20,7 @@
 #include "ballast/report/formats.hpp"
 #include "report/checks.hpp"
 #include "report/facts.hpp"
+#include "report/free_text.hpp"
 #include "report/system_table.hpp"
 #include "report/verdict.hpp"
 
@@ -155,6 +156,8 @@ std::string placement_text(const plan::Step& step) {
 }
 
 std::string change_text(const plan::Change& change) {
+  if (change.from == Value(kWithheld) || change.to == Value(kWithheld))
+    return change.path + (change.to.is_null() ? ": removed" : ": changed");
   const auto spelled = [](const Value& value) {
     const auto* flag = value.get<bool>();
     return flag == nullptr ? value_text(value) : *flag ? "true" : "false";

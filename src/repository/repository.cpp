@@ -57,13 +57,6 @@ Status read_revisions(const Request& options, const Kustomizer& kustomize, Readi
   if (Status within = budget.status(); !within) return within;
   reading.has_database = std::ranges::any_of(reading.base.documents, is_database) ||
                          std::ranges::any_of(reading.head.documents, is_database);
-  for (Revision* revision : {&reading.base, &reading.head}) {
-    // The result of a comparison is posted as a comment.
-    for (Document& one : revision->documents) {
-      if (options.compares() && is_database(one) && space.secrets.hide_passwords(one.object))
-        one.text = doc::emit_json(one.object) + "\n";
-    }
-  }
   account_for_gaps(options, space, reading);
   if (options.compares() && !inputs->skipped.empty())
     reading.gaps.push_back(

@@ -23,18 +23,6 @@ struct Spelling {
 constexpr auto kPlaceholders = std::to_array<Spelling>(
     {{kStandIn, 0}, {kValidName, 0}, {"${", '}'}, {"ENC[", ']'}, {"<path:", '>'}});
 
-/// `replacement` gets the USER:PASSWORD@ of each address, which may be empty.
-template <class Replacement>
-std::string with_credentials(std::string text, Replacement replacement) {
-  for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at)) {
-    at += 3;
-    const std::string_view rest = std::string_view(text).substr(at);
-    const std::size_t size = rest.substr(0, rest.find_first_of("/ \n")).rfind('@') + 1;
-    text.replace(at, size, replacement(text.substr(at, size)));
-  }
-  return text;
-}
-
 }  // namespace
 
 std::string_view first_placeholder(std::string_view text) {
@@ -83,24 +71,14 @@ doc::Tree Secrets::hidden(doc::Tree values) {
   return values;
 }
 
-bool Secrets::hide_passwords(doc::Tree& node) {
-  const std::string text = with_credentials(node.text(), [&](const std::string& one) {
-    return has_text(one, ":") ? hidden(one) + "@" : one;
-  });
-  bool has_one = text != node.text();
-  if (has_one) {
-    node = doc::Tree::string(text);
-  } else if (node.is_map()) {
-    for (auto& entry : node.entries()) has_one = hide_passwords(entry.second) || has_one;
-  } else if (node.is_list()) {
-    for (doc::Tree& item : node.items()) has_one = hide_passwords(item) || has_one;
-  }
-  return has_one;
-}
-
 std::string without_passwords(std::string text) {
   // A token can stand in the place of the user, so that is removed too.
-  return with_credentials(std::move(text), [](const std::string&) { return ""; });
+  for (std::size_t at = text.find("://"); at != std::string::npos; at = text.find("://", at)) {
+    at += 3;
+    const std::string_view rest = std::string_view(text).substr(at);
+    text.erase(at, rest.substr(0, rest.find_first_of("/ \n")).rfind('@') + 1);
+  }
+  return text;
 }
 
 }  // namespace ballast::repo

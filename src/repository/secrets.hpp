@@ -30,8 +30,6 @@ class Secrets {
   std::string hidden(const std::string& value);
   /// The same for each scalar.
   doc::Tree hidden(doc::Tree values);
-  /// Replaces USER:PASSWORD in each address of an object. Returns whether it had one.
-  bool hide_passwords(doc::Tree& node);
 
  private:
   std::map<std::string, std::size_t> numbers_;

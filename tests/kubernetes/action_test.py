@@ -288,17 +288,17 @@ class Action(unittest.TestCase):
 
     def test_manifest_text_stays_text(self):
         text = "@team/all #12 https://a.example www.b.example c@d.example :tada: <img src=x> ``` $(touch made)\n::error::forged\n##[error]forged"
-        annotated = SHOP.replace("  tidb:\n", f"  tidb:\n    annotations: {json.dumps({'note': text})}\n")
+        annotated = SHOP.replace("  tidb:\n", f"  tidb:\n    annotations: {json.dumps({text: 'note'})}\n")
         repository = self.repository({"shop.yaml": SHOP})
         for manifest, inputs in ((annotated, {"path": "shop.yaml"}), (SHOP + f"  {json.dumps(text)}: 1\n", {"path": "shop.yaml"}),
                                  (text, {"command": "cat shop.yaml >&2; env >&2; exit 1"})):
             repository.commit({"shop.yaml": manifest})
             repository.run_action(inputs)
-            self.assertIn("@team/all", repository.summary)
+            self.assertIn("@team/all", repository.log if "command" in inputs else repository.summary)
             prose = re.sub(r"^(`{3,})text\n.*?^\1$|(?<!\\)`[^`\n]+`", "", repository.summary, flags=re.DOTALL | re.MULTILINE)
             self.assertNotRegex(prose, r"@team|#12|\.example|:tada:|(?<!\\)<img")
             self.assertNotIn("forged", re.sub(r"^::stop-commands::(\w+)$.*?^::\1::$", "", repository.log, flags=re.DOTALL | re.MULTILINE))
-            self.assertEqual((list(repository.directory.rglob("made")), "secret" in repository.summary), ([], False))
+            self.assertEqual((list(repository.directory.rglob("made")), "secret" in repository.log), ([], False))
 
     def test_download(self):
         repository = self.repository({"shop.yaml": SHOP})

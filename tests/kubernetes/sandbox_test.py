@@ -20,7 +20,7 @@ import harness
 import yaml
 from action_test import DELETED, PASSED, TOOLS, Repository, install_tools
 from layouts import application, application_set, chart, commit, database, flux, helm_release, thing, write
-from repository_test import Gate
+from repository_test import Gate, fdb
 
 CANARY = "canary4711"
 
@@ -76,6 +76,25 @@ class Action(unittest.TestCase):
                 self.repository.commit({name: text.replace("PRIVATE", private) for name, text in texts(files).items()})
                 self.repository.run_action(inputs)
                 self.assertNotRegex(self.repository.log, f"{CANARY}|repositoryformatversion")
+
+    def test_secret_of_the_job_is_not_posted(self):
+        def tidb(**fields):
+            return database(tidb=database()["spec"]["tidb"] | fields)
+
+        def orders(*parameters):
+            return fdb() | {"spec": {"version": "7.1.67", "processes": {"general": {"customParameters": list(parameters)}}}}
+        self.start({"db.yaml": database(), "fdb.yaml": orders()})
+        self.repository.environment["TOKEN"] = CANARY
+        for edit in ({"db.yaml": tidb(env=[{"name": "A", "value": "TOKEN"}, {"name": "B", "value": "app:TOKEN@tcp(sink)/a"}])},
+                     {"db.yaml": tidb(config='token-limit = "TOKEN"\n[security]\nssl-key = "TOKEN"'), "fdb.yaml": orders("knob_max_outstanding=TOKEN")},
+                     {"db.yaml": tidb(config="key = TOKEN"), "fdb.yaml": orders("tls_password=TOKEN")},
+                     {"db.yaml": tidb(labels={"a": "TOKEN " * 20}, additionalContainers=[{"name": "a", "image": "u:TOKEN@a", "args": ["-pTOKEN"]}])},
+                     {"db.yaml": tidb(replicas="TOKEN")}, {"db.yaml": "kind: TidbCluster\nspec: {a: !!int TOKEN}"}, {"db.yaml": None}):
+            with self.subTest(edit):
+                self.repository.commit({name: edit[name] and text for name, text in texts(edit).items()})
+                self.repository.run_action({"command": 'set -x; for file in db.yaml fdb.yaml; do echo ---; sed "s/TOKEN/$TOKEN/g" $file; done'})
+                (comment,) = self.repository.api.comments
+                self.assertNotIn(CANARY, comment["body"] + self.repository.summary)
 
     def test_named_chart_downloads_its_dependencies(self):
         charts = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
@@ -141,12 +160,16 @@ class Plugin(Gate):
         _, text = self.output({"app.yaml": application("db", "db", cluster=address, helm={"valueFiles": [f"{address}/a.yaml"]})})
         self.assertEqual(("git.example.invalid" in text, CANARY in text), (True, False), text)
 
-    def test_password_in_a_manifest_is_hidden(self):
-        def manifest(password):
-            return {"db.yaml": database(annotations={"sink": f"mysql://root:{password}@db.example.invalid/a"})}
+    def test_comment_shows_values_by_their_type(self):
+        def manifest(password, **more):
+            return {"db.yaml": database(annotations={"sink": f"mysql://root:{password}@db.example.invalid/a"}, **more)}
         self.start(manifest(f"{CANARY}a"))
-        status, text = self.output(manifest(f"{CANARY}b"))
-        self.assertEqual((status, "db.example.invalid" in text, CANARY in text), (2, True, False), text)
+        status, text = self.output(manifest(f"{CANARY}b"), "-o", "markdown", "--summary")
+        self.assertEqual((status, "sink: changed" in text, CANARY in text), (2, True, False), text)
+        for key, value, shown in (("schedulerName", "packer", "packer"), ("imagePullPolicy", "Always", "Always"), ("version", "v8.5.3", "v8.5.3"),
+                                  ("tidb", database()["spec"]["tidb"] | {"baseImage": "mirror/sql"}, "mirror/sql"),
+                                  ("tidb", database()["spec"]["tidb"] | {"limits": {"memory": "16384Mi"}}, "16384Mi")):
+            self.assertIn(shown, self.output(manifest(f"{CANARY}a", **{key: value}), "-o", "markdown", "--summary")[1])
 
     def command(self):
         return {"args": [binaries() / "kubectl-ballast", "plan", "--offline", "--base=main"], "cwd": self.root, "text": True,

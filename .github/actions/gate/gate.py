@@ -36,12 +36,16 @@ def lines_of(text: str) -> list[str]:
     return [line.strip() for line in text.splitlines() if line.strip()]
 
 
-def run(command: list[str], directory: pathlib.Path, what: str, variables: Inputs | None = None) -> str:
+def run(command: list[str], directory: pathlib.Path, what: str, variables: Inputs | None = None, *, is_private: bool = False) -> str:
     try:
         done = subprocess.run(command, cwd=directory, env=os.environ | (variables or {}), stdin=subprocess.DEVNULL, capture_output=True,
                               encoding="utf-8", errors="replace", check=False)
     except OSError as error:
         raise GateError(f"{what} failed: cannot run {command[0]}: {error.strerror}") from error
+    if done.returncode != 0 and is_private:
+        # The runner masks the secrets of the job in its log, but not in a comment.
+        log(done.stderr)
+        raise GateError(f"{what} failed with status {done.returncode}. Its error is in the log of the job.")
     if done.returncode != 0:
         raise GateError(f"{what} failed with status {done.returncode}:\n{done.stderr}")
     return done.stdout
@@ -122,7 +126,7 @@ def sources_of(inputs: Inputs, root: pathlib.Path, output: pathlib.Path, title: 
     """What the plugin reads for one revision. A path that the revision lacks has no manifests."""
     if not inputs["command"]:
         return [os.path.normpath(root / path) for path in lines_of(inputs["path"]) if os.path.lexists(root / path)] or [os.devnull]
-    output.write_text(run(["bash", "-euo", "pipefail", "-c", inputs["command"]], root, f"The command for {title}"), encoding="utf-8")
+    output.write_text(run(["bash", "-euo", "pipefail", "-c", inputs["command"]], root, f"The command for {title}", is_private=True), encoding="utf-8")
     return [str(output)]
 
 
