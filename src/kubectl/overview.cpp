@@ -258,6 +258,20 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
     row.is_change = row.needs_attention = gap.weight < Weight::Unrelated;
     row.is_touched = gap.weight != Weight::Untouched;
   }
+
+  // Only a complete rendering may be said to change no database. JSON has no such sentence.
+  const auto& incomplete = input.reading->head.incomplete;
+  const auto is_of_database = [](const repo::ObjectChange& one) {
+    return is_database(one.latest());
+  };
+  if (options.compares() && rows.empty() && !incomplete.empty() && !options.wants_one_cluster() &&
+      options.format != PlanFormat::Json &&
+      std::ranges::none_of(input.reading->changes, is_of_database)) {
+    const Words omitted = mapped(incomplete.front().origin.omissions, &repo::Omission::what);
+    Row& row = add("", "input/omitted", Rank::Unchecked,
+                   fmt::format("A database was rendered without {}.", listed(omitted)));
+    row.is_change = row.needs_attention = row.is_touched = false;
+  }
   return rows;
 }
 

@@ -143,10 +143,21 @@ class Generators {
     } else if (kind == "merge" && !inner.empty()) {
       sets = merged_sets(settings, outer);
     } else {
+      leave_out(kind, settings);
       add(sets, outer);
       for (Parameters& one : sets) one[kUnevaluated] += kind + doc::emit_json(settings);
     }
     return sets;
+  }
+
+  void leave_out(const std::string& kind, const Tree& settings) {
+    Omission omission{.what = "the generator " + kind, .is_in_doubt = false};
+    doc::each_leaf(settings, "", false, [&](const std::string& field, const Tree& leaf) {
+      if (matches_glob("*files[*].path", field))
+        omission.files.push_back(pattern_of("", replaced_all(leaf.text(), "*", "**")));
+      if (has_text(field, "configMapRef")) omission.objects.push_back("ConfigMap/" + leaf.text());
+    });
+    deployment_.origin.leave_out(omission);
   }
 
   [[nodiscard]] bool is_in_checkout(const Tree& git) const {
@@ -268,6 +279,7 @@ Tree generated_application(const Tree& set, const Tree& generator, const Paramet
     metadata.set("finalizers", Tree::list({Tree::string(kResourcesFinalizer)}));
   // An expression that stays may use any of the parameters. read_application() takes these keys.
   one.set("set", Tree::string(qualified_name(set)));
+  one.set("patch", doc::value_at(spec, {"templatePatch"}));
   if (spec.find("templatePatch") != nullptr || has_text(doc::emit_json(one), "{{"))
     one.set("parameters",
             Tree::string(fmt::to_string(parameters) + text_at(spec, {"templatePatch"})));

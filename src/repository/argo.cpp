@@ -18,6 +18,19 @@ namespace {
 
 using doc::Tree;
 
+constexpr std::string_view kKustomizeKeys =
+    "namePrefix nameSuffix namespace commonLabels commonAnnotations patches components replicas "
+    "images";
+
+/// For each tool, the settings that are applied here or that have no effect on a database.
+constexpr auto kSourceKeys = std::to_array<std::pair<std::string_view, std::string_view>>({
+    {"helm",
+     "releaseName namespace valueFiles ignoreMissingValueFiles values valuesObject parameters "
+     "fileParameters passCredentials skipTests skipSchemaValidation version"},
+    {"kustomize", kKustomizeKeys},
+    {"directory", "recurse include exclude"},
+});
+
 /// A pattern can list alternatives, as in {a.yaml,b/*}.
 bool matches_alternative(const std::string& pattern, const std::string& path) {
   const std::size_t open = pattern.find('{');
@@ -44,9 +57,7 @@ Words directory_files(const Tree& settings, const std::string& directory, Checko
 }
 
 Tree application_edits(const Tree& settings) {
-  Tree edits = only_keys(
-      settings,
-      "namePrefix nameSuffix namespace commonLabels commonAnnotations patches components replicas");
+  Tree edits = only_keys(settings, kKustomizeKeys);
   if (settings.find("images") == nullptr) return edits;
   edits.set("images", doc::to_list(doc::items_of(settings.find("images")), [](const Tree& one) {
               // An override is [OLD=]NEW[:TAG].
@@ -73,16 +84,22 @@ HelmRelease application_release(const Tree& object, const Tree& helm,
   // The release of a generated Application can depend on a cluster that only Argo CD knows.
   if (has_text(release.name, "{{")) release.name = "release-name";
   for (const Tree& file : doc::items_of(helm.find("valueFiles"))) {
+    // A plugin of Helm reads a file such as secrets://FILE, or secrets+age-import://KEY?FILE.
+    const bool has_scheme = has_text(file.text(), "://");
+    std::string name = file.text().substr(has_scheme ? file.text().find("://") + 3 : 0);
+    if (has_scheme) name.erase(0, name.find('?') + 1);
     // Both /FILE and $SOURCE/FILE start at the root of a repository.
-    const std::string& name = file.text();
-    const bool is_from_root = name.starts_with('$') || name.starts_with('/');
-    const auto path = is_from_root ? resolved("", name.substr(name.find('/') + 1))
-                      : chart      ? resolved(*chart, name)
-                                   : std::nullopt;
+    const bool is_from_root =
+        (name.starts_with('$') && !has_text(name.substr(0, name.find('/')), "ARGOCD_")) ||
+        name.starts_with('/');
+    if (is_from_root) name.erase(0, name.find('/') + 1);
+
+    const auto start = is_from_root ? "" : chart;
+    const auto path = start ? resolved(*start, name) : std::nullopt;
     const bool exists = path && context.checkout.find(*path) != nullptr;
-    if (!path || (!exists && has_any(name, "$ {{ *"))) {
-      origin.unfollowed.push_back("the values in " + without_passwords(name));
-      origin.note_unknowns(Unknowns::AnyValue);
+    if (!path || has_scheme || (!exists && is_computed(file.text()))) {
+      origin.leave_out({"the values in " + without_passwords(file.text()),
+                        path ? Words{pattern_of(*start, name)} : Words()});
     } else if (exists || !doc::is_true(helm.find("ignoreMissingValueFiles"))) {
       release.value_files.push_back(*path);
     }
@@ -97,6 +114,7 @@ HelmRelease application_release(const Tree& object, const Tree& helm,
   }
   for (const Tree& one : doc::items_of(helm.find("fileParameters"))) {
     const std::string path = resolved(chart.value_or(""), text_at(one, {"path"})).value_or("");
+    if (is_computed(path)) origin.leave_out({"the value in " + path, {pattern_of("", path)}});
     release.flags.push_back(
         fmt::format("--set-literal={}={}", text_at(one, {"name"}), context.checkout.text(path)));
   }
@@ -134,6 +152,15 @@ void add_application_source(const Tree& object, Tree source, const Context& cont
     source = with_overrides(std::move(source), *directory, object, context, deployment);
   const HelmRelease release = application_release(object, doc::value_at(source, {"helm"}),
                                                   directory, context, deployment.origin);
+  for (const auto& [tool, keys] : kSourceKeys) {
+    for (const Omission& setting :
+         other_settings(doc::value_at(source, {tool}), keys, qualified_name(object)))
+      deployment.origin.leave_out(setting);
+  }
+  if (directory && source.find("plugin") != nullptr)
+    deployment.origin.leave_out(
+        {"the plugin of " + qualified_name(object), {pattern_of(path, "**")}});
+
   const Words files = directory ? context.checkout.below(*directory) : Words();
   const bool is_rendered = directory && !is_template && source.find("plugin") == nullptr;
   const auto has_unread_database = [&](const std::string& file) {
@@ -169,6 +196,19 @@ void add_application_source(const Tree& object, Tree source, const Context& cont
        application_edits(doc::value_at(source, {"kustomize"})), release});
 }
 
+/// Patterns for the files that the text of a templatePatch names.
+Words patched_files(std::string_view patch) {
+  Words patterns;
+  for (const std::string_view line : split(patch, '\n')) {
+    for (const std::string_view item : split(line, ',')) {
+      const std::string_view name = trimmed(item.substr(item.find_last_of("/[:") + 1), " -'\"]}");
+      if (type_of(name) == FileType::Manifest) patterns.push_back(pattern_of("**", name));
+    }
+  }
+  if (patterns.empty() && has_text(patch, "valueFiles")) patterns.emplace_back("**.y*ml");
+  return patterns;
+}
+
 /// Empty for the Kubernetes cluster in which Argo CD runs.
 std::string destination_of(const Tree& spec, const Context& context) {
   const std::string server = text_at(spec, {"destination", "server"});
@@ -201,7 +241,8 @@ void read_application(const Tree& object, const Context& context, Deployment& de
   origin.sync_options = mapped(doc::items_of(spec.at({"syncPolicy", "syncOptions"})), &Tree::text);
   if (const Tree* parameters = object.find("parameters")) {
     origin.opaque["the parameters of its Application"] = parameters->text();
-    origin.unfollowed.push_back("the expressions in the template of " + text_at(object, {"set"}));
+    origin.leave_out({"the expressions in the template of " + text_at(object, {"set"}),
+                      patched_files(text_at(object, {"patch"}))});
   }
   // Another expression can rename the Application, which deletes it.
   if (const Tree* name = object.find("expression"))

@@ -214,6 +214,12 @@ bool is_kustomization(std::string_view path) {
   return contains(kKustomizationNames, name_of(path));
 }
 
+bool is_script(std::string_view path, File& file) {
+  if (type_of(path) == FileType::Code) return path.ends_with(".sh") || path.ends_with("file");
+  return type_of(path) == FileType::Manifest && !is_object_text(file.text()) &&
+         has_any("\n" + file.text(), "\njobs: \nsteps: \nstages: script: cmds:");
+}
+
 fs::path kustomization_file(const fs::path& directory) {
   for (const std::string_view name : kKustomizationNames) {
     if (std::error_code ignored; fs::is_regular_file(directory / name, ignored))

@@ -97,6 +97,8 @@ class Checkout {
 };
 
 bool is_kustomization(std::string_view path);
+/// A shell script, a Makefile or the definition of a CI job.
+bool is_script(std::string_view path, File& file);
 inline bool is_chart(std::string_view path) { return name_of(path) == "Chart.yaml"; }
 
 /// Empty if `directory` is not a kustomization.

@@ -38,6 +38,7 @@ struct Source {
   std::function<bool(const std::string& file)> is_excluded = [](const std::string&) {
     return false;
   };
+  std::vector<Omission> omissions{};  ///< besides those of its deployer
 };
 
 struct Deployment {

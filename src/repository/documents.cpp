@@ -2,6 +2,7 @@
 #include "repository/documents.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <limits>
 #include <utility>
 
@@ -95,6 +96,21 @@ void add_changes(Namesakes before, Namesakes after, std::vector<ObjectChange>& c
 std::string Owner::label() const {
   return path_in(path_in(id.kind, id.name_space), id.name) +
          (release.empty() ? "" : " (release " + release + ")");
+}
+
+void Origin::leave_out(const Omission& omission) {
+  assert(!omission.what.empty());
+  if (omission.is_in_doubt) {
+    append_once(unfollowed, omission.what);
+    note_unknowns(Unknowns::AnyValue);
+  }
+
+  // The revisions are compared by `what`, so it must be unique.
+  Omission* same = find_by(omissions, omission.what, &Omission::what);
+  if (same == nullptr) return omissions.push_back(omission);
+  append_all(same->files, omission.files);
+  append_all(same->objects, omission.objects);
+  for (const auto& [name, content] : omission.inputs) same->inputs[name] += content;
 }
 
 bool ObjectChange::is_edited() const {

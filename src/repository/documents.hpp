@@ -12,6 +12,7 @@
 
 #include "ballast/core/remark.hpp"
 #include "repository/cluster_kinds.hpp"
+#include "repository/omission.hpp"
 
 namespace ballast::repo {
 
@@ -87,7 +88,9 @@ struct Origin {
   /// Those of them because of which the checkout may not be what is deployed at all.
   std::set<std::string> unknown_sources{};
   Unknowns unknowns = Unknowns::None;
+  std::vector<Omission> omissions{};
 
+  void leave_out(const Omission& omission);
   void note_unknowns(Unknowns more) { unknowns = std::max(unknowns, more); }
   void note_unknown_source(const std::string& what, const std::string& text) {
     opaque[what] += text;
@@ -159,9 +162,16 @@ struct RenderFailure {
   bool lacks_renderer = false;
 };
 
+/// A rendering that can lead to a database, and whose origin has omissions.
+struct Incomplete {
+  Origin origin;
+  Words used{};  ///< the files that it has read
+};
+
 struct Revision {
   Documents documents;
   std::vector<RenderFailure> failures;
+  std::vector<Incomplete> incomplete;
   std::set<std::string> read;         ///< the files whose effect `documents` show
   std::set<std::string> left_out;     ///< the files that their deployer does not include
   std::set<std::string> bare_charts;  ///< those with a database whose values are not all known

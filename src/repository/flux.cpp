@@ -17,6 +17,14 @@ namespace {
 
 using doc::Tree;
 
+/// Those that are applied here, and then those that have no effect on the rendering.
+constexpr std::string_view kKustomizationKeys =
+    "path sourceRef prune deletionPolicy suspend force kubeConfig postBuild targetNamespace "
+    "namePrefix nameSuffix images components patches patchesStrategicMerge patchesJson6902 "
+    "commonMetadata "
+    "interval retryInterval timeout wait dependsOn healthChecks healthCheckExprs decryption "
+    "serviceAccountName validation";
+
 /// The object that a field such as sourceRef names. A null tree if it is not rendered.
 const Tree& referenced(const Tree& deployer, const Tree& reference, const Context& context,
                        Deployment& deployment) {
@@ -184,7 +192,7 @@ std::optional<std::string> artifact_directory(const std::vector<ArtifactCopy>& c
     const bool is_added = found ? directory.has_value() : is_within(one.to, path);
     if (!directory) directory = found;
     if (!is_added && one.written->find("exclude") == nullptr) continue;
-    append_once(origin.unfollowed, what);
+    origin.leave_out({what});
     origin.opaque[what] += doc::emit_json(*one.written) + context.checkout.text(one.from);
     for (const std::string& file : is_added ? context.checkout.below(one.from) : Words())
       origin.opaque[what] += context.checkout.text(file);
@@ -202,8 +210,7 @@ void add_values_from(const Tree& object, const Context& context, Deployment& dep
     if (!data || is_encrypted(text)) {
       const std::string what = fmt::format("the values in {}/{}", text_at(reference, {"kind"}),
                                            text_at(reference, {"name"}));
-      deployment.origin.unfollowed.push_back(what);
-      deployment.origin.note_unknowns(Unknowns::AnyValue);
+      deployment.origin.leave_out({what});
       if (data) deployment.origin.opaque[what] += text;
     } else if (!path.empty()) {
       release.flags.push_back(fmt::format(
@@ -304,17 +311,20 @@ void read_flux_kustomization(const Tree& object, const Context& context, Deploym
   owner.cascades = !owner.is_suspended && (policy == "MirrorPrune" ? prunes : policy != "Orphan");
   if (doc::is_true(spec.find("force")))
     deployment.origin.unfollowed.push_back("spec.force of " + qualified_name(object));
+  for (const Omission& setting : other_settings(spec, kKustomizationKeys, qualified_name(object)))
+    deployment.origin.leave_out(setting);
   const auto copies = artifact_copies(doc::value_at(spec, {"sourceRef"}), context, deployment);
   const auto directory =
       text_at(spec, {"sourceRef", "kind"}) == "ExternalArtifact"
           ? artifact_directory(copies, resolved("", path).value_or(""), context, deployment.origin)
           : context.local_directory(address, path);
   if (!directory) {
-    return deployment.remotes.push_back({qualified_name(object),
-                                         object_namespace(object),
-                                         path_in(address, path),
-                                         revision_of(repository),
-                                         {},
+    // The path may be one of this checkout, whose manifests then get the variables.
+    const Variables variables =
+        is_computed(path) ? variables_of(object, context, deployment) : Variables();
+    const Tree values = Tree::string(fmt::format("{}{}", variables.known, variables.encrypted));
+    return deployment.remotes.push_back({qualified_name(object), object_namespace(object),
+                                         path_in(address, path), revision_of(repository), values,
                                          spec});
   }
   // Flux generates a kustomization from the YAML files of a directory that has none.
@@ -339,6 +349,7 @@ void read_helm_release(const Tree& object, const Context& context, Deployment& d
   HelmRelease release{first_of(text_at(spec, {"releaseName"}),
                                (target.empty() ? "" : target + "-") + object_name(object)),
                       first_of(target, object_namespace(object))};
+  release.is_installed = true;
   add_values_from(object, context, deployment, release);
   if (const Tree* values = spec.find("values")) release.values.push_back(doc::emit_yaml(*values));
   note_repository(spec, repository, context, deployment.origin);
@@ -366,9 +377,12 @@ void read_helm_release(const Tree& object, const Context& context, Deployment& d
   if (const Tree* older = chart.find("valuesFile")) files.insert(files.begin(), *older);
   for (const Tree& file : files) {
     const std::string path = resolved("", file.text()).value_or("");
-    if (context.checkout.find(path) != nullptr ||
-        !doc::is_true(chart.find("ignoreMissingValuesFiles")))
+    if (context.checkout.find(path) == nullptr && is_computed(path)) {
+      deployment.origin.leave_out({"the values in " + path, {pattern_of("", path)}});
+    } else if (context.checkout.find(path) != nullptr ||
+               !doc::is_true(chart.find("ignoreMissingValuesFiles"))) {
       release.value_files.push_back(path);
+    }
   }
   release.skips_defaults = !release.value_files.empty();
   for (const Tree& one : doc::items_of(spec.find("postRenderers")))

@@ -245,6 +245,7 @@ void account_for_gaps(const Request& options, Workspace& space, Reading& reading
   }
   reading.has_unrendered_database = reading.has_unrendered_database || !unrendered.empty();
   account_for_remotes(options, database_files_in(space.both, space.selection), reading);
+  account_for_omissions(space, reading);
   const auto is_open = [](const Gap& one) { return one.weight <= Weight::Review; };
   if (!unrendered.empty() && std::ranges::none_of(reading.gaps, is_open))
     add_gap(reading, {Weight::Untouched, "input/unrendered",

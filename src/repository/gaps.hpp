@@ -16,6 +16,9 @@ void account_for_gaps(const Request& options, Workspace& space, Reading& reading
 /// For the files that no renderer has read. Returns those that define a database.
 Words account_for_files(Workspace& space, Reading& reading);
 
+/// For the changes that can feed what a rendering has left out.
+void account_for_omissions(Workspace& space, Reading& reading);
+
 void add_gap(Reading& reading, Gap gap);
 
 /// Whether the text has the path of one of the files, or of a directory above it.

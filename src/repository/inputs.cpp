@@ -29,6 +29,11 @@ bool is_directory(const std::string& path) {
   return path != "-" && fs::is_directory(path, ignored);
 }
 
+bool has_chart(const std::string& directory) {
+  std::error_code ignored;
+  return fs::exists(directory + "/Chart.yaml", ignored);
+}
+
 bool has_manifest_files(const fs::path& directory) {
   std::error_code error;
   for (fs::recursive_directory_iterator entry(directory, error), end; !error && entry != end;
@@ -50,10 +55,16 @@ struct Named {
   Words values{};   ///< the files of --values that this revision has
   bool has_stream = false;
 
-  void add_text(const Chunk& whole, Checkout& checkout) {
+  void add_text(const Chunk& whole, Checkout& checkout, const Rendered& rendered = {}) {
+    Origin origin{.is_given = true};
+    for (const Omission& omission : rendered.omissions) origin.leave_out(omission);
+    if (!origin.omissions.empty()) scope.incomplete.push_back({origin, rendered.read});
+    for (const Remote& one : rendered.remotes)
+      scope.given.push_back({.object = one.to_object(), .origin = origin});
+
     for (const Chunk& chunk : chunks_of(whole)) {
       for (Document& one : parse_chunk(chunk)) {
-        one.origin.is_given = true;
+        one.origin = origin;
         one.checkout = &checkout;
         scope.given.push_back(std::move(one));
       }
@@ -84,7 +95,7 @@ struct Named {
           output.text.error().place.file.empty() ? Place{directory} : output.text.error().place);
     if (!output.remotes.empty())
       return fail(output.remotes.front().name + " is outside the checkout", Place{directory});
-    add_text({*output.text, "the output of kustomize", directory}, checkout);
+    add_text({*output.text, "the output of kustomize", directory}, checkout, output);
     return {};
   }
 
@@ -93,8 +104,11 @@ struct Named {
     if (!options.values.empty() && git_top(locations.back()).empty())
       return fail("--values needs a chart in a git checkout", Place{directory});
     has_stream = true;
-    HelmRelease release{
-        .name = options.release, .name_space = options.name_space, .may_download = true};
+    HelmRelease release{.name = options.release,
+                        .name_space = options.name_space,
+                        .may_download = true,
+                        .is_installed = true,
+                        .is_upgrade = std::ranges::any_of(options.previous, has_chart)};
     for (const std::string& file : options.values) {
       const auto path = resolved("", file);
       if (!path) return fail("--values needs a path from the top of the checkout", Place{file});
@@ -105,9 +119,7 @@ struct Named {
     const Rendered output =
         run_helm(checkout.path_of(locations.back()).value_or(""), release, checkout, sandbox);
     if (!output.text) return fail(output.text.error().message, Place{directory});
-    add_text({*output.text, "the output of Helm"}, checkout);
-    for (const Remote& one : output.remotes)
-      scope.given.push_back({.object = one.to_object(), .origin = {.is_given = true}});
+    add_text({*output.text, "the output of Helm"}, checkout, output);
     return checkout.status();
   }
 
@@ -126,9 +138,7 @@ struct Named {
 
   Status add(const std::string& path, bool is_recursive) {
     if (!is_directory(path)) return add_file(path);
-    if (std::error_code ignored;
-        !options.release.empty() && fs::exists(path + "/Chart.yaml", ignored))
-      return add_chart(path);
+    if (!options.release.empty() && has_chart(path)) return add_chart(path);
     locations.push_back(real_path(path));
     if (is_recursive) {
       scope.paths.push_back(locations.back());

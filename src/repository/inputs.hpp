@@ -9,8 +9,9 @@ namespace ballast::repo {
 
 /// Where the reading of one revision starts.
 struct Scope {
-  Documents given{};  ///< from the files and streams that the user has named
-  Words paths{};      ///< the parts of the checkout in which roots are searched
+  Documents given{};                     ///< from the files and streams that the user has named
+  Words paths{};                         ///< the parts of the checkout in which roots are searched
+  std::vector<Incomplete> incomplete{};  ///< of the charts and kustomizations among `given`
 };
 
 struct Inputs {

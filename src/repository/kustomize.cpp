@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cctype>
 #include <span>
+#include <variant>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/doc/access.hpp"
@@ -22,6 +23,9 @@ constexpr std::string_view kPluginKeys = "generators transformers validators";
 constexpr std::string_view kFileKeys =
     "path paths files env envs crds configurations patches patchesstrategicmerge targetfilepath "
     "valuesfile additionalvaluesfiles";
+constexpr std::string_view kChartKeys =
+    "name version repo releaseName namespace valuesFile valuesInline additionalValuesFiles "
+    "skipTests";
 constexpr std::string_view kDataKeys =
     "commonannotations commonlabels labels metadata options generatoroptions valuesinline";
 
@@ -95,6 +99,22 @@ Objects objects_in(const std::string& text) {
   return objects;
 }
 
+/// The objects of a file, or of the resources of a kustomization, as they are written.
+Objects plugins_in(Checkout& checkout, const std::string& path) {
+  Objects plugins;
+  Words files{path};
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    const std::string file = files[i];
+    if (!is_kustomization(file)) {
+      append_all(plugins, objects_in(checkout.text(file)));
+      continue;
+    }
+    for (const Tree& entry : doc::items_of(checkout.find(file)->tree().find("resources")))
+      append_once(files, local_entry(checkout, directory_of(file), entry.text()));
+  }
+  return plugins;
+}
+
 /// Whether a patch can only edit objects that are neither databases nor deployers.
 bool is_for_other_kinds(const Tree& patch, const std::string& text) {
   const std::string kinds = patch.find("target") != nullptr ? text_at(patch, {"target", "kind"})
@@ -126,6 +146,24 @@ void apply_edits(const Tree& edits, Tree& kustomization) {
     }
   }
 }
+
+/// Patterns for each word of the text, taken as a file or a directory.
+Words paths_named_in(std::string text, const std::string& directory) {
+  std::ranges::replace_if(
+      text, [](char c) { return contains(std::string_view("\n\"',=[]{}"), c); }, ' ');
+  Words patterns;
+  for (const std::string_view word : split(text, ' ')) {
+    const auto path = resolved(directory, word);
+    if (path && *path != directory && !word.ends_with(':'))
+      append_all(patterns, Words{*path, path_in(*path, "**")});
+  }
+  return patterns;
+}
+
+/// The Selection has found that a resource cannot concern a database.
+struct Unselected {};
+/// The entry that kustomize gets, or else the reason why it gets none.
+using Staged = std::variant<std::string, Unselected, Remote, Omission, Error>;
 
 class KustomizationStager {
  public:
@@ -191,14 +229,18 @@ class KustomizationStager {
     for (auto& [name, entries] : kustomization.entries()) {
       const std::string key = folded(name);
       if (!entries.is_list()) continue;
-      const auto is_dropped = [&](Tree& entry) {
-        return is_one_of(key, kResourceKeys)
-                   ? !add_resource(directory, key, entry)
-                   : is_one_of(key, kPluginKeys) && !add_plugin(directory, key, entry);
-      };
+      if (!is_one_of(key, kResourceKeys) && !is_one_of(key, kPluginKeys)) continue;
       Objects kept;
-      for (Tree& entry : entries.items()) {
-        if (!is_dropped(entry)) kept.push_back(entry);
+      for (const Tree& entry : entries.items()) {
+        const Staged staged = is_one_of(key, kResourceKeys)
+                                  ? add_resource(directory, key, entry.text())
+                                  : add_plugin(directory, key, entry.text());
+        if (const auto* path = std::get_if<std::string>(&staged))
+          kept.push_back(Tree::string(*path));
+        if (const auto* omission = std::get_if<Omission>(&staged)) leave_out(directory, *omission);
+        if (const auto* remote = std::get_if<Remote>(&staged)) result_.remotes.push_back(*remote);
+        if (const auto* error = std::get_if<Error>(&staged))
+          reject(error->message, checkout_.build_file(directory));
       }
       is_incomplete_ = is_incomplete_ || kept.size() < entries.items().size();
       entries.items() = std::move(kept);
@@ -228,6 +270,8 @@ class KustomizationStager {
         is_within(path, directory) ? path : path_in(directory, ".copied/" + path);
     result_.read.push_back(path);
     files_[to] = checkout_.text(path);
+    // kustomize runs a plugin that has this annotation, but does not print it.
+    if (job_.plugin_depth > 0) files_[to] = replaced_all(files_[to], "/local-config", "/printed");
     return "./" + to.substr(directory.empty() ? 0 : directory.size() + 1);
   }
 
@@ -246,47 +290,83 @@ class KustomizationStager {
     });
   }
 
-  /// Returns whether the entry stays.
-  bool add_resource(const std::string& directory, const std::string& key, Tree& entry) {
-    const std::string name = entry.text();
-    const std::string path = local_entry(checkout_, directory, name);
-    if (path.empty() || checkout_.find(path)->is_external()) {
-      if (job_.may_download && is_download(name)) return true;
-      if (is_remote_entry(checkout_, directory, name)) {
-        result_.remotes.push_back(remote_base(name));
-        if (key == "components")
-          result_.unfollowed.push_back("the remote component " + without_passwords(name));
-      } else if (!job_.has_only_databases ||
-                 job_.includes(resolved(directory, name).value_or(""))) {
-        reject(fmt::format("{} is neither a file nor a kustomization", name),
-               checkout_.build_file(directory));
-      }
-      return false;
-    }
-    if (key != "components" && !job_.includes(path)) return false;
-    // With the leading dot, kustomize cannot take the name for an address.
-    entry = Tree::string(is_kustomization(path) ? "./" + name : copy(directory, path));
-    if (is_kustomization(path)) add(directory_of(path), read(path));
-    return true;
+  void leave_out(const std::string& directory, Omission omission) {
+    // A component also applies to the kustomization that includes it.
+    const std::string file = checkout_.build_file(directory);
+    if (is_kustomization(file) && !has_text(checkout_.text(file), "Component"))
+      omission.scope = file;
+    result_.omissions.push_back(std::move(omission));
   }
 
-  bool add_plugin(const std::string& directory, const std::string& key, Tree& entry) {
-    const std::string path = local_entry(checkout_, directory, entry.text());
-    const std::string text = path.empty() ? entry.text() : checkout_.text(path);
-    if (!path.empty()) result_.read.push_back(path);
-    Objects settings = objects_in(text);
+  Staged add_resource(const std::string& directory, const std::string& key,
+                      const std::string& name) {
+    const std::string path = local_entry(checkout_, directory, name);
+    if (!path.empty() && !checkout_.find(path)->is_external()) {
+      if (key != "components" && !job_.includes(path)) return Unselected();
+      if (!is_kustomization(path)) return copy(directory, path);
+      add(directory_of(path), read(path));
+      // With the leading dot, kustomize cannot take the name for an address.
+      return "./" + name;
+    }
+
+    if (job_.may_download && is_download(name)) return name;
+    if (key == "components" && has_any(name, "${ {{"))
+      return Omission{"the component " + without_passwords(name),
+                      {pattern_of(directory, name + "/**")}};
+    if (is_remote_entry(checkout_, directory, name)) {
+      if (key == "components")
+        leave_out(directory,
+                  {"the remote component " + without_passwords(name), {path_in(directory, "*")}});
+      return remote_base(name);
+    }
+    if (job_.has_only_databases && !job_.includes(resolved(directory, name).value_or("")))
+      return Unselected();
+    return Error{name + " is neither a file nor a kustomization", {}};
+  }
+
+  /// The settings of plugins are a text, a file, or what a kustomization yields.
+  Result<std::string> plugin_text(const std::string& path, const std::string& entry) {
+    constexpr int kDeepest = 2;
+    if (path.empty()) return entry;
+    result_.read.push_back(path);
+    if (!is_kustomization(path) || job_.plugin_depth == kDeepest) return checkout_.text(path);
+
+    const Rendered output = run_kustomize({.directory = directory_of(path),
+                                           .includes = [](const std::string&) { return true; },
+                                           .plugin_depth = job_.plugin_depth + 1},
+                                          checkout_, sandbox_);
+    append_all(result_.read, output.read);
+    result_.lacks_renderer = result_.lacks_renderer || output.lacks_renderer;
+    if (output.remotes.empty() && output.omissions.empty()) return output.text;
+    // A kustomization is no built-in plugin, so all of this is left out.
+    return joined(output.read, "\n---\n", [&](const auto& file) { return checkout_.text(file); });
+  }
+
+  Staged add_plugin(const std::string& directory, const std::string& key,
+                    const std::string& entry) {
+    const std::string path = local_entry(checkout_, directory, entry);
+    const auto text = plugin_text(path, entry);
+    if (!text) return text.error();
+
+    Objects settings = objects_in(*text);
     const auto is_built_in = [](const Tree& one) {
       return text_at(one, {"apiVersion"}) == "builtin";
     };
     if (std::ranges::all_of(settings, is_built_in)) {
       for (Tree& one : settings) copy_files(directory, one);
-      entry = Tree::string(write_generated(directory, joined(settings, "---\n", doc::emit_yaml)));
-      return true;
+      return write_generated(directory, joined(settings, "---\n", doc::emit_yaml));
     }
+
+    // A plugin can read the files beside its kustomization, and any that its settings name.
     const std::string name = path.empty() ? path_in(directory, key) : path;
-    if (key == "transformers") result_.unfollowed.push_back("the plugin " + name);
-    result_.remotes.push_back({"plugin/" + name, "", "", "", Tree::string(text)});
-    return false;
+    Omission omission{.what = "the plugin " + name,
+                      .files = {path_in(directory, "*")},
+                      .inputs = {{"the settings of " + name, *text}},
+                      .is_in_doubt = key == "transformers"};
+    for (const std::string& start : {directory, directory_of(name)})
+      append_all(omission.files, paths_named_in(*text, start));
+    result_.remotes.push_back({"plugin/" + name, "", "", "", Tree::string(*text)});
+    return omission;
   }
 
   Words rendered_charts(const std::string& directory, const Tree& kustomization) {
@@ -316,7 +396,12 @@ class KustomizationStager {
                                    Tree::string(release.name), true});
         continue;
       }
+      std::vector<Omission> omissions = other_settings(entry, kChartKeys, "the chart " + name);
+      release.lacks_values = !omissions.empty();
       const Rendered output = run_helm(directory_of(chart), release, checkout_, sandbox_);
+      append_all(omissions, output.omissions);
+      for (Omission& omission : omissions) omission.scope = chart;
+      append_all(result_.omissions, omissions);
       append_all(result_.read, output.read);
       append_all(result_.remotes, output.remotes);
       result_.lacks_renderer = result_.lacks_renderer || output.lacks_renderer;
@@ -334,6 +419,13 @@ class KustomizationStager {
     };
     Objects patches = doc::items_of(kustomization.find("patchesStrategicMerge"));
     append_all(patches, doc::items_of(kustomization.find("patches")));
+    // The deployer may run kustomize 4, which takes a path alone.
+    if (std::ranges::any_of(doc::items_of(kustomization.find("patches")), &Tree::is_scalar)) {
+      leave_out(directory, {.what = "the rule of kustomize 5 that each of its patches is a mapping",
+                            .inputs = {{checkout_.build_file(directory), "rejected"}},
+                            .is_in_doubt = false});
+    }
+
     Objects aimed;
     for (const Tree& patch : patches) {
       const std::string name = patch.text() + text_at(patch, {"path"});
@@ -403,7 +495,7 @@ BuildInputs kustomization_inputs(Checkout& checkout, const std::string& file) {
       const std::string path = local_entry(checkout, directory, entry.text());
       (is_plugin || key == "components" ? inputs.settings : inputs.resources).push_back(path);
       if (!is_plugin) continue;
-      for (const Tree& one : objects_in(path.empty() ? entry.text() : checkout.text(path)))
+      for (const Tree& one : path.empty() ? objects_in(entry.text()) : plugins_in(checkout, path))
         each_file_name(one, "", add_setting);
     }
   }

@@ -93,6 +93,10 @@ class OtherTools {
       tools_.insert(path);
     } else if (type == FileType::Template || (is_changed && type != FileType::Other) ||
                has_text(path, "helmfile")) {
+      // A script beside a rendered database matters only if it installs the chart of another one.
+      if (reading_.has_database && is_script(path, file) &&
+          !has_text(file.text(), "pingcap/tidb-cluster"))
+        return;
       const bool installs = file.mentions().database_operator ||
                             (file.mentions().database && has_text(file.text(), "helm"));
       const bool cannot_deploy =
@@ -130,9 +134,9 @@ class OtherTools {
   [[nodiscard]] bool may_affect(const std::string& file, const std::string& tool) const {
     if (file == tool) return true;
     const auto project = project_of(tool);
-    // The templates of a chart that renders no database with the known values.
+    // The omissions of a chart say which files can turn its database on.
     if (project && reading_.head.bare_charts.contains(path_in(*project, "Chart.yaml")))
-      return space_.selection.closure(path_in(*project, "Chart.yaml")).contains(file);
+      return file == path_in(*project, "Chart.yaml");
     if (is_manifest(file) || (type_of(tool) == FileType::Code && !is_deployment_code(tool)))
       return false;
     const std::string_view* language = language_of(tool);
@@ -181,18 +185,7 @@ class OtherTools {
 
   /// Why a file that no other tool reads needs a review anyway. Empty if it does not.
   [[nodiscard]] std::string_view doubt_about(const std::string& file) const {
-    const auto is_of_database = [](const ObjectChange& one) { return is_database(one.latest()); };
-    const auto has_file = [&](const std::string& chart) {
-      return space_.selection.closure(chart).contains(file);
-    };
-    if (is_read(file)) {
-      const bool is_branch = contains(databases_, file) &&
-                             std::ranges::none_of(reading_.changes, is_of_database) &&
-                             std::ranges::any_of(reading_.head.bare_charts, has_file);
-      return is_branch ? "which has no effect with the values in this repository, but may have one "
-                         "with others"
-                       : "";
-    }
+    if (is_read(file)) return "";
     if (contains(databases_, file) && reading_.head.left_out.contains(file))
       return "but no deployer of this repository includes it";
     if (configures_database(file)) return "which has settings for the deployment of a database";

@@ -18,6 +18,7 @@
 #include "core/portable.hpp"
 #include "core/strings.hpp"
 #include "repository/secrets.hpp"
+#include "repository/templates.hpp"
 
 namespace ballast::repo {
 namespace {
@@ -295,6 +296,7 @@ Rendered run_helm(const std::string& directory, const HelmRelease& release, Chec
   if (release.skips_defaults) stager.files.erase("chart/values.yaml");
   Words command{"helm", "template", "--skip-tests",
                 "--namespace=" + (release.name_space.empty() ? "default" : release.name_space)};
+  if (release.is_upgrade) command.emplace_back("--is-upgrade");
   // A schema can refer to an address, which Helm would fetch. Only Helm 3.16 and later can skip one
   // that is inside an archive.
   std::erase_if(stager.files,
@@ -334,6 +336,11 @@ Rendered run_helm(const std::string& directory, const HelmRelease& release, Chec
   if (result.text && stager.needs_download) result.text->erase(0, result.text->find("---\n"));
   if (result.text) result.text = with_template_paths(*result.text, checkout.shown(directory));
   for (const doc::Tree& edits : release.post_renderers) post_render(edits, sandbox, result);
+
+  const DatabaseTemplates templates(checkout, directory);
+  append_all(result.omissions, templates.cluster_state(release.is_installed));
+  if (release.lacks_values || !result.omissions.empty())
+    result.omissions.push_back(templates.other_branches(release));
   return result;
 }
 

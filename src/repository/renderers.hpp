@@ -25,7 +25,7 @@ struct Rendered {
   bool lacks_renderer = false;
   Words read{};
   std::vector<Remote> remotes{};
-  Words unfollowed{};
+  std::vector<Omission> omissions{};
 };
 
 /// Runs each distinct command once, so what two revisions share is rendered once.
@@ -65,6 +65,7 @@ struct KustomizeJob {
   doc::Tree edits{};  ///< the fields that a deployer adds to the kustomization
   std::function<bool(const std::string& file)> includes{};  ///< selects the resources
   bool has_only_databases = false;  ///< broken parts of other applications are left out
+  int plugin_depth = 0;             ///< above 0, it yields the settings of plugins
   bool may_download = false;
 };
 
@@ -81,6 +82,10 @@ struct HelmRelease {
   bool skips_defaults = false;  ///< the files replace the chart's values.yaml
   Objects post_renderers{};
   bool may_download = false;
+  bool is_installed =
+      false;  ///< Helm itself installs it, whereas Argo CD and kustomize only render it
+  bool is_upgrade = false;
+  bool lacks_values = false;
 
   /// The files and texts as one mapping.
   [[nodiscard]] doc::Tree merged_values(Checkout& checkout) const;

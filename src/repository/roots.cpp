@@ -48,6 +48,7 @@ class RootFinder {
         walk(roots_[i]);
       }
     }
+    revision_.incomplete = scope_.incomplete;
     merge(given);
     for (Root& root : roots_) {
       if (!root.walk) continue;
@@ -126,9 +127,9 @@ class RootFinder {
       root.walk = walk_from(root.source, root.name, checkout_, space_);
       return yield_to(*root.walk);
     }
-    // The name of the release is not in the repository, and must not change with that of the chart.
     Source source{root.source.directory, std::exchange(root.source.files, {})};
-    source.release = {"release-name", space_.name_space};
+    source.release = assumed_release(file, space_);
+    source.omissions = {layered_values(file, checkout_, space_)};
     for (const std::string& values : environments_of(file, space_)) {
       if (!values.empty() && (checkout_.find(values) == nullptr || taken_.contains(values)))
         continue;
@@ -169,6 +170,7 @@ class RootFinder {
     std::ranges::move(part.documents, std::back_inserter(revision_.documents));
     std::ranges::move(part.chart_crds, std::back_inserter(revision_.chart_crds));
     append_all(revision_.failures, part.failures);
+    append_all(revision_.incomplete, part.incomplete);
     revision_.deployments.merge(part.deployments);
     revision_.bare_charts.merge(part.bare_charts);
     revision_.read.merge(part.read);

@@ -5,12 +5,32 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/doc/access.hpp"
+#include "core/strings.hpp"
+#include "repository/templates.hpp"
 #include "repository/walk.hpp"
 
 namespace ballast::repo {
 namespace {
 
 using Keys = std::set<std::string>;
+
+/// The databases, operators and deployers in the output of a chart, and the objects that they use.
+std::string database_part(const std::string& output) {
+  const std::vector<Chunk> chunks = chunks_of({output, ""});
+  const auto is_main = [](const Chunk& chunk) { return mentions_in(chunk.text).any(); };
+  const std::string main = join(filtered(chunks, is_main, &Chunk::text), "");
+
+  // TiDB Operator finds the Secrets for TLS by the ends of their names.
+  const auto is_used_name = [&](const Document& document) {
+    const std::string name = object_name(document.object);
+    return has_name(main, name) || has_any(name, "-cluster-secret -client-secret -server-secret");
+  };
+  const auto is_used = [&](const Chunk& chunk) {
+    return has_any(chunk.text, "Secret\n Class\n") &&
+           std::ranges::any_of(parse_chunk(chunk), is_used_name);
+  };
+  return main + join(filtered(chunks, is_used, &Chunk::text), "");
+}
 
 class ValuesFinder {
  public:
@@ -26,32 +46,83 @@ class ValuesFinder {
     Words found = filtered(files, [&](const std::string& file) { return belongs(file); });
     // A chart whose values are required has no release with its defaults.
     const auto renders = [&](const std::string& file) {
-      const Effects effects = effect_of(file);
+      const Effects& effects = effect_of(file);
       return effects[0] || effects[1];
     };
     if (!space_.selection.has(chart_) || renders("") || std::ranges::none_of(found, renders))
       found.insert(found.begin(), "");
+    if (space_.selection.has(chart_)) merge_equal(found);
     return found;
   }
 
+  Omission layers(Checkout& checkout) {
+    Omission omission{.what = "the values that a pipeline may combine", .is_in_doubt = false};
+    if (!space_.selection.has(chart_)) return omission;
+
+    const DatabaseTemplates templates(checkout, directory_of(chart_));
+    for (const std::string& path : space_.selection.changed()) {
+      File* file = checkout.find(path);
+      if (file == nullptr) continue;
+      if (fit_of(path) != Fit::None) omission.inputs[path] = templates.part_of(file->tree());
+      if (space_.is_in_scope(path) && is_script(path, *file))
+        omission.inputs[path] += values_in_script(file->text(), templates);
+    }
+    return omission;
+  }
+
  private:
+  enum class Fit : std::uint8_t { None, Possible, Likely };
+
+  /// The arguments with which a script gives values to this chart.
+  [[nodiscard]] std::string values_in_script(const std::string& script,
+                                             const DatabaseTemplates& templates) const {
+    const std::string commands = replaced_all(script, "\\\n", " ");
+    std::string values;
+    for (const std::string_view line : split(commands, '\n')) {
+      if (!has_name(line, "helm") || !has_any(line, "install upgrade") ||
+          !has_name(line, first_of(std::string(name_of(directory_of(chart_))), ".")))
+        continue;
+      const std::string arguments =
+          replaced_all(replaced_all(std::string(line), "--set=", ""), ",", " ");
+      for (const std::string_view argument : split(arguments, ' ')) {
+        const std::string word(trimmed(argument, "\"'"));
+        const bool is_value = has_text(word, "=") && !word.starts_with('-') &&
+                              templates.reads_value(word.substr(0, word.find('=')));
+        if (is_value || type_of(word) == FileType::Manifest) values += word + " ";
+      }
+    }
+    return values;
+  }
+
+  /// Removes each file whose effect another one has too, in each revision that has the file.
+  void merge_equal(Words& files) {
+    const auto covers = [&](const std::string& other, const std::string& file) {
+      return other != file && std::ranges::all_of(std::array{0U, 1U}, [&](std::size_t side) {
+               Checkout& checkout = *revisions_.at(side);
+               return checkout.find(file) == nullptr ||
+                      (checkout.find(other) != nullptr && effect_of(file).at(side) &&
+                       effect_of(other).at(side) == effect_of(file).at(side));
+             });
+    };
+    for (const std::string& file : Words(files.rbegin(), files.rend())) {
+      const auto is_cover = [&](const std::string& other) { return covers(other, file); };
+      if (!file.empty() && std::ranges::any_of(files, is_cover)) std::erase(files, file);
+    }
+  }
+
   /// For each revision, the part of the output that can concern a database. None if Helm fails.
   using Effects = std::array<std::optional<std::string>, 2>;
 
-  Effects effect_of(const std::string& file) {
-    Effects effects;
-    for (std::size_t side = 0; side < effects.size(); ++side) {
+  const Effects& effect_of(const std::string& file) {
+    const auto [entry, is_new] = effects_.try_emplace(file);
+    Effects& effects = entry->second;
+    for (std::size_t side = 0; is_new && side < effects.size(); ++side) {
       Checkout& checkout = *revisions_.at(side);
       if (checkout.find(chart_) == nullptr) continue;
-      HelmRelease release{"release-name", space_.name_space};
+      HelmRelease release = assumed_release(chart_, space_);
       if (checkout.find(file) != nullptr) release.value_files = {file};
       const Rendered output = run_helm(directory_of(chart_), release, checkout, space_.sandbox);
-      if (!output.text) continue;
-      std::string& effect = effects.at(side).emplace();
-      for (const Chunk& chunk : chunks_of({*output.text, ""})) {
-        if (mentions_in(chunk.text).any() || has_any(chunk.text, "Secret\n Class\n"))
-          effect += chunk.text;
-      }
+      if (output.text) effects.at(side) = database_part(*output.text);
     }
     return effects;
   }
@@ -103,32 +174,42 @@ class ValuesFinder {
     return keys;
   }
 
-  bool belongs(const std::string& file) {
+  /// Whether the keys of a file suggest that it holds values of this chart.
+  Fit fit_of(const std::string& file) {
     const Selection& selection = space_.selection;
     const bool is_changed = selection.changed().contains(file);
-    if (type_of(file) != FileType::Manifest) return false;
+    if (type_of(file) != FileType::Manifest || file.ends_with(".schema.json")) return Fit::None;
     const std::string around = chart_around(file);
-    if ((!around.empty() && around != chart_) || !space_.is_in_scope(file)) return false;
+    if ((!around.empty() && around != chart_) || !space_.is_in_scope(file)) return Fit::None;
     const Keys keys = keys_in(file);
     const auto known_to = [&](const std::string& chart) {
       return std::ranges::count_if(
           keys, [&](const std::string& key) { return keys_of(chart).contains(key); });
     };
     const std::ptrdiff_t known = known_to(chart_);
-    if (known == 0) return false;
+    if (known == 0) return Fit::None;
     const auto fits_better = [&](const auto& one) {
       return is_chart(one.first) && known_to(one.first) > known;
     };
     const bool is_likely =
         (2 * known > std::ssize(keys) || (!around.empty() && !directory_of(around).empty())) &&
         (!around.empty() || std::ranges::none_of(space_.both.head.files(), fits_better));
-    if (!selection.has(chart_) || (is_likely && !around.empty())) return is_likely;
+    if (is_likely) return Fit::Likely;
     // Charts share keys such as `image`. A file that fits only in part counts while it is edited.
     const bool is_edited = is_changed && space_.both.base.find(file) != nullptr &&
                            space_.both.head.find(file) != nullptr;
-    if (!is_likely && (!is_edited || file.ends_with(".json"))) return false;
-    const Effects effects = effect_of(file);
-    if (!effects[0] && !effects[1]) return is_likely;
+    return is_edited && !file.ends_with(".json") && !file.starts_with(".git") ? Fit::Possible
+                                                                              : Fit::None;
+  }
+
+  /// A file is a release only if it changes a database.
+  bool belongs(const std::string& file) {
+    const Fit fit = fit_of(file);
+    const bool is_likely = fit == Fit::Likely;
+    if (fit == Fit::None || !space_.selection.has(chart_)) return is_likely;
+
+    const Effects& effects = effect_of(file);
+    if (!effects[0] && !effects[1]) return false;
     return (is_likely || (effects[0] && effects[1])) && effects != effect_of("");
   }
 
@@ -138,9 +219,22 @@ class ValuesFinder {
   Workspace& space_;
   std::array<Checkout*, 2> revisions_{&space_.both.base, &space_.both.head};
   std::map<std::string, Keys> keys_;
+  std::map<std::string, Effects> effects_;
 };
 
 }  // namespace
+
+HelmRelease assumed_release(const std::string& chart, Workspace& space) {
+  // The name of the release is not in the repository, and must not change with that of the chart.
+  return {.name = "release-name",
+          .name_space = space.name_space,
+          .is_installed = true,
+          .is_upgrade = space.both.base.find(chart) != nullptr};
+}
+
+Omission layered_values(const std::string& chart, Checkout& checkout, Workspace& space) {
+  return ValuesFinder(chart, space).layers(checkout);
+}
 
 Words environments_of(const std::string& chart, Workspace& space) {
   return ValuesFinder(chart, space).run();

@@ -12,6 +12,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "repository/deletion.hpp"
+#include "repository/gaps.hpp"
 
 namespace ballast::repo {
 namespace {
@@ -71,6 +72,7 @@ class Walker {
              (deployers.empty() || !own_deployers_.contains(deployers.front().id));
     };
     std::erase_if(result_.failures, is_repeated);
+    std::erase_if(result_.incomplete, is_repeated);
     std::erase_if(result_.documents, is_repeated);
     const bool is_in_both = space_.both.base.is_directory(source.directory) &&
                             space_.both.head.is_directory(source.directory);
@@ -114,6 +116,16 @@ class Walker {
 
   void add_remotes(const std::vector<Remote>& remotes, const Origin& origin) {
     for (const Remote& one : remotes) add({.object = one.to_object(), .origin = origin});
+
+    // The address of a source that a plugin renders is a directory of the checkout.
+    const auto may_have_database = [&](const Remote& remote) {
+      const auto directory = resolved("", remote.address);
+      return remote.suggests_database() ||
+             (remote.settings.find("plugin") != nullptr && directory &&
+              may_lead_to_database(checkout_.build_file(*directory)));
+    };
+    if (!origin.omissions.empty() && std::ranges::any_of(remotes, may_have_database))
+      result_.incomplete.push_back({origin});
   }
 
   RenderFailure& add_failure(const Origin& origin, Error error, const std::string& fingerprint,
@@ -189,6 +201,54 @@ class Walker {
     }
   }
 
+  [[nodiscard]] bool may_lead_to_database(const std::string& file) const {
+    return selection_.leads_to(file, &Mentions::database) ||
+           selection_.leads_to(file, &Mentions::local_deployer);
+  }
+
+  void add_omissions(const Rendered& output, const Words& files, Origin& origin) {
+    for (const Omission& omission : output.omissions) {
+      if (omission.scope.empty() || may_lead_to_database(omission.scope))
+        origin.leave_out(omission);
+    }
+    if (origin.omissions.empty()) return;
+
+    // A rendered database reports the changes of these inputs itself.
+    const bool has_database = output.text && declares_database(*output.text);
+    Incomplete rendering{origin, output.read};
+    if (!has_database && !origin.unfollowed.empty())
+      rendering.origin.leave_out(
+          {.what = "its unknown values", .inputs = origin.opaque, .objects = origin.needs});
+    const auto defines_one = [&](const std::string& file) {
+      return !selection_.database_files(checkout_, file).empty();
+    };
+    // A branch that is not rendered can hold a deployer. Those that are rendered inherit the
+    // origin.
+    const bool may_hide_deployer =
+        is_chart(files.front()) && selection_.leads_to(files.front(), &Mentions::local_deployer) &&
+        names_path_of(
+            joined(output.read, "\n", [&](const auto& file) { return checkout_.text(file); }),
+            database_files_in(space_.both, selection_));
+    if (has_database || may_hide_deployer || std::ranges::any_of(files, defines_one))
+      result_.incomplete.push_back(std::move(rendering));
+  }
+
+  void render_chart(const std::string& file, const Source& source, Origin origin) {
+    HelmRelease release = source.release;
+    const bool has_unknown = has_placeholder(doc::emit_json(release.merged_values(checkout_)));
+    if (has_unknown)
+      origin.note_unknowns(origin.unfollowed.empty() ? Unknowns::AnyText : Unknowns::AnyValue);
+    release.lacks_values = has_unknown || !origin.omissions.empty() || !origin.unfollowed.empty();
+
+    if (release.is_installed && !origin.deployers.empty()) {
+      const std::string label = origin.deployers.back().label();
+      if (&checkout_ == &space_.both.base) space_.releases_in_base.insert(label);
+      release.is_upgrade = space_.releases_in_base.contains(label);
+    }
+    add_rendered(run_helm(directory_of(file), release, checkout_, space_.sandbox), {file}, source,
+                 std::move(origin));
+  }
+
   void add_rendered(Rendered output, const Words& files, const Source& source, Origin origin) {
     const bool is_helm = is_chart(files.front());
     const bool declares = std::ranges::any_of(output.read, [&](const std::string& path) {
@@ -209,8 +269,8 @@ class Walker {
       result_.read.insert(output.read.begin(), output.read.end());
     result_.read.insert(source.release.value_files.begin(), source.release.value_files.end());
     for (const std::string& path : output.read) take(path, origin);
+    add_omissions(output, files, origin);
     add_remotes(output.remotes, origin);
-    append_all(origin.unfollowed, output.unfollowed);
     if (&checkout_ == &space_.both.head) add_chart_crds(output.read, origin);
     if (output.text) {
       add_text({*output.text, is_helm ? "the output of Helm" : "the output of kustomize",
@@ -234,10 +294,7 @@ class Walker {
       for (const std::string& file : job.resources.empty() ? Words() : source.files)
         selection_.select_whole(file);
       job.has_only_databases = true;
-      job.includes = [&](const std::string& file) {
-        return selection_.leads_to(file, &Mentions::database) ||
-               selection_.leads_to(file, &Mentions::local_deployer);
-      };
+      job.includes = [&](const std::string& file) { return may_lead_to_database(file); };
       Rendered databases = run_kustomize(job, checkout_, space_.sandbox);
       if (databases.text)
         add_failure(origin, output.text.error(), output.fingerprint, files).is_partial = true;
@@ -278,6 +335,7 @@ class Walker {
     const Words files =
         filtered(source.files, [&](const std::string& one) { return selection_.has(one); });
     if (files.empty()) return false;
+    for (const Omission& omission : source.omissions) origin.leave_out(omission);
     // kustomize drops the quotes around a variable, which changes the type of its value.
     const auto has_quoted_variable = [&](const std::string& one) {
       return has_any(checkout_.text(one), "\"${ '${");
@@ -294,10 +352,7 @@ class Walker {
     for (const std::string& file : files) {
       origin.sources.back() = file;
       if (is_chart(file)) {
-        if (has_placeholder(doc::emit_json(source.release.merged_values(checkout_))))
-          origin.note_unknowns(origin.unfollowed.empty() ? Unknowns::AnyText : Unknowns::AnyValue);
-        add_rendered(run_helm(directory_of(file), source.release, checkout_, space_.sandbox),
-                     {file}, source, origin);
+        render_chart(file, source, origin);
       } else if (is_kustomization(file)) {
         kustomize({directory_of(file), {}, source.edits}, {file}, source, origin);
       } else if (const std::string& text = checkout_.text(file);
@@ -305,6 +360,7 @@ class Walker {
                   (has_text(text, "apiVersion") && has_text(text, "kind"))) &&
                  add_text({text, checkout_.shown(file), "", 0, true}, source, origin)) {
         result_.read.insert(file);
+        add_omissions({.text = text, .read = {file}}, {file}, origin);
       }
     }
     return true;

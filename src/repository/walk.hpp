@@ -25,6 +25,7 @@ struct Workspace {
   std::map<const Checkout*, Objects> clusters{};
   std::set<std::string> deployed_directories{};
   std::set<std::string> deployed_in_base{};  ///< the files that a deployer has taken
+  std::set<std::string> releases_in_base{};  ///< by the labels of their deployers
 
   /// Whether the user has asked for this file, or a deployer that the user has asked for uses it.
   [[nodiscard]] bool is_in_scope(const std::string& file) const;
@@ -43,6 +44,11 @@ Walk walk_from(const Documents& given, Checkout& checkout, Workspace& space);
 
 /// Walks from every root of a revision. The base revision must come first.
 Revision render_roots(Checkout& checkout, const Scope& scope, Workspace& space);
+
+/// For a chart without a deployer.
+HelmRelease assumed_release(const std::string& chart, Workspace& space);
+/// A pipeline can combine the values files of such a chart, and add values of its own.
+Omission layered_values(const std::string& chart, Checkout& checkout, Workspace& space);
 
 /// The ways in which a chart without a deployer may be installed: each is a values file, or empty
 /// for the chart's defaults. The result is the same for both revisions.

@@ -10,10 +10,13 @@ import tempfile
 
 import yaml
 from action_test import TOOLS
-from layouts import ADDRESS
+from layouts import ADDRESS, store_patch
 
-FAILURES = (subprocess.CalledProcessError, OSError, LookupError, StopIteration, TypeError, AttributeError, yaml.YAMLError)
+FAILURES = (subprocess.CalledProcessError, OSError, LookupError, StopIteration, TypeError, AttributeError, ValueError, yaml.YAMLError)
 RESULTS = {}
+# What only the live systems know: the clusters of Argo CD, and a Secret that is not in the repository.
+CLUSTERS = ["east"]
+LIVE_SECRET = {"kind": "Secret", "metadata": {"name": "live"}, "data": {"values.yaml": "enabled: true", "CLUSTER": "east"}}
 
 
 def objects_in(text):
@@ -44,6 +47,10 @@ def kustomize(directory, edits=None, is_deep=True):
     own = yaml.safe_load(before) if before else {"resources": [str(one.relative_to(directory)) for one in entries_of(directory, is_deep)]}
     for key, value in (edits or {}).items():
         own[key] = own.get(key, []) + value if isinstance(value, list) else value
+    for name in [one for one in own.get("transformers", []) if one.endswith(".yaml")]:
+        # This stands in for a plugin that takes the number of stores from the file that its settings name.
+        sizes = yaml.safe_load((directory / yaml.safe_load((directory / name).read_text())["file"]).read_text())
+        own |= {"transformers": [], "patches": own.get("patches", []) + store_patch(sizes["stores"])}
     file.write_text(yaml.safe_dump({"resources": []} | own))
     try:
         leaves = any("../" in one.read_text() for one in directory.rglob("kustomization.yaml"))
@@ -69,7 +76,7 @@ class Rendering:
             self.root = pathlib.Path(name, "copy")
             shutil.copytree(checkout, self.root, ignore=shutil.ignore_patterns(".git"))
             for self.entry, (directory, values) in entry_points.items():
-                self.known = []
+                self.known = [LIVE_SECRET]
                 with self.deployment():
                     path = self.root / directory
                     text = kustomize(path) if values is None else helm(path, [(self.root / one).read_text() for one in values])
@@ -108,6 +115,15 @@ class Rendering:
         variables |= spec.get("postBuild", {}).get("substitute", {})
         self.deploy(re.sub(r"\$\{(\w+)\}", lambda match: variables.get(match[1], ""), text) if variables else text, chain, "")
 
+    def installed(self, chart):
+        """Helm has no cluster here, so each lookup of a ConfigMap is replaced by its result."""
+        def result(call):
+            found = [one for one in self.known if (one["kind"], one["metadata"].get("namespace"), one["metadata"]["name"]) == ("ConfigMap", *call.groups())]
+            return f"fromJson {json.dumps(json.dumps(found[0] if found else {}))}"
+        for file in chart.glob("templates/*"):
+            file.write_text(re.sub(r'lookup "v1" "ConfigMap" "(\w+)" "(\w+)"', result, file.read_text()))
+        return chart
+
     def release(self, spec, chain):
         chart = spec["chart"]["spec"]
         if chart["sourceRef"]["kind"] != "GitRepository":
@@ -117,7 +133,7 @@ class Rendering:
             # These files replace the defaults of the chart.
             values.insert(0, "stores: null")
         values += [self.data(one)["values.yaml"] for one in spec.get("valuesFrom", [])] + [json.dumps(spec.get("values", {}))]
-        text = helm(self.root / chart["chart"], values)
+        text = helm(self.installed(self.root / chart["chart"]), values, "--is-upgrade")
         for renderer in spec.get("postRenderers", []):
             with tempfile.TemporaryDirectory() as name:
                 pathlib.Path(name, "all.yaml").write_text(text)
@@ -133,7 +149,8 @@ class Rendering:
             raise LookupError(source)
         # Argo CD's discovery lets a kustomization win over a chart, unless the source has settings for Helm.
         if (path / "Chart.yaml").exists() and ("helm" in source or not (path / "kustomization.yaml").exists()):
-            text = helm(path, [(path / one).read_text() for one in settings.get("valueFiles", [])],
+            files = [file for one in settings.get("valueFiles", []) for file in (sorted(path.glob(one)) if "*" in one else [path / one])]
+            text = helm(path, [file.read_text() for file in files],
                         *(f"--set={one['name']}={one['value']}" for one in settings.get("parameters", [])))
         else:
             text = kustomize(path, source.get("kustomize"), is_deep=False)
@@ -141,6 +158,13 @@ class Rendering:
 
     def generate(self, spec, chain):
         for generator in spec["generators"]:
-            for element in generator["list"]["elements"]:
+            for element in self.parameters(generator):
                 text = json.dumps(spec["template"] | {"apiVersion": "argoproj.io/v1alpha1", "kind": "Application"})
-                self.deploy(text.replace("{{where}}", element["where"]), chain, "")
+                self.deploy(re.sub(r"\{\{(\w+)\}\}", r"%(\1)s", text) % element, chain, "")
+
+    def parameters(self, generator):
+        if "matrix" in generator:
+            clusters, git = generator["matrix"]["generators"]
+            return [cluster | yaml.safe_load(file.read_text()) for cluster in self.parameters(clusters)
+                    for file in self.root.glob(git["git"]["files"][0]["path"].replace("{{name}}", cluster["name"]))]
+        return [{"name": name} for name in CLUSTERS] if "clusters" in generator else generator["list"]["elements"]

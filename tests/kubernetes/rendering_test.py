@@ -14,7 +14,7 @@ import harness
 import yaml
 from action_test import install_tools
 from full_rendering import Rendering
-from layouts import Layout, application, flux, thing, web, write
+from layouts import ADDRESS, Layout, application, application_set, chart, database, flux, helm_release, store_patch, thing, web, write
 from repository_test import Gate
 
 EDITS_PER_LAYOUT = 5
@@ -41,6 +41,44 @@ def draw_repository(rng):
             if layout.place == "values file":
                 entries[name] = (f"{layout.top}apps/base", [f"{layout.top}apps/{name}/sizes.yaml"])
     return layout, files | {"web/service.yaml": thing("Service", "web", "web", spec={"ports": [{"port": 8}]})}, entries
+
+
+def draw_incomplete_repository(rng):
+    """The same for a layout with an input that the gate cannot evaluate, or that it has to evaluate in a special way."""
+    folder, template = rng.choice(["env", "db/env", "deploy/sizes"]), "db/templates/cluster.yaml"
+    plain = chart("db") | {f"{folder}/east.yaml": {"stores": 5}}
+    guarded = plain | {template: "{{ if .Values.enabled }}\n" + plain[template] + "{{ end }}"}
+    secret = [{"kind": "Secret", "name": "live"}]
+
+    def with_stores(expression):
+        return chart("db") | {template: plain[template].replace(".Values.stores", expression), "prod/data.yaml": helm_release("data", "db")}
+
+    def with_values(name):
+        return application("data", "db", helm={"valueFiles": [f"../{folder}/{name}.yaml"]})
+
+    def with_transformer(entry):
+        return {"prod/kustomization.yaml": {"resources": ["db.yaml"], "transformers": [entry]}, "prod/db.yaml": database()}
+
+    matrix = {"matrix": {"generators": [{"clusters": {}}, {"git": {"repoURL": ADDRESS, "files": [{"path": folder + "/{{name}}.yaml"}]}}]}}
+    layouts = {
+        "layers": guarded | {f"{folder}/common.yaml": {"enabled": True}},
+        "wildcard": plain | {"prod/data.yaml": with_values("*")},
+        "cluster generator": plain | {"prod/data.yaml": application_set({"clusters": {}}, with_values("{{name}}"))},
+        "git generator": plain | {"prod/data.yaml": application_set(matrix, application("data", "db", helm={"parameters": [
+            {"name": "stores", "value": "{{stores}}"}]}))},
+        "variable": plain | {"prod/apps.yaml": flux("apps", "apps", postBuild={"substituteFrom": secret}),
+                             "apps/data.yaml": helm_release("data", "db", about={"valuesFiles": [folder + "/${CLUSTER}.yaml"]})},
+        "secret values": guarded | {"prod/data.yaml": helm_release("data", "db", valuesFrom=secret, values={"stores": 5})},
+        "lookup": with_stores('dig "data" "stores" 3 (lookup "v1" "ConfigMap" "db" "sizes")') | {
+            "prod/sizes.yaml": thing("ConfigMap", "sizes", "db", data={"stores": "5"})},
+        "upgrade": with_stores("ternary .Values.stores 5 .Release.IsUpgrade"),
+        "plugin": with_transformer("sizes.yaml") | {"prod/sizes.yaml": thing("Sizes", "sizes", api="example.org/v1", file=f"../{folder}/east.yaml"),
+                                                    f"{folder}/east.yaml": {"stores": 5}},
+        "transformer": with_transformer(f"../{folder}") | {f"{folder}/kustomization.yaml": {"resources": ["sizes.yaml"]},
+                                                           f"{folder}/sizes.yaml": thing("PatchTransformer", "sizes", api="builtin", **store_patch(5)[0])},
+    }
+    name = rng.choice(list(layouts))
+    return name, layouts[name], {"prod": ("db", [f"{folder}/common.yaml", f"{folder}/east.yaml"]) if name == "layers" else ("prod", None)}
 
 
 def without_one_part(rng, text):
@@ -116,6 +154,25 @@ class RandomEdits(Gate):
                     shown = self.compare(before, after, result, kind != "move" or layout.parent in ("bootstrap", "nested"), is_of_web)
                     counts[f"{shown} (status {result[0]})"] += 1
         print(f"{counts.total()} of {harness.OPTIONS.count * EDITS_PER_LAYOUT} agree: {dict(sorted(counts.items()))}")
+
+    def test_gate_is_not_silent_about_what_it_cannot_evaluate(self):
+        counts = collections.Counter()
+        for seed in range(harness.OPTIONS.seed, harness.OPTIONS.seed + harness.OPTIONS.count):
+            rng = random.Random(seed)
+            layout, files, entries = draw_incomplete_repository(rng)
+            self.start(files)
+            before = Rendering(self.root, entries)
+            self.assertEqual((before.has_failed, len(before.databases)), (False, 1), layout)
+            self.assertEqual(self.gate(web("red"))[0], 0, (layout, self.text))
+
+            for _, edit in [draw_edit(rng, self.root, files) for _ in range(EDITS_PER_LAYOUT)]:
+                write(self.root, edit)
+                differs = Rendering(self.root, entries).databases != before.databases
+                status = self.gate(edit)[0]
+                counts[f"{'different' if differs else 'equal'} (status {status})"] += 1
+                with self.subTest(seed=seed, layout=layout, edit=edit):
+                    self.assertFalse(differs and status == 0, self.text)
+        print(f"{counts.total()} edits of incomplete renderings: {dict(sorted(counts.items()))}")
 
 
 if __name__ == "__main__":

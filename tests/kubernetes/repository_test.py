@@ -488,6 +488,83 @@ class Accounting(Gate):
         self.assertEqual(self.gate({"kustomization.yaml": overlay})[:2], [3, "file/kustomization.yaml not-read"])
 
 
+class Omissions(Gate):
+    TEMPLATE = "db/templates/cluster.yaml"
+
+    def guarded(self, condition):
+        return {self.TEMPLATE: f"{{{{ if {condition} }}}}\n{chart('db')[self.TEMPLATE]}{{{{ end }}}}"}
+
+    def statuses(self, *edits):
+        return [self.gate(edit)[0] for edit in edits]
+
+    def test_release_is_rendered_as_its_deployer_upgrades_it(self):
+        for deployer, status in ((helm_release("db", "db"), 3), (None, 3), (application("db", "db"), 2)):
+            self.start(chart("db") | {"prod/db.yaml": deployer})
+            self.assertEqual(self.statuses(self.guarded(".Release.IsInstall")), [status])
+        self.start({})
+        self.assertEqual(self.gate(chart("db") | self.guarded(".Release.IsInstall") | {"prod/db.yaml": helm_release("db", "db")}), [2, "tc/shop no-danger"])
+
+    def test_lookup(self):
+        guarded = self.guarded('not (lookup "v1" "ConfigMap" "db" "stop")')
+        self.start(chart("db") | {"prod/db.yaml": helm_release("db", "db")})
+        self.assertEqual(self.statuses(guarded, {"db/templates/web.yaml": '# {{ lookup "v1" "Secret" "db" "web" }}'}), [2, 0])
+        self.assertIn("changes no database", self.run_gate().stdout)
+        commit(self.root, guarded)
+        self.assertEqual(self.statuses(*({"prod/map.yaml": thing("ConfigMap", name, "db")} for name in ("stop", "web"))), [2, 0])
+        self.assertNotIn("changes no database", self.run_gate().stdout)
+
+    def test_layered_values(self):
+        script = "helm upgrade db ./db -f common.yaml"
+        self.start(chart("db") | self.guarded(".Values.enabled") | {"db/values.yaml": {"stores": 3, "color": "red"}, "deploy.sh": script,
+                                                                    "common.yaml": {"enabled": True}, "prod.yaml": {"stores": 5}})
+        self.assertEqual(self.statuses({"prod.yaml": {"stores": 1}}, {"prod.yaml": None}, {"deploy.sh": f"{script} --set stores=1"}), [2, 2, 2])
+        self.assertEqual(self.statuses({"prod.yaml": {"stores": 5, "color": "blue"}}, {"deploy.sh": f"{script} --wait --set color=blue"}), [0, 0])
+        self.assertIn("file/prod.yaml unchecked", self.gate({"prod.yaml": {"stores": 1}, "common.yaml": {"enabled": True, "stores": 4}}))
+
+    def test_encrypted_values_turn_the_database_on(self):
+        def files(text="a", **values):
+            return {"prod/db.yaml": [helm_release("db", "db", valuesFrom=[{"kind": "Secret", "name": "values"}], values=values),
+                                     thing("Secret", "values", stringData={"values.yaml": f"ENC[{text}]"})]}
+        self.start(chart("db") | self.guarded(".Values.enabled") | files())
+        self.assertEqual(self.statuses(files("b"), files(stores=1), files(color="red")), [2, 2, 0])
+
+    def test_files_that_are_not_resolved(self):
+        for name in ("../env/*.yaml", "../env/$ARGOCD_APP_NAME.yaml", "secrets://../env/db.yaml"):
+            self.start(chart("db") | {"app.yaml": application("db", "db", helm={"valueFiles": [name]}), "env/db.yaml": {"stores": 5}})
+            self.assertEqual(self.statuses({"env/db.yaml": {"stores": 1}}, {"other/db.yaml": {"stores": 1}}), [2, 0], name)
+
+    def test_setting_that_is_not_applied(self):
+        self.start(chart("db") | {"app.yaml": application("db", "db")})
+        self.assertEqual(self.gate({"app.yaml": application("db", "db", helm={"kubeVersion": "1.20"})}), [2, "input/omitted unchecked"])
+
+    def test_transformers(self):
+        def patch(stores):
+            return {"db/size.json": store_patch(stores)[0]["patch"]}
+        files = patch(3) | {"db/db.yaml": database(), "db/kustomization.yaml": {"resources": ["db.yaml"], "transformers": ["../parts"]},
+                            "parts/kustomization.yaml": {"resources": ["size.yaml"]}}
+        for api, status in (("builtin", 3), ("example.org/v1", 2)):
+            self.start(files | {"parts/size.yaml": thing("PatchTransformer", "size", api=api, path="size.json", target={"kind": "TidbCluster"})})
+            self.assertEqual(self.statuses(patch(2), web("red")), [status, 0])
+
+    def test_patch_that_only_kustomize_4_takes(self):
+        good, old = ({"kustomization.yaml": {"resources": ["db.yaml", "web.yaml"], "patches": [entry]}} for entry in ({"path": "p.yaml"}, "p.yaml"))
+        for before, after in ((good, old), (old, good)):
+            self.start(before | {"db.yaml": database(), "p.yaml": database(4), "web.yaml": thing("Deployment", "web")})
+            self.assertEqual(self.statuses(after, {"README.md": ""}), [2, 0])
+
+    def test_file_without_an_effect_is_no_release(self):
+        self.start(chart("db") | {"db/values.yaml": {"stores": 3, "type": "a"}, "db/ci/web.yaml": {"type": "b"}, "db/values.schema.json": '{"type": "object"}',
+                                  "db/eu.yaml": {"stores": 4}, "db/us.yaml": {"stores": 4}})
+        self.assertEqual(self.statuses({"db/ci/web.yaml": None}, {"db/us.yaml": {"stores": 2}}), [0, 3])
+        self.assertEqual(self.gate({self.TEMPLATE: chart("db")[self.TEMPLATE].replace("v8.5.2", "v8.5.3")}),
+                         [2, "tc/shop@db no-danger", "tc/shop@db/eu.yaml no-danger"])
+
+    def test_script_beside_a_rendered_database(self):
+        self.start({"data/db.yaml": database()})
+        command = "helm install operator pingcap/tidb-operator && kubectl apply -f data/db.yaml"
+        self.assertEqual(self.gate({"up.sh": command, ".github/workflows/up.yml": {"jobs": {"up": {"steps": [{"run": command}]}}}}), [0])
+
+
 class Dependencies(Gate):
     def test_operator_upgrades(self):
         tiflash = {"baseImage": "pingcap/tiflash", "replicas": 2, "storageClaims": [{"resources": {"requests": {"storage": "10Gi"}}}]}
