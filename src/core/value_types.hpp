@@ -9,6 +9,15 @@
 
 namespace ballast {
 
+// These start the texts that stand in for a secret, and for any other value that is not known.
+inline constexpr std::string_view kStandIn = "hidden-secret-";
+inline constexpr std::string_view kUnknownValue = "unknown-value-";
+
+inline bool has_stand_in(std::string_view text) {
+  return text.find(kStandIn) != std::string_view::npos ||
+         text.find(kUnknownValue) != std::string_view::npos;
+}
+
 /// Whether the spelling alone shows a setting: a known choice, a version, a quantity with a unit,
 /// or a number of up to four digits.
 bool is_plain_value(std::string_view text);

@@ -143,7 +143,7 @@ class LiveMerge {
     if (!is_marked && !(base == head && may_be_unknown(live))) return;
 
     if (base == head) {
-      if (!repo::has_text(base.text(), repo::kStandIn)) append_once(kept, path);
+      if (!repo::has_text(base.text(), kStandIn)) append_once(kept, path);
       head = live;
     }
     for (const auto& [placeholder, value] : bindings_in(base.text(), live.text())) {
@@ -280,7 +280,9 @@ void fill_placeholders(Tree& node, const std::string& key, const Tree& other,
   if (key == "config" && has_placeholder(node.text()))
     node = Tree::string(with_quoted_placeholders(node.text()), node.place());
   // These take any text, and a shell or the operator may expand it.
-  if (repo::is_one_of(key, "config annotations args command customParameters env")) return;
+  if (repo::is_one_of(key, "annotations args command env") ||
+      (key == "customParameters" && origin.unknowns == Unknowns::None))
+    return;
 
   for (std::size_t i = 0; node.is_list() && i < node.items().size(); ++i)
     fill_placeholders(node.items()[i], key,
@@ -353,7 +355,7 @@ void LiveSecrets::add_secret(const std::string& field, const std::string& text) 
   const bool is_variable = field.starts_with(kVariableField);
   const bool is_amount = repo::is_one_of(field, "version cpu memory storage storageSize");
   const bool is_needed = is_plain_value(text) || (is_amount && is_typed_value(field, text));
-  if (text.empty() || repo::has_text(text, repo::kStandIn) || (is_needed && !is_variable)) return;
+  if (text.empty() || repo::has_text(text, kStandIn) || (is_needed && !is_variable)) return;
 
   // Everywhere else, a password such as "tikv" has another meaning.
   const bool is_ambiguous = is_needed || repo::has_name(written_text_, text) ||
@@ -364,9 +366,8 @@ void LiveSecrets::add_secret(const std::string& field, const std::string& text) 
   const std::string scope = is_ambiguous ? field : "";
   const Secret* known = find_by(secrets_, text, &Secret::text);
   if (known != nullptr && (known->field.empty() || known->field == scope)) return;
-  const std::string stand_in = known != nullptr
-                                   ? known->stand_in
-                                   : fmt::format("{}live-{}", repo::kStandIn, secrets_.size() + 1);
+  const std::string stand_in =
+      known != nullptr ? known->stand_in : fmt::format("{}live-{}", kStandIn, secrets_.size() + 1);
 
   // A string of TOML has the same escapes as one of JSON.
   const std::string json = doc::emit_json(Tree::string(text));
@@ -391,7 +392,7 @@ std::string LiveSecrets::concealed(const std::string& text, const std::string& f
              (field != kKeyField && is_whole_word(text, at, secret.text.size()));
     });
 
-    const bool is_stand_in = rest.starts_with(repo::kStandIn);
+    const bool is_stand_in = rest.starts_with(kStandIn);
     if (found != nullptr && !is_stand_in) {
       result += found->stand_in;
       at += found->text.size();

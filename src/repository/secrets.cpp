@@ -13,15 +13,13 @@
 namespace ballast::repo {
 namespace {
 
-constexpr std::string_view kValidName = "unknown-value-";
-
 struct Spelling {
   std::string_view start;
   char end;  ///< 0 if the placeholder ends with its first number
 };
 
 constexpr auto kPlaceholders = std::to_array<Spelling>(
-    {{kStandIn, 0}, {kValidName, 0}, {"${", '}'}, {"ENC[", ']'}, {"<path:", '>'}});
+    {{kStandIn, 0}, {kUnknownValue, 0}, {"${", '}'}, {"ENC[", ']'}, {"<path:", '>'}});
 
 }  // namespace
 
@@ -45,7 +43,7 @@ std::string with_valid_names(std::string_view text) {
     result += text.substr(0, at);
     result += next.starts_with(kStandIn)
                   ? std::string(next)
-                  : fmt::format("{}{}", kValidName,
+                  : fmt::format("{}{}", kUnknownValue,
                                 std::stoul(sha256_hex(next).substr(0, 6), nullptr, 16));
     text.remove_prefix(at + next.size());
   }

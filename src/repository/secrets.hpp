@@ -14,9 +14,6 @@
 
 namespace ballast::repo {
 
-/// Every stand-in contains this.
-inline constexpr std::string_view kStandIn = "hidden-secret-";
-
 /// A part of `text`. Empty if it has no placeholder.
 std::string_view first_placeholder(std::string_view text);
 inline bool has_placeholder(std::string_view text) { return !first_placeholder(text).empty(); }

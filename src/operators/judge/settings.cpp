@@ -11,6 +11,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "operators/judge/catalogue.hpp"
 #include "operators/judge/reading.hpp"
 #include "operators/judge/relations.hpp"
@@ -130,6 +131,10 @@ std::optional<Fault> judge_setting(const std::string& name, const Reading& befor
   const std::string& doubt = after.catalogue.doubt();
   const bool is_unchanged = old != nullptr && setting != nullptr && old->name == setting->name &&
                             old->written == setting->written;
+  if (setting != nullptr && setting->row != nullptr && has_stand_in(setting->written.text())) {
+    if (is_unchanged) return std::nullopt;
+    return Fault{Judgement::Unknown, "the repository does not show the value"};
+  }
   if (!doubt.empty()) {
     if (is_unchanged && after.catalogue.is_series_of(before.catalogue)) return std::nullopt;
     if (setting == nullptr || !setting->fault) return Fault{Judgement::Unknown, doubt};
