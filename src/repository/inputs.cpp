@@ -48,6 +48,7 @@ struct Named {
   const Request& options;
   const Kustomizer& kustomize;
   Sandbox& sandbox;
+  DownloadHosts& hosts;
   std::deque<Checkout>& checkouts;  ///< the first is around the working directory
   Scope scope{};                    ///< with absolute paths, until the root is known
   Words locations{};                ///< the absolute directories of all inputs
@@ -84,7 +85,7 @@ struct Named {
     if (options.compares() && !kustomization_file(directory).empty()) {
       output = run_kustomize({.directory = checkout.path_of(locations.back()).value_or(""),
                               .includes = [](const std::string&) { return true; },
-                              .may_download = true},
+                              .hosts = &hosts},
                              checkout, sandbox);
     } else {
       output.text = kustomize(directory);
@@ -93,8 +94,10 @@ struct Named {
       return fail(
           without_passwords(output.text.error().message),
           output.text.error().place.file.empty() ? Place{directory} : output.text.error().place);
-    if (!output.remotes.empty())
-      return fail(output.remotes.front().name + " is outside the checkout", Place{directory});
+    for (const Remote& remote : output.remotes) {
+      if (!is_download(remote.address))
+        return fail(remote.name + " is outside the checkout", Place{directory});
+    }
     add_text({*output.text, "the output of kustomize", directory}, checkout, output);
     return {};
   }
@@ -106,7 +109,7 @@ struct Named {
     has_stream = true;
     HelmRelease release{.name = options.release,
                         .name_space = options.name_space,
-                        .may_download = true,
+                        .hosts = &hosts,
                         .is_installed = true,
                         .is_upgrade = std::ranges::any_of(options.previous, has_chart)};
     for (const std::string& file : options.values) {
@@ -175,25 +178,32 @@ Status read_named(const Request& options, Named& base, Named& head) {
       if (Status inside = check_links(path); !inside) return inside;
     }
   }
+
+  // Both revisions of a directory must be read to the same depth, and in the same way.
+  const bool is_recursive =
+      options.is_recursive || std::ranges::none_of(options.files, is_directory);
+  const bool is_searched =
+      options.is_recursive && std::ranges::any_of(options.files, [&](const std::string& path) {
+        return is_directory(path) && (options.release.empty() || !has_chart(path));
+      });
+  for (const std::string& path : options.previous) {
+    // kustomize also takes the address of a repository.
+    const bool is_remote =
+        !options.kustomization.empty() && has_text(path, "://") && !is_directory(path);
+    const Status added = is_remote || (!is_searched && !kustomization_file(path).empty())
+                             ? base.add_kustomization(path)
+                             : base.add(path, is_recursive);
+    if (!added) return fail("in the base revision: " + added.error().message, added.error().place);
+  }
+
+  if (options.compares()) base.hosts.close();
   for (const std::string& path : options.files) {
     if (Status added = head.add(path, options.is_recursive); !added) return added;
   }
   if (!options.kustomization.empty()) {
     if (Status added = head.add_kustomization(options.kustomization); !added) return added;
   }
-  // Both revisions of a directory must be read to the same depth, and in the same way.
-  const bool is_recursive =
-      options.is_recursive || std::ranges::none_of(options.files, is_directory);
-  for (const std::string& path : options.previous) {
-    // kustomize also takes the address of a repository.
-    const bool is_remote =
-        !options.kustomization.empty() && has_text(path, "://") && !is_directory(path);
-    const Status added =
-        is_remote || (head.scope.paths.empty() && !kustomization_file(path).empty())
-            ? base.add_kustomization(path)
-            : base.add(path, is_recursive);
-    if (!added) return fail("in the base revision: " + added.error().message, added.error().place);
-  }
+
   for (const std::string& file : options.values) {
     if (!contains(head.values, resolved("", file)) && !contains(base.values, resolved("", file)))
       return fail("neither revision has a chart and this values file", Place{file});
@@ -274,8 +284,9 @@ Result<Inputs> read_inputs(const Request& options, const Kustomizer& kustomize, 
   Sandbox sandbox(budget);
   const std::string here = real_path(".");
   reading.named.emplace_back(first_of(git_top(here), here));
-  Named base{options, kustomize, sandbox, reading.named};
-  Named head{options, kustomize, sandbox, reading.named};
+  DownloadHosts hosts;
+  Named base{options, kustomize, sandbox, hosts, reading.named};
+  Named head{options, kustomize, sandbox, hosts, reading.named};
   if (Status read = read_named(options, base, head); !read) return fail(read.error());
   const std::string old_root = checkout_root(base, head);
   both.root = checkout_root(head, base);

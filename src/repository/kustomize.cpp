@@ -281,8 +281,12 @@ class KustomizationStager {
       File* file = path ? checkout_.find(*path) : nullptr;
       if (file != nullptr && !file->is_external()) {
         value = Tree::string(key + copy(directory, *path));
-      } else if (job_.may_download && is_download(name)) {
-        return;
+      } else if (job_.hosts != nullptr && is_download(name)) {
+        if (!job_.hosts->admit(name))
+          reject(name +
+                     " is not fetched, because the base revision does not use its host; commit the "
+                     "file instead",
+                 checkout_.build_file(directory));
       } else if (file != nullptr || has_text(name, "://") || (!path && !name.starts_with('/'))) {
         result_.remotes.push_back(remote_base(name));
         reject(name + " is outside the checkout", directory);
@@ -309,7 +313,7 @@ class KustomizationStager {
       return "./" + name;
     }
 
-    if (job_.may_download && is_download(name)) return name;
+    if (job_.hosts != nullptr && job_.hosts->admit(name)) return name;
     if (key == "components" && has_any(name, "${ {{"))
       return Omission{"the component " + without_passwords(name),
                       {pattern_of(directory, name + "/**")}};

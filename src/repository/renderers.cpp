@@ -179,7 +179,8 @@ class ChartStager {
     };
     const auto local = local_dependency(checkout_, chart, dependency);
     const std::string address = text_at(dependency, {"repository"});
-    const bool may_download = release_.may_download && parents_.size() == 1 && is_download(address);
+    const bool may_download =
+        release_.hosts != nullptr && parents_.size() == 1 && release_.hosts->admit(address);
     // Helm would follow a file:// address out of the copy.
     if (!may_download && dependency.is_map()) dependency.erase("repository");
     if (local || checkout_.is_directory(vendored)) {
@@ -221,6 +222,16 @@ bool is_download(std::string_view address) {
                                    "github.com/ github.com: @ alias:",
                                    ' '),
                              is_its_start);
+}
+
+bool DownloadHosts::admit(std::string_view address) {
+  if (!is_download(address)) return false;
+  // The user stays a part of the host, because programs disagree about where it ends.
+  if (const std::size_t colon = address.find("://"); colon < address.find('/'))
+    address.remove_prefix(colon + 3);
+  const std::string host = lower_case(address.substr(0, address.find('/')));
+  if (!is_closed_) hosts_.insert(host);
+  return hosts_.contains(host);
 }
 
 void Sandbox::run(const Stage& files, const std::vector<Words>& commands, Rendered& result) {

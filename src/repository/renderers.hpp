@@ -47,6 +47,19 @@ class Sandbox {
 /// Whether a renderer would fetch this from the network, as opposed to reading it from the disk.
 bool is_download(std::string_view address);
 
+/// The hosts from which a named chart or kustomization may download. A runner can reach servers
+/// that the author of a pull request cannot, so only the base revision chooses them.
+class DownloadHosts {
+ public:
+  /// Until close(), this adds the host.
+  bool admit(std::string_view address);
+  void close() { is_closed_ = true; }
+
+ private:
+  std::set<std::string> hosts_;
+  bool is_closed_ = false;
+};
+
 /// The files that a kustomization or a chart uses directly. A directory appears as its build file.
 struct BuildInputs {
   Words resources;  ///< each adds objects of its own
@@ -66,7 +79,7 @@ struct KustomizeJob {
   std::function<bool(const std::string& file)> includes{};  ///< selects the resources
   bool has_only_databases = false;  ///< broken parts of other applications are left out
   int plugin_depth = 0;             ///< above 0, it yields the settings of plugins
-  bool may_download = false;
+  DownloadHosts* hosts = nullptr;   ///< null if nothing is downloaded
 };
 
 Rendered run_kustomize(const KustomizeJob& job, Checkout& checkout, Sandbox& sandbox);
@@ -81,7 +94,7 @@ struct HelmRelease {
   Words flags{};                ///< such as --set=a=1
   bool skips_defaults = false;  ///< the files replace the chart's values.yaml
   Objects post_renderers{};
-  bool may_download = false;
+  DownloadHosts* hosts = nullptr;
   bool is_installed =
       false;  ///< Helm itself installs it, whereas Argo CD and kustomize only render it
   bool is_upgrade = false;

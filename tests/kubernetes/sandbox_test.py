@@ -118,6 +118,18 @@ class Action(unittest.TestCase):
         self.repository.commit(texts({"app/kustomization.yaml": {"resources": [f"{address}/4.yaml"]}}))
         self.assertEqual((self.repository.run_action({"path": "app"}), self.repository.rows()), (0, [PASSED]), self.repository.summary)
 
+    def test_only_hosts_of_the_base_revision_are_asked(self):
+        files = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        known, other = self.serve(files), self.serve(files)
+        write(files, {"db.yaml": database(), "more.yaml": database(name=CANARY), "text": CANARY})
+        base = {"resources": [f"{known}/db.yaml"]}
+        self.start({"app/kustomization.yaml": base})
+        for more, status in (({"configMapGenerator": [{"name": "a", "files": [f"{known}/text"]}]}, 0),
+                             ({"configMapGenerator": [{"name": "a", "files": [f"{other}/text"]}]}, 1), ({"bases": [f"{other}/more.yaml"]}, 0)):
+            self.repository.commit(texts({"app/kustomization.yaml": base | more}))
+            self.assertEqual((self.repository.run_action({"path": "app"}), CANARY in self.repository.log), (status, False), self.repository.summary)
+        self.assertIn("Not read", self.repository.api.comments[0]["body"])
+
 
 class Plugin(Gate):
     def output(self, edit, *words):
