@@ -121,6 +121,7 @@ struct Capture {
   std::pair<std::string, std::string> operator_versions;  ///< before and after; empty if not known
   std::string status_failure;  ///< why the status of the database, or a part, was not read
   LiveSecrets secrets;
+  Words config_maps;  ///< the names of those that are deployed with its manifests
 
   /// KIND/NAME, as the plugin accepts it.
   [[nodiscard]] std::string label() const {

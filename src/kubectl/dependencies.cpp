@@ -410,6 +410,13 @@ class DependencyCheck {
     return is_protected_from_pruning(choose_applier(options_, cluster).tool, one.object);
   }
 
+  /// Whether another manifest in the cluster's environment still defines the same object.
+  [[nodiscard]] bool has_copy(const Document& removed) const {
+    return std::ranges::any_of(reading_.head.documents, [&](const Document& other) {
+      return other.object == removed.object && !is_lost_to(reading_, {&removed, &other}, before_);
+    });
+  }
+
   void check_objects() {
     used_ = used_objects(capture_);
     Words removed;
@@ -422,7 +429,8 @@ class DependencyCheck {
       const bool is_lost = is_lost_to(reading_, change, before_);
       const std::string deleter = deleter_of(change.before, change.after);
       if (!is_lost && deleter.empty() && !change.is_edited() && stays_near(change)) continue;
-      if (tie >= Tie::Needed && is_lost && !is_kept(*change.before)) {
+      if (tie >= Tie::Needed && is_lost && !is_kept(*change.before) &&
+          (tie == Tie::Holder || !has_copy(*change.before))) {
         append_once(removed, label_of(change.latest()));
       } else if (tie == Tie::Holder && !deleter.empty()) {
         add_danger_once("U-DEPLOYER-CHANGES",
@@ -545,6 +553,13 @@ bool is_lost_to(const repo::Reading& reading, const repo::ObjectChange& change,
 }
 
 void add_dependencies(const Options& options, const repo::Reading& reading, Capture& capture) {
+  for (const Document& document : reading.head.documents) {
+    if (text_at(document.object, {"kind"}) == "ConfigMap" && !capture.manifests.empty() &&
+        may_be_equal(object_namespace(document.object), capture.index.name_space) &&
+        document.origin.root == capture.manifests.front().origin.root)
+      capture.config_maps.push_back(object_name(document.object));
+  }
+
   // A database that is created or deleted has nothing to lose by these changes.
   if (!capture.base.empty() && !capture.manifests.empty())
     DependencyCheck(options, reading, capture).run();

@@ -407,6 +407,27 @@ void follow_pause(const Options& options, Capture& capture) {
   }
 }
 
+/// The chart tidb-cluster writes the ConfigMaps of a TidbCluster that has no `config`. The pods of
+/// a new component then start as if it had one.
+void use_own_config_maps(Capture& capture) {
+  for (doc::Tree& object : capture.desired) {
+    const doc::Tree& live =
+        doc::or_null(find_by(capture.current, qualified_name(object), qualified_name));
+    for (const char* component : {"pd", "tikv", "tidb"}) {
+      if (!doc::value_at(object, {"spec", component}).is_map() ||
+          object.at({"spec", component, "config"}) != nullptr ||
+          live.at({"spec", component}) != nullptr)
+        continue;
+      // An annotation has the checksum with which the name of the ConfigMap ends.
+      const std::string name = fmt::format("{}-{}", object_name(object), component);
+      const std::string suffix =
+          object_annotation(object, fmt::format("pingcap.com/{}.{}.sha", component, name));
+      if (contains(capture.config_maps, suffix.empty() ? name : name + "-" + suffix))
+        doc::map_at(doc::map_at(object, "spec"), component).set("config", doc::Tree::map());
+    }
+  }
+}
+
 /// CRDs are large, so the planner gets them only if it may meet a field that it does not know.
 Status add_crd_file(const Options& options, Client& client, Capture& capture) {
   Objects objects = capture.current;
@@ -443,6 +464,7 @@ Status read_desired(const Options& options, const std::string& scratch_file, Cli
   if (capture.unplanned) return {};
   // A dry run returns the live values of the fields that a manifest omits.
   for (doc::Tree& object : capture.desired) capture.secrets.conceal(object);
+  use_own_config_maps(capture);
   if (!plan_deletions(capture)) {
     capture.unplanned = deletion_of(options, capture, {});
     return {};

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
@@ -18,6 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kMostFileBytes = std::size_t{512} << 20U;
+constexpr std::size_t kBulkBytes = std::size_t{64} << 20U;
 constexpr auto kKustomizationNames =
     std::to_array<std::string_view>({"kustomization.yaml", "kustomization.yml", "Kustomization"});
 constexpr std::size_t kMostLinkedFiles = 100'000;
@@ -253,13 +255,31 @@ std::shared_ptr<File> File::external(std::string target) {
   return file;
 }
 
+bool File::is_bulk() {
+  if (is_bulk_) return *is_bulk_;
+  std::error_code error;
+  if (!blob_.empty() || fs::file_size(location_, error) <= kBulkBytes || error)
+    return is_bulk_.emplace(false);
+
+  // The blocks overlap, so that no mention is cut in two.
+  constexpr std::streamoff kOverlap = 4096;
+  std::ifstream stream(location_, std::ios::binary);
+  std::string block(std::size_t{1} << 20U, ' ');
+  do {
+    stream.read(block.data(), std::ssize(block));
+    if (mentions_in(block).any()) return is_bulk_.emplace(false);
+  } while (stream && stream.seekg(-kOverlap, std::ios::cur));
+  return is_bulk_.emplace(stream.eof());
+}
+
 std::string File::bytes() {
-  if (is_external()) return "";
+  if (is_external() || is_bulk()) return "";
   const auto described = [&](const FileError& one) { return describe_file_error(location_, one); };
   auto read = blob_.empty() ? read_file_up_to(location_, kMostFileBytes).map_error(described)
                             : git(location_, {"cat-file", "blob", blob_});
   if (!read) error_ = std::make_unique<Error>(read.error());
-  return std::move(read).value_or("");
+  is_bulk_ = read && read->size() > kBulkBytes && !mentions_in(*read).any();
+  return *is_bulk_ ? "" : std::move(read).value_or("");
 }
 
 const std::string& File::text() {
@@ -430,7 +450,7 @@ Status Checkout::status() const {
 Words Checkouts::changed_files() const {
   // Media can be large, and it does no harm to count them as changed.
   const auto is_same = [](const std::string& path, File& a, File& b) {
-    if (&a == &b || type_of(path) == FileType::Inert) return &a == &b;
+    if (&a == &b || type_of(path) == FileType::Inert || b.is_bulk()) return &a == &b;
     return a.is_external() || b.is_external() ? a.text() == b.text() : a.bytes() == b.bytes();
   };
   Words changed;

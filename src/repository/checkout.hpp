@@ -34,7 +34,9 @@ class File {
   static std::shared_ptr<File> external(std::string target);
 
   [[nodiscard]] bool is_external() const { return location_.empty(); }
-  /// Empty if the file cannot be read, which sets error().
+  /// Whether it is too large for a manifest, and mentions no database, operator or deployer.
+  bool is_bulk();
+  /// Empty for bulk data, and if the file cannot be read, which sets error().
   std::string bytes();
   const std::string& text();
   const Mentions& mentions();
@@ -47,6 +49,7 @@ class File {
   std::string blob_;
   std::optional<std::string> text_;
   std::optional<Mentions> mentions_;
+  std::optional<bool> is_bulk_;
   std::unique_ptr<doc::Tree> tree_;
   std::unique_ptr<Error> error_;
 };

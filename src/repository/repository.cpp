@@ -55,6 +55,11 @@ Status read_revisions(const Request& options, const Kustomizer& kustomize, Readi
   if (!options.skips_untouched() || space.selection.mentions_database())
     render_revisions(*inputs, space, reading);
   if (Status within = budget.status(); !within) return within;
+  for (const std::string& path : reading.head.read) {
+    if (File* file = reading.both.head.find(path); file != nullptr && file->is_bulk())
+      return fail("this file is too large for an input of a rendering",
+                  Place{reading.both.head.shown(path)});
+  }
   reading.has_database = std::ranges::any_of(reading.base.documents, is_database) ||
                          std::ranges::any_of(reading.head.documents, is_database);
   account_for_gaps(options, space, reading);

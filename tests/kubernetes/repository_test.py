@@ -307,6 +307,12 @@ class Rendering(Gate):
         harness.run("kubectl-ballast", "plan", "--offline", "-R", "-f", ".", "--previous", "../base", cwd=self.root, status=3)
         self.assertEqual(self.gate({}), [3, "tc/shop@prod blocked"])
 
+    def test_unrelated_large_file(self):
+        self.start({"db.yaml": database()})
+        with (self.root / "dump.json").open("wb") as file:
+            file.truncate(513 << 20)
+        self.assertEqual(self.gate({"db.yaml": database(4)}), [2, "tc/shop no-danger"])
+
     def test_git_details(self):
         self.start({".gitattributes": "*.yaml export-ignore", "db.yaml": database()})
         git(self.root, "branch", "change")
@@ -601,6 +607,17 @@ class Dependencies(Gate):
                          [2, "tc/shop unchecked"])
         for labels, result in (({"app": "web"}, [0]), ({"app.kubernetes.io/component": "tikv"}, [2, "tc/shop unchecked"]), ({}, [2, "tc/shop unchecked"])):
             self.assertEqual(self.gate({"net.yaml": thing("NetworkPolicy", "a", "db", spec={"podSelector": {"matchLabels": labels}})}), result)
+
+    def test_one_of_two_equal_objects_is_removed(self):
+        self.start({"db/db.yaml": database(), "db/class.yaml": thing("StorageClass", "fast"), "infra/class.yaml": thing("StorageClass", "fast")})
+        self.assertEqual(self.gate({"db/class.yaml": None}), [2, "tc/shop unchecked"])
+        self.assertEqual(self.gate({"db/class.yaml": None, "infra/class.yaml": None}), [3, "tc/shop unsafe"])
+
+    def test_config_map_comes_with_the_cluster(self):
+        shop = database(tidb={"baseImage": "pingcap/tidb", "replicas": 2})
+        shop["metadata"]["annotations"] = {"pingcap.com/tidb.shop-tidb.sha": "1a2b"}
+        self.start({})
+        self.assertEqual([self.gate({"db.yaml": [shop, thing("ConfigMap", name, "db")]})[0] for name in ("shop-tidb-1a2b", "shop-tidb")], [2, 3])
 
     def test_deployer_of_a_dependency_is_renamed(self):
         for held, prunes, result in ((thing("Namespace", "db"), True, [3, "tc/shop unsafe"]), (thing("Namespace", "db"), False, [0]),
