@@ -165,6 +165,15 @@ class Edits(Case):
         self.assertEqual(grown["steps"][-1]["tidb"]["rejecting_stores"], 0)
         self.assertIn("N-WRITES-RESUME", [note["code"] for note in grown["notes"]])
 
+    def test_restart_that_ends_a_rejection(self):
+        self.check(plan(cluster(10, 4.5), f"{RESERVE}=0MB"), "caution", "W-WRITES-STOP")
+        self.check(plan(cluster(10, 4.5), RESTART), "unsafe", "W-WRITES-STOP")
+
+    def test_new_stores_that_reject_writes(self):
+        manifest = harness.ROOT / "tests/kubernetes/examples/tidb.yaml"
+        for size, status in (("1Gi", 3), ("10Gi", 0)):
+            harness.run("htidb", "plan", "--desired", manifest, "--set=tikv.config={}", f"--set=tikv.requests.storage={size}", "--fail-on=danger", status=status)
+
     def test_written_state_has_the_new_sizes(self):
         with tempfile.TemporaryDirectory() as directory:
             plan(cluster(free=30), "tikv.requests.storage=200Gi", f"--write-state={directory}")

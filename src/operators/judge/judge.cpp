@@ -195,7 +195,11 @@ class PlanWriter {
   void write(const Diagnosis& diagnosis) {
     const NameSet down = pods_that_are_down(diagnosis);
     for (const Condition& one : diagnosis.conditions) {
-      const Ruling ruling = weigh(one, effects_, down);
+      Ruling ruling = weigh(one, effects_, down);
+      // The restarts that end a stop of the writes cannot make it worse.
+      if (one.kind == Kind::SpaceExhausted && ruling.level == Level::Danger && effects_.finishes &&
+          contains(plan_.notes, "N-WRITES-RESUME", &plan::CodedText::code))
+        ruling.level = Level::Caution;
       // A drain that stops no pod of the database is in doubt only if its inputs are. Its pods may
       // have stopped already, so it also reports an existing danger.
       if (is_drain() && effects_.pods.empty() && ruling.base != Level::Open &&

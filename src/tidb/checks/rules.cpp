@@ -642,8 +642,7 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .passing = R"(tikv: {config: "memory-usage-limit = '12GB'"})"},
      new_conflict<own_limit_exceeds_memory, Component::Tidb, Component::Tikv>},
     {{.name = "oversized-reserve",
-      .summary = "storage.reserve-space leaves no space for data, so the stores reject writes. It "
-                 "is a warning for a new set with the default",
+      .summary = "storage.reserve-space leaves no space for data, so the stores reject writes",
       .consequence = Consequence::Outage,
       .code = "W-SETTINGS-CONFLICT",
       .failing = R"(tikv: {config: "[storage]\nreserve-space = '100GB'"})",

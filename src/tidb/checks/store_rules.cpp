@@ -122,12 +122,10 @@ void oversized_reserve(const SetEdit& edit, operators::RuleFindings& found) {
   if (edit.stores.has_sizes(edit.spec)) return;
   const auto space = full_when_empty(edit.spec);
   if (!space || (edit.live != nullptr && full_when_empty(edit.live->spec))) return;
-  // A small test cluster often runs on local disks that are larger than its requests.
-  const bool may_get_more = edit.live == nullptr && space->settings().has_same_sizes({});
-  found.add_possible(!may_get_more,
-                     fmt::format("even an empty store has only {}, so it rejects writes. Lower "
-                                 "storage.reserve-space, to \"0MB\" for a small test cluster",
-                                 space->text()));
+  found.add(
+      fmt::format("even an empty store has only {}, so it rejects writes. Lower "
+                  "storage.reserve-space, to \"0MB\" for a small test cluster",
+                  space->text()));
 }
 
 /// The source is checkStoreVersion in PD. PD and TiDB servers have no such check.
