@@ -25,6 +25,7 @@
 // 5. documents pairs the objects of both revisions. deletion then says what the deployers do: since
 //    "flux-system" has `prune: true`, it deletes "db", which deletes the TidbCluster.
 // 6. gaps names what could not be rendered, such as a remote chart or a database in Terraform.
+//    omission does the same for the inputs that a rendering had to leave out.
 //
 // Stages 2 to 4 repeat until the selection is complete, because only a rendered deployer shows
 // which ConfigMaps it needs. The sandbox runs each distinct command once.

@@ -30,6 +30,7 @@ from server import ROOT
 ACTION = ROOT / ".github/actions/gate"
 MANUAL = (ROOT / "docs/gate.md").read_text()
 GITHUB_JOB, GITLAB_JOB, CLUSTER_STEPS = re.findall(r"```yaml\n(.*?)```", MANUAL, re.DOTALL)
+BUILDING_JOB = re.findall(r"```yaml\n(.*?)```", (ROOT / "docs/install.md").read_text(), re.DOTALL)[0]
 TOOLS = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "ballast/action/bin"
 SHOP = (EXAMPLES / "tidb.yaml").read_text()
 CART = SHOP.replace("shop", "cart")
@@ -309,6 +310,10 @@ class Action(unittest.TestCase):
         repository.api.download = archive.getvalue()
         for checksum, status in ((hashlib.sha256(archive.getvalue()).hexdigest(), 3), ("0" * 64, 1), ("", 1)):
             self.assertEqual(repository.run_action({"path": "shop.yaml", "plugin": f"{repository.address}/plugin.tar.gz", "sha256": checksum}), status)
+        self.assertEqual(repository.api.credentials[0], "Bearer secret")
+        repository.api.credentials.clear()
+        repository.run_action({"plugin": f"{repository.address.replace('127.0.0.1', 'localhost')}/plugin.tar.gz", "sha256": "0" * 64})
+        self.assertIsNone(repository.api.credentials[0])
 
     def test_sample_comment(self):
         """The action writes the comment that the manual and the README show for the same files."""
@@ -339,6 +344,22 @@ class Action(unittest.TestCase):
                                   capture_output=True, text=True, check=False)
             self.assertEqual((done.returncode, [text in one["body"] for one in repository.api.comments[150:]]), (status, [True] if text else []), done.stderr)
             self.assertEqual("deleted" in done.stdout, status == 3)
+            self.assertEqual("Check BALLAST_TOKEN" in done.stdout, token != "secret")
+
+    def test_gitlab_fork(self):
+        """The change is on the default branch of the fork, whose pipeline has no other remote."""
+        repository = self.repository({"shop.yaml": SHOP})
+        repository.git("switch", "main")
+        repository.commit({"shop.yaml": CART})
+        clone = tempfile.mkdtemp(dir=repository.directory)
+        repository.git("clone", ".", clone)
+        branch = {"CI_DEFAULT_BRANCH": "main", "CI_API_V4_URL": f"{repository.address}/gitlab", "CI_PROJECT_ID": "4", "CI_PROJECT_PATH": "user/deploy",
+                  "CI_OPEN_MERGE_REQUESTS": "team/deploy!7", "BALLAST_TOKEN": "secret"}
+        request = {"CI_MERGE_REQUEST_IID": "7", "CI_MERGE_REQUEST_PROJECT_ID": "3", "CI_MERGE_REQUEST_DIFF_BASE_SHA": repository.base}
+        for variables, result in ((branch, (1, 0)), (branch | request, (3, 1))):
+            done = subprocess.run(["bash", "-eo", "pipefail", "-c", *yaml.safe_load(GITLAB_JOB)["databases"]["script"]], cwd=clone,
+                                  env=repository.environment | variables, capture_output=True, text=True, check=False)
+            self.assertEqual((done.returncode, len(repository.api.comments)), result, done.stdout + done.stderr)
 
     def test_actionlint(self):
         """With a local path, actionlint also checks action.yml, and the inputs of the workflow against it."""
@@ -347,7 +368,7 @@ class Action(unittest.TestCase):
         files = {".github/workflows/gate.yml": GITHUB_JOB, ".github/workflows/local.yml": local}
         repository = self.repository(files | {str(file.relative_to(ROOT)): file.read_text() for file in (ROOT / ".github").rglob("*.yml")})
         with_cluster = "".join(local.splitlines(keepends=True)[:-2]) + re.sub(r"OWNER/ballast(\S+)@VERSION", r".\1", CLUSTER_STEPS)
-        for workflow, status in ((local, 0), (with_cluster, 0), (local.replace("plugin:", "plugni:"), 1)):
+        for workflow, status in ((local, 0), (with_cluster, 0), (BUILDING_JOB.replace("./.ballast/", "./"), 0), (local.replace("plugin:", "plugni:"), 1)):
             repository.commit({".github/workflows/local.yml": workflow})
             done = subprocess.run([TOOLS / "actionlint"], cwd=repository.origin, capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, status, done.stdout + done.stderr)

@@ -28,7 +28,7 @@ inputs:
   args:
     description: More options for the plugin, one per line.
   token:
-    description: The token that fetches the base revision and writes the comment. If it is empty, only the job summary is written.
+    description: The token that fetches the base revision and a private release, and writes the comment. If it is empty, only the job summary is written.
     default: ${{ github.token }}
 runs:
   using: composite

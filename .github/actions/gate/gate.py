@@ -70,8 +70,12 @@ def installed_plugin(inputs: Inputs, temporary: pathlib.Path) -> str:
         return address
     if not inputs["sha256"]:
         raise GateError("The input sha256 is required if plugin is an address.")
+    request = urllib.request.Request(address, headers={"Accept": "application/octet-stream"})
+    # Only the API serves the files of a private release, and no other host may see the token.
+    if inputs["token"] and address.startswith(os.environ["GITHUB_API_URL"] + "/"):
+        request.add_unredirected_header("Authorization", f"Bearer {inputs['token']}")
     try:
-        with urllib.request.urlopen(address, timeout=120) as response:
+        with urllib.request.urlopen(request, timeout=120) as response:
             content: bytes = response.read()
     except OSError as error:
         raise GateError(f"The download of the plugin failed: {error}") from error
