@@ -166,7 +166,7 @@ class Edits(Case):
         self.assertIn("N-WRITES-RESUME", [note["code"] for note in grown["notes"]])
 
     def test_restart_that_ends_a_rejection(self):
-        self.check(plan(cluster(10, 4.5), f"{RESERVE}=0MB"), "caution", "W-WRITES-STOP")
+        self.check(plan(cluster(10, 4.5), f"{RESERVE}=0MB"), "existing-problem")
         self.check(plan(cluster(10, 4.5), RESTART), "unsafe", "W-WRITES-STOP")
 
     def test_new_stores_that_reject_writes(self):
