@@ -79,7 +79,7 @@ bool is_typed_value(std::string_view path, std::string_view text) {
 
   // The user chooses the keys below these fields, so a key says nothing about its value.
   if (is_at("*].value *nnotations.* *abels.* *.args *.command *.config.*")) return false;
-  if (text.find_first_not_of("-0123456789.") == std::string_view::npos) return true;
+  if (text.find_first_not_of("+-0123456789.e") == std::string_view::npos) return true;
   if (is_at("*customParameters*")) return false;
 
   if (is_at("*version *Version")) return split_version(text) && has_only(text, ".+_-");

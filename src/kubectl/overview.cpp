@@ -170,6 +170,7 @@ report::FreeText free_text_of(const Capture& capture) {
 
   report::FreeText text;
   for (const doc::Tree& object : mapped(objects, as_written)) {
+    text.add("metadata.name", object_name(object));
     text.add("spec", doc::value_at(object, {"spec"}).to_value());
     for (const char* key : {"labels", "annotations"})
       text.add(key, doc::value_at(object, {"metadata", key}).to_value());

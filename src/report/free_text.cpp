@@ -38,12 +38,17 @@ bool FreeText::add(const std::string& path, const Value& value) {
     for (const auto& [key, item] : *map) has_text = add(path + "." + key, item) || has_text;
   }
   const auto* text = value.get<std::string>();
-  if (text == nullptr || *text == kWithheld || is_typed_value(path, *text)) return has_text;
+  if (text == nullptr || *text == kWithheld) return has_text;
+  if (is_typed_value(path, *text)) {
+    if (path.starts_with("metadata.")) names_.insert(*text);
+    return false;
+  }
 
   // A finding can name one line of a file, or the value of one NAME=VALUE.
   for (const std::string_view line : split(*text, '\n')) {
     const std::string_view assigned = trimmed(line.substr(line.find('=') + 1), " \"'");
-    if (!assigned.empty() && is_plain_value(assigned) && path.ends_with("Parameters[]")) continue;
+    if (!assigned.empty() && path.ends_with("Parameters[]") && is_typed_value(path, assigned))
+      continue;
     texts_.emplace(trimmed(line));
     if (!is_plain_value(assigned)) texts_.emplace(assigned);
   }
@@ -61,7 +66,7 @@ bool FreeText::hides_quote(std::string_view quote) const {
 
 std::string FreeText::withheld(std::string sentence) const {
   const auto texts = filtered(texts_, [&](const std::string& text) {
-    return stands_out(text) && sentence.find(text) != std::string::npos;
+    return stands_out(text) && !names_.contains(text) && sentence.find(text) != std::string::npos;
   });
 
   for (std::size_t at = 0; at < sentence.size();) {
@@ -77,7 +82,8 @@ std::string FreeText::withheld(std::string sentence) const {
       const std::string quote(rest.substr(1, size - 2));
       // A question suggests a known word, as did_you_mean() does.
       const bool is_suggestion = rest.substr(size - 1).starts_with("\"?");
-      is_hidden = !is_suggestion && (hides_quote(quote) || withheld(quote) != quote);
+      const bool is_field = sentence.find("." + quote + ": ") < at;
+      is_hidden = !is_suggestion && !is_field && (hides_quote(quote) || withheld(quote) != quote);
     }
 
     if (is_hidden) sentence.replace(at, size, kWithheld);
@@ -143,10 +149,8 @@ plan::Plan FreeText::for_comment(plan::Plan plan) const {
   FreeText all = *this;
   all.hides_all_quotes_ = true;
   all.withhold_changes(plan);
-  // A label often repeats the name of the cluster.
   for (const char* key : {"name", "namespace"}) {
-    const Value* name = plan.cluster.find(key);
-    if (name != nullptr && name->is_string()) all.texts_.erase(*name->get<std::string>());
+    if (const Value* name = plan.cluster.find(key)) all.add("metadata.name", *name);
   }
 
   const auto withhold_texts = [&](auto& list) {

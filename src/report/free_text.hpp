@@ -35,6 +35,7 @@ class FreeText {
   void withhold_block(plan::Blocked& blocked) const;
 
   std::set<std::string, std::greater<>> texts_;  ///< a text comes before its own beginning
+  std::set<std::string> names_;                  ///< of the objects, which a label often repeats
   bool hides_all_quotes_ = false;
 };
 
