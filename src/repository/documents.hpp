@@ -67,7 +67,7 @@ struct Owner {
 enum class Unknowns : std::uint8_t {
   None,
   Placeholders,
-  AnyText,   ///< a template can have transformed a stand-in
+  AnyText,   ///< a template can have transformed a stand-in, or a Secret can override a variable
   AnyValue,  ///< the object shows a default, or lacks the field
 };
 

@@ -252,7 +252,7 @@ std::string expanded(const Variables& variables, std::string_view expression, Or
   std::string value = lookup(variables.known, name);
   std::string written = fmt::format("${{{}}}", expression);
   const std::string what = "the value of " + written;
-  if (variables.doubtful.contains(name)) origin.note_unknowns(Unknowns::AnyValue);
+  if (variables.doubtful.contains(name)) origin.note_unknowns(Unknowns::AnyText);
   if (has_placeholder(value)) origin.note_unknowns(Unknowns::Placeholders);
 
   if ((!is_known && variables.encrypted.contains(name)) || !(rest.empty() || has_default)) {

@@ -43,6 +43,21 @@ void render_revisions(const Inputs& inputs, Workspace& space, Reading& reading) 
   } while (selection.size() > rendered && space.budget.status());
 }
 
+/// The Secrets of both revisions apply to both, so that a stand-in makes up no change.
+void hide_copied_secrets(Reading& reading, Secrets& secrets) {
+  for (const Revision* revision : {&reading.base, &reading.head}) {
+    for (const Document& one : revision->documents) {
+      if (text_at(one.object, {"kind"}) == "Secret") secrets.add_secret(one.object);
+    }
+  }
+  for (Revision* revision : {&reading.base, &reading.head}) {
+    for (Document& one : revision->documents) {
+      if (is_database(one) && secrets.hide_copies(one.object, ""))
+        one.text = doc::emit_json(one.object) + "\n";
+    }
+  }
+}
+
 }  // namespace
 
 Status read_revisions(const Request& options, const Kustomizer& kustomize, Reading& reading) {
@@ -62,6 +77,7 @@ Status read_revisions(const Request& options, const Kustomizer& kustomize, Readi
   }
   reading.has_database = std::ranges::any_of(reading.base.documents, is_database) ||
                          std::ranges::any_of(reading.head.documents, is_database);
+  if (options.compares()) hide_copied_secrets(reading, space.secrets);
   account_for_gaps(options, space, reading);
   if (options.compares() && !inputs->skipped.empty())
     reading.gaps.push_back(

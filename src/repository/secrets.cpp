@@ -2,11 +2,13 @@
 #include "repository/secrets.hpp"
 
 #include <fmt/format.h>
+#include <yaml-cpp/binary.h>
 
 #include <algorithm>
 #include <array>
 
 #include "ballast/core/sha256.hpp"
+#include "ballast/doc/access.hpp"
 #include "core/value_types.hpp"
 #include "repository/text.hpp"
 
@@ -67,6 +69,40 @@ doc::Tree Secrets::hidden(doc::Tree values) {
     return doc::Tree::string(hidden(values.text()));
   }
   return values;
+}
+
+void Secrets::add_secret(const doc::Tree& secret) {
+  // A shorter text can be equal by chance.
+  constexpr std::size_t kLeastBytes = 8;
+  const auto add = [&](const std::string& value) {
+    if (value.size() >= kLeastBytes && !has_placeholder(value)) values_.insert(value);
+  };
+  for (const auto& [key, value] : doc::entries_of(secret.find("stringData"))) add(value.text());
+  for (const auto& [key, value] : doc::entries_of(secret.find("data"))) {
+    const auto bytes = YAML::DecodeBase64(value.text());
+    add(value.text());
+    add({bytes.begin(), bytes.end()});
+  }
+}
+
+bool Secrets::hide_copies(doc::Tree& node, const std::string& path) {
+  bool has_copy = false;
+  if (node.is_map()) {
+    for (auto& [key, value] : node.entries()) has_copy |= hide_copies(value, path + "." + key);
+  } else if (node.is_list()) {
+    for (doc::Tree& item : node.items()) has_copy |= hide_copies(item, path + "[]");
+  }
+
+  // Elsewhere, a Secret more likely repeats a name or a label of the database.
+  if (!node.as_string() ||
+      !has_any(path, "env[].value .config .args .command Parameters nnotations."))
+    return has_copy;
+  for (const std::string& value : values_) {
+    if (!has_name(node.text(), value) || is_typed_value(path, node.text())) continue;
+    node = doc::Tree::string(replaced_all(node.text(), value, hidden(value)), node.place());
+    has_copy = true;
+  }
+  return has_copy;
 }
 
 std::string without_passwords(std::string text) {

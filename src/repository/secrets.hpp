@@ -8,6 +8,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 
 #include "ballast/doc/tree.hpp"
@@ -28,8 +29,14 @@ class Secrets {
   /// The same for each scalar.
   doc::Tree hidden(doc::Tree values);
 
+  /// kustomize or a chart can copy the value of a rendered Secret into another object. After all
+  /// Secrets were added, hide_copies() replaces those copies, and returns whether it found one.
+  void add_secret(const doc::Tree& secret);
+  bool hide_copies(doc::Tree& node, const std::string& path);
+
  private:
   std::map<std::string, std::size_t> numbers_;
+  std::set<std::string, std::greater<>> values_;  ///< a text comes before its own beginning
 };
 
 /// Removes USER:PASSWORD@ from each address in the text.

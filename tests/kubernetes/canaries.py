@@ -71,6 +71,8 @@ def check_outputs(server, directory, layout, source, namespace):
         done = server.run("kubectl-ballast", "plan", "--base=main", "-n", namespace, *words, directory=checkout)
         assert done.returncode == 0, done.stdout + done.stderr
         assert not re.search(f"{CANARY}|{ENCODED}", done.stdout + done.stderr), f"{words} prints the secret"
+        leaks = [file.name for file in saved.rglob("*.*") if re.search(f"{CANARY}|{ENCODED}", file.read_text())]
+        assert not leaks, f"{leaks} have the secret"
         return done.stdout
 
     live = ["--no-exec", "--no-nodes"]
@@ -83,13 +85,22 @@ def check_outputs(server, directory, layout, source, namespace):
     plan = json.loads(output(*live, "--json", f"--save={saved}/input", f"--save-plan={saved}/plan.json", f"--report={saved}/plan.html"))
     totals = [plan["totals"].get(key, 0) for key in ("added", "restarted", "recreated", "replaced")]
     assert (totals, len(plan["differences"])) == ([1, 0, 0, 0], 1), plan["headline"]
-    leaks = [file.name for file in saved.rglob("*.*") if re.search(f"{CANARY}|{ENCODED}", file.read_text())]
-    assert not leaks, f"{leaks} have the secret"
 
     # A plan that removes the fields shows their live values.
     if layout == "tidb":
         write(checkout, {"db/db.yaml": database(namespace=namespace)})
         assert "env[PASSWORD]" in output(*live, "--json")
+
+    # During a rotation, a pod still has the earlier value.
+    if layout == "fdb":
+        pod = server.list("Pod", namespace)[0]
+        server.delete(pod)
+        del pod["metadata"]["resourceVersion"]
+        main = pod["spec"]["containers"][0]
+        main["env"] = [one for one in main.get("env", []) if one["name"] != "PASSWORD"] + [{"name": "PASSWORD", "value": ENCODED}]
+        server.create(pod)
+        server.start_pod(pod, podIP=pod["status"]["podIP"])
+        output(*live, "-v", f"--save={saved}/rotation")
 
 
 def check(server, directory, options):

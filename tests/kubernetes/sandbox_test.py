@@ -162,6 +162,13 @@ class Plugin(Gate):
             status, text = self.output(secret(**{"values.yaml": form.format(f"{CANARY}b")}))
             self.assertEqual((status, "schedulerName" in text, CANARY in text.lower()), (2, True, False), text)
 
+    def test_copy_of_a_secret_is_hidden(self):
+        copy = {"source": {"kind": "Secret", "fieldPath": "stringData.p"}, "targets": [{"select": {"name": "shop"}, "fieldPaths": ["spec.annotations.token"]}]}
+        self.start({"kustomization.yaml": {"resources": ["db.yaml", "secret.yaml"], "replacements": [copy]}, "db.yaml": database(annotations={"token": "a"}),
+                    "secret.yaml": thing("Secret", "values", stringData={"p": f"{CANARY}a"})})
+        status, text = self.output({"secret.yaml": thing("Secret", "values", stringData={"p": f"{CANARY}b"})})
+        self.assertEqual((status, "annotations.token" in text, CANARY in text), (2, True, False), text)
+
     def test_passwords_in_addresses_are_hidden(self):
         address = f"https://user:{CANARY}@git.example.invalid/team/parts"
         for more in ({"patches": [{"path": f"{address}/a.yaml"}]}, {"components": [address]}, {"resources": ["db.yaml", address]}):
