@@ -178,6 +178,9 @@ Omission DatabaseTemplates::other_branches(const HelmRelease& release) const {
 
   // A file can also join or leave the release, or change its place among the others.
   omission.inputs["the values of " + release.name] = part_of(release.merged_values(checkout_));
+  const std::string edits = joined(release.post_renderers, "", doc::emit_json);
+  omission.inputs["the release " + release.name] =
+      release.name + "/" + release.name_space + (declares_database(edits) ? edits : "");
   return omission;
 }
 

@@ -64,7 +64,7 @@ class ValuesFinder {
       File* file = checkout.find(path);
       if (file == nullptr) continue;
       if (fit_of(path) != Fit::None) omission.inputs[path] = templates.part_of(file->tree());
-      if (space_.is_in_scope(path) && is_script(path, *file))
+      if (is_edited(path) && space_.is_in_scope(path) && is_script(path, *file))
         omission.inputs[path] += values_in_script(file->text(), templates);
     }
     return omission;
@@ -72,6 +72,11 @@ class ValuesFinder {
 
  private:
   enum class Fit : std::uint8_t { None, Possible, Likely };
+
+  [[nodiscard]] bool is_edited(const std::string& file) const {
+    return space_.selection.changed().contains(file) && space_.both.base.find(file) != nullptr &&
+           space_.both.head.find(file) != nullptr;
+  }
 
   /// The arguments with which a script gives values to this chart.
   [[nodiscard]] std::string values_in_script(const std::string& script,
@@ -176,8 +181,6 @@ class ValuesFinder {
 
   /// Whether the keys of a file suggest that it holds values of this chart.
   Fit fit_of(const std::string& file) {
-    const Selection& selection = space_.selection;
-    const bool is_changed = selection.changed().contains(file);
     if (type_of(file) != FileType::Manifest || file.ends_with(".schema.json")) return Fit::None;
     const std::string around = chart_around(file);
     if ((!around.empty() && around != chart_) || !space_.is_in_scope(file)) return Fit::None;
@@ -196,10 +199,8 @@ class ValuesFinder {
         (!around.empty() || std::ranges::none_of(space_.both.head.files(), fits_better));
     if (is_likely) return Fit::Likely;
     // Charts share keys such as `image`. A file that fits only in part counts while it is edited.
-    const bool is_edited = is_changed && space_.both.base.find(file) != nullptr &&
-                           space_.both.head.find(file) != nullptr;
-    return is_edited && !file.ends_with(".json") && !file.starts_with(".git") ? Fit::Possible
-                                                                              : Fit::None;
+    return is_edited(file) && !file.ends_with(".json") && !file.starts_with(".git") ? Fit::Possible
+                                                                                    : Fit::None;
   }
 
   /// A file is a release only if it changes a database.

@@ -216,9 +216,13 @@ class Walker {
     // A rendered database reports the changes of these inputs itself.
     const bool has_database = output.text && declares_database(*output.text);
     Incomplete rendering{origin, output.read};
-    if (!has_database && !origin.unfollowed.empty())
-      rendering.origin.leave_out(
-          {.what = "its unknown values", .inputs = origin.opaque, .objects = origin.needs});
+    if (!has_database && !origin.unfollowed.empty()) {
+      Omission values{
+          .what = "its unknown values", .inputs = origin.opaque, .objects = origin.needs};
+      values.inputs["the name of its chart"] = joined(origin.deployers, "", &Owner::chart);
+      rendering.origin.leave_out(values);
+    }
+
     const auto defines_one = [&](const std::string& file) {
       return !selection_.database_files(checkout_, file).empty();
     };

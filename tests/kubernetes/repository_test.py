@@ -532,7 +532,7 @@ class Omissions(Gate):
             return {"prod/db.yaml": [helm_release("db", "db", valuesFrom=[{"kind": "Secret", "name": "values"}], values=values),
                                      thing("Secret", "values", stringData={"values.yaml": f"ENC[{text}]"})]}
         self.start(chart("db") | self.guarded(".Values.enabled") | files())
-        self.assertEqual(self.statuses(files("b"), files(stores=1), files(color="red")), [2, 2, 0])
+        self.assertEqual(self.statuses(files("b"), files(stores=1), {"prod/db.yaml": None}, files(color="red")), [2, 2, 2, 0])
 
     def test_files_that_are_not_resolved(self):
         for name in ("../env/*.yaml", "../env/$ARGOCD_APP_NAME.yaml", "secrets://../env/db.yaml"):
