@@ -31,6 +31,11 @@ class OmissionCheck {
   }
 
  private:
+  [[nodiscard]] std::string both_texts(const std::string& file) const {
+    return space_.both.base.text(file) + "\n" + space_.both.head.text(file);
+  }
+
+  /// Whether `origin` is `start`, or continues it.
   static bool passes_through(const Origin& origin, const Origin& start) {
     return origin.is_given == start.is_given && origin.root == start.root &&
            origin.destination == start.destination &&
@@ -82,10 +87,32 @@ class OmissionCheck {
     if (!pattern.ends_with('*')) return true;
 
     // Among all the files of a directory, documents and other applications are no parameters.
-    const std::string text = space_.both.base.text(file) + "\n" + space_.both.head.text(file);
+    const std::string text = both_texts(file);
     return type_of(file) != FileType::Inert &&
            (!is_object_text(text) || has_any(text, "ConfigMap kustomize.config") ||
             mentions_in(text).database || space_.selection.includers_of(file).empty());
+  }
+
+  /// The changed objects whose KIND/NAME matches.
+  [[nodiscard]] Words changes_to(const std::string& pattern) const {
+    const auto is_match = [&](const doc::Tree& object) {
+      const Identity id = identity_of(object);
+      return matches_glob(pattern, id.kind + "/" + id.name);
+    };
+    Words names;
+    for (const ObjectChange& change : reading_.changes) {
+      if (is_match(change.latest().object)) names.push_back(qualified_name(change.latest().object));
+    }
+
+    // Objects of other kinds are not rendered, so their files stand for them.
+    const std::string kind = pattern.substr(0, pattern.find('/'));
+    if (is_related_kind(kind)) return names;
+    for (const std::string& file : space_.selection.changed()) {
+      if (type_of(file) == FileType::Manifest &&
+          contains(values_of(both_texts(file), "kind"), kind))
+        names.push_back(file);
+    }
+    return names;
   }
 
   [[nodiscard]] Words changed_inputs(const Omission& omission, const Omission& earlier) const {
@@ -98,13 +125,7 @@ class OmissionCheck {
                    return is_fed_by(pattern, file);
                  }));
     }
-    for (const std::string& pattern : omission.objects) {
-      for (const ObjectChange& change : reading_.changes) {
-        const Identity id = identity_of(change.latest().object);
-        if (change.is_edited() && matches_glob(pattern, id.kind + "/" + id.name))
-          changed.push_back(qualified_name(change.latest().object));
-      }
-    }
+    for (const std::string& pattern : omission.objects) append_all(changed, changes_to(pattern));
     return changed;
   }
 

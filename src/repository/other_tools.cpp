@@ -134,9 +134,10 @@ class OtherTools {
   [[nodiscard]] bool may_affect(const std::string& file, const std::string& tool) const {
     if (file == tool) return true;
     const auto project = project_of(tool);
-    // The omissions of a chart say which files can turn its database on.
+    // The omissions of a chart cover its templates and its values.
     if (project && reading_.head.bare_charts.contains(path_in(*project, "Chart.yaml")))
-      return file == path_in(*project, "Chart.yaml");
+      return directory_of(file) == *project &&
+             is_one_of(name_of(file), "Chart.yaml requirements.yaml .helmignore");
     if (is_manifest(file) || (type_of(tool) == FileType::Code && !is_deployment_code(tool)))
       return false;
     const std::string_view* language = language_of(tool);

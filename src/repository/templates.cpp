@@ -42,6 +42,10 @@ bool may_yield_database(std::string_view text) {
 DatabaseTemplates::DatabaseTemplates(Checkout& checkout, const std::string& directory)
     : checkout_(checkout) {
   add_chart(directory);
+  // Any template of a generic chart can turn its values into a database.
+  if (parts_.empty()) {
+    for (const Piece& piece : std::exchange(unused_, {})) add_part(piece.file, piece.text);
+  }
 
   // A name that is computed, or that a value holds, can be that of any template.
   for (std::size_t size = 0; std::exchange(size, text_.size()) != text_.size();) {
@@ -49,7 +53,7 @@ DatabaseTemplates::DatabaseTemplates(Checkout& checkout, const std::string& dire
     const bool includes_any =
         has_name(actions, "tpl") ||
         sections_after(actions, "include ").size() > sections_after(actions, "include \"").size();
-    std::erase_if(unused_, [&](const Definition& piece) {
+    std::erase_if(unused_, [&](const Piece& piece) {
       const bool is_included =
           !piece.name.empty() && (includes_any || has_text(actions, '"' + piece.name + '"'));
       const bool is_caller = std::ranges::any_of(database_names_, [&](const std::string& name) {
@@ -101,7 +105,7 @@ void DatabaseTemplates::add_chart(const std::string& directory) {
   }
 }
 
-void DatabaseTemplates::add_piece(Definition piece) {
+void DatabaseTemplates::add_piece(Piece piece) {
   if (!may_yield_database(piece.text)) return unused_.push_back(std::move(piece));
   if (!piece.name.empty()) database_names_.push_back(piece.name);
   add_part(piece.file, piece.text);

@@ -27,14 +27,14 @@ class DatabaseTemplates {
   [[nodiscard]] Omission other_branches(const HelmRelease& release) const;
 
  private:
-  struct Definition {
+  struct Piece {
     std::string file;
     std::string name;  ///< empty for a whole file
     std::string_view text;
   };
 
   void add_chart(const std::string& directory);
-  void add_piece(Definition piece);
+  void add_piece(Piece piece);
   void add_part(const std::string& file, std::string_view text);
   void add_references(std::string_view text);
 
@@ -42,7 +42,7 @@ class DatabaseTemplates {
   Words charts_;                              ///< the directories of the chart and its subcharts
   std::map<std::string, std::string> parts_;  ///< by file
   std::string text_;                          ///< all parts
-  std::vector<Definition> unused_;            ///< those that are no part so far
+  std::vector<Piece> unused_;                 ///< those that are no part so far
   Words database_names_;                      ///< of the templates that yield a database
   std::set<std::string> subcharts_;           ///< the keys of their values
   std::set<std::string> references_;  ///< such as ".tikv.replicas."; "." stands for all values

@@ -518,6 +518,8 @@ class Omissions(Gate):
         commit(self.root, guarded)
         self.assertEqual(self.statuses(*({"prod/map.yaml": thing("ConfigMap", name, "db")} for name in ("stop", "web"))), [2, 0])
         self.assertNotIn("changes no database", self.run_gate().stdout)
+        commit(self.root, {"prod/map.yaml": thing("ConfigMap", "stop", "db")})
+        self.assertEqual(self.statuses({"prod/map.yaml": None, "archive/map.yaml": thing("ConfigMap", "stop", "db")}), [2])
 
     def test_layered_values(self):
         script = "helm upgrade db ./db -f common.yaml"
