@@ -199,7 +199,7 @@ class PlanWriter {
       // The restarts that end a stop of the writes cannot make it worse.
       if (one.kind == Kind::SpaceExhausted && ruling.level == Level::Danger && effects_.finishes &&
           contains(plan_.notes, "N-WRITES-RESUME", &plan::CodedText::code))
-        ruling = {ruling.base, ruling.base};
+        ruling = {Level::Existing, Level::Existing};
       // A drain that stops no pod of the database is in doubt only if its inputs are. Its pods may
       // have stopped already, so it also reports an existing danger.
       if (is_drain() && effects_.pods.empty() && ruling.base != Level::Open &&
