@@ -212,9 +212,12 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
     return row;
   };
   const auto added = new_unreadable(input.head, input.base);
-  for (const Unreadable& one : input.head.unreadable)
-    add(one.name_space, one.name, Rank::Error, to_string(one.error)).is_touched =
-        contains(added, &one);
+  for (const Unreadable& one : input.head.unreadable) {
+    Row& row = add(one.name_space, one.name, Rank::Error, to_string(one.error));
+    row.is_touched = contains(added, &one);
+    // The error of a document that has a name is about its kind.
+    if (one.name.empty()) row.free_text.add("", one.text);
+  }
   for (const Unreadable* one : new_unreadable(input.base, input.head)) {
     // An object with a misspelled kind was never deployed.
     if (!one->name.empty()) continue;
@@ -235,19 +238,13 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
           "The change removes a document that may describe a running cluster. Repair it first, in "
           "a "
           "change of its own: " +
-              to_string(one->error));
+              to_string(one->error))
+          .free_text.add("", one->text);
       continue;
     }
     add("", "", Rank::Unchecked,
-        "Not compared: the base revision cannot be read at " + to_string(one->error));
-  }
-  for (Row& row : rows) {
-    for (const Rendering* revision : {&input.base, &input.head}) {
-      for (const Unreadable& one : revision->unreadable) {
-        // The error of a document that has a name is about its kind.
-        if (one.name.empty()) row.free_text.add("", one.text);
-      }
-    }
+        "Not compared: the base revision cannot be read at " + to_string(one->error))
+        .free_text.add("", one->text);
   }
 
   using Weight = repo::Gap::Weight;

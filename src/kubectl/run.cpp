@@ -400,7 +400,9 @@ class PluginRun {
     if (errors.are_captured || is_comment) streams_.forget();
     streams_.release();
     const Words lines = operators::lines_of(errors.all);
-    if (is_comment) return fail(free_text_of(capture).withheld(join(lines, " ")));
+    if (is_comment && options_.style.summary)
+      return fail(free_text_of(capture).withheld(join(lines, " ")));
+    if (is_comment) return fail(join(lines, " "));
     if (!errors.are_captured) return cli::kFailed;
     for (const std::string& line : lines) streams_.err(fmt::format("{}: {}\n", kTool, line));
     if (options_.is_json) {

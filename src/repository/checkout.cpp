@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "repository/checkout.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
@@ -262,14 +263,16 @@ bool File::is_bulk() {
     return is_bulk_.emplace(false);
 
   // The blocks overlap, so that no mention is cut in two.
-  constexpr std::streamoff kOverlap = 4096;
-  std::ifstream stream(location_, std::ios::binary);
+  constexpr off_t kOverlap = 4096;
+  const int descriptor = ::open(location_.c_str(), O_RDONLY | O_CLOEXEC);
   std::string block(std::size_t{1} << 20U, ' ');
-  do {
-    stream.read(block.data(), std::ssize(block));
-    if (mentions_in(block).any()) return is_bulk_.emplace(false);
-  } while (stream && stream.seekg(-kOverlap, std::ios::cur));
-  return is_bulk_.emplace(stream.eof());
+  ssize_t size = 0;
+  for (off_t at = 0; (size = ::pread(descriptor, block.data(), block.size(), at)) > 0;
+       at += std::ssize(block) - kOverlap) {
+    if (mentions_in(block).any()) break;
+  }
+  if (descriptor >= 0) ::close(descriptor);
+  return is_bulk_.emplace(size == 0);
 }
 
 std::string File::bytes() {
