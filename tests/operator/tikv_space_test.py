@@ -172,7 +172,8 @@ class Edits(Case):
     def test_new_stores_that_reject_writes(self):
         manifest = harness.ROOT / "tests/kubernetes/examples/tidb.yaml"
         for size, status in (("1Gi", 3), ("10Gi", 0)):
-            harness.run("htidb", "plan", "--desired", manifest, "--set=tikv.config={}", f"--set=tikv.requests.storage={size}", "--fail-on=danger", status=status)
+            harness.run("htidb", "plan", "--desired", manifest, "--set=tikv.config={}", f"--set=tikv.requests.storage={size}", "--fail-on=danger",
+                        status=status)
 
     def test_written_state_has_the_new_sizes(self):
         with tempfile.TemporaryDirectory() as directory:
