@@ -19,9 +19,9 @@ struct Variables {
   std::map<std::string, std::string> known;
   std::map<std::string, std::string> encrypted;
   std::set<std::string> doubtful;  ///< known, but an object that was not found can override them
-  bool is_complete = true;         ///< all ConfigMaps and Secrets with values were found
+  Words missing;  ///< the ConfigMaps and Secrets with values that were not found, in order
 
-  [[nodiscard]] bool empty() const { return is_complete && known.empty() && encrypted.empty(); }
+  [[nodiscard]] bool empty() const { return missing.empty() && known.empty() && encrypted.empty(); }
   /// A variable whose value is not known stays in the text, and is noted in `origin`.
   [[nodiscard]] std::string substituted(std::string_view text, Origin& origin,
                                         Budget& budget) const;

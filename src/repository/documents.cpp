@@ -155,7 +155,11 @@ Documents parse_chunk(Chunk chunk) {
   }
   std::vector<Remark> assumptions;
   auto objects = parse_at(chunk, assumptions);
-  if (!objects) return {{.object = {}, .text = chunk.text, .error = objects.error()}};
+  if (!objects) {
+    Error error = objects.error();
+    error.message = without_secret_words(error.message, {{"", chunk.text}});
+    return {{.object = {}, .text = chunk.text, .error = std::move(error)}};
+  }
   const bool is_alone = objects->size() == 1 && objects->front().find("items") == nullptr;
   Documents documents;
   for (doc::Tree& object : kube::flatten_lists(std::move(*objects))) {

@@ -77,8 +77,9 @@ Variables variables_of(const Tree& object, const Context& context, Deployment& d
   };
   for (const Tree& reference : doc::items_of(object.at({"spec", "postBuild", "substituteFrom"}))) {
     const auto data = data_of(object, reference, context, deployment);
-    variables.is_complete = variables.is_complete && data;
     if (!data) {
+      variables.missing.push_back(text_at(reference, {"kind"}) + "/" +
+                                  text_at(reference, {"name"}));
       for (const auto& entry : variables.known) variables.doubtful.insert(entry.first);
       continue;
     }
@@ -261,7 +262,10 @@ std::string expanded(const Variables& variables, std::string_view expression, Or
     origin.note_unknowns(Unknowns::Placeholders);
     return written;
   }
-  if (!is_known && !variables.is_complete) {
+  // Another source can have another value.
+  if (!variables.missing.empty() && (!is_known || variables.doubtful.contains(name)))
+    origin.opaque["the source of " + written] = join(variables.missing, " ");
+  if (!is_known && !variables.missing.empty()) {
     append_once(origin.unfollowed, what);
     origin.note_unknowns(has_default ? Unknowns::AnyValue : Unknowns::Placeholders);
     if (!has_default) return written;

@@ -174,6 +174,16 @@ class OtherTools {
     return std::ranges::any_of(reading_.base.documents, is_affected);
   }
 
+  /// Without a deployer, a pipeline fills in the variables of a manifest, as envsubst does.
+  [[nodiscard]] bool sets_database_variable(const std::string& file) const {
+    return std::ranges::any_of(reading_.head.documents, [&](const Document& document) {
+      return is_database(document) && document.origin.deployers.empty() &&
+             !document.origin.is_given && has_text(document.text, "$") && !is_manifest(file) &&
+             assignments_for(document.text, both_.base.text(file)) !=
+                 assignments_for(document.text, both_.head.text(file));
+    });
+  }
+
   /// Whether the change removes the file, and no other file takes its place.
   [[nodiscard]] bool is_removed_definition(const std::string& file) const {
     const auto is_new = [&](const std::string& one) {
@@ -190,6 +200,7 @@ class OtherTools {
     if (contains(databases_, file) && reading_.head.left_out.contains(file))
       return "but no deployer of this repository includes it";
     if (configures_database(file)) return "which has settings for the deployment of a database";
+    if (sets_database_variable(file)) return "which sets a variable of a database's manifest";
     if (type_of(file) != FileType::Manifest || is_kustomization(file)) return "";
     const std::string text = texts_of(file);
     if (!is_manifest(file))

@@ -58,7 +58,7 @@ bool is_interrupted() {
 }
 
 /// The output, and whether none of the programs is installed.
-std::pair<Result<std::string>, bool> run_in(const std::string& root,
+std::pair<Result<std::string>, bool> run_in(const std::string& root, const Stage& files,
                                             const std::vector<Words>& commands, Budget& budget) {
   constexpr std::chrono::seconds kTimeLimit{120};
   constexpr std::size_t kMostMemoryBytes = std::size_t{2} << 30U;
@@ -82,7 +82,8 @@ std::pair<Result<std::string>, bool> run_in(const std::string& root,
           fmt::format("a chart or a kustomization for which {} needs more than {} s or {} GiB",
                       words.front(), kTimeLimit.count(), kMostMemoryBytes >> 30U));
     if (end->succeeded) return {std::move(output), false};
-    return {fail(renderer_error(replaced_all(end->errors, root + "/", ""))), false};
+    const std::string errors = replaced_all(end->errors, root + "/", "");
+    return {fail(renderer_error(without_secret_words(errors, files))), false};
   }
   return {fail(fmt::format("rendering this needs {} in PATH; install it",
                            joined(commands, " or ", [](const Words& one) { return one.front(); }))),
@@ -253,7 +254,7 @@ void Sandbox::run(const Stage& files, const std::vector<Words>& commands, Render
       entry->second = {fail("cannot create a temporary directory; check TMPDIR"), true};
     } else {
       const Status written = write_stage(files, root);
-      entry->second = written ? run_in(root, commands, budget_)
+      entry->second = written ? run_in(root, files, commands, budget_)
                               : std::pair(Result<std::string>(fail(written.error())), true);
       std::filesystem::remove_all(root, error);
     }
@@ -339,6 +340,14 @@ Rendered run_helm(const std::string& directory, const HelmRelease& release, Chec
   append_all(command, release.flags);
   append_all(command, Words{"--", release.name, std::string(Sandbox::kRoot) + "chart"});
   sandbox.run(stager.files, {command}, result);
+  // Many charts reject an upgrade unless lookup finds their Secret, which it never does here.
+  const auto may_look_up = [](const auto& file) {
+    return file.first.ends_with(".tgz") || has_name(file.second, "lookup");
+  };
+  if (!result.text && release.is_upgrade && std::ranges::any_of(stager.files, may_look_up)) {
+    std::erase(command, "--is-upgrade");
+    sandbox.run(stager.files, {command}, result);
+  }
   for (const std::string& path : release.value_files) {
     if (File* file = checkout.find(path); file == nullptr || file->is_external())
       result.text = fail("the checkout has no values file " + path);

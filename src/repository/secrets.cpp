@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/doc/access.hpp"
 #include "core/value_types.hpp"
@@ -15,6 +16,9 @@
 namespace ballast::repo {
 namespace {
 
+/// A shorter text can equal a secret by chance.
+constexpr std::size_t kLeastBytes = 8;
+
 struct Spelling {
   std::string_view start;
   char end;  ///< 0 if the placeholder ends with its first number
@@ -22,6 +26,44 @@ struct Spelling {
 
 constexpr auto kPlaceholders = std::to_array<Spelling>(
     {{kStandIn, 0}, {kUnknownValue, 0}, {"${", '}'}, {"ENC[", ']'}, {"<path:", '>'}});
+
+constexpr std::string_view kWordEnds = " \t\r\n\"'=,:[]{}*&!\\";
+
+/// The lines of each value of the key in YAML or JSON, found by their indentation.
+std::string blocks_of(std::string_view text, const std::string& key) {
+  std::string blocks;
+  std::size_t depth = std::string::npos;
+  for (const std::string_view line : split(text, '\n')) {
+    const std::size_t indent = line.find_first_not_of("- ");
+    const std::size_t start = std::min(line.find(key + ":"), line.find(key + "\":"));
+    if (indent <= depth) depth = std::string::npos;
+    if (depth != std::string::npos) {
+      blocks.append(line) += '\n';
+    } else if (start != std::string::npos && has_name(line, key)) {
+      depth = indent;
+      blocks.append(line.substr(start + key.size())) += '\n';
+    }
+  }
+  return blocks;
+}
+
+std::string secret_text_in(const std::map<std::string, std::string>& files) {
+  std::string secrets;
+  std::string generators;
+  for (const auto& [path, text] : files) {
+    if (has_name(text, "Secret"))
+      secrets += blocks_of(text, "data") + blocks_of(text, "stringData");
+    generators += has_text(text, "SecretGenerator") ? text : blocks_of(text, "secretGenerator");
+  }
+
+  secrets += blocks_of(generators, "literals");
+  for (const auto& [path, text] : files) {
+    if (!path.empty() && has_name(generators, name_of(path))) secrets += text + "\n";
+  }
+  // The expression of a template is not a value, and its error must be able to name it.
+  return joined(split(secrets, '\n'), "\n",
+                [](auto line) { return line.substr(0, line.find("{{")); });
+}
 
 }  // namespace
 
@@ -72,8 +114,6 @@ doc::Tree Secrets::hidden(doc::Tree values) {
 }
 
 void Secrets::add_secret(const doc::Tree& secret) {
-  // A shorter text can be equal by chance.
-  constexpr std::size_t kLeastBytes = 8;
   const auto add = [&](const std::string& value) {
     if (value.size() >= kLeastBytes && !has_placeholder(value)) values_.insert(value);
   };
@@ -97,12 +137,29 @@ bool Secrets::hide_copies(doc::Tree& node, const std::string& path) {
   if (!node.as_string() ||
       !has_any(path, "env[].value .config .args .command Parameters nnotations."))
     return has_copy;
-  for (const std::string& value : values_) {
+  for (const std::string& whole : values_) {
+    // A replacement with a delimiter copies only a part.
+    const bool is_part = node.text().size() >= kLeastBytes && has_name(whole, node.text());
+    const std::string value = is_part ? node.text() : whole;
     if (!has_name(node.text(), value) || is_typed_value(path, node.text())) continue;
     node = doc::Tree::string(replaced_all(node.text(), value, hidden(value)), node.place());
     has_copy = true;
   }
   return has_copy;
+}
+
+std::string without_secret_words(std::string_view message,
+                                 const std::map<std::string, std::string>& files) {
+  const std::string secrets = secret_text_in(files);
+  std::string result;
+  while (!message.empty()) {
+    const std::size_t end = message.find_first_of(kWordEnds);
+    const std::string_view word = message.substr(0, std::max<std::size_t>(end, 1));
+    const bool is_secret = word.size() > 2 && !is_plain_value(word) && has_name(secrets, word);
+    result += is_secret ? "(not shown)" : word;
+    message.remove_prefix(word.size());
+  }
+  return result;
 }
 
 std::string without_passwords(std::string text) {

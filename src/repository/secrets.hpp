@@ -39,6 +39,11 @@ class Secrets {
   std::set<std::string, std::greater<>> values_;  ///< a text comes before its own beginning
 };
 
+/// A parser or a renderer can quote its input when it fails. This takes each word out of the
+/// message that is part of a Secret or a secretGenerator in the files, which need not be valid.
+std::string without_secret_words(std::string_view message,
+                                 const std::map<std::string, std::string>& files);
+
 /// Removes USER:PASSWORD@ from each address in the text.
 std::string without_passwords(std::string text);
 

@@ -214,4 +214,21 @@ bool is_related_kind(std::string_view kind) {
       "CiliumNetworkPolicy PodDisruptionBudget Service ResourceQuota LimitRange");
 }
 
+std::string assignments_for(std::string_view text, std::string_view script) {
+  const auto is_in_name = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
+  std::string lines;
+  for (std::size_t at = text.find('$'); at != std::string_view::npos; at = text.find('$')) {
+    text.remove_prefix(at + (text.substr(at).starts_with("${") ? 2 : 1));
+    const std::string name(text.begin(), std::ranges::find_if_not(text, is_in_name));
+    if (name.empty() || !has_name(script, name)) continue;
+
+    for (const std::string_view line : split(script, '\n')) {
+      const bool assigns = has_any(replaced_all(std::string(line), " ", ""),
+                                   name + "= " + name + ": " + name + "?=");
+      if (assigns && has_name(line, name)) lines.append(line) += '\n';
+    }
+  }
+  return lines;
+}
+
 }  // namespace ballast::repo

@@ -53,6 +53,9 @@ bool is_ignored(const std::string& path, std::string_view rules);
 
 /// The identifier after each occurrence of `lead`.
 std::vector<std::string_view> words_after(std::string_view text, std::string_view lead);
+/// The lines of `script` that assign a variable to which `text` refers as $NAME or ${NAME}.
+std::string assignments_for(std::string_view text, std::string_view script);
+
 /// The first word of each value of `key` in YAML or JSON, which need not be valid.
 std::vector<std::string_view> values_of(std::string_view text, std::string_view key);
 

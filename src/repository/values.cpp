@@ -96,7 +96,7 @@ class ValuesFinder {
         if (is_value || type_of(word) == FileType::Manifest) values += word + " ";
       }
     }
-    return values;
+    return values + assignments_for(values, script);
   }
 
   /// Removes each file whose effect another one has too, in each revision that has the file.

@@ -48,11 +48,11 @@ bool wraps_database(const doc::Tree& object) {
 /// All that a deployer adds to the files of its source.
 std::string settings_text(const Source& source, const Origin& origin) {
   const HelmRelease& release = source.release;
-  return fmt::format("{} {} {} {} {} {} {} {} {} {} {} {}", origin.destination,
+  return fmt::format("{} {} {} {} {} {} {} {} {} {} {} {} {}", origin.destination,
                      joined(origin.deployers, " ", &Owner::label), origin.opaque, source.name_space,
-                     doc::emit_json(source.edits), source.variables.known, release.name,
-                     release.name_space, release.value_files, release.values, release.flags,
-                     joined(release.post_renderers, "", doc::emit_json));
+                     doc::emit_json(source.edits), source.variables.known, source.variables.missing,
+                     release.name, release.name_space, release.value_files, release.values,
+                     release.flags, joined(release.post_renderers, "", doc::emit_json));
 }
 
 class Walker {

@@ -307,6 +307,20 @@ class Rendering(Gate):
         harness.run("kubectl-ballast", "plan", "--offline", "-R", "-f", ".", "--previous", "../base", cwd=self.root, status=3)
         self.assertEqual(self.gate({}), [3, "tc/shop@prod blocked"])
 
+    def test_no_error_or_copy_quotes_a_secret(self):
+        def secret(value):
+            return {"db/secret.yaml": f"apiVersion: v1\nkind: Secret\nmetadata: {{name: login}}\nstringData:\n  P: {value}\n"}
+        top = {"resources": ["db.yaml", "secret.yaml"]}
+        copy = {"source": {"kind": "Secret", "fieldPath": "stringData.P", "options": {"delimiter": ":", "index": 1}},
+                "targets": [{"select": {"kind": "TidbCluster"}, "fieldPaths": ["spec.tidb.env.0.value"]}]}
+        tidb = {"baseImage": "pingcap/tidb", "replicas": 2, "config": {}, "env": [{"name": "P", "value": "x"}]}
+        self.start({"db/kustomization.yaml": top, "db/db.yaml": database(tidb=tidb)} | secret("user:CANARY123"))
+        for edit in ({"db/kustomization.yaml": top | {"secretGenerator": [{"name": "other", "literals": ["p=CANARY456", "user"]}]}},
+                     {"db/kustomization.yaml": top | {"replacements": [copy]}}, secret("*CANARY789")):
+            with self.subTest(edit):
+                self.gate(edit)
+                self.assertNotIn("CANARY", self.text)
+
     def test_unrelated_large_file(self):
         self.start({"db.yaml": database()})
         with (self.root / "dump.json").open("wb") as file:
@@ -520,6 +534,24 @@ class Omissions(Gate):
         self.assertNotIn("changes no database", self.run_gate().stdout)
         commit(self.root, {"prod/map.yaml": thing("ConfigMap", "stop", "db")})
         self.assertEqual(self.statuses({"prod/map.yaml": None, "archive/map.yaml": thing("ConfigMap", "stop", "db")}), [2])
+
+    def test_upgrade_that_needs_a_lookup_is_still_planned(self):
+        guard = '{{ if and .Release.IsUpgrade (not (lookup "v1" "Secret" "db" "x")) }}{{ fail "give the password" }}{{ end }}'
+        self.start(chart("db") | {"prod/db.yaml": helm_release("db", "db"), "db/templates/guard.yaml": guard})
+        self.assertEqual(self.statuses({"prod/db.yaml": helm_release("db", "db", values={"stores": 1})}), [3])
+
+    def test_other_source_of_an_unknown_variable(self):
+        def deployer(name):
+            return {"prod/db.yaml": flux("db", "db", postBuild={"substituteFrom": [{"kind": "ConfigMap", "name": name}]})}
+        for stores, status in (("${STORES}", 2), ("${STORES:=3}", 2), (3, 0)):
+            self.start(deployer("big") | {"db/db.yaml": database(stores)})
+            self.assertEqual(self.statuses(deployer("small")), [status])
+
+    def test_variable_of_a_script(self):
+        for files, command in (({"db.yaml": database("${STORES}")}, "envsubst <db.yaml | kubectl apply -f -"),
+                               (chart("db"), "helm upgrade db ./db --set stores=$STORES")):
+            self.start(files | {"deploy.sh": f"export STORES=5\n{command}"})
+            self.assertEqual(self.statuses(*({"deploy.sh": f"export {text}\n{command}"} for text in ("STORES=1", "STORES=5\nCOLOR=red"))), [2, 0])
 
     def test_layered_values(self):
         script = "helm upgrade db ./db -f common.yaml"
