@@ -159,6 +159,8 @@ std::optional<Fault> judge_setting(const std::string& name, const Reading& befor
          (old->fault->judgement == Judgement::Misread && now == Judgement::Ignored));
     return is_inherited ? std::nullopt : setting->fault;
   }
+  // A name without a row always has a fault.
+  assert(setting->row != nullptr);
   const bool is_deprecated = setting->row->has("deprecated");
   if (is_unchanged && !old->fault && (!is_deprecated || old->row->has("deprecated")))
     return std::nullopt;
