@@ -3,6 +3,7 @@
 
 #include <doctest/doctest.h>
 
+#include "core/value_types.hpp"
 #include "repository/checkout.hpp"
 #include "repository/gaps.hpp"
 #include "repository/secrets.hpp"
