@@ -153,7 +153,7 @@ Objections RollObserver::occupants(const std::string& node) {
 }
 
 Objections RollObserver::unless_response(const std::string& database, const std::string& query,
-                                         const Test& is_response, const Test& holds,
+                                         const Test& is_response, const Test& is_met,
                                          std::string objection) {
   const std::pair key{database, query};
   const auto read = [&](const std::string& pod, const std::string& program) -> Status {
@@ -170,7 +170,7 @@ Objections RollObserver::unless_response(const std::string& database, const std:
   if (!responses_.contains(key)) {
     if (Status done = in_any_pod(client_, facts_, database, read); !done) return fail(done.error());
   }
-  return unless(holds(responses_[key]), database + ": " + std::move(objection));
+  return unless(is_met(responses_[key]), database + ": " + std::move(objection));
 }
 
 /// A large cluster has millions of Regions, so they are judged while they arrive.
@@ -231,8 +231,8 @@ Objections RollObserver::unmet_in_pd(const RollFact& fact) {
 }
 
 Objections RollObserver::unmet_in_fdb(const RollFact& fact) {
-  const auto unless_status = [&](std::string objection, const Test& holds) {
-    return unless_response(fact.words[0], "status json", is_usable_status, holds,
+  const auto unless_status = [&](std::string objection, const Test& is_met) {
+    return unless_response(fact.words[0], "status json", is_usable_status, is_met,
                            std::move(objection));
   };
   switch (fact.kind) {

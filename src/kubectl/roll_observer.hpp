@@ -36,7 +36,7 @@ class RollObserver {
   Objections unisolated(const RollFact& fact);
   Objections unless_marked(const RollFact& fact, bool is_wanted);
   Objections unless_response(const std::string& database, const std::string& query,
-                             const Test& is_response, const Test& holds, std::string objection);
+                             const Test& is_response, const Test& is_met, std::string objection);
   Result<const Objects*> list(const std::string& name_space, const Words& arguments);
 
   Client& client_;
