@@ -178,7 +178,8 @@ TEST_CASE("a comment stays below the limit, however large the plan and its texts
   for (int i = 0; i < 300; ++i) {
     const std::string code = std::to_string(i);
     append_step(plan, code, huge, code);
-    plan.steps.back().changes.push_back({code, huge, huge});
+    // A comment withholds the text of a changed value, also where a warning repeats it.
+    plan.steps.back().changes.push_back({code, huge + "old", huge + "new"});
     plan.warnings.push_back({code, plan::Severity::Danger, huge, {}, {}});
     plan.assumptions.push_back({code, huge});
   }
