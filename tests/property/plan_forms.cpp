@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // property_plan_forms [SEEDS] [FIRST_SEED]: text, Markdown, HTML, shell and JSON of one plan say
 // the same. Each fact of a random plan gets a mark of its own, and every mark must be found in
-// every form.
+// every form. The script of a roll plans its steps while it runs, so it must list none of them.
 #include "ballast/report/formats.hpp"
 
 #include "support/plan_generator.hpp"
@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -23,6 +24,7 @@ class Marker {
  public:
   std::vector<std::string> mark(plan::Plan& plan) {
     for (plan::Step& step : plan.steps) mark(step);
+    step_marks = marks_.size();
     for (plan::Blocked& blocked : plan.blocked) mark(blocked);
     for (plan::Warning& warning : plan.warnings) {
       add(warning.text);
@@ -42,6 +44,8 @@ class Marker {
     add_if(plan.profile);
     return std::move(marks_);
   }
+
+  std::size_t step_marks = 0;  ///< so many of the first marks are those of steps
 
  private:
   void add(std::string& text) {
@@ -124,14 +128,22 @@ class Marker {
 
 bool says_the_same(std::uint64_t seed, int steps) {
   plan::Plan plan = test::PlanGenerator(seed).plan(steps);
-  const std::vector<std::string> marks = Marker().mark(plan);
+  Marker marker;
+  const std::vector<std::string> marks = marker.mark(plan);
   const std::pair<const char*, std::string> forms[] = {{"text", report::plan_to_text(plan)},
                                                        {"Markdown", report::plan_to_markdown(plan)},
                                                        {"HTML", report::plan_to_html(plan)},
                                                        {"shell", report::plan_to_shell(plan)},
                                                        {"JSON", report::plan_to_json(plan)}};
   for (const auto& [name, text] : forms) {
-    for (const std::string& mark : marks) {
+    const bool is_roll_script =
+        plan.system == plan::System::Pool && std::string_view(name) == "shell";
+    if (is_roll_script && text.find("\n# step ") != std::string::npos) {
+      std::fprintf(stderr, "the script of a roll lists steps whose commands it does not run\n");
+      return false;
+    }
+    for (const std::string& mark :
+         std::span(marks).subspan(is_roll_script ? marker.step_marks : 0)) {
       if (text.find(mark) != std::string::npos) continue;
       const std::string json = report::plan_to_json(plan);
       const std::size_t at = json.find(mark);
