@@ -13,7 +13,9 @@
 #include <utility>
 #include <vector>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/report/words.hpp"
 #include "report/html_page.hpp"
 #include "report/pool.hpp"

@@ -9,8 +9,10 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/sha256.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "core/value_types.hpp"
+#include "repository/checkout.hpp"
 #include "repository/text.hpp"
 
 namespace ballast::repo {

@@ -4,6 +4,7 @@
 
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/fdb/checks/queries.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/outage.hpp"
 #include "fdb/simulation/assessment.hpp"

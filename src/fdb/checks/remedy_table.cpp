@@ -14,6 +14,7 @@
 #include "ballast/fdb/checks/remedies.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/simulation/reconcilers.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "fdb/checks/resilience.hpp"
 #include "fdb/simulation/upgrade.hpp"

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ballast/fdb/simulation/spread.hpp"
 #include "fdb/simulation/assessment.hpp"
 #include "fdb/simulation/space.hpp"
 #include "kube/new_nodes.hpp"

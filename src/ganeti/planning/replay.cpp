@@ -23,6 +23,7 @@
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ballast/plan/effects.hpp"
+#include "ganeti/model/node_ops.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -562,7 +562,7 @@ void claim_pod_field(plan::Difference& difference, std::string_view field, plan:
   }
 }
 
-References referenced_objects(const Tree& spec) {
+References referenced_objects(const doc::Tree& spec) {
   References found;
   pod_rules::add_references(spec, "spec", found);
   return found;

@@ -19,6 +19,7 @@
 #include <list>
 
 #include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "tidb/simulation/forecast.hpp"
