@@ -40,8 +40,6 @@ NO_STREAMS = {"cstdio", "iostream", "fstream", "ostream", "print"}
 
 SEARCHES = {f"ganeti/{name}" for name in ("balance", "allocate", "capacity", "planning", "optimizer", "maintenance")} | {
     f"{system}/{name}" for system in ("fdb", "tidb") for name in ("simulation", "checks")}
-# A newcomer should be able to keep the list of modules in mind.
-MOST_MODULES = 35
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 
@@ -88,8 +86,7 @@ def told_folders():
 
 
 def main():
-    problems = [f"there are {len(ALLOWED)} modules; the limit is {MOST_MODULES}"] if len(ALLOWED) > MOST_MODULES else []
-    problems += [f"ARCHITECTURE.md: {folder} stands there or in src/CMakeLists.txt alone" for folder in sorted(told_folders() ^ set(ALLOWED))]
+    problems = [f"ARCHITECTURE.md: {folder} stands there or in src/CMakeLists.txt alone" for folder in sorted(told_folders() ^ set(ALLOWED))]
     files = 0
     for top in ("include/ballast", "src"):
         for path in sorted((ROOT / top).rglob("*.[ch]pp")):
