@@ -14,4 +14,4 @@ ballast_script_test(tidb/pd-recordings golden tidb/pd_recordings.py --bin "${CMA
 ballast_script_test(tidb/parts golden tidb/parts_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/states property tidb/states_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/settings-recording golden live/tikv_settings_live.py --bin "${CMAKE_BINARY_DIR}/bin"
-                    --replay tests/live/tikv_settings/recording.jsonl --count 40)
+                    --replay tests/live/tikv_settings/recording.jsonl)

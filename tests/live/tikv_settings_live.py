@@ -49,7 +49,7 @@ def run(options, directory):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=random.randrange(10**6), help="the seed of the edits (default: random)")
-    parser.add_argument("--count", type=int, default=200, help="the number of edits (default: 200)")
+    parser.add_argument("--count", type=int, default=200, help="the number of edits of a live run (default: 200)")
     parser.add_argument("--jobs", type=int, default=1, help="the number of stores that run at once (default: 1)")
     parser.add_argument("--record", type=pathlib.Path, metavar="FILE", help="write the edits and their outcomes")
     parser.add_argument("--replay", type=pathlib.Path, metavar="FILE", help="judge recorded outcomes, without a server")
@@ -62,7 +62,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="tikv-settings-") as name:
         directory = pathlib.Path(name)
         server, *trials = map(json.loads, options.replay.read_text().splitlines()) if options.replay else run(options, directory)
-        return 0 if judge.report(server, trials[:options.count], directory) else 1
+        return 0 if judge.report(server, trials, directory) else 1
 
 
 if __name__ == "__main__":

@@ -51,7 +51,7 @@ def golden_plans(binaries, scratch, tool):
     (bin_folder / tool).chmod(0o755)
     environment = {**os.environ, "PATH": f"{bin_folder}:{binaries}:{os.environ['PATH']}", "NOTES": str(notes), "BALLAST_DATA": str(DATA),
                    "BALLAST_CONFIG": "", "LC_ALL": "C.UTF-8"}
-    for case in golden.sample([tool], one_in=12):
+    for case in golden.selected([tool]):
         work = scratch / "case"
         shutil.rmtree(work, ignore_errors=True)
         shutil.rmtree(notes, ignore_errors=True)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Plans of hfdb and htidb, those of golden cases and those of random clusters, replayed by independent models (fdb_rules.py,
-tidb_rules.py). Every plan must keep the rules. BALLAST_LONG runs 3,000 clusters of each, and every golden case instead of a sample.
+"""Plans of hfdb and htidb, those of all golden cases and those of random clusters, replayed by independent models (fdb_rules.py,
+tidb_rules.py). Every plan must keep the rules. BALLAST_LONG runs 3,000 random clusters of each.
 """
 import argparse
 import collections

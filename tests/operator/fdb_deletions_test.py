@@ -13,7 +13,6 @@ Each line of fdb_deletions.jsonl is one edit of a healthy cluster. docs/internal
     differs        why hfdb predicts more than the operator did, if it does"""
 import argparse
 import json
-import os
 import pathlib
 import subprocess
 import sys
@@ -151,8 +150,6 @@ def main():
     parser.add_argument("seeds", nargs="*", type=int)
     args = parser.parse_args()
     records = [record for record in map(json.loads, RECORDING.read_text().splitlines()) if not args.seeds or record["seed"] in args.seeds]
-    if not (args.seeds or os.environ.get("BALLAST_LONG")):
-        records = [record for number, record in enumerate(records) if number % 4 == 0 or "differs" in record]
     failed = 0
     for record in records:
         deleted, dead = prediction(args.bin / "hfdb", record, *inputs_of(record))

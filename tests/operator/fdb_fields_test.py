@@ -7,7 +7,6 @@ fdb_fields.json has a row for each scalar field of the spec: the value that it w
 and with the split image. hfdb must plan the same kinds of actions, report the field as not modelled, or reject a value that the operator rejects.
 Fields inside a pod or PVC spec were not reconciled one by one. Their rows say whether the operator's hash of the pod or PVC changed.
 The plan must also list the field among its differences.
-Without BALLAST_LONG, only every tenth field of a section with the same effects is tested, and with only one image if both behave alike.
 
 --crd instead checks that the rows cover the real CRD. tests/README.md says where to put it."""
 import argparse
@@ -135,19 +134,12 @@ def main():
     rows = json.loads((HERE / "fdb_fields.json").read_text())
     if args.crd:
         return check_coverage(rows)
-    counts, repeats = collections.Counter(), collections.Counter()
+    counts = collections.Counter()
     with tempfile.TemporaryDirectory() as folder:
-        for number, (path, (value, effects)) in enumerate(rows.items()):
+        for path, (value, effects) in rows.items():
             if args.prefixes and not path.startswith(tuple(args.prefixes)):
                 continue
-            kind = tuple(path.split(".")[:2]), tuple(effects.items())
-            repeats[kind] += 1
-            if repeats[kind] % 10 != 1 and not (args.prefixes or os.environ.get("BALLAST_LONG")):
-                continue
-            images = list(effects.items())
-            if len(set(effects.values())) == 1 and not os.environ.get("BALLAST_LONG"):
-                images = [images[number % len(images)]]
-            for image, recorded in images:
+            for image, recorded in effects.items():
                 base = {**BASE, "imageType": image}
                 plan = plan_of(args.bin / "hfdb", pathlib.Path(folder), base, edited(base, path, value))
                 if path.startswith(REJECTED_BY_DATABASE):

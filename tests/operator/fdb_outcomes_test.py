@@ -79,8 +79,6 @@ def main():
             recording.extract(moment, below)
             print(f"(cd {below.name} && {shlex.join(['hfdb', 'status', *moment['arguments']])})  # client: {moment['client']}")
         return 0
-    if options.recording == parser.get_default("recording") and not options.verbose:
-        records = harness.sample(records, 5)
     for record in records:
         if "error" not in record:
             plan, performed = recording.plans(record)
@@ -93,6 +91,7 @@ def main():
     unexpected = [record for record in records if not is_as_expected(record)]
     for record in unexpected:
         print("unexpected:", judge.describe(record))
+    print(f"{len(records)} scenarios, {len(unexpected)} unexpected")
     return 0 if records and not unexpected else 1
 
 

@@ -5,13 +5,11 @@
 
 Each scenario in tests/operator/fdb holds a cluster at rest or in the middle of something (the three files that hfdb reads), an edit of its
 spec, and what release 2.33 of the operator (1.55 in 15*.json) then did: for each pass that did anything, the effects in their order. fdb_effects.py
-says what is compared and what cannot be; fdb_known.py lists the differences that are meant, each with its reason.
-Without BALLAST_LONG, only the first scenario with each kind of edit or state runs."""
+says what is compared and what cannot be; fdb_known.py lists the differences that are meant, each with its reason."""
 import argparse
 import collections
 import datetime
 import json
-import os
 import pathlib
 import subprocess
 import sys
@@ -22,8 +20,6 @@ import fdb_known
 import fdb_record
 
 HERE = pathlib.Path(__file__).resolve().parent
-# These show the differences of fdb_known.py that the rest of the short form does not.
-RARE_DIFFERENCES = {"003007", "031047", "050805", "050850", "061565", "071872"}
 
 
 def plan_of(binary, scenario):
@@ -67,14 +63,9 @@ def main():
     parser.add_argument("scenarios", nargs="*", type=pathlib.Path)
     args = parser.parse_args()
     files = args.scenarios or sorted((HERE / "fdb").glob("*.json"))
-    failed, compared, excused, kinds = 0, 0, collections.Counter(), set()
+    failed, excused = 0, collections.Counter()
     for file in files:
-        record = json.loads(file.read_text())
-        if kinds.issuperset(record["kind"]) and not (args.scenarios or file.stem in RARE_DIFFERENCES or os.environ.get("BALLAST_LONG")):
-            continue
-        kinds.update(record["kind"])
-        compared += 1
-        scenario = fdb_record.full(record)
+        scenario = fdb_record.full(json.loads(file.read_text()))
         found, names = differences(args.bin / "hfdb", scenario)
         excused.update(names)
         if not found:
@@ -89,7 +80,7 @@ def main():
     if not args.scenarios and unused:
         print("never met, take it out: " + "; ".join(unused))
         failed += 1
-    print(f"{compared} of {len(files)} scenarios, {failed} differ")
+    print(f"{len(files)} scenarios, {failed} differ")
     return 1 if failed else 0
 
 

@@ -51,12 +51,12 @@ class States(unittest.TestCase):
         self.directory = pathlib.Path(temporary.name)
         self.saved = self.directory / "plan.json"
 
-    def states(self, change, stride=1):
-        """Saves the plan, and yields the directory of the state after each of its steps, or after a sample of them."""
+    def states(self, change):
+        """Saves the plan, and yields the directory of the state after each of its steps."""
         words = ["plan", "--current", DATA / change.current, *(f"--set={one}" for one in change.sets)]
         self.plan = harness.plan(change.tool, *words, "--save-plan", self.saved)
         self.assertTrue(self.plan["steps"], change)
-        for step in reversed(harness.sample(reversed(self.plan["steps"]), stride)):
+        for step in self.plan["steps"]:
             state = self.directory / "state"
             shutil.rmtree(state, ignore_errors=True)
             harness.run(change.tool, *words, "--stop-after", step["n"], "--write-state", state, status=(0, 3))
@@ -80,7 +80,7 @@ class States(unittest.TestCase):
 
     def test_harmless_changes(self):
         for change in HARMLESS:
-            for step, state in self.states(change, stride=5):
+            for step, state in self.states(change):
                 with self.subTest(change=change, step=step["n"]):
                     self.check(state, "--fail-on", "danger", status=0)
                     self.assertNotEqual(self.health(change, state), "unhealthy")

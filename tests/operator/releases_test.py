@@ -87,7 +87,7 @@ class Case(unittest.TestCase):
 
 class OwnCrd(Case):
     def test_a_field_of_only_that_crd_is_not_checked(self):
-        for system, path in harness.sample([(one, path) for one in SYSTEMS for path in ("later", one.pod_part + ".later")], 3):
+        for system, path in [(one, path) for one in SYSTEMS for path in ("later", one.pod_part + ".later")]:
             with self.subTest(system.operator, path=path):
                 crd, plain = system.crd(path, LATER), system.objects()
                 on, off, empty, typo, text = (system.objects({path: value}) for value in ({"on": True}, {"on": False}, {}, {"no": True}, {"on": "a"}))

@@ -99,7 +99,7 @@ class FoundationDb(Case):
     def test_a_harmless_rollout_has_no_findings(self):
         for edit in ("processes.general.customParameters=[cache_memory=3GiB]", f"{POD}.terminationGracePeriodSeconds=60", "storageServersPerPod=2"):
             steps = len(harness.plan("hfdb", "plan", "--current", DENSITY, *sets(edit))["steps"])
-            for step in range(1, steps, 3):
+            for step in range(1, steps):
                 with self.subTest(edit, step=step):
                     plan = harness.plan("hfdb", "plan", "--current", self.state("hfdb", DENSITY, *sets(edit), f"--stop-after={step}"))
                     self.assertEqual(findings(plan, ("danger", "warning")), set())

@@ -2,8 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Runs htidb on the scenarios that `scripts/test-live tikv --record=FILE` has recorded, and compares the results with what the real TiKV did.
 
-It fails if a target of the live test is missed, or for any wrong result that is not listed below. By default, it judges every plan, but only one
-health report for each combination of facts."""
+It fails if a target of the live test is missed, or for any wrong result that is not listed below."""
 import argparse
 import pathlib
 import shlex
@@ -31,19 +30,6 @@ def surprise_in(judgement):
     return None
 
 
-def distinct_states(record, seen):
-    """Returns the states of a record whose facts are not in `seen`, and adds them."""
-    states, drawn = [], record["scenario"]
-    for state, snapshot in record.get("snapshots", {}).items():
-        # During a rollout of a new reserve, the stores have different thresholds.
-        rollout = drawn["aim"] if drawn["change"] == "reserve" and state == "pod-down" else None
-        facts = (snapshot["writes_work"], len(snapshot["full_stores"]), bool(snapshot["evicted"]), drawn["disturbance"], state == "store-offline", rollout)
-        if facts not in seen:
-            seen.add(facts)
-            states.append(state)
-    return states
-
-
 def extract(record, directory):
     print(shlex.join(["htidb", *record["arguments"], *recording.extract(record, "before", directory)]))
     for state in record["snapshots"]:
@@ -54,7 +40,6 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("recording", nargs="?", type=pathlib.Path, default=pathlib.Path(__file__).with_name("tikv_outcomes.jsonl.xz"))
     parser.add_argument("-v", "--verbose", action="count", default=0, help="print a line for each scenario; twice adds htidb's assessment")
-    parser.add_argument("--all", action="store_true", help="judge the health report of every snapshot")
     parser.add_argument("--extract", nargs=2, metavar=("SEED", "DIR"), help="write the inputs of one scenario, and print the commands to run there")
     options = harness.parse_args(parser)
     records = read(options.recording)
@@ -65,8 +50,7 @@ def main():
             parser.error(f"{options.recording} has no inputs for seed {seed}")
         extract(record, pathlib.Path(directory))
         return 0
-    seen = set()
-    judgements = [judge.Judgement(record, None if options.all else distinct_states(record, seen)) for record in records]
+    judgements = [judge.Judgement(record) for record in records]
     for judgement in judgements if options.verbose else []:
         print(judgement)
         if options.verbose > 1:
@@ -75,6 +59,7 @@ def main():
     surprises = [f"{surprise}: {judgement}" for judgement in judgements if (surprise := surprise_in(judgement))]
     for surprise in surprises:
         print(surprise)
+    print(f"{len(records)} scenarios, {len(surprises)} unexpected")
     return 0 if meets_targets and not surprises else 1
 
 

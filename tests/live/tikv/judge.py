@@ -42,16 +42,16 @@ def report_faults(snapshot, report):
 
 
 class Judgement:
-    """Runs the present htidb on a record. `states` selects the snapshots whose health reports are judged; the default is all."""
+    """Runs the present htidb on a record."""
 
-    def __init__(self, record, states=None):
+    def __init__(self, record):
         self.record, self.seed, self.outcome = record, record["scenario"]["seed"], record.get("observed", {}).get("outcome")
         self.plan, self.verdict, self.report_count, self.report_faults = {}, None, 0, []
         if "error" in record:
             return
         self.plan = recording.plan(record)
         self.verdict = self.plan["verdict"]
-        for state, without, report in recording.reports(record, record["snapshots"] if states is None else states):
+        for state, without, report in recording.reports(record):
             self.report_count += 1
             self.report_faults += [f"{state}{' without the evictions' if without else ''}: {fault}"
                                    for fault in report_faults(record["snapshots"][state], report)]

@@ -35,9 +35,9 @@ def plan(record):
     return run(record, "before", record["arguments"])
 
 
-def reports(record, states):
+def reports(record):
     """Yields each state with its health report, and again without the optional list of evicted stores."""
-    for state in states:
+    for state in record["snapshots"]:
         for without in [None, EVICTIONS] if EVICTIONS in record["snapshots"][state]["files"] else [None]:
             yield state, without, run(record, state, ["status"], without)
 

@@ -165,6 +165,7 @@ def main():
     options = parser.parse_args()
     counts = collections.Counter()
     for record, plan in recordings.planned(options.bin, recordings.selected(options, "recorded_v2")):
+        counts["all"] += 1
         problem = difference(record, plan)
         is_planned = "error" not in plan
         if is_planned and says_no_changes(record, plan):
@@ -177,7 +178,7 @@ def main():
         counts["different" if problem else "same"] += 1
         if problem:
             print(f"{recordings.title(record)}: {problem}")
-    print(f"{counts['same']} same, {counts['different']} different, {counts['not planned']} of SchedulerGroup; "
+    print(f"{counts['all']} scenarios: {counts['same']} same, {counts['different']} different, {counts['not planned']} of SchedulerGroup; "
           f"{counts['false']} with a false \"No changes\", {counts['incomplete']} with \"Incomplete plan\"")
     return 1 if counts["different"] or not counts["same"] else 0
 

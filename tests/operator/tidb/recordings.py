@@ -14,7 +14,6 @@ A file has one scenario per line, and may be compressed with xz. A scenario hold
 import concurrent.futures
 import json
 import lzma
-import os
 import pathlib
 import subprocess
 import tempfile
@@ -36,13 +35,9 @@ def files_in(directory):
     return sorted((HERE / directory).glob("*.jsonl*"))
 
 
-def selected(options, directory, always=()):
-    """The scenarios of the command line, or of the directory. The short form has every sixth, and the (file, seed) pairs of `always`."""
-    is_whole = options.files or options.seed or os.environ.get("BALLAST_LONG")
-    for path in options.files or files_in(directory):
-        for number, record in enumerate(read([path], options.seed)):
-            if is_whole or number % 6 == 0 or (record["file"], record["seed"]) in always:
-                yield record
+def selected(options, directory):
+    """The scenarios that the command line names, or else all of the directory."""
+    return read(options.files or files_in(directory), options.seed)
 
 
 def title(record):

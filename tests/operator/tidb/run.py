@@ -17,9 +17,6 @@ import events  # noqa: E402
 import known  # noqa: E402
 import recordings  # noqa: E402
 
-# These need the entries of known.py that the rest of the short form does not.
-RARE_DIFFERENCES = {("both", 3876), ("forced", 3506), ("midway", 267), ("midway", 4293), ("midway", 5139), ("midway", 5463)}
-
 
 def mutants(case):
     """The plan without the restart and scale steps of one component, for each component that the recording shows such steps of."""
@@ -38,7 +35,7 @@ def main():
     parser.add_argument("--strict", action="store_true", help="excuse nothing")
     parser.add_argument("files", nargs="*")
     args = parser.parse_args()
-    plans = list(recordings.planned(args.bin, recordings.selected(args, "recorded", {*known.MISMATCHES, *RARE_DIFFERENCES})))
+    plans = list(recordings.planned(args.bin, recordings.selected(args, "recorded")))
     needed, caught, problems, excused = collections.Counter(), collections.Counter(), [], 0
     mismatches = 0
     for record, plan in plans:
