@@ -489,18 +489,16 @@ class Kinds(unittest.TestCase):
         self.assertEqual(healthy.ask("status")[0], "healthy")
         for name, (words, _) in self.questions(healthy.cluster, True).items():
             self.assertIn(healthy.ask(*words, "--save-plan", self.work / f"{name}.json")[0], ("safe", "unchanged"), name)
-        for number, kind in enumerate(harness.OPTIONS.kind or TABLE):
+        for kind in harness.OPTIONS.kind or TABLE:
             if not is_impossible(kind, build.db):
                 with self.subTest(kind):
                     cluster = fresh()
                     questions = self.questions(cluster, EXAMPLES[kind][1])
                     EXAMPLES[kind][0](cluster)
                     commands = Commands(cluster, self.work / kind)
-                    # Every kind meets every question. Other routes to the same verdict take turns in the short form.
-                    compares_routes = harness.IS_LONG or harness.OPTIONS.kind or number % 8 == (0 if build is Fdb else 4)
-                    self.check_health(kind, commands, compares_routes)
+                    self.check_health(kind, commands)
                     for name, (words, effects) in questions.items():
-                        self.check_plan(kind, commands, name, words, effects, compares_routes)
+                        self.check_plan(kind, commands, name, words, effects)
 
     @staticmethod
     def questions(cluster, is_of_victim):
@@ -515,18 +513,18 @@ class Kinds(unittest.TestCase):
                 "drain-peer": (drain(cluster.target), ["Drains", "EvictsPeer", "StopsLastSpare", *recreation]),
                 "drain-it": (drain(cluster.victim), [*(["EvictsIt"] if is_of_victim else []), *recreation])}
 
-    def check_health(self, kind, commands, compares_routes):
+    def check_health(self, kind, commands):
         _, _, plugin, also = EXAMPLES[kind]
         grade = TABLE[kind][1]
         least = HEALTH_OF.get(grade, "caution")
-        for is_plugin in (False, True) if plugin is None and compares_routes else (bool(plugin),):
+        for is_plugin in (False, True) if plugin is None else (bool(plugin),):
             verdict, report, status = commands.ask("status", is_plugin=is_plugin)
             self.assertIn(kind, [one.get("subject", {}).get("condition") for one in report["findings"] + report.get("assumptions", [])], report["findings"])
             self.assertIn(verdict, (least, also), report["findings"])
             self.assertEqual(status, 3 if verdict == "unhealthy" else 0)
             mail = commands.run("status", "--quiet-if-nothing", is_plugin=is_plugin).stdout
             self.assertEqual(bool(mail), grade not in ("Assumed", "Note", "Unseen"), mail)
-        if plugin or not compares_routes:
+        if plugin:
             return
         metrics = commands.directory / "health.prom"
         done = commands.run("analyze" if commands.cluster.db == "fdb" else "show", "--metrics", metrics, "--detailed-exit-code")
@@ -534,7 +532,7 @@ class Kinds(unittest.TestCase):
         self.assertIn(f'verdict="{verdict}"', metrics.read_text())
         self.assertEqual(done.returncode, 2 if HEALTH.index(verdict) >= HEALTH.index("caution") else 0)
 
-    def check_plan(self, kind, commands, name, words, effects, compares_routes):
+    def check_plan(self, kind, commands, name, words, effects):
         plugin = EXAMPLES[kind][2]
         verdict, plan, status = commands.ask(*words, is_plugin=bool(plugin))
         # The FoundationDB operator replaces a failed process group by itself.
@@ -554,10 +552,14 @@ class Kinds(unittest.TestCase):
             self.assertTrue({"A-NODES", "A-OPERATOR", "log-rate-unknown"} & {one["code"] for one in plan["assumptions"]}, what)
         if TABLE[kind][1] in ("Assumed", "Note", "Unseen") and "B" not in TABLE[kind][2].values():
             self.assertFalse(is_stop(verdict), what)
-        if not compares_routes:
-            return
         if words[0] == "drain":
-            self.assertEqual(commands.ask("roll", *words[2:], is_plugin=bool(plugin))[2], status, f"roll and {what}")
+            _, roll, roll_status = commands.ask("roll", *words[2:], is_plugin=bool(plugin))
+            if (kind, name) == ("node-not-listed", "drain-it"):
+                # A drain judges the pods that name the node. A roll also cordons the node, so it accepts only listed ones.
+                error = {"code": "F018" if commands.cluster.db == "fdb" else "E020", "message": f'found no node named "{words[-1]}"'}
+                self.assertEqual((roll_status, roll.get("errors")), (1, [error]))
+            else:
+                self.assertEqual(roll_status, status, f"roll and {what}")
         if plugin is None and name in ("restart", "drain-peer"):
             self.assertEqual(commands.ask(*words, is_plugin=True)[2], status, f"the plugin and {what}")
         if not plugin and is_stop(verdict):
