@@ -3,6 +3,7 @@
 """Restarts a real TiKV with random edits of its settings, reads and writes, and compares the outcomes with htidb's verdicts.
 
 No edit that fails may be "Safe", and at most 2 % of those that work may be stopped.
+In the stored recording, an edit that works must be "Safe", unless tikv_settings/judge.py lists it.
 Exit status: 0 the targets are met, 1 they are missed, 77 TiKV cannot run here."""
 import argparse
 import concurrent.futures
@@ -62,7 +63,8 @@ def main():
     with tempfile.TemporaryDirectory(prefix="tikv-settings-") as name:
         directory = pathlib.Path(name)
         server, *trials = map(json.loads, options.replay.read_text().splitlines()) if options.replay else run(options, directory)
-        return 0 if judge.report(server, trials, directory) else 1
+        is_stored = options.replay is not None and options.replay.samefile(judge.RECORDING)
+        return 0 if judge.report(server, trials, directory, is_stored) else 1
 
 
 if __name__ == "__main__":

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Plans the scenarios that `scripts/test-live fdb --record=FILE` has recorded, and compares the verdicts with what the real database did.
 
-It prints the targets of the live test, but fails only for a result that is wrong and is not listed below."""
+It prints the targets of the live test, but fails only for a result that is wrong and is not listed below.
+In the stored recording, a harmless change must also be "Safe", unless NOT_SAFE lists it."""
 import argparse
 import pathlib
 import shlex
@@ -11,16 +12,29 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "live"))
 import harness
+import safe_verdicts
 from fdb import judge, recording
 
-# The forecast is just above the limit, and the real peak was 84 %.
-FALSE_ALARMS = {1352969}
-# The recovery could have put both logs on the drained pods, as it did for seed 1352998.
-FALSE_ALARMS |= {142073}
-# A storage server was down already. The drain of another one then needs --allow-unsafe, as a roll does.
-FALSE_ALARMS |= {266980, 813757, 1352941}
-# The logs had space for less than ten minutes, which is a danger, but the data healed sooner.
-FALSE_ALARMS |= {1352956}
+# The harmless scenarios that are not "Safe", by seed.
+NOT_SAFE = [
+    ("unsafe", "the forecast is just above the limit, and the real peak was 84 %", [1352969]),
+    ("unsafe", "the logs had space for less than ten minutes, but the data healed sooner", [1352956]),
+    ("blocked", "the recovery could have put both logs on the drained pods, as it did for seed 1352998", [142073]),
+    ("blocked", "a server was down already, so the drain of another one needs --allow-unsafe", [266980, 813757, 1352941]),
+    ("caution", "disk space is tight", [142089, 142092, 266989, 813720, 813732, 813749, 813760, 1352960, 3014560, 3014574]),
+    ("caution", "the logs fill unless the pods are back in time", [266962, 266968]),
+    ("caution", "log pods must hold replicas", [1352985]),
+    ("caution", "processes restart during the maintenance of a zone", [813736]),
+    ("caution", "replicas may be missing after an expired maintenance", [266972]),
+    ("caution", "the change lowers the number of replicas", [142054]),
+    ("unchecked", "the inputs contradict each other", [142072, 813712]),
+    ("existing-problem", "a storage server is down", [142046, 142095, 813715, 813766, 1352976, 3014546, 3014566]),
+    ("existing-problem", "the last recovery has only reached all_logs_recruited",
+     [142050, 142070, 142090, 266981, 266993, 813710, 813730, 813750, 1352950, 1352970, 1352990, 3014530, 3014550, 3014570]),
+    ("existing-problem", "the status reports status_incomplete", [142052, 266961, 266970, 266996, 1352994, 3014534]),
+    ("existing-problem", "a storage server lags", [266965]),
+]
+FALSE_ALARMS = {seed for verdict, _, seeds in NOT_SAFE if verdict in judge.ALARMS for seed in seeds}
 # The storage migration stopped while the client kept working. The plan predicts that, as a caution. In 266964, the memory also reached 98 %.
 PAUSED_WIGGLES = {142069, 266964, 266979, 813709, 1352989}
 # The machine was too busy to keep up the write rate.
@@ -88,9 +102,12 @@ def main():
         if options.verbose > 1 and "error" not in record:
             print("       " + record["predicted"]["assessment"])
     judge.summarize(records)
-    unexpected = [record for record in records if not is_as_expected(record)]
-    for record in unexpected:
-        print("unexpected:", judge.describe(record))
+    unexpected = [judge.describe(record) for record in records if not is_as_expected(record)]
+    if options.recording.samefile(parser.get_default("recording")):
+        harmless = [record for record in records if "error" not in record and judge.outcome(record) == "harmless"]
+        unexpected += safe_verdicts.faults({record["scenario"]["seed"]: record["predicted"]["verdict"] for record in harmless}, NOT_SAFE)
+    for text in unexpected:
+        print("unexpected:", text)
     print(f"{len(records)} scenarios, {len(unexpected)} unexpected")
     return 0 if records and not unexpected else 1
 

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Runs htidb on the scenarios that `scripts/test-live tikv --record=FILE` has recorded, and compares the results with what the real TiKV did.
 
-It fails if a target of the live test is missed, or for any wrong result that is not listed below."""
+It fails if a target of the live test is missed, or for any wrong result that is not listed below.
+In the stored recording, a harmless change must also be "Safe", unless NOT_SAFE lists it."""
 import argparse
 import pathlib
 import shlex
@@ -11,6 +12,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "live"))
 import harness
+import safe_verdicts
 from fdb.recording import read
 from tikv import judge, recording
 
@@ -20,6 +22,16 @@ KNOWN_FAULTS = {338988: "FALSE ALARM"}
 KNOWN_FAULTS |= dict.fromkeys([1, 27], "NO ALARM")
 # Writes had stopped before, and limits.storage keeps the larger volumes from helping. htidb warns about both.
 KNOWN_FAULTS |= dict.fromkeys([22, 338992], "NO ALARM")
+# The harmless scenarios that are not "Safe", by seed.
+NOT_SAFE = [
+    ("blocked", "the false alarm in KNOWN_FAULTS", [338988]),
+    ("caution", "a store can run out of space", [3, 4, 6, 9, 16, 21, 24, 338991, 338994, 339003, 339006]),
+    ("caution", "the stores cannot use their larger volumes", [15, 338985]),
+    ("unchecked", "a fault of htidb: unreserved-memory doubts the small block cache that a new set inherits", [0, 338986, 339000]),
+    ("existing-problem", "a full store rejects writes", [7, 26, 338996, 339007]),
+    ("existing-problem", "a store is almost full", [10, 338980]),
+    ("existing-problem", "an evict-leader-scheduler is left over", [25, 338995]),
+]
 
 
 def surprise_in(judgement):
@@ -57,6 +69,8 @@ def main():
             print("       " + judgement.plan.get("assessment", ""))
     meets_targets = judge.summarize(judgements)
     surprises = [f"{surprise}: {judgement}" for judgement in judgements if (surprise := surprise_in(judgement))]
+    if options.recording.samefile(parser.get_default("recording")):
+        surprises += safe_verdicts.faults({one.seed: one.verdict for one in judgements if one.outcome == "harmless"}, NOT_SAFE)
     for surprise in surprises:
         print(surprise)
     print(f"{len(records)} scenarios, {len(surprises)} unexpected")

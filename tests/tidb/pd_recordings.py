@@ -5,12 +5,32 @@ docs/internals/pd-model.md describes the recordings."""
 import collections
 import json
 import pathlib
+import sys
 import unittest
 
 from manifests import Htidb, run_tests
 from pd_clusters import STORE_FIELDS, change, forecast, judgement, plan, rule
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "live"))
+import safe_verdicts
+
 RECORDINGS = pathlib.Path(__file__).with_name("pd_recordings.jsonl")
+# The harmless scenarios that are not "Safe", by seed.
+NOT_SAFE = [
+    ("unsafe", "Regions have one voter, and a store is Down", [20131]),
+    ("unchecked", "the data may not fit in the worst case", [20033, 20047, 20058, 20073, 20128, 20164, 20179, 20183, 20184, 21001]),
+    ("existing-problem", "a store is Disconnected or Down",
+     [20001, 20017, 20025, 20039, 20054, 20056, 20057, 20066, 20072, 20080, 20082, 20093, 20103, 20106, 20110, 20111, 20121, 20122, 20129,
+      20142, 20150, 20155, 20171, 20180, 20188, 21008, 21013, 21015, 21017, 21019, 21035]),
+    ("existing-problem", "a store is Offline, although the spec keeps its pod",
+     [20022, 20028, 20030, 20037, 20049, 20059, 20067, 20075, 20077, 20087, 20088, 20089, 20109, 20113, 20140, 20151, 20163, 20182, 20186,
+      21016, 21031]),
+    ("existing-problem", "an evict-leader-scheduler is left over", [21028]),
+    ("existing-problem", "Regions do not survive the failure of a zone", [20185]),
+]
+NOT_SAFE_WITH_BALANCER = [
+    ("existing-problem", "Regions do not survive the failure of a zone", [1123676, 1123679, 1123691, 1123694, 1123706, 1123721, 1123724]),
+]
 
 
 def predicted(record):
@@ -21,6 +41,10 @@ def predicted(record):
 
 def is_harmful(outcome):
     return outcome["result"] != "finished" or any(before == 0 < after for before, after in outcome["exposed"].values())
+
+
+def harmless_verdicts(runs):
+    return {record["seed"]: found["verdict"] for record, found in runs if not is_harmful(record["outcome"])}
 
 
 class Recordings(unittest.TestCase):
@@ -41,6 +65,9 @@ class Recordings(unittest.TestCase):
         self.assertEqual(seeds[True, "safe"] + seeds[True, "passes"], [])
         self.assertLessEqual(len(seeds[False, "alarm"]), 0.03 * total, seeds[False, "alarm"])
         self.assertGreaterEqual(len(seeds[False, "safe"] + seeds[False, "passes"]), 0.8 * harmless)
+
+    def test_harmless_changes_are_safe(self):
+        self.assertEqual(safe_verdicts.faults(harmless_verdicts(self.runs), NOT_SAFE), [])
 
     def test_times_and_fullest_stores(self):
         timed = [(record, found) for record, found in self.runs if record["timed"]]
@@ -71,6 +98,9 @@ class WithTheBalancer(unittest.TestCase):
         self.assertEqual(counts[True, "passes"], 0)
         self.assertLessEqual(counts[False, "alarm"], 2)
         self.assertLessEqual(counts[False, "open"], len(self.runs) // 10)
+
+    def test_harmless_changes_are_safe(self):
+        self.assertEqual(safe_verdicts.faults(harmless_verdicts(self.runs), NOT_SAFE_WITH_BALANCER), [])
 
     def test_peaks_and_times(self):
         finished = [(record["outcome"], found["totals"]) for record, found in self.runs if record["outcome"]["result"] == "finished"]
