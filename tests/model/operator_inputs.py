@@ -19,8 +19,9 @@ DATA = GOLDEN.parent.parent / "data"
 FILES = {"--current", "--desired", "--kube", "--status", "--pd", "--nodes", "--pvs", "--peer"}
 
 SHIM = """#!/bin/sh
-n=$(ls "$NOTES" | wc -l)
 case $1 in plan|drain|spread) ;; *) exec {tool} "$@" ;; esac
+n=0
+while [ -e "$NOTES/$n.words" ]; do n=$((n + 1)); done
 pwd > "$NOTES/$n.words"
 for word; do printf '%s\\n' "$word"; done >> "$NOTES/$n.words"
 exec {tool} "$@" --save-plan "$NOTES/$n.json"

@@ -5,6 +5,7 @@
 The kinds, their grades and their levels are read from src/operators/judge/table.cpp. A kind needs no example for a database that declares it impossible.
 """
 import argparse
+import functools
 import json
 import pathlib
 import re
@@ -435,17 +436,21 @@ def is_stop(verdict):
 
 
 class Commands:
-    """Asks about one cluster, from files or through the plugin."""
+    """Asks about one cluster, from files or through the plugin. The inputs never change, so each command runs only once."""
 
     def __init__(self, cluster, directory):
         self.cluster, self.directory = cluster, directory
+        self.run, self.check = functools.cache(self._run), functools.cache(self._check)
         cluster.write(directory)
         if "nodes" in cluster.withheld:
             (directory / "files/nodes.json").unlink()
         (directory / "kubectl").write_text(KUBECTL)
         (directory / "kubectl").chmod(0o755)
 
-    def run(self, *words, is_plugin=False):
+    def _check(self, saved_plan, status):
+        harness.run("hplan", "check", saved_plan, "--current", self.directory / "files", status=status)
+
+    def _run(self, *words, is_plugin=False):
         if not is_plugin:
             return harness.run(self.cluster.tool, *words, "--current", self.directory / "files", status=None)
         environment = {"API": str(self.directory / "api"), "PATH": f"{self.directory}:{harness.environment()['PATH']}"}
@@ -485,6 +490,13 @@ class Kinds(unittest.TestCase):
         def fresh():
             return build(harness.ROOT / "data", harness.OPTIONS.seed, int(time.time()))
 
+        @functools.cache
+        def changed_by(change):
+            """Kinds with the same example share its outputs."""
+            cluster = fresh()
+            change(cluster)
+            return Commands(cluster, pathlib.Path(tempfile.mkdtemp(dir=self.work)))
+
         healthy = Commands(fresh(), self.work / "healthy")
         self.assertEqual(healthy.ask("status")[0], "healthy")
         for name, (words, _) in self.questions(healthy.cluster, True).items():
@@ -492,12 +504,9 @@ class Kinds(unittest.TestCase):
         for kind in harness.OPTIONS.kind or TABLE:
             if not is_impossible(kind, build.db):
                 with self.subTest(kind):
-                    cluster = fresh()
-                    questions = self.questions(cluster, EXAMPLES[kind][1])
-                    EXAMPLES[kind][0](cluster)
-                    commands = Commands(cluster, self.work / kind)
+                    commands = changed_by(EXAMPLES[kind][0])
                     self.check_health(kind, commands)
-                    for name, (words, effects) in questions.items():
+                    for name, (words, effects) in self.questions(healthy.cluster, EXAMPLES[kind][1]).items():
                         self.check_plan(kind, commands, name, words, effects)
 
     @staticmethod
@@ -563,7 +572,7 @@ class Kinds(unittest.TestCase):
         if plugin is None and name in ("restart", "drain-peer"):
             self.assertEqual(commands.ask(*words, is_plugin=True)[2], status, f"the plugin and {what}")
         if not plugin and is_stop(verdict):
-            harness.run("hplan", "check", self.work / f"{name}.json", "--current", commands.directory / "files", status=3)
+            commands.check(self.work / f"{name}.json", status=3)
 
 
 class Variants(unittest.TestCase):

@@ -12,11 +12,11 @@ import yaml
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tidb"))
 import harness
-from manifests import edited, tidb_cluster
+from manifests import LOADER, edited, tidb_cluster
 
 DENSITY = harness.ROOT / "data/fdb/density"
 SAMPLE = {"current": DENSITY / "cluster.yaml", "kube": DENSITY / "pods.json", "status": DENSITY / "status.json"}
-FDB = {option: yaml.safe_load(path.read_text()) for option, path in SAMPLE.items()}
+FDB = {option: yaml.load(path.read_text(), LOADER) for option, path in SAMPLE.items()}
 
 
 def dangers(program, files, *edits):

@@ -4,12 +4,11 @@
 Pods, claims, processes and process groups of one class are alike but for a few words. A list of such items is kept as
 {"like": [template, ...], "rows": [[number of the template, word, ...], ...]}: in the texts of the template "{0}" stands for the row's first word,
 "{1}" for the second, and so on. A mapping of such items has the key of each as the last word of its row and "keyed": true."""
-import copy
 
 
 def filled(value, words):
-    """`value` with the words in the places of its texts, keys included."""
-    if isinstance(value, str):
+    """A copy of `value` with the words in the places of its texts, keys included."""
+    if isinstance(value, str) and "{" in value:
         for number, word in enumerate(words):
             value = value.replace("{%d}" % number, word)
         return value
@@ -28,5 +27,5 @@ def full(value):
         return value
     if set(value) - {"keyed"} != {"like", "rows"}:
         return {key: full(item) for key, item in value.items()}
-    items = [filled(copy.deepcopy(value["like"][row[0]]), row[1:]) for row in value["rows"]]
+    items = [filled(value["like"][row[0]], row[1:]) for row in value["rows"]]
     return dict(zip((row[-1] for row in value["rows"]), items)) if value.get("keyed") else items

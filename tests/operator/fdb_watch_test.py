@@ -6,6 +6,7 @@
 The conditions are run with jq on the sample cluster, and on the state that --write-state says the plan leaves."""
 import argparse
 import copy
+import functools
 import json
 import pathlib
 import shlex
@@ -28,6 +29,14 @@ def read_state(cluster, objects, status):
     return {"cluster": yaml.safe_load(cluster.read_text()), "objects": json.loads(objects.read_text())["items"], "status": json.loads(status.read_text())}
 
 
+@functools.cache
+def jq_accepts(command, text):
+    """Many steps share a condition, and jq is slow to start."""
+    done = subprocess.run(command, input=text, capture_output=True, text=True, check=False)
+    assert done.returncode in (0, 1), (command, done.stderr)
+    return done.returncode == 0
+
+
 def holds(gate, state):
     """None if the state lacks the object that the condition reads."""
     words = shlex.split(gate["command"].removeprefix("answer=$("))
@@ -40,9 +49,7 @@ def holds(gate, state):
     else:
         kinds = [KINDS[kind] for kind in words[4].split(",")]
         document = {"items": [item for item in state["objects"] if item["kind"] in kinds]}
-    done = subprocess.run(words[words.index("jq"):], input=json.dumps(document, default=str), capture_output=True, text=True, check=False)
-    assert done.returncode in (0, 1), (gate, done.stderr)
-    return done.returncode == 0
+    return jq_accepts(tuple(words[words.index("jq"):]), json.dumps(document, default=str))
 
 
 def with_generations(state, spec, generation, generations):

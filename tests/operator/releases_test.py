@@ -18,6 +18,7 @@ import harness
 import schema_files
 
 DENSITY = harness.ROOT / "data/fdb/density"
+LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 LATER = {"type": "object", "properties": {"on": {"type": "boolean"}}}
 
 
@@ -31,7 +32,7 @@ class System:
     count: str
 
     def objects(self, changes=None):
-        items = list(filter(None, yaml.safe_load_all((harness.ROOT / "tests/kubernetes/examples" / self.example).read_text())))
+        items = list(filter(None, yaml.load_all((harness.ROOT / "tests/kubernetes/examples" / self.example).read_text(), LOADER)))
         for path, value in ({self.pod_part + ".runAsUser": 1000} | (changes or {})).items():
             node = next(one for one in items if one["kind"] == self.kind)["spec"]
             *parents, last = path.split(".")

@@ -23,11 +23,10 @@ import sys
 import tomllib
 
 import yaml
-from manifests import Htidb, edited, group, groups, part, tidb_cluster
+from manifests import LOADER, Htidb, edited, group, groups, part, tidb_cluster
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SAMPLES = pathlib.Path(os.environ.get("BALLAST_SHARED", ROOT.parent / "shared")) / "samples" / "kubernetes"
-LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 COMPONENTS = {"pd": None, "tikv": None, "tidb": None, "discovery": {}, "ticdc": {"replicas": 1}, "tiproxy": {"replicas": 1},
               "pump": {"replicas": 1, "requests": {"storage": "1Gi"}}, "pdms": [{"name": "tso", "replicas": 1}],
               "tiflash": {"replicas": 1, "storageClaims": [{"resources": {"requests": {"storage": "1Gi"}}}]}}
@@ -51,6 +50,7 @@ def load_schemas():
         with gzip.open(SAMPLES / "crds" / f"tidb-{version}.yaml.gz") as file:
             for crd in filter(None, yaml.load_all(file, LOADER)):
                 schemas[crd["spec"]["names"]["kind"]] = crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"]
+    gc.freeze()
     gc.enable()
     return schemas
 

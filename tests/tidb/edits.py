@@ -8,7 +8,7 @@ import tomllib
 import unittest
 
 import yaml
-from manifests import Htidb, codes, edited, group, groups, part, run_tests, subjects, tidb_cluster
+from manifests import LOADER, Htidb, codes, edited, group, groups, part, run_tests, subjects, tidb_cluster
 
 
 class Case(unittest.TestCase):
@@ -288,7 +288,7 @@ class ReleasedForms(Case):
         self.assertEqual(plan["blocked"][0]["code"], "U-DELETE-WITH-DATA")
         self.assertEqual(plan["blocked"][0]["remedies"][0]["set"], ["big.tikv.replicas=0"])
         first, second = sorted((self.htidb.directory / "stages").iterdir())
-        self.assertEqual(yaml.safe_load(first.read_text())["items"], [tidb_cluster(), part(replicas=0)])
+        self.assertEqual(yaml.load(first.read_text(), LOADER)["items"], [tidb_cluster(), part(replicas=0)])
         self.assertIn("kubectl -n db delete tidbcluster big", second.read_text())
         self.assertNotEqual(self.plan(current=[tidb_cluster(), part(replicas=0)], desired=tidb_cluster())["result"], "blocked")
 
@@ -318,7 +318,7 @@ class ReleasedForms(Case):
             self.plan(*assignments, words=["--stages", directory], current=current)
             counts = []
             for stage in sorted((self.htidb.directory / directory).iterdir()):
-                desired = yaml.safe_load(stage.read_text())
+                desired = yaml.load(stage.read_text(), LOADER)
                 plan = self.plan(current=current, desired=desired)
                 counts.append((plan["result"], len(subjects(plan, "create-statefulset")), len(subjects(plan, "scale-in"))))
                 current = desired
@@ -326,7 +326,7 @@ class ReleasedForms(Case):
 
     def test_more_than_99_stages_sort_in_order(self):
         self.plan("kv.replicas=3", words=["--stages=stages"], current=edited(groups(), [2, "spec", "replicas"], 104))
-        stages = [yaml.safe_load(path.read_text()) for path in sorted((self.htidb.directory / "stages").iterdir())]
+        stages = [yaml.load(path.read_text(), LOADER) for path in sorted((self.htidb.directory / "stages").iterdir())]
         self.assertEqual([stage["items"][2]["spec"]["replicas"] for stage in stages], list(range(103, 2, -1)))
 
 
@@ -378,7 +378,7 @@ class Groups(Case):
         self.assertIn("scale it to 0", plan["blocked"][0]["remedies"][0]["text"])
         state, actions = files["current"], []
         for path in sorted((self.htidb.directory / "stages").iterdir()):
-            stage = yaml.safe_load(path.read_text())["items"]
+            stage = yaml.load(path.read_text(), LOADER)["items"]
             actions.append([step["action"] for step in self.plan(current=state, desired=stage)["steps"]])
             state = stage
         self.assertEqual(actions, [["scale-in"]] * 3 + [["delete-statefulset"]])
@@ -425,9 +425,9 @@ class SetInsideConfig(Case):
             with self.subTest(prefix, number=number):
                 assignment = f"--set={prefix}.log.level=warn"
                 self.htidb.plan(assignment, f"--stages=stages-{number}", f"--write-state=state-{number}", current=current)
-                last_stage = yaml.safe_load(max((self.htidb.directory / f"stages-{number}").iterdir()).read_text())
+                last_stage = yaml.load(max((self.htidb.directory / f"stages-{number}").iterdir()).read_text(), LOADER)
                 for value in (self.htidb.convert(form, assignment, current=current), last_stage.get("items", [last_stage]),
-                              list(yaml.safe_load_all((self.htidb.directory / f"state-{number}/desired.yaml").read_text()))):
+                              list(yaml.load_all((self.htidb.directory / f"state-{number}/desired.yaml").read_text(), LOADER))):
                     for key in path:
                         value = value[key]
                     self.assertIsInstance(value, str)

@@ -13,6 +13,7 @@ import unittest
 
 import yaml
 
+LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 NOW = "2025-03-01T12:00:00Z"
 
 
@@ -82,7 +83,7 @@ class Htidb:
     def convert(self, target, *words, **files):
         done = self.run("convert", "--to", target, *words, **files)
         assert done.returncode == 0, done.stderr
-        return list(yaml.safe_load_all(done.stdout))
+        return list(yaml.load_all(done.stdout, LOADER))
 
 
 def run_tests(description):

@@ -7,10 +7,10 @@ import re
 import unittest
 
 import yaml
-from manifests import Htidb, codes, run_tests, subjects
+from manifests import LOADER, Htidb, codes, run_tests, subjects
 
 DATA = pathlib.Path(__file__).resolve().parent / "several_sets"
-USES = yaml.safe_load((DATA / "uses.yaml").read_text())
+USES = yaml.load((DATA / "uses.yaml").read_text(), LOADER)
 NODES = f"--nodes={DATA / 'nodes.yaml'}"
 
 
@@ -25,7 +25,7 @@ class Clusters(unittest.TestCase):
 
     def setUp(self):
         self.htidb = Htidb()
-        self.current = list(yaml.safe_load_all((DATA / f"{self.form}.yaml").read_text()))
+        self.current = list(yaml.load_all((DATA / f"{self.form}.yaml").read_text(), LOADER))
 
     def check(self, name, component="tikv"):
         use = USES[name]
@@ -39,7 +39,7 @@ class Clusters(unittest.TestCase):
         # The stages add every new set before they remove a store, and they end at the manifests that convert writes.
         state, counts = self.current, []
         for path in sorted((self.htidb.directory / "stages").iterdir()):
-            stage = yaml.safe_load(path.read_text())["items"]
+            stage = yaml.load(path.read_text(), LOADER)["items"]
             part = self.htidb.plan(NODES, current=state, desired=stage)
             self.assertEqual(part["result"], "changes")
             self.assertNotIn("danger", [one["severity"] for one in part["warnings"]])
