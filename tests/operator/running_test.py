@@ -96,13 +96,14 @@ class FoundationDb(Case):
             plan = harness.plan("hfdb", "plan", "--current", state, "--kube", self.file(pods))
             self.assertEqual(findings(plan, ("danger", "warning")), expected)
 
-    def test_a_harmless_rollout_has_no_findings(self):
+    def test_a_harmless_rollout_reports_only_its_terminating_pod(self):
         for edit in ("processes.general.customParameters=[cache_memory=3GiB]", f"{POD}.terminationGracePeriodSeconds=60", "storageServersPerPod=2"):
-            steps = len(harness.plan("hfdb", "plan", "--current", DENSITY, *sets(edit))["steps"])
-            for step in range(1, steps):
-                with self.subTest(edit, step=step):
-                    plan = harness.plan("hfdb", "plan", "--current", self.state("hfdb", DENSITY, *sets(edit), f"--stop-after={step}"))
-                    self.assertEqual(findings(plan, ("danger", "warning")), set())
+            for step in harness.plan("hfdb", "plan", "--current", DENSITY, *sets(edit))["steps"]:
+                with self.subTest(edit, step=step["n"]):
+                    plan = harness.plan("hfdb", "plan", "--current", self.state("hfdb", DENSITY, *sets(edit), f"--stop-after={step['n']}"))
+                    found = [(one["severity"], one["text"]) for one in plan["warnings"] if "rule" in one and one["severity"] in ("danger", "warning")]
+                    terminating = ("warning", f"pod sample-cluster-{step['subject']['name']} is Terminating")
+                    self.assertEqual(found, [terminating] if step["action"] == "delete-pod" else [])
 
     def test_one_bad_value_replaces_another(self):
         cluster = yaml.safe_load((self.applied(f"{POD}.containers={container('foundationdb', '16Mi')}") / "cluster.yaml").read_text())
