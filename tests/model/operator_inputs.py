@@ -19,8 +19,9 @@ DATA = GOLDEN.parent.parent / "data"
 FILES = {"--current", "--desired", "--kube", "--status", "--pd", "--nodes", "--pvs", "--peer"}
 
 SHIM = """#!/bin/sh
-n=$(ls "$NOTES" | wc -l)
 case $1 in plan|drain|spread) ;; *) exec {tool} "$@" ;; esac
+n=0
+while [ -e "$NOTES/$n.words" ]; do n=$((n + 1)); done
 pwd > "$NOTES/$n.words"
 for word; do printf '%s\\n' "$word"; done >> "$NOTES/$n.words"
 exec {tool} "$@" --save-plan "$NOTES/$n.json"
@@ -51,7 +52,7 @@ def golden_plans(binaries, scratch, tool):
     (bin_folder / tool).chmod(0o755)
     environment = {**os.environ, "PATH": f"{bin_folder}:{binaries}:{os.environ['PATH']}", "NOTES": str(notes), "BALLAST_DATA": str(DATA),
                    "BALLAST_CONFIG": "", "LC_ALL": "C.UTF-8"}
-    for case in golden.sample([tool], one_in=12):
+    for case in golden.selected([tool]):
         work = scratch / "case"
         shutil.rmtree(work, ignore_errors=True)
         shutil.rmtree(notes, ignore_errors=True)

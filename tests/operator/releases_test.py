@@ -18,6 +18,7 @@ import harness
 import schema_files
 
 DENSITY = harness.ROOT / "data/fdb/density"
+LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 LATER = {"type": "object", "properties": {"on": {"type": "boolean"}}}
 
 
@@ -31,7 +32,7 @@ class System:
     count: str
 
     def objects(self, changes=None):
-        items = list(filter(None, yaml.safe_load_all((harness.ROOT / "tests/kubernetes/examples" / self.example).read_text())))
+        items = list(filter(None, yaml.load_all((harness.ROOT / "tests/kubernetes/examples" / self.example).read_text(), LOADER)))
         for path, value in ({self.pod_part + ".runAsUser": 1000} | (changes or {})).items():
             node = next(one for one in items if one["kind"] == self.kind)["spec"]
             *parents, last = path.split(".")
@@ -87,7 +88,7 @@ class Case(unittest.TestCase):
 
 class OwnCrd(Case):
     def test_a_field_of_only_that_crd_is_not_checked(self):
-        for system, path in harness.sample([(one, path) for one in SYSTEMS for path in ("later", one.pod_part + ".later")], 3):
+        for system, path in [(one, path) for one in SYSTEMS for path in ("later", one.pod_part + ".later")]:
             with self.subTest(system.operator, path=path):
                 crd, plain = system.crd(path, LATER), system.objects()
                 on, off, empty, typo, text = (system.objects({path: value}) for value in ({"on": True}, {"on": False}, {}, {"no": True}, {"on": "a"}))

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Runs htidb on the scenarios that `scripts/test-live tikv --record=FILE` has recorded, and compares the results with what the real TiKV did.
 
-It fails if a target of the live test is missed, or for any wrong result that is not listed below. By default, it judges every plan, but only one
-health report for each combination of facts."""
+It fails if a target of the live test is missed, or for any wrong result that is not listed below.
+In the stored recording, a harmless change must also be "Safe", unless NOT_SAFE lists it."""
 import argparse
 import pathlib
 import shlex
@@ -12,6 +12,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "live"))
 import harness
+import safe_verdicts
 from fdb.recording import read
 from tikv import judge, recording
 
@@ -21,6 +22,16 @@ KNOWN_FAULTS = {338988: "FALSE ALARM"}
 KNOWN_FAULTS |= dict.fromkeys([1, 27], "NO ALARM")
 # Writes had stopped before, and limits.storage keeps the larger volumes from helping. htidb warns about both.
 KNOWN_FAULTS |= dict.fromkeys([22, 338992], "NO ALARM")
+# The harmless scenarios that are not "Safe", by seed.
+NOT_SAFE = [
+    ("blocked", "the false alarm in KNOWN_FAULTS", [338988]),
+    ("caution", "a store can run out of space", [3, 4, 6, 9, 16, 21, 24, 338991, 338994, 339003, 339006]),
+    ("caution", "the stores cannot use their larger volumes", [15, 338985]),
+    ("unchecked", "a fault of htidb: unreserved-memory doubts the small block cache that a new set inherits", [0, 338986, 339000]),
+    ("existing-problem", "a full store rejects writes", [7, 26, 338996, 339007]),
+    ("existing-problem", "a store is almost full", [10, 338980]),
+    ("existing-problem", "an evict-leader-scheduler is left over", [25, 338995]),
+]
 
 
 def surprise_in(judgement):
@@ -29,19 +40,6 @@ def surprise_in(judgement):
     if judgement.verdict in judge.SAFE and recording.steps_of(judgement.plan) != judgement.record["steps"]:
         return "the plan has other steps than those that were performed"
     return None
-
-
-def distinct_states(record, seen):
-    """Returns the states of a record whose facts are not in `seen`, and adds them."""
-    states, drawn = [], record["scenario"]
-    for state, snapshot in record.get("snapshots", {}).items():
-        # During a rollout of a new reserve, the stores have different thresholds.
-        rollout = drawn["aim"] if drawn["change"] == "reserve" and state == "pod-down" else None
-        facts = (snapshot["writes_work"], len(snapshot["full_stores"]), bool(snapshot["evicted"]), drawn["disturbance"], state == "store-offline", rollout)
-        if facts not in seen:
-            seen.add(facts)
-            states.append(state)
-    return states
 
 
 def extract(record, directory):
@@ -54,7 +52,6 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("recording", nargs="?", type=pathlib.Path, default=pathlib.Path(__file__).with_name("tikv_outcomes.jsonl.xz"))
     parser.add_argument("-v", "--verbose", action="count", default=0, help="print a line for each scenario; twice adds htidb's assessment")
-    parser.add_argument("--all", action="store_true", help="judge the health report of every snapshot")
     parser.add_argument("--extract", nargs=2, metavar=("SEED", "DIR"), help="write the inputs of one scenario, and print the commands to run there")
     options = harness.parse_args(parser)
     records = read(options.recording)
@@ -65,16 +62,18 @@ def main():
             parser.error(f"{options.recording} has no inputs for seed {seed}")
         extract(record, pathlib.Path(directory))
         return 0
-    seen = set()
-    judgements = [judge.Judgement(record, None if options.all else distinct_states(record, seen)) for record in records]
+    judgements = [judge.Judgement(record) for record in records]
     for judgement in judgements if options.verbose else []:
         print(judgement)
         if options.verbose > 1:
             print("       " + judgement.plan.get("assessment", ""))
     meets_targets = judge.summarize(judgements)
     surprises = [f"{surprise}: {judgement}" for judgement in judgements if (surprise := surprise_in(judgement))]
+    if options.recording.samefile(parser.get_default("recording")):
+        surprises += safe_verdicts.faults({one.seed: one.verdict for one in judgements if one.outcome == "harmless"}, NOT_SAFE)
     for surprise in surprises:
         print(surprise)
+    print(f"{len(records)} scenarios, {len(surprises)} unexpected")
     return 0 if meets_targets and not surprises else 1
 
 
