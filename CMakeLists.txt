@@ -6,7 +6,7 @@ set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS include/ballast/c
 project(ballast VERSION "${version}" LANGUAGES CXX DESCRIPTION "Planners for stateful clusters")
 
 option(BALLAST_WERROR "Warnings are errors" OFF)
-option(BALLAST_ASSERTIONS "Checks of the standard library" OFF)
+option(BALLAST_ASSERTIONS "Our assertions and those of the standard library, in any build type" OFF)
 option(BALLAST_OPTIMISE_DEBUG "Debug builds with -O1" OFF)
 option(BALLAST_FUZZ "Build the fuzz targets (clang only)" OFF)
 option(BALLAST_STATIC "Link statically, without an HTTP client (Linux only)" OFF)
@@ -17,6 +17,7 @@ set(BALLAST_SANITIZE "" CACHE STRING "Value of -fsanitize=, empty for none")
 list(PREPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
 include(GNUInstallDirs)
 include(options)    # the target that carries standard, warnings, sanitizers
+include(unity)      # how sources are compiled together
 include(libraries)  # one library per module, and who may use whom
 include(tools)      # one executable per file in src/tools
 

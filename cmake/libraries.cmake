@@ -42,7 +42,7 @@ include(units)
 function(ballast_archive target)
   add_library(${target} STATIC)
   target_link_libraries(${target} ${BALLAST_OPTIONS_SCOPE} $<BUILD_INTERFACE:ballast_options>)
-  ballast_unity(${target})
+  set_property(GLOBAL APPEND PROPERTY BALLAST_ARCHIVES ${target})
   if(kind_of_${target} STREQUAL "COLD")
     ballast_cold(${target})
     return()
@@ -79,7 +79,17 @@ endfunction()
 # ballast_sources(LIBRARY SOURCE...): adds sources to the archive that holds LIBRARY.
 function(ballast_sources library)
   set_property(GLOBAL APPEND PROPERTY BALLAST_SOURCES ${ARGN})
-  target_sources(${archive_of_${library}} PRIVATE ${ARGN})
+  set_property(TARGET ${archive_of_${library}} APPEND PROPERTY BALLAST_SOURCES ${ARGN})
+endfunction()
+
+# ballast_embed(LIBRARY NAME FILE...): defines the set NAME of core/embedded.hpp in an object of LIBRARY.
+function(ballast_embed library name)
+  set(output "${CMAKE_CURRENT_BINARY_DIR}/embedded/${name}.cpp")
+  set(step "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/steps/embed.cmake")
+  add_custom_command(OUTPUT "${output}" COMMAND "${CMAKE_COMMAND}" "-DOUTPUT=${output}" -DNAME=${name} "-DFILES=${ARGN}" -P "${step}"
+    DEPENDS ${ARGN} "${step}" WORKING_DIRECTORY "${CMAKE_CURRENT_SOURCE_DIR}" VERBATIM)
+  ballast_generate_early(${archive_of_${library}} "${output}")
+  target_sources(${archive_of_${library}} PRIVATE "${output}")
 endfunction()
 
 # ballast_bundle(NAME DEPS...): a target without sources, which stands for several libraries.
@@ -118,20 +128,23 @@ function(ballast_forwarders)
   endforeach()
 endfunction()
 
-# ballast_hot_loops(SOURCE...): sources below src whose loops decide how long a search takes.
-function(ballast_hot_loops)
-  list(TRANSFORM ARGN PREPEND "${PROJECT_SOURCE_DIR}/src/")
-  set(sources ${ARGN})
-  if(BALLAST_UNITY)
-    # CMake would compile each source with options of its own separately.
-    set_source_files_properties(${ARGN} PROPERTIES HEADER_FILE_ONLY ON)
-    list(TRANSFORM ARGN REPLACE "(.+)" "#include \"\\1\"\n")
-    list(JOIN ARGN "" includes)
-    set(sources "${CMAKE_CURRENT_BINARY_DIR}/hot_loops.cpp")
-    file(CONFIGURE OUTPUT "${sources}" CONTENT "@includes@" @ONLY)
-    target_sources(ballast_ganeti_model PRIVATE "${sources}")
-  endif()
-  set_source_files_properties(${sources} PROPERTIES COMPILE_OPTIONS "-O3;-fno-math-errno;-fno-trapping-math")
+# ballast_compile_libraries(HOT_LOOPS SOURCE...): call this once the libraries have all of their sources.
+# The hot loops decide how long a search takes, so they form a unit with options of its own.
+function(ballast_compile_libraries)
+  cmake_parse_arguments(PARSE_ARGV 0 arg "" "" HOT_LOOPS)
+  list(TRANSFORM arg_HOT_LOOPS PREPEND "${PROJECT_SOURCE_DIR}/src/")
+  get_property(archives GLOBAL PROPERTY BALLAST_ARCHIVES)
+  foreach(archive IN LISTS archives)
+    get_target_property(sources ${archive} BALLAST_SOURCES)
+    set(hot_loops ${sources})
+    list(REMOVE_ITEM sources ${arg_HOT_LOOPS})
+    list(REMOVE_ITEM hot_loops ${sources})
+
+    ballast_compile(${archive} ${archive} SOURCES ${sources})
+    if(hot_loops)
+      ballast_compile(${archive} ${archive}_loops OPTIONS -O3 -fno-math-errno -fno-trapping-math SOURCES ${hot_loops})
+    endif()
+  endforeach()
 endfunction()
 
 # ballast_prefer_inner_loops(PROGRAM): the linker keeps the first copy of an inline function, so the best-optimized copies go first.

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # ballast_options: language standard, warnings and sanitizers, for every target of ours and for no other.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
-find_program(CCACHE_PROGRAM ccache)
-if(PROJECT_IS_TOP_LEVEL AND CCACHE_PROGRAM AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
-  set(CMAKE_CXX_COMPILER_LAUNCHER "${CCACHE_PROGRAM}")
+if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
+  set(CMAKE_CXX_COMPILER_LAUNCHER sh "${CMAKE_CURRENT_LIST_DIR}/steps/compile.sh" "${PROJECT_SOURCE_DIR}")
 endif()
 
 # The linter and the hardening test read the compile commands.
@@ -21,18 +20,16 @@ target_compile_options(ballast_options INTERFACE -ffp-contract=off)
 # Integers wrap as the reference's do.
 target_compile_options(ballast_options INTERFACE -fwrapv)
 
-option(BALLAST_QUICK_BUILD "Optimize only the inner loops fully" OFF)
-# The scripts do not show the warnings of a quick build, and finding them slows the compiler down.
-if(BALLAST_WERROR OR NOT BALLAST_QUICK_BUILD)
-  target_compile_options(ballast_options INTERFACE
-    -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor
-    -Woverloaded-virtual -Wformat=2 -Wnull-dereference)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    target_compile_options(ballast_options INTERFACE
-      -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Wuseless-cast -Wzero-as-null-pointer-constant)
-  endif()
+option(BALLAST_QUICK_BUILD "Optimize only the inner loops fully, keep the assertions, and compile edited files apart" OFF)
+target_compile_options(ballast_options INTERFACE
+  -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Wsign-conversion -Wold-style-cast -Wnon-virtual-dtor -Woverloaded-virtual -Wformat=2)
+if(CMAKE_BUILD_TYPE STREQUAL "Debug")
+  # When it optimizes, GCC reports impossible null pointers inside std::vector.
+  target_compile_options(ballast_options INTERFACE -Wnull-dereference)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  target_compile_options(ballast_options INTERFACE
+    -Wduplicated-cond -Wduplicated-branches -Wlogical-op -Wuseless-cast -Wzero-as-null-pointer-constant)
   # GCC takes an included source for a header, in which local types would be a mistake.
   target_compile_options(ballast_options INTERFACE -Wno-subobject-linkage)
   # GCC's garbage collector finds little to free in a large unit. Starting it at 1 GiB saves time and adds little to the peak.
@@ -40,10 +37,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 if(BALLAST_WERROR)
   target_compile_options(ballast_options INTERFACE -Werror)
-  if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
-    # When it optimizes, GCC reports impossible null pointers inside std::vector.
-    target_compile_options(ballast_options INTERFACE -Wno-error=null-dereference)
-  endif()
+endif()
+if(BALLAST_ASSERTIONS OR BALLAST_QUICK_BUILD)
+  target_compile_options(ballast_options INTERFACE -UNDEBUG)
 endif()
 if(BALLAST_ASSERTIONS)
   target_compile_definitions(ballast_options INTERFACE _GLIBCXX_ASSERTIONS)
@@ -81,15 +77,18 @@ if(BALLAST_SANITIZE)
   endif()
   target_compile_options(ballast_options INTERFACE ${sanitize})
   target_link_options(ballast_options INTERFACE ${sanitize})
+  # Without the checkout's path in the line tables, checkouts share these objects too.
+  target_compile_options(ballast_options INTERFACE "-fdebug-prefix-map=${PROJECT_SOURCE_DIR}=.")
 endif()
 
-# The dev preset compiles file by file, so that no file depends on what another includes.
-option(BALLAST_UNITY "Compile each unit of cmake/units.cmake as one file" ON)
-
-# ballast_unity(TARGET): its sources are compiled as one.
-function(ballast_unity target)
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ${BALLAST_UNITY} UNITY_BUILD_BATCH_SIZE 0)
-endfunction()
+# After a small edit, most of the time goes into linking the programs.
+if(BALLAST_QUICK_BUILD AND PROJECT_IS_TOP_LEVEL)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -fuse-ld=mold BALLAST_HAS_MOLD)
+  if(BALLAST_HAS_MOLD)
+    target_link_options(ballast_options INTERFACE -fuse-ld=mold)
+  endif()
+endif()
 
 # ballast_cold(TARGET): in a quick build, its compile time matters more than its speed. GCC compiles faster with -Og than with -O0.
 function(ballast_cold target)

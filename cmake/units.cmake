@@ -3,7 +3,7 @@
 # in every translation unit, so a few large units cost far less than one for each directory.
 #
 # ballast_unit(KIND LIBRARY...): the archive of the first library holds the code of all. The kinds are:
-#   HOT    the searches: -O1 with BALLAST_QUICK_BUILD, except for ballast_hot_loops, and without the assertions of the C++ library
+#   HOT    the searches: -O1 with BALLAST_QUICK_BUILD, except for the HOT_LOOPS, and without the assertions of the C++ library
 #   COLD   all other code: -Og with BALLAST_QUICK_BUILD
 # tests/support/check_names.py also reads this table.
 

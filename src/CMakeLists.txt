@@ -57,36 +57,19 @@ target_compile_definitions(${archive_of_ballast_cli} PRIVATE
   BALLAST_COMPILER="${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}"
   BALLAST_PROCESSOR="${CMAKE_SYSTEM_PROCESSOR}")
 
-# These files are compiled into the programs.
+# These files are compiled into the programs; see core/embedded.hpp.
 file(GLOB code_tables CONFIGURE_DEPENDS report/systems/*.tsv)
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${code_tables})
-file(READ report/systems/evidence.tsv rows)
-file(CONFIGURE OUTPUT embedded/evidence.inc CONTENT "R\"evidence(\n@rows@)evidence\"\n" @ONLY)
 list(FILTER code_tables EXCLUDE REGEX "/evidence.tsv$")
-set(rows "")
-foreach(table IN LISTS code_tables)  # The programs need neither the heading nor the last column, which is for the manual.
-  file(READ "${table}" content)
-  string(REGEX REPLACE "^code\t[^\n]*\n" "" content "${content}")
-  string(REGEX REPLACE "\t[^\t\n]*\n" "\n" content "${content}")
-  string(APPEND rows "${content}")
-endforeach()
-file(CONFIGURE OUTPUT embedded/codes.inc CONTENT "R\"codes(\n@rows@)codes\"\n" @ONLY)
-foreach(asset report.css report.js roll/actions.sh roll/processes.sh roll/record.sh roll/waves.sh roll/main.sh)  # Each becomes a string literal in report/html_page.cpp or report/pool.cpp.
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "report/${asset}")
-  file(READ "report/${asset}" content)
-  file(CONFIGURE OUTPUT "embedded/${asset}.inc" CONTENT "R\"asset(\n@content@)asset\"\n" @ONLY)
-endforeach()
-foreach(table fdbserver pd tikv tidb relations defaults series)  # Each becomes a string literal in operators/judge/catalogue.cpp.
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/data/settings/${table}.tsv")
-  file(READ "${PROJECT_SOURCE_DIR}/data/settings/${table}.tsv" content)
-  file(CONFIGURE OUTPUT "embedded/${table}_table.inc" CONTENT "R\"table(@content@)table\"\n" @ONLY)
-endforeach()
-foreach(library report operators_judge)
-  target_include_directories(${archive_of_ballast_${library}} PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/embedded")
-endforeach()
+file(GLOB setting_tables CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/data/settings/*.tsv")
+file(GLOB schemas CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/data/operators/*.json")
+ballast_embed(ballast_report kCodeTables ${code_tables})
+ballast_embed(ballast_report kReportFiles report/systems/evidence.tsv report/report.css report/report.js)
+ballast_embed(ballast_report kRollScript
+  report/roll/actions.sh report/roll/processes.sh report/roll/record.sh report/roll/waves.sh report/roll/main.sh)
+ballast_embed(ballast_operators_input kOperatorFiles ${schemas} "${PROJECT_SOURCE_DIR}/data/operators/releases.tsv")
+ballast_embed(ballast_operators_judge kSettingTables ${setting_tables})
 include("${PROJECT_SOURCE_DIR}/cmake/operators.cmake")
-ballast_operator_data("${CMAKE_CURRENT_BINARY_DIR}/embedded")
-target_include_directories(${archive_of_ballast_kube} PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_BINARY_DIR}/embedded>")
+ballast_operator_releases(ballast_kube)
 
 ballast_ganeti_tools(ballast_ganeti_cli hbal hail hspace hcheck hinfo hroller hsqueeze hscan)
 ballast_ganeti_tools_alone(ballast_ganeti_driver hbal)
@@ -99,5 +82,6 @@ ballast_no_source_forgotten()
 
 # The inner loops: vectorised, and without the traps and errno that nothing here reads (a root is then one instruction for several
 # lanes). Values stay the same. Functions that are worth a second version are marked BALLAST_WIDE_VECTORS.
-ballast_hot_loops(ganeti/score/kernels.cpp ganeti/balance/kernels.cpp ganeti/allocate/class_bounds.cpp ganeti/allocate/failure_arrays.cpp
+ballast_compile_libraries(HOT_LOOPS
+  ganeti/score/kernels.cpp ganeti/balance/kernels.cpp ganeti/allocate/class_bounds.cpp ganeti/allocate/failure_arrays.cpp
   ganeti/optimizer/end_state.cpp)

@@ -75,9 +75,8 @@ def compiler_flags(build: pathlib.Path) -> list[str]:
 
 def compiled_sources(build: pathlib.Path) -> dict[str, str]:
     """The unit in which the build compiles each library source, in the order in which the compiler reads them."""
-    units = {joined.parents[1].stem: joined for joined in build.glob("src/CMakeFiles/ballast_*.dir/Unity/*.cxx")}
-    units |= {joined.stem: joined for joined in build.glob("src/*.cpp")}
-    return {os.path.relpath(source): unit for unit, joined in units.items() for source in re.findall(r'#include "(.+)"', joined.read_text())}
+    return {f"src/{source}": part.stem.removesuffix("-edited") for part in sorted(build.glob("joined/ballast_*.cpp"))
+            for source in re.findall(r'#include "(.+)"', part.read_text())}
 
 
 def directory_of(file: str) -> str:

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "ballast/core/terminal_text.hpp"
+#include "core/strings.hpp"
 
 namespace ballast {
 namespace {
@@ -62,6 +63,14 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
     if (end == std::string_view::npos) return parts;
     text.remove_prefix(end + 1);
   }
+}
+
+std::vector<std::vector<std::string_view>> tsv_rows(std::string_view table) {
+  std::vector<std::vector<std::string_view>> rows;
+  for (const std::string_view line : split(table.substr(table.find('\n')), '\n')) {
+    if (!line.empty()) rows.push_back(split(line, '\t'));
+  }
+  return rows;
 }
 
 std::string join(std::span<const std::string> parts, std::string_view separator) {

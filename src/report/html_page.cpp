@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <map>
 
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/sha256.hpp"
@@ -14,18 +15,15 @@
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/report/formats.hpp"
 #include "ballast/report/words.hpp"
+#include "core/embedded.hpp"
 
 namespace ballast::report {
 namespace {
 
-// The build writes these from report.css and report.js.
-constexpr std::string_view kStyle{
-#include <report.css.inc>
-};
-constexpr std::string_view kScript{
-#include <map>
-#include <report.js.inc>
-};
+/// The content of a style or script element.
+std::string element_content(std::string_view file) {
+  return "\n" + std::string(embedded::content(embedded::kReportFiles, file));
+}
 
 unsigned digit_of(char hex) {
   return static_cast<unsigned>(hex <= '9' ? hex - '0' : hex - 'a' + 10);
@@ -53,6 +51,7 @@ std::string hash_source(std::string_view content) {
 
 std::string html_head(std::string_view title, std::string_view main_part,
                       std::string_view skip_words) {
+  const std::string style = element_content("report.css");
   std::string page = fmt::format(
       "<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
       "<meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\n"
@@ -60,10 +59,10 @@ std::string html_head(std::string_view title, std::string_view main_part,
       "<meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; style-src {}; "
       "script-src {}; img-src data:; base-uri 'none'; form-action 'none'\">\n"
       "<link rel=\"icon\" href=\"data:,\">\n<title>",
-      hash_source(kStyle), hash_source(kScript));
+      hash_source(style), hash_source(element_content("report.js")));
   page += html_text(title);
   page += "</title>\n<style>";
-  page += kStyle;
+  page += style;
   page += fmt::format("</style>\n</head>\n<body>\n<a class=\"skip\" href=\"#{}\">{}</a>\n<main>\n",
                       main_part, skip_words);
   return page;
@@ -110,7 +109,7 @@ std::string html_boxes(const std::vector<Box>& boxes) {
 
 std::string html_foot() {
   std::string page = "</main>\n<script>";
-  page += kScript;
+  page += element_content("report.js");
   return page + "</script>\n</body>\n</html>\n";
 }
 

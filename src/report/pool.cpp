@@ -15,6 +15,7 @@
 #include "ballast/plan/match.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
+#include "core/embedded.hpp"
 #include "report/system_table.hpp"
 
 namespace ballast::report {
@@ -28,18 +29,6 @@ BALLAST_NAMES=$(awk 'BEGIN { for (name in ENVIRON) if (name ~ /^[a-z][a-z_]*$/) 
 for BALLAST_NAME in $BALLAST_NAMES; do export "BALLAST_SAVED_$BALLAST_NAME=$(printenv "$BALLAST_NAME")"; done
 
 )sh";
-
-constexpr std::array kScriptParts{
-#include "roll/actions.sh.inc"
-    ,
-#include "roll/processes.sh.inc"
-    ,
-#include "roll/record.sh.inc"
-    ,
-#include "roll/waves.sh.inc"
-    ,
-#include "roll/main.sh.inc"
-};
 
 /// The names of the plan's objects of this kind that have the flag.
 std::vector<std::string> flagged_objects(const plan::Plan& plan, std::string_view kind,
@@ -281,7 +270,8 @@ std::string roll_script(const plan::Plan& plan) {
   for (const auto& [name, value] : variables)
     text += fmt::format("{}={}\n", name, shell_quoted(value));
   text += kubectl_function(plan);
-  for (const std::string_view part : kScriptParts) text += part.substr(part.find("\n\n") + 1);
+  for (const embedded::File& part : embedded::kRollScript)
+    text += part.text.substr(part.text.find("\n\n") + 1);
   return text;
 }
 

@@ -13,19 +13,12 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/words.hpp"
+#include "core/embedded.hpp"
+#include "core/strings.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::report {
 namespace {
-
-/// The .tsv files of this directory, without their headings and their last column.
-constexpr std::string_view kCodeRows =
-#include "codes.inc"
-    ;
-
-constexpr std::string_view kEvidenceRows =
-#include "evidence.inc"
-    ;
 
 /// In the order of Effect.
 constexpr auto kEffectWords = std::to_array<std::string_view>(
@@ -40,18 +33,24 @@ const std::array<SystemTable, 5>& system_tables() {
   return tables;
 }
 
+CodeRow read_code_row(const std::vector<std::string_view>& cells) {
+  const auto* word = std::ranges::find(kEffectWords, cells.at(1));
+  assert(word != kEffectWords.end());
+  CodeRow row{static_cast<Effect>(word - kEffectWords.begin()), cells.at(2), cells.at(3),
+              cells.at(4)};
+
+  // The last column is for the manual.
+  const bool has_severity = cells.size() > 6;
+  for (const plan::Severity severity : {plan::Severity::Note, plan::Severity::Danger}) {
+    if (has_severity && cells[5] == to_string(severity)) row.severity = severity;
+  }
+  return row;
+}
+
 std::map<std::string_view, CodeRow> read_code_rows() {
   std::map<std::string_view, CodeRow> rows;
-  for (const std::string_view line : split(kCodeRows, '\n')) {
-    if (line.empty()) continue;
-    const auto cells = split(line, '\t');
-    const auto* word = std::ranges::find(kEffectWords, cells.at(1));
-    assert(word != kEffectWords.end());
-    rows[cells.at(0)] = {static_cast<Effect>(word - kEffectWords.begin()), cells.at(2), cells.at(3),
-                         cells.at(4)};
-    for (const plan::Severity severity : {plan::Severity::Note, plan::Severity::Danger}) {
-      if (cells.size() > 5 && cells[5] == to_string(severity)) rows[cells[0]].severity = severity;
-    }
+  for (const embedded::File& table : embedded::kCodeTables) {
+    for (const auto& cells : tsv_rows(table.text)) rows[cells.at(0)] = read_code_row(cells);
   }
   return rows;
 }
@@ -59,11 +58,8 @@ std::map<std::string_view, CodeRow> read_code_rows() {
 std::span<const std::string_view> evidence_for(plan::System system, std::string_view check) {
   static const auto table = [] {
     std::map<std::pair<std::string_view, std::string_view>, std::vector<std::string_view>> rows;
-    for (const std::string_view line : split(kEvidenceRows, '\n')) {
-      if (line.empty()) continue;
-      const auto cells = split(line, '\t');
+    for (const auto& cells : tsv_rows(embedded::content(embedded::kReportFiles, "evidence.tsv")))
       rows[{cells.at(0), cells.at(1)}] = split(cells.at(2), ' ');
-    }
     return rows;
   }();
   const auto found = table.find({to_string(system), check});

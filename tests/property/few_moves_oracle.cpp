@@ -14,6 +14,7 @@
 #include "ballast/ganeti/planning/replay.hpp"
 #include "support/each_seed.hpp"
 #include "support/ganeti_text.hpp"
+#include "support/test_files.hpp"
 #include "support/tight_cluster.hpp"
 
 namespace {
@@ -71,7 +72,8 @@ class Oracle {
 
 /// By seed, where there is a plan: what few_moves_least.py has found.
 std::map<std::uint64_t, Cost> recorded(std::string_view question) {
-  std::ifstream file(BALLAST_LEAST_MOVES);
+  const std::string path = ballast::test::test_file("property/few_moves_least.txt");
+  std::ifstream file(path);
   std::map<std::uint64_t, Cost> least;
   std::string name;
   std::string verdict;
@@ -79,7 +81,7 @@ std::map<std::uint64_t, Cost> recorded(std::string_view question) {
   for (std::int64_t steps = 0, mib = 0; file >> name >> seed >> steps >> mib >> verdict;) {
     if (name == question && steps >= 0) least[seed] = {steps, mib};
   }
-  if (least.empty()) throw std::runtime_error("nothing in " BALLAST_LEAST_MOVES);
+  if (least.empty()) throw std::runtime_error("nothing in " + path);
   return least;
 }
 

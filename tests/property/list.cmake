@@ -5,4 +5,3 @@ ballast_properties(ganeti ballast_ganeti allocator_fast=150 balance_fast balance
 ballast_properties(plans "ballast_fdb;ballast_tidb" fdb_assessments=12 fdb_conversions=120 fdb_edits fdb_mutations fdb_plans=80 fdb_states=6 packing_oracle
   plan_forms plan_json=100 tidb_failover=100 tidb_groups=50 tidb_plan=40 tidb_states=30)
 ballast_prefer_inner_loops(properties_ganeti)
-target_compile_definitions(properties_ganeti PRIVATE BALLAST_LEAST_MOVES="${CMAKE_CURRENT_LIST_DIR}/few_moves_least.txt")

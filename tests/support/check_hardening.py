@@ -81,7 +81,7 @@ def faults_of(binary):
 def fortify_faults(commands, binaries):
     """A compiler drops each check that it can prove, so one program may have none. The flag must reach every source all the same."""
     for entry in json.loads(commands.read_text()):
-        is_product = entry["file"].startswith((f"{commands.parent}/src/", f"{ROOT}/src/"))
+        is_product = entry["file"].startswith((f"{commands.parent}/src/", f"{commands.parent}/joined/", f"{ROOT}/src/"))
         if is_product and "-D_FORTIFY_SOURCE=" not in entry["command"]:
             yield f"{entry['file']} is compiled without _FORTIFY_SOURCE"
     if not any(re.search(r"__\w+_chk\b", readelf("--dyn-syms", str(binary))) for binary in binaries):

@@ -10,6 +10,7 @@
 #include "ballast/core/json_writer.hpp"
 #include "ballast/fdb/model/cluster.hpp"
 #include "ballast/fdb/model/spec.hpp"
+#include "operator_releases.inc"
 
 namespace ballast::fdb {
 
@@ -62,9 +63,8 @@ inline std::string go_string(std::string_view text) {
 
 /// The first release of the operator with each behavior, from data/operators/releases.tsv.
 namespace since {
-using Release = Version;
 #include "fdb_releases.inc"
-inline constexpr Version kUnknown{kNewest.major, kNewest.minor + 1, 0};
+inline const Version kUnknown{kNewest.major, kNewest.minor + 1, 0};
 }  // namespace since
 
 /// MAJOR.MINOR, as messages name a release of the operator.

@@ -17,7 +17,9 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
+#include "core/embedded.hpp"
 #include "core/notations.hpp"
+#include "operator_releases.inc"
 
 namespace ballast::operators {
 
@@ -140,15 +142,7 @@ class SchemaStore {
 
 namespace releases {
 using Release = std::array<int, 3>;
-namespace fdb {
-#include "fdb_releases.inc"
-}
-namespace tidb1 {
-#include "tidb1_releases.inc"
-}
-namespace tidb2 {
-#include "tidb2_releases.inc"
-}
+using namespace ballast::releases;
 
 struct Operator {
   std::string_view name;
@@ -176,15 +170,12 @@ std::optional<releases::Operator> operator_of_kind(std::string_view kind) {
 
 /// A file is parsed when one of its types is first needed.
 const Schema& built_in_schema(const std::string& file, std::string_view name) {
-  static const std::map<std::string_view, std::string_view> kFiles{
-#include "schemas.inc"
-  };
   static const Schema kAnything;
   static std::map<std::string, SchemaStore> stores;
   static std::recursive_mutex mutex;
   const std::scoped_lock lock(mutex);
-  const Schema* found =
-      stores.try_emplace(file, kFiles.at(file)).first->second.named(std::string(name));
+  const std::string_view text = embedded::content(embedded::kOperatorFiles, file + ".json");
+  const Schema* found = stores.try_emplace(file, text).first->second.named(std::string(name));
   return found != nullptr ? *found : kAnything;
 }
 

@@ -13,7 +13,9 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
+#include "core/embedded.hpp"
 #include "core/notations.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::operators::server_settings {
 namespace {
@@ -139,45 +141,18 @@ std::string successor_advice(const SettingRow& row) {
 
 namespace {
 
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Woverlength-strings"
 /// In the order of Server.
-constexpr std::array kSettingTables{
-#include "fdbserver_table.inc"
-    ,
-#include "pd_table.inc"
-    ,
-#include "tikv_table.inc"
-    ,
-#include "tidb_table.inc"
-};
-#pragma GCC diagnostic pop
-
-constexpr std::string_view kRelationTable =
-#include "relations_table.inc"
-    ;
-
-constexpr std::string_view kDefaultTable =
-#include "defaults_table.inc"
-    ;
-
-constexpr std::string_view kSeriesTable =
-#include "series_table.inc"
-    ;
+constexpr std::array kServerTables{"fdbserver.tsv", "pd.tsv", "tikv.tsv", "tidb.tsv"};
 
 using Cells = std::vector<std::string_view>;
 
-/// The cells of each line after the heading.
 std::vector<Cells> cells_of(std::string_view table) {
-  return filtered(
-      split(table.substr(table.find('\n')), '\n'),
-      [](std::string_view line) { return !line.empty(); },
-      [](std::string_view line) { return split(line, '\t'); });
+  return tsv_rows(embedded::content(embedded::kSettingTables, table));
 }
 
 std::vector<SettingRow> read_setting_rows(Server server) {
   auto rows =
-      mapped(cells_of(kSettingTables.at(static_cast<std::size_t>(server))), [](const Cells& c) {
+      mapped(cells_of(kServerTables.at(static_cast<std::size_t>(server))), [](const Cells& c) {
         assert(c.size() == 8);
         return SettingRow{c[0], c[1], c[2], c[3], c[4], c[5], c[6], c[7]};
       });
@@ -224,17 +199,17 @@ std::span<const SettingRow> rows_named(Server server, std::string_view name) {
 }
 
 std::span<const RelationRow> relation_rows() {
-  static const std::vector rows = read_relation_rows(kRelationTable);
+  static const std::vector rows = read_relation_rows("relations.tsv");
   return rows;
 }
 
 std::span<const RelationRow> default_rows() {
-  static const std::vector rows = read_relation_rows(kDefaultTable);
+  static const std::vector rows = read_relation_rows("defaults.tsv");
   return rows;
 }
 
 std::span<const SeriesRow> series_rows(Server server) {
-  static const std::vector rows = mapped(cells_of(kSeriesTable), [](const Cells& c) {
+  static const std::vector rows = mapped(cells_of("series.tsv"), [](const Cells& c) {
     assert(c.size() == 4);
     return SeriesRow{c[0], release_of(c[1]).value(), c[2], release_of(c[3]).value()};
   });

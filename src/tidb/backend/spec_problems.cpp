@@ -12,6 +12,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/documents.hpp"
+#include "core/embedded.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "operators/input/crds.hpp"
@@ -213,15 +214,26 @@ struct AddedFieldRow {
   std::string_view keys;
 };
 
-constexpr auto kAddedFieldRows = std::to_array<AddedFieldRow>({
-#include "tidb1_fields.inc"
-});
+/// The build has checked the format of these rows.
+std::vector<AddedFieldRow> read_added_fields() {
+  std::vector<AddedFieldRow> rows;
+  for (const auto& cells : tsv_rows(embedded::content(embedded::kOperatorFiles, "releases.tsv"))) {
+    if (cells.at(1) != "fields") continue;
+    const std::string_view fields = cells.at(3);
+    const std::size_t colon = fields.find(": ");
+    rows.push_back({.since = cells.at(2),
+                    .parents = fields.substr(0, colon),
+                    .keys = fields.substr(colon + 2)});
+  }
+  return rows;
+}
 
 /// The release that added the key, if `version` lacks it.
 std::string_view added_in(std::string_view version, std::string_view parent, std::string_view key) {
   const bool is_component = parent == "discovery" || row_at_key(parent) != nullptr;
   const auto running = parse_release(version).value_or(Release{});
-  for (const AddedFieldRow& row : kAddedFieldRows) {
+  static const std::vector rows = read_added_fields();
+  for (const AddedFieldRow& row : rows) {
     const bool is_here =
         is_listed(row.parents, parent) || (is_component && is_listed(row.parents, "*"));
     if (!is_here || !is_listed(row.keys, key)) continue;

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "ballast/tidb/model/live.hpp"
+#include "operator_releases.inc"
 
 namespace ballast::tidb {
 
@@ -36,12 +37,8 @@ inline bool runs_older_revision(const LivePod& pod) { return !pod.updated && pod
 using Release = std::array<int, 3>;
 
 // The first release of operator v1 and v2 with each behavior, from data/operators/releases.tsv.
-namespace since {
-#include "tidb1_releases.inc"
-}
-namespace since_v2 {
-#include "tidb2_releases.inc"
-}
+namespace since = releases::tidb1;
+namespace since_v2 = releases::tidb2;
 
 /// The entry of SetSpec::config for the settings that a new operator writes differently by itself.
 inline constexpr const char* kOperatorDefaults = "operator defaults";

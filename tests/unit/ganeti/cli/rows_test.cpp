@@ -8,6 +8,7 @@
 #include "ballast/ganeti/cli/maintenance.hpp"
 #include "ballast/ganeti/driver/hbal.hpp"
 #include "ganeti/driver/plan_check.hpp"
+#include "support/test_files.hpp"
 
 #include <doctest/doctest.h>
 
@@ -18,6 +19,8 @@
 
 namespace ballast::ganeti::cli {
 namespace {
+
+std::string existing_file() { return ballast::test::test_file("README.md"); }
 
 static_assert(std::is_constructible_v<TableRow, const char*, const char*, std::string_view, InPlan,
                                       Binding, const char*>);
@@ -101,13 +104,13 @@ Settings reapplied_from(Value options, Settings given = {}) {
 
 TEST_CASE("a plan file cannot choose a host or a file to write") {
   Settings unused;
-  for (const Value& value : {Value(true), Value("yes"), Value(__FILE__)}) {
+  for (const Value& value : {Value(true), Value("yes"), Value(existing_file())}) {
     Value options = Value::map();
     Value rules = Value::list();
     for (const TableRow& row : shared_table(unused)) {
       if (row.option.name == "mond-data") continue;
       options.set(row.option.name, value);
-      rules.push("--" + row.option.name + " " + __FILE__);
+      rules.push("--" + row.option.name + " " + existing_file());
     }
     const Settings settings = reapplied_from(options.set(kOwnRulesKey, rules));
     const OutputSettings& out = settings.output;
@@ -121,7 +124,7 @@ TEST_CASE("a plan file cannot choose a host or a file to write") {
 
 TEST_CASE("--mond is reapplied only with a file that still exists") {
   Value options = Value::map().set("mond", true);
-  CHECK(reapplied_from(options.set("mond-data", __FILE__)).load.monitoring);
+  CHECK(reapplied_from(options.set("mond-data", existing_file())).load.monitoring);
   CHECK_FALSE(reapplied_from(options.set("mond-data", "no/such/file")).load.monitoring);
 }
 

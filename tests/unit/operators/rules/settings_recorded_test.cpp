@@ -2,13 +2,12 @@
 // Replays what the real servers said about random configurations; see data/settings/README.md.
 #include <doctest/doctest.h>
 
-#include <filesystem>
-
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/toml.hpp"
 #include "operators/judge/settings.hpp"
+#include "support/test_files.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;
@@ -19,8 +18,8 @@ namespace {
 /// string. Returns the number of configurations that pass the check, that we reject, and that were
 /// not run.
 int replay(Server server, const char* version, const char* name) {
-  const auto file = std::filesystem::path(__FILE__).parent_path() / "settings_recorded" / name;
-  const std::string recording = read_file(file.string()).value();
+  const auto file = test::test_file("unit/operators/rules/settings_recorded/") + name;
+  const std::string recording = read_file(file).value();
   const auto lines = split(recording, '\n');
   REQUIRE(lines.size() > 300);
   int unconfirmed = 0;
