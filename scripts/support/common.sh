@@ -14,23 +14,59 @@ quietly() {
   rm -f "$log"
 }
 
-# configure PRESET [CMAKE-ARG...]: without arguments, an existing configuration is kept.
-configure() {
-  cd_root
-  [ $# -gt 1 ] || [ ! -f "build/$1/build.ninja" ] || return 0
-  say "configuring build/$1"
-  quietly cmake --preset "$@"
+# has_settings PRESET NAME=VALUE...: whether the build directory has all of these CMake settings.
+has_settings() {
+  local setting cache
+  cache=$(sed 's/:[A-Z]*=/=/' "$root/build/$1/CMakeCache.txt")
+  for setting in "${@:2}"; do grep -Fxq "$setting" <<<"$cache" || return 1; done
 }
 
-# configure_release [CMAKE-ARG...]: a new build is a quick one. It also leaves the tests out, so that it needs none of their packages.
-configure_release() {
-  [ -f "$root/build/release/build.ninja" ] || set -- -DBALLAST_QUICK_BUILD=ON -DBALLAST_TESTS=OFF "$@"
-  configure release "$@"
+# configure PRESET [NAME=VALUE...]: only a new directory gets the preset. The settings must not affect the compiler's flags,
+# because other flags would compile everything again.
+configure() {
+  local preset=$1 directory=(--preset "$1")
+  shift
+  cd_root
+  if [ -f "build/$preset/build.ninja" ]; then
+    ! has_settings "$preset" "$@" || return 0
+    directory=(-B "build/$preset")
+  elif [ "$preset" = release ]; then
+    # The tests are left out at first, so that scripts/run needs none of their packages.
+    set -- BALLAST_QUICK_BUILD=ON BALLAST_TESTS=OFF "$@"
+  fi
+
+  say "configuring build/$preset"
+  quietly cmake "${directory[@]}" "${@/#/-D}"
 }
 
 # build PRESET [TARGET...]
 build() {
   configure "$1"
-  say "building build/$1 (the first time takes some minutes)"
+  say "building build/$1$([ -s "build/$1/.ninja_deps" ] || echo " (the first time takes some minutes)")"
   quietly ninja -C "build/$1" -j "${CMAKE_BUILD_PARALLEL_LEVEL:-$(nproc)}" "${@:2}"
 }
+
+# build_tests PRESET: builds everything, and sets `python` to the interpreter of the tests.
+build_tests() {
+  # The distribution's Python is better optimized than one from pyenv. Neither sees the modules of the other.
+  python=/usr/bin/python3
+  if ! "$python" -c 'import sys, jsonschema, yaml; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
+    python=$(python3 -c 'import sys, yaml; print(sys.executable)' 2>/dev/null || echo "$python")
+  fi
+  configure "$1" BALLAST_TESTS=ON "Python3_EXECUTABLE=$python"
+  build "$1" all
+}
+
+# show_warnings PRESET: prints what the compiler said about the present objects, and fails if it warned or if that is unknown.
+show_warnings() (
+  cd "$root/build/$1"
+  mapfile -t logs < <(ninja -t commands all | sed -n 's/.* -o \([^ ]*\.o\) -c .*/\1.log/p')
+  if [ ${#logs[@]} -eq 0 ] || ! messages=$(cat "${logs[@]}" 2>/dev/null); then
+    say "the warnings of build/$1 are unknown; they are not saved if CMAKE_CXX_COMPILER_LAUNCHER is set"
+    return 1
+  fi
+  [ -n "$messages" ] || return 0
+  echo "$messages" >&2
+  # The name of the warning is the same in every language.
+  [[ $messages != *'[-W'* && $messages != *'warning:'* ]]
+)

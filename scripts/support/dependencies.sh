@@ -7,6 +7,8 @@ library_packages=(libfmt-dev=header:fmt/format.h libexpected-dev=header:tl/expec
   nlohmann-json3-dev=header:nlohmann/json.hpp libyaml-cpp-dev=header:yaml-cpp/yaml.h libcurl4-openssl-dev=header:curl/curl.h
   libcli11-dev=header:CLI/CLI.hpp libtomlplusplus-dev=header:toml++/toml.h zlib1g-dev=header:zlib.h)
 build_packages=("g++=command:${CXX:-c++}" cmake=command:cmake ninja-build=command:ninja "${library_packages[@]}")
+# These only make later builds faster.
+rebuild_packages=(ccache=command:ccache mold=command:mold)
 deb_packages=(dpkg-dev=command:dpkg-shlibdeps file=command:file)
 test_packages=(doctest-dev=header:doctest/doctest.h python3=command:python3 python3-yaml=python:yaml jq=command:jq git=command:git
   curl=command:curl)
@@ -125,5 +127,5 @@ want() {
     [ ${#available[@]} -eq 0 ] || install_packages "${available[@]}" || true
     mapfile -t absent < <(missing "$@")
   fi
-  [ ${#absent[@]} -eq 0 ] || say "tests that need these packages will be skipped: ${absent[*]}"
+  [ ${#absent[@]} -eq 0 ] || say "continuing without these optional packages: ${absent[*]}"
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""The golden runner masks only Ballast's present version, and a test run lists what it skipped."""
+"""The golden runner masks only Ballast's present version, a test run lists what it skipped, and CI reports every stage."""
 import pathlib
 import subprocess
 import sys
@@ -41,6 +41,14 @@ class Runners(unittest.TestCase):
             subprocess.run(["ctest", "--quiet", "--output-junit", "report.xml"], cwd=directory, check=True)
             listed = subprocess.check_output([sys.executable, harness.ROOT / "scripts/support/skipped_tests.py", "report.xml"], cwd=directory, text=True)
         self.assertEqual(listed.splitlines()[2:], ["  partial (in part): no zsh", "  whole: no browser"])
+
+    def test_a_failed_stage_stops_no_other_and_fails_the_run(self):
+        start = ". scripts/support/common.sh; . scripts/support/stages.sh; broken() { false; echo unreachable; }"
+        for first, result, status in (("true;", "passed", 0), ("broken;", "FAILED", 1), ("exit 3;", "FAILED", 1), ("broken & wait;", "FAILED", 1)):
+            done = subprocess.run(["bash", "-c", f"{start}; stage first {first} stage second echo printed"], cwd=harness.ROOT,
+                                  capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, status, done.stderr)
+            self.assertRegex(done.stdout, rf"^printed\n\nstage .*\nfirst +{result} +\d+ s +\d+ s\nsecond +passed ")
 
 
 if __name__ == "__main__":

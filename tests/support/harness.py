@@ -24,7 +24,7 @@ import unittest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SKIPPED = 77  # CTest reports this exit status as a skipped test.
-IS_LONG = bool(os.environ.get("BALLAST_LONG"))  # `scripts/check seeds` asks for all repetitions.
+IS_LONG = bool(os.environ.get("BALLAST_LONG"))  # `scripts/check seeds` asks for all random seeds.
 OPTIONS = argparse.Namespace(bin=ROOT / "build" / "release" / "bin")
 
 
@@ -33,11 +33,6 @@ def parse_args(parser=None):
     parser = parser or argparse.ArgumentParser()
     parser.add_argument("--bin", type=lambda path: pathlib.Path(path).resolve(), help="the directory of the programs (default: build/release/bin)")
     return parser.parse_args(namespace=OPTIONS)
-
-
-def sample(cases, stride):
-    """All cases in the long form, and otherwise the first of every `stride`."""
-    return list(cases)[::1 if IS_LONG else stride]
 
 
 def program(name):

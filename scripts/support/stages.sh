@@ -1,0 +1,34 @@
+# SPDX-License-Identifier: BSD-2-Clause
+# Runs the stages of a long check. A failed stage does not stop the others, and the script ends with a table of all.
+# shellcheck shell=bash
+stage_results=$(mktemp)
+
+# stage NAME COMMAND...: records the result and the time of the command. It may run in the background.
+stage() {
+  local name=$1 result=passed times TIMEFORMAT='%R %U %S'
+  shift
+  say "stage $name"
+
+  # A function ignores `set -e` if its status is tested with `if` or `||`.
+  set +e
+  { times=$({ time (set -e; "$@" >&3 2>&4 3>&- 4>&-); } 2>&1); } 3>&1 4>&2
+  local status=$?
+  set -e
+
+  [ "$status" -eq 0 ] || { result=FAILED; say "stage $name failed"; }
+  echo "$name $result ${times##*$'\n'}" >>"$stage_results"
+}
+
+# The exit trap. A table of one stage would only repeat the exit status.
+report_stages() {
+  local status=$?
+  if [ "$(wc -l <"$stage_results")" -gt 1 ]; then
+    printf '\n%-14s %-7s %9s %9s\n' stage result elapsed CPU
+    awk '{ printf "%-14s %-7s %7.0f s %7.0f s\n", $1, $2, $3, $4 + $5 }' "$stage_results"
+    printf '%-22s %7d s\n' total "$SECONDS"
+  fi
+  ! grep -q ' FAILED ' "$stage_results" || status=1
+  rm -f "$stage_results"
+  exit "$status"
+}
+trap report_stages EXIT
