@@ -88,6 +88,7 @@ class Model:
         self.may_skip_exclusion = "removal-without-exclusion" in dangers
         self.may_lose_coordinators = "coordinators-lost" in dangers
         self.reports_logs_on_storage = "logs-on-storage" in dangers
+        self.reports_storage_on_logs = "storage-on-logs" in dangers
         clusters = [one for one in documents(inputs["current"] + inputs.get("peer", [])) if one.get("kind") == "FoundationDBCluster"]
         if not clusters or any(field(one, f"{part}.pendingRemovals") for one in clusters for part in ("spec", "status")):
             raise Unknown("no cluster, or marks of the time before process groups")
@@ -270,6 +271,12 @@ class Model:
             # FoundationDB recruits logs on storage processes as a last resort (ProcessClass::machineClassFitness).
             if kind == "log" and self.reports_logs_on_storage:
                 left |= self.zones_of("storage")
+            # It also recruits storage servers on log processes, as the real database did in the recorded scenario 1352985.
+            if kind == "storage" and self.reports_storage_on_logs:
+                left |= self.zones_of("log")
+            # A group that skips its exclusion keeps its replicas until its pod is deleted, which the plan must report as a danger.
+            if self.may_skip_exclusion:
+                left |= {one.zone or one.name for one in self.groups.values() if one.kind == kind and one.skipped and one.has_pod and one not in groups}
             if len(left) < min(self.copies, len(self.began_with[kind])) and kind in self.final.values() and not self.is_unsafe:
                 raise Broken(f"class {kind} is left in {len(left)} zones, and {self.copies} hold the copies")
 
