@@ -3,7 +3,8 @@
 """The HTML report of each kind of plan, and of each kind of answer without a plan, in a real browser, 1280 and 390 pixels wide, light, dark and on paper.
 
 Asserted: no console message, nothing asked from outside, nothing wider than the screen, nothing cut, no column under 60 pixels, no lost column, each
-link leads somewhere, the filter finds by keyboard, a plan of 3,000 steps for 1,000 nodes is under 3 MB and 15 screens.
+link leads somewhere, the filter finds by keyboard, a large plan is under 3 MB and 15 screens.
+That plan has 600 steps for 200 nodes, or 3,000 steps for 1,000 nodes with BALLAST_LONG=1.
 
 report_test.py --bin DIR [--keep FOLDER]: exit status 77 where Chromium is absent. With --keep the pages stay there.
 """
@@ -183,7 +184,7 @@ def main():
         problems = [fault for page in pages for fault in page.faults()]
         light, said = probe(browser, pages, folder)
         small = [page for page in pages if page.name != "large"]
-        dark, said_dark = probe(browser, small if IS_LONG else small[::6], folder, "--blink-settings=preferredColorScheme=0")
+        dark, said_dark = probe(browser, small, folder, "--blink-settings=preferredColorScheme=0")
         problems += said + said_dark
         if not light or not dark:
             problems.append("not every page told what it found")

@@ -128,9 +128,6 @@ bomb("tidb: room without end", "htidb plan --current @f --set tikv.replicas=9 --
 bomb("tidb: a long wait", "htidb plan --current @f --pd-failover-period 99999999999999h", 2, "not a duration", f=values())
 bomb("tidb: a far time", f"htidb plan --current @f --now {HUGE}", 2, "RFC 3339", f=values())
 
-# These take most of the time. The short form has the endless file for hbal, which uses the same reader, and the large clusters of growth.py.
-LONG_FORM = {"fdb: many processes", *(name for name in BOMBS if name.startswith("an endless file") and "hbal" not in name)}
-
 
 def guard():
     resource.setrlimit(resource.RLIMIT_CPU, (300, 300))
@@ -162,7 +159,7 @@ def main():
     parser.add_argument("name", nargs="*", help="all of them otherwise")
     options = parser.parse_args()
     faults = 0
-    names = options.name or [name for name in BOMBS if name not in LONG_FORM or options.timed or os.environ.get("BALLAST_LONG")]
+    names = options.name or list(BOMBS)
     for name in names:
         fault = complaint(options.bin.resolve(), name, options.unmeasured, options.timed)
         if fault is not None:

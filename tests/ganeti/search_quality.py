@@ -4,7 +4,6 @@
 step-by-step plan to the bound that it proves for as many steps and as much data. That holds both the search and the bound.
 """
 import argparse
-import os
 import pathlib
 import re
 import subprocess
@@ -19,7 +18,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, type=pathlib.Path)
     hbal = parser.parse_args().bin / "hbal"
-    for nodes, kind, least in CASES if os.environ.get("BALLAST_LONG") else CASES[-1:]:
+    for nodes, kind, least in CASES:
         with tempfile.NamedTemporaryFile() as file:
             subprocess.run([sys.executable, MAKE, str(nodes), str(10 * nodes), "--kind", kind], stdout=file, check=True)
             output = subprocess.check_output([hbal, "-t", file.name, "--search-steps=6000000", "--move-price=0", "--data-price=0"], text=True)

@@ -4,12 +4,11 @@
 
 A table: clusters x commands. What is asked for: an end by an exit status (no signal, no failed library assertion: run it on a build
 with them), no internal error, JSON that parses, no figure that is no number, and no power-off or reboot of what is not there.
-Every cell of the table with BALLAST_LONG or --stride 1; else each command on a few of the clusters. Exit status 1 where one fails.
+The exit status is 1 if a cell of the table fails.
 """
 import argparse
 import itertools
 import json
-import os
 import pathlib
 import subprocess
 import sys
@@ -112,9 +111,8 @@ def complaint(command, data, run):
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    parser.add_argument("--stride", type=int, default=1 if os.environ.get("BALLAST_LONG") else 23, help="run every STRIDE-th cell")
     options = parser.parse_args()
-    count = cell = 0
+    count = 0
     faults = []
     with tempfile.TemporaryDirectory() as name:
         folder = pathlib.Path(name)
@@ -129,9 +127,6 @@ def main():
             data = folder / "cluster.data"
             data.write_text(text)
             for command in commands(str(data), folder):
-                cell += 1
-                if cell % options.stride != 0:
-                    continue
                 run = subprocess.run([str(options.bin / command[0]), *command[1:]], capture_output=True, text=True, timeout=60)
                 count += 1
                 if (why := complaint(command, text, run)) is not None:

@@ -7,7 +7,6 @@ is left beside it.
 Usage: inputs_stay.py --bin DIR      Exit status: 0 all well, 1 not.
 """
 import argparse
-import itertools
 import os
 import pathlib
 import shutil
@@ -88,11 +87,9 @@ class Bench:
             self.faults.append(f"{command}: {more} is left")
 
     def table(self):
-        """In the short form, each input gets one of the ways in turn."""
-        turns = itertools.cycle(WAYS.items())
         for command, option, inputs in TABLE:
             for name in inputs:
-                for way, make in WAYS.items() if os.environ.get("BALLAST_LONG") else [next(turns)]:
+                for way, make in WAYS.items():
                     target = make(name)
                     given = [option + target] if option == "-C" else [option, target] if command.split()[0] in ("hfdb", "htidb") else [f"{option}={target}"]
                     self.refused(f"{command} {option} of {name} by {way}", [*command.split(), *given], name, not command.startswith("hail"))
