@@ -5,11 +5,10 @@ each of its modes and forms, with and without storage units. Plans are replayed 
 page must tell the same steps; what a rule forbids is refused by its name, with figures. A rule that no plan without it would break proves
 nothing, so that is looked at, too. NO_SENSE lists the cells that are left out, and why.
 
-Every cell with BALLAST_LONG or --stride 1, else some of them. Exit status 1 where a cell is wrong. --only WORDS runs the cells whose name has all these words.
+The exit status is 1 if a cell is wrong. --only WORDS runs the cells whose name has all these words.
 """
 import argparse
 import json
-import os
 import pathlib
 import re
 import subprocess
@@ -41,37 +40,42 @@ HBAL = {
     "soft errors": ["--ignore-soft-errors"], "no disk moves": ["--no-disk-moves"], "one unit": ["--only-storage", "drbd8/ssd"],
     "make room": ["--make-room", "memory=31g,disk=30g"],
 }
+# These modes search with a fixed effort that is 30 times that of other runs, so one run gives their text, page and JSON together.
+COSTLY = ("repair within limits", "only above within limits")
 STEP = re.compile(r"^ +(\d+)\. (\S+) +(\S+) +=> (\S+)", re.MULTILINE)
 ON_PAGE = re.compile(r"<title>step (\d+): ([^<]*)<")
 
 
 class Matrix:
-    def __init__(self, binaries, folder, only, stride):
-        self.binaries, self.folder, self.only, self.stride, self.seen = binaries, folder, only, stride, 0
+    def __init__(self, binaries, folder, only):
+        self.binaries, self.folder, self.only = binaries, folder, only
         self.faults, self.cells, self.bites, self.asked = [], 0, {}, 0
+        self.inputs, self.results = {}, {}
 
     def run(self, tool, *words):
-        self.asked += 1
-        return subprocess.run([str(self.binaries / tool), *map(str, words)], capture_output=True, text=True, timeout=120, cwd=self.folder)
+        """Many cells need the same run, above all the one without a rule. It is repeated only if it writes a file."""
+        key = (tool, *((word, self.inputs.get(word)) for word in words))
+        if key not in self.results or {"--report", "--plan"} & set(words):
+            self.asked += 1
+            self.results[key] = subprocess.run([str(self.binaries / tool), *words], capture_output=True, text=True, timeout=120, cwd=self.folder)
+        return self.results[key]
 
     def wants(self, *name):
-        if not all(word in " ".join(name).split() for word in self.only):
-            return False
-        self.seen += 1
-        return self.seen % self.stride == 0
+        return all(word in " ".join(name).split() for word in self.only)
 
     def fault(self, cell, why, run=None):
         self.faults.append(f"{' / '.join(cell)}: {why}" + (f"\n{' '.join(run.args)}\n{run.stdout[-1500:]}{run.stderr[-800:]}" if run else ""))
 
     def write(self, name, text):
-        (self.folder / name).write_text(text if isinstance(text, str) else json.dumps(text))
+        self.inputs[name] = text if isinstance(text, str) else json.dumps(text)
+        (self.folder / name).write_text(self.inputs[name])
         return name
 
-    def document(self, cell, run):
+    def document(self, cell, run, file=None):
         if "internal error" in run.stdout + run.stderr or run.returncode < 0:
             return self.fault(cell, "broke down", run)
         try:
-            return json.loads(run.stdout)
+            return json.loads((self.folder / file).read_text() if file else run.stdout)
         except ValueError:
             return self.fault(cell, "no JSON", run)
 
@@ -94,10 +98,9 @@ class Matrix:
             world.make(step)
         return sum(max(0, part) if "pin" in one else part for one in rule.model for part in world.harm(one))
 
-    def same_in_all_forms(self, cell, tool, words, plan):
-        """Text and page tell the steps of the document."""
+    def same_in_all_forms(self, cell, tool, run, plan):
+        """The text and the page of `run` show the steps of the plan."""
         told = [(step["n"], step["subject"]["name"]) for step in plan["steps"]]
-        run = self.run(tool, *words, "--report", "page.html")
         page = (self.folder / "page.html").read_text()
         shown = {int(n): re.split(r"[ :]", words) for n, words in ON_PAGE.findall(page)}
         if len(told) == 1 and not shown:  # one step has no time line
@@ -125,8 +128,10 @@ class Matrix:
                 continue
             self.cells += 1
             words = [*source, *options]
-            run = self.run("hbal", *words, "--json")
-            if (plan := self.document(name, run)) is None:
+            self.write("plan.json", "")
+            shown = self.run("hbal", *words, "--report", "page.html", *(["--save-plan", "plan.json"] if mode in COSTLY else []))
+            run = shown if mode in COSTLY else self.run("hbal", *words, "--json")
+            if (plan := self.document(name, run, "plan.json" if mode in COSTLY else None)) is None:
                 continue
             if plan["kind"] != "plan":
                 if mode != "make room":  # there may be no room under the rule
@@ -136,7 +141,7 @@ class Matrix:
             # What has to leave an offline node goes, at any price.
             self.judge(name, judged, None if rule in PRICED and "n1" in options else rule, plan, run)
             self.keeps_its_promise(name, mode, judged, plan, run)
-            self.same_in_all_forms(name, "hbal", words, plan)
+            self.same_in_all_forms(name, "hbal", shown, plan)
             bare = self.run("hbal", "-t", "bare.data", *options, "--json")
             if bare.stdout.startswith("{") and "steps" in (without := json.loads(bare.stdout)):
                 self.breaks_without("hbal", judged, rule, without)
@@ -212,7 +217,7 @@ class Matrix:
                 continue
             # What has to leave goes, at any price.
             self.judge(name, text, None if rule in PRICED else rule, plan, run)
-            self.same_in_all_forms(name, tool, [*source, *options], plan)
+            self.same_in_all_forms(name, tool, self.run(tool, *source, *options, "--report", "page.html"), plan)
             bare = json.loads(self.run(tool, "-t", "bare.data", *options, "--json").stdout)
             self.breaks_without(tool, text, rule, bare)
 
@@ -345,10 +350,9 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
     parser.add_argument("--only", nargs="*", default=[])
-    parser.add_argument("--stride", type=int, default=1 if os.environ.get("BALLAST_LONG") else 37, help="run every STRIDE-th cell")
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as name:
-        matrix = Matrix(options.bin.absolute(), pathlib.Path(name), options.only, options.stride)
+        matrix = Matrix(options.bin.absolute(), pathlib.Path(name), options.only)
         for rule in RULES + PRICED:
             for with_units in (False, True):
                 if with_units or not rule.needs_units:
@@ -360,7 +364,7 @@ def main():
     idle = [rule.name for rule in RULES if not matrix.bites.get(rule.name)]
     print("\n".join(f"{name}: broken without the rule by {', '.join(sorted(tools))}" for name, tools in matrix.bites.items()))
     print(f"{matrix.cells} cells, {matrix.asked} runs, {len(matrix.faults)} faults; rules that nothing would break: {idle}")
-    return 1 if matrix.faults or matrix.cells == 0 or idle and options.stride == 1 and not options.only else 0
+    return 1 if matrix.faults or matrix.cells == 0 or idle and not options.only else 0
 
 
 if __name__ == "__main__":

@@ -37,7 +37,7 @@ class Questions:
         """Beside a node: the options that a document repeats do not count."""
         for form in ("text", "json", "html"):
             said = html.unescape(self.matrix.run(tool, *words, "--format", form).stdout)
-            if not re.search(f"({self.rule.told})[^\n<]* (on|to) n\\d", said):
+            if not re.search(f"({self.rule.told})[^\n<]* (on|to) n\\d| on n\\d, [^\n<]*\\((--)?({self.rule.told})", said):
                 yield f"{tool} {' '.join(words)}: the {form} does not name the rule"
 
     def health(self):
@@ -62,6 +62,8 @@ class Questions:
                 for row, bare in zip(rows, self.affected(loss, source=["-t", "bare.data"]), strict=True):
                     if row["fate"] != bare["fate"] and not re.search(self.rule.told, row["reason"]):
                         yield f"{loss}: the fate of {row['name']} changes, but its reason does not name the rule: {row['reason']}"
+            elif self.rule.name in ("excluded", "priced pin"):
+                yield from self.redirected(loss, rows)
             elif self.rule.name != "pin":
                 if not rows or rows != self.affected(loss, source=["-t", "bare.data"]):
                     yield f"{loss}: the rule changes who runs where"
@@ -69,6 +71,16 @@ class Questions:
                 yield f"{loss}: s1 starts against its pin"
         if self.rule.name == "pin":
             yield from self.named_in_all_forms("hcheck", *self.source, "--what-if=location=rack:r1")
+
+    def redirected(self, loss, rows):
+        """These rules choose the node on which an instance restarts, but keep none down, because another node has free capacity."""
+        if not rows or [row["fate"] for row in rows] != [row["fate"] for row in self.affected(loss, source=["-t", "bare.data"])]:
+            yield f"{loss}: the rule changes which instances run"
+        places = {row["name"]: row["runs_on"] for row in rows}
+        if self.rule.name == "excluded" and "n3" in places.values():
+            yield f"{loss}: an instance starts on the excluded node"
+        if self.rule.name == "priced pin" and loss.endswith("n1") and places["s1"] != "n2":
+            yield f"{loss}: s1 starts against its pin, although n2 is up"
 
     def each(self):
         alone = sum(row["runs_on"] is None for row in self.affected("node=n1", source=[*self.source, "-O", "n2"]))
