@@ -5,10 +5,10 @@
 Clusters whose nodes and instances have hostile names are planned, and every script is executed, with commands on PATH that only write
 down what they are called with. What is asked for: no file appears (the names try to make one), every command gets each name as one
 whole argument, none takes a name for an option (it stands behind `--` or behind an option that takes a value), and no form of a plan
-holds a character that is acted on instead of shown. All runs with BALLAST_LONG or --stride 1; else some for each name.
+holds a character that is acted on instead of shown.
 """
 import argparse
-import itertools
+import collections
 import os
 import pathlib
 import re
@@ -21,9 +21,18 @@ NAMES = ["$(touch PWN)", "`touch PWN`", ";touch PWN;", "a&touch PWN&", "x>PWN", 
          "\u0085x", "\u009b2Jx", "\u2028x", "\u202egnp.exe", "\u200bx", "\u2066x", "ä.example", "plain.example"]
 HIDDEN = re.compile("[\x00-\x08\x0b-\x1f\x7f-\x9f\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]")
 FAKES = ["gnt-instance", "gnt-node", "gnt-cluster", "gnt-job", "socat", "sleep"]
-FAKE = """#!/bin/sh
-{ printf '%s\\0' "${0##*/}" "$@"; printf '\\036\\0'; } >> "$CALLS"
+RECORD = r"""record() { printf '%s\0' "$@" >> "$CALLS"; printf '\036\0' >> "$CALLS"; echo 'return code = 0'; }
 """
+FAKE = f'#!/bin/sh\n{RECORD}record "${{0##*/}}" "$@"\n'
+# The script's `query` starts five processes and treats all arguments alike, so only the first call of each script goes through it.
+SHORTCUTS = RECORD + """date() { echo 0; }
+dispatch() { if [ -s "$CALLS" ]; then record "$@"; else ${limit:+query} "$@"; fi; }
+"""
+# There is no cluster, so each precondition and wait is tried once, and the script continues whatever the result.
+PATCHES = {b'      stopped "$1" 4\n': b"      return 0\n", b'  exit "$2"\n': b"  :\n", b"  exit 1\n}": b"}",
+           b'[ -e "$work/ok" ] && ${limit:+query} "$@"': b'dispatch "$@"',
+           b'>/dev/null 2>"$work/errors" &': b">/dev/null &", b"print_errors() {": b"print_errors() { return;"}
+CHANGES = {"migrate", "replace-disks", "shutdown", "startup", "modify", "command", "power"}
 POLICY = "|128,1,1024,1,1,1|128,1,1024,1,1,1;32768,8,1048576,16,8,12|drbd,plain,sharedfile|4.0|32.0"
 
 
@@ -50,7 +59,7 @@ def spare(name):
 class Bench:
     def __init__(self, binaries, folder):
         self.binaries, self.folder = binaries, folder
-        self.faults, self.runs, self.calls_seen = [], 0, 0
+        self.faults, self.runs, self.verbs = [], 0, collections.Counter()
         tools = folder / "fakes"
         tools.mkdir()
         for fake in FAKES:
@@ -70,11 +79,16 @@ class Bench:
 
     def execute(self, name, script, known):
         self.calls.write_bytes(b"")
-        # Checks and gates look at a cluster that is not there: they are run once each, and the script goes on.
-        text = script.replace(b'      stopped "$1" 4\n', b"      return 0\n").replace(b'  exit "$2"\n', b"  :\n")
-        text = text.replace(b"  exit 1\n}", b"}")
-        words = ["--timeout=0", "--interval=0"] if b"--interval" in script else []
-        run = subprocess.run(["sh", "-s", "--", *words], input=text, capture_output=True, cwd=self.place, env=self.environment, timeout=120)
+        text, words = script, []
+        if b"--interval" in script:
+            for old, new in PATCHES.items():
+                if old not in text:
+                    self.fault(name, f"the script no longer contains {old!r}; update PATCHES")
+                text = text.replace(old, new)
+            text, words = SHORTCUTS.encode() + text, ["--timeout=0", "--interval=0"]
+        (self.folder / "plan.sh").write_bytes(text)
+        run = subprocess.run(["sh", self.folder / "plan.sh", *words], stdin=subprocess.DEVNULL, capture_output=True, cwd=self.place,
+                             env=self.environment, timeout=120)
         if b"syntax error" in run.stderr or b"Syntax error" in run.stderr or b"not found" in run.stderr:
             self.fault(name, f"the shell says {run.stderr[:300]!r}")
         made = sorted(path.name for path in self.place.iterdir())
@@ -85,7 +99,7 @@ class Bench:
         for call in self.calls.read_bytes().decode(errors="replace").split("\x1e\0"):
             words = call.split("\0")[:-1]
             if words:
-                self.calls_seen += 1
+                self.verbs[words[1]] += 1
                 self.judge_call(name, words, known)
 
     def judge_call(self, name, words, known):
@@ -115,23 +129,18 @@ class Bench:
             self.look(name, f"{tool}: the form {form}", shown.stdout)
         return shown.stdout
 
-    def cluster(self, name, text, is_taken):
-        """`is_taken()` chooses the runs that are made."""
+    def cluster(self, name, text):
         data = self.folder / "cluster.data"
         data.write_text(text)
         known = {f"{name}{n}" for n in range(4)} | {f"{name}i{n}" for n in range(4)} | {f"htools:iextags:{name}"}
         for tool, words in (("hbal", []), ("hbal", ["--evac-mode"]), ("hroller", ["--full-evacuation"]), ("hroller", ["--offline-maintenance"]),
                             ("hsqueeze", ["--target-resources=0.1", "--minimal-resources=0.1"])):
-            if not is_taken():
-                continue
             if (script := self.plans(name, tool, "-t", str(data), *words)) is not None:
                 self.execute(name, script, known)
-        if is_taken() and "|drbd|" in text and (script := self.plans(name, "hcheck", "-t", str(data), "--what-if=tier=*:plain")):
+        if "|drbd|" in text and (script := self.plans(name, "hcheck", "-t", str(data), "--what-if=tier=*:plain")):
             self.execute(name, script, known)
         commands = self.folder / "commands.sh"
         for tool, words in (("hbal", []), ("hsqueeze", ["--target-resources=0.1", "--minimal-resources=0.1"])):
-            if not is_taken():
-                continue
             self.run(tool, "-t", str(data), f"-C{commands}", *words)
             self.execute(name, commands.read_bytes(), known)
             commands.unlink()
@@ -140,20 +149,18 @@ class Bench:
 def main():
     parser = argparse.ArgumentParser(description=__doc__.split("\n")[0])
     parser.add_argument("--bin", required=True, type=pathlib.Path)
-    parser.add_argument("--stride", type=int, default=1 if os.environ.get("BALLAST_LONG") else 13, help="make every STRIDE-th run")
     options = parser.parse_args()
-    turns = itertools.count(1)
     with tempfile.TemporaryDirectory() as name:
         bench = Bench(options.bin.resolve(), pathlib.Path(name))
         for hostile in NAMES:
             for make in (crowded, spare):
-                bench.cluster(hostile, make(hostile), lambda: next(turns) % options.stride == 0)
+                bench.cluster(hostile, make(hostile))
     for fault in bench.faults[:15]:
         print(fault, file=sys.stderr)
-    if bench.calls_seen < 5 * len(NAMES):
-        print("too few commands were run: the clusters are too dull", file=sys.stderr)
+    if rare := sorted(verb for verb in CHANGES if bench.verbs[verb] < len(NAMES)):
+        print(f"the scripts ran these commands less than once per name: {rare}", file=sys.stderr)
         return 1
-    print(f"{len(NAMES)} names, {bench.runs} runs, {bench.calls_seen} commands, {len(bench.faults)} faults")
+    print(f"{len(NAMES)} names, {bench.runs} runs, {bench.verbs.total()} commands, {len(bench.faults)} faults")
     return 1 if bench.faults else 0
 
 
