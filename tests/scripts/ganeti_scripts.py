@@ -3,12 +3,12 @@
 """Runs the scripts of the Ganeti tools with sh, without standard input, against the model in fake_ganeti.py.
 
 Each script must reach the planned state without harming an instance: in one run, after a failed command, and after an interruption
-at a command. Every wait must be able to time out. With BALLAST_LONG=1, every script meets every fault. Otherwise, every script runs
-once, and only the first with a kind of command or step meets the faults of that kind.
+at a command. Every wait must be able to time out.
 Usage: ganeti_scripts.py --bin DIR [--only NAME]"""
 import argparse
 import contextlib
 import copy
+import itertools
 import json
 import os
 import pathlib
@@ -38,9 +38,8 @@ PLANS = {
     "tier drbd": f"{TIERS} 'tier=*:drbd8/ssd' --default-storage lvm-vg=xenvg",
     "tier with unknown default group": f"{TIERS} tier=shared:drbd8/xenvg",
     "hbal": "hbal -t data/ganeti/office.data --json",
+    "hroller office": "hroller -t data/ganeti/office.data --force --json",
 }
-if os.environ.get("BALLAST_LONG"):
-    PLANS["hroller office"] = "hroller -t data/ganeti/office.data --force --json"
 UNDONE = ["hbal with storage units", "hsqueeze off", "tier drbd"]
 MOST_INTERRUPTIONS = 40  # a plan with more commands is interrupted at a few of them only
 # Each stand-in hands its words to this process and then executes the shell code of the reply.
@@ -49,14 +48,17 @@ printf '%s\\0' "${0##*/}" "$@" > "$FAKE/request"
 . "$FAKE/reply"
 """
 READ_ONLY = re.compile(r"(socat|sleep|gnt-\w+ (list|list-tags|info|power status)|gnt-cluster command -n \S+ (true|'test|'find))\b")
-tested_kinds = set()
 
 
-def is_due(*kinds):
-    """Whether this is the long form, or one of the kinds has not been tested yet."""
-    is_new = not tested_kinds.issuperset(kinds)
-    tested_kinds.update(kinds)
-    return is_new or bool(os.environ.get("BALLAST_LONG"))
+def scratch_directory():
+    """Each query of a script rewrites three files, which costs much less in memory than on a disk. The stand-ins must be executable there."""
+    is_usable = os.access("/dev/shm", os.W_OK) and not os.statvfs("/dev/shm").f_flag & os.ST_NOEXEC
+    return tempfile.TemporaryDirectory(dir="/dev/shm" if is_usable else None)
+
+
+def script_environment(folder, stand_ins):
+    """Without a locale to load, the many short programs of a script start faster."""
+    return {"PATH": f"{stand_ins}:{os.defpath}:{os.environ['PATH']}", "FAKE": str(folder), "TMPDIR": str(folder)}
 
 
 def cluster_before(plan, command):
@@ -97,7 +99,10 @@ class Master:
 
     def finish_job(self):
         if self.queued:
-            self.cluster.run(self.queued)
+            try:
+                self.cluster.run(self.queued)
+            except Rejected as why:
+                self.cluster.harm.append(f"the job {shlex.join(self.queued)} failed: {why}")
             self.queued = None
 
     def reply(self, words):
@@ -153,12 +158,18 @@ class Script:
         (folder / "plan.json").write_text(plan_text)
         (folder / "plan.sh").write_text(tool(f"hplan show --shell {folder / 'plan.json'}"))
         self.end = self.changes = None
+        self.steps_of_changes = []
 
     def run(self, master, *arguments):
-        environment = {**os.environ, "PATH": f"{self.folder / 'bin'}:{os.environ['PATH']}", "FAKE": str(self.folder)}
-        with serving(master, self.folder):
-            return subprocess.run(["sh", "-c", 'exec sh "$@" <&-', "sh", self.folder / "plan.sh", "--interval", "1", "--timeout", "30",
-                                   *arguments], env=environment, capture_output=True, text=True, check=False, start_new_session=True)
+        command = ["sh", "-c", 'exec sh "$@" <&-', "sh", self.folder / "plan.sh", "--interval", "1", "--timeout", "30", *arguments]
+        with serving(master, self.folder), (self.folder / "stdout").open("w") as stdout:
+            done = subprocess.run(command, env=script_environment(self.folder, self.folder / "bin"), stdout=stdout, stderr=subprocess.PIPE,
+                                  text=True, check=False, start_new_session=True)
+        done.stdout = (self.folder / "stdout").read_text()
+        return done
+
+    def current_step(self):
+        return int(re.findall(r"^step (\d+) of ", (self.folder / "stdout").read_text(), re.MULTILINE)[-1])
 
     def master(self, **faults):
         return Master(copy.deepcopy(self.start), **faults)
@@ -168,23 +179,14 @@ class Script:
             self.problems.append(f"{self.name}: {what} (status {done.returncode})\n{done.stdout[-500:]}{done.stderr[-800:]}")
         return holds
 
-    def kind_of(self, words):
-        """The command without the names of its nodes and instances."""
-        names = {name.split(".")[0] for name in [*self.start.nodes, *self.start.instances]}
-        return tuple(token for token in re.findall(r"[\w.-]+", " ".join(words)) if token.split(".")[0] not in names)
-
     def check(self):
         if not self.check_whole_run():
             return
         count = len(self.changes)
-        numbers = range(1, count + 1) if count <= MOST_INTERRUPTIONS else range(2, count, count // 4)
-        for number in reversed(numbers):
-            if is_due(self.kind_of(self.changes[number - 1])):
-                self.check_resumed(number, 143, interrupt_at=number)
-        if not is_due(*(step["action"] for step in self.plan["steps"]), *(tuple(words[:2]) for words in self.changes)):
-            return
-        for number in {1, (count + 1) // 2, count} if os.environ.get("BALLAST_LONG") else [(count + 1) // 2]:
-            self.check_resumed(number, 1, fail_at=number)
+        for stops in self.passes(range(count) if count <= MOST_INTERRUPTIONS else range(1, count - 1, count // 4)):
+            self.check_resumed(stops, 143, "interrupt_at")
+        for stops in self.passes({0, (count - 1) // 2, count - 1}):
+            self.check_resumed(stops, 1, "fail_at")
         self.check_timeouts()
         self.check_moved_instance()
         for running in (True, False):
@@ -197,7 +199,7 @@ class Script:
             self.expect(done.returncode == 2 and not master.changes, f"{arguments} is accepted", done)
 
     def check_whole_run(self):
-        master = self.master()
+        master = self.master(before_change=lambda _: self.steps_of_changes.append(self.current_step()))
         done = self.run(master)
         self.end, self.changes = master.cluster, master.changes
         if not self.expect(done.returncode == self.end_status and self.changes and not self.end.harm, f"one run: {self.end.harm}", done):
@@ -223,19 +225,41 @@ class Script:
                     self.expect(node.powered == (step["action"] == "power_on") != node.offline, f"not switched: {node}", done)
         return True
 
-    def check_resumed(self, number, status, **fault):
-        master = self.master(**fault)
-        done = self.run(master)
-        advice = re.search(r"--resume-from \d+", done.stderr)
-        if not self.expect(done.returncode == status and advice and len(master.changes) == number, f"{fault}: not stopped", done):
-            return
-        done = self.run(master, *advice[0].split())
+    def passes(self, indexes):
+        """Distributes changes over as few passes through the plan as possible. Each pass is a list of (step, number of the change in it).
+
+        A pass has at most one change of each step, so every resumed step runs to its end undisturbed."""
+        by_step = {}
+        for index in sorted(indexes):
+            step = self.steps_of_changes[index]
+            by_step.setdefault(step, []).append((step, self.steps_of_changes[:index + 1].count(step)))
+        return [list(filter(None, stops)) for stops in itertools.zip_longest(*by_step.values())]
+
+    def check_resumed(self, stops, status, fault):
+        """Stops the script at each of `stops` with this `fault` of Master, and resumes it as it advises."""
+        master, steps, arguments, forgotten = self.master(), [], [], set()
+
+        def arm(_):
+            steps.append(self.current_step())
+            if (steps[-1], steps.count(steps[-1])) in stops:
+                setattr(master, fault, len(master.changes))
+        master.before_change = arm
+        for stop in stops:
+            done = self.run(master, *arguments)
+            advice = re.search(rf"--resume-from {stop[0]}\b", done.stderr)
+            if not self.expect(done.returncode == status and advice and len(master.changes) == getattr(master, fault),
+                               f"{fault} {stop}: the run with {arguments} did not stop there", done):
+                return
+            arguments = advice[0].split()
+            # Only the removal of the marker, which ends a reboot step, makes the script forget a reboot.
+            if "rm -f" in master.changes[-1][-1]:
+                forgotten.add(Cluster.named(master.cluster.nodes, master.changes[-1][-2]).name)
+
+        done = self.run(master, *arguments)
         cluster = master.cluster
         self.expect(done.returncode == self.end_status and state_of(cluster) == state_of(self.end) and not cluster.harm,
-                    f"{fault}, {shlex.join(master.changes[number - 1])}: not resumed {cluster.harm}", done)
-        # Only the removal of the marker, which ends a reboot step, makes the script forget a reboot.
-        if "rm -f" not in master.changes[number - 1][-1]:
-            self.expect(all(node.reboots <= 1 for node in cluster.nodes.values()), f"{fault}: a node rebooted twice", done)
+                    f"{fault} {stops}: not resumed {cluster.harm}", done)
+        self.expect(all(node.reboots <= 1 or node.name in forgotten for node in cluster.nodes.values()), f"{fault} {stops}: a node rebooted twice", done)
 
     def check_timeouts(self):
         actions = {step["action"] for step in self.plan["steps"]}
@@ -325,7 +349,7 @@ def main():
         return subprocess.run(["bash", "-c", command], cwd=ROOT, env=environment, capture_output=True, text=True, check=False).stdout
 
     problems, scripts = [], 0
-    with tempfile.TemporaryDirectory() as scratch:
+    with scratch_directory() as scratch:
         folder = pathlib.Path(scratch)
         (folder / "bin").mkdir()
         for name in ("gnt-instance", "gnt-node", "gnt-cluster", "gnt-job", "socat", "sleep"):
