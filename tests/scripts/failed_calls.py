@@ -5,6 +5,7 @@
 The failures of kubectl 1.34 were observed. The others follow the sources of Ganeti 3.0.2 and FoundationDB 7.3,
 and pd-ctl's habit of printing an error with status 0."""
 import copy
+import functools
 import json
 import os
 import pathlib
@@ -14,15 +15,15 @@ import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import unittest
 
-from ganeti_scripts import READ_ONLY, STAND_IN, Master, cluster_before, serving, state_of
+from ganeti_scripts import READ_ONLY, STAND_IN, Master, cluster_before, scratch_directory, script_environment, serving, state_of
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 
-PROGRAMS = ("gnt-cluster", "gnt-instance", "gnt-job", "gnt-node", "kubectl", "fdbcli", "pd-ctl", "sleep")
+PROGRAMS = ("gnt-cluster", "gnt-instance", "gnt-job", "gnt-node", "kubectl", "fdbcli", "pd-ctl", "sleep", "jq")
+JQ_STAND_IN = STAND_IN.replace('"$@"', '"$(cat)" "$@"')
 TWO_NODES = """main|u1|preferred||
 
 n1|32768|1024|29696|200000|195000|8|M|u1|16||N|0|1|1.0
@@ -62,6 +63,22 @@ def failures_of(words):
 
 def every_call(calls):
     return range(len(calls))
+
+
+@functools.cache
+def jq_reply(text, *arguments):
+    done = subprocess.run(["jq", *arguments], input=text, capture_output=True, text=True, check=False)
+    return f"printf %s {shlex.quote(done.stderr)} >&2; {prints(done.stdout, done.returncode)}"
+
+
+class CachedJq:
+    """Runs the real jq once for each input and filter, because jq 1.6 takes 37 ms to start. All other calls go to the cluster."""
+
+    def __init__(self, cluster):
+        self.cluster = cluster
+
+    def reply(self, words):
+        return jq_reply(*words[1:]) if words[0] == "jq" else self.cluster.reply(words)
 
 
 class Outage:
@@ -134,10 +151,10 @@ class TidbScaleIn(Operator):
 @unittest.skipUnless(shutil.which("jq"), "jq is not installed")
 class FailedCalls(unittest.TestCase):
     def setUp(self):
-        self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.directory = pathlib.Path(self.enterContext(scratch_directory()))
         self.script = self.directory / "plan.sh"
         for name in PROGRAMS:
-            (self.directory / name).write_text(STAND_IN)
+            (self.directory / name).write_text(JQ_STAND_IN if name == "jq" else STAND_IN)
             (self.directory / name).chmod(0o755)
         os.mkfifo(self.directory / "request")
         os.mkfifo(self.directory / "reply")
@@ -151,11 +168,12 @@ class FailedCalls(unittest.TestCase):
         return Ganeti(cluster_before(self.plan(command), command))
 
     def run_script(self, cluster, *options, shell="sh"):
-        environment = harness.environment({"PATH": f"{self.directory}:{os.environ['PATH']}", "FAKE": str(self.directory)})
+        environment = script_environment(self.directory, self.directory)
         # The stand-in for sleep returns at once, so this allows seven polls.
         command = [shell, self.script, "--interval=100", "--timeout=600", *options]
-        with serving(cluster, self.directory), subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                                                                stderr=subprocess.STDOUT, text=True, start_new_session=True) as process:
+        with (serving(CachedJq(cluster), self.directory),
+              subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                               start_new_session=True) as process):
             try:
                 output = process.communicate(timeout=120)[0]
             except subprocess.TimeoutExpired:
@@ -170,15 +188,23 @@ class FailedCalls(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout)
         check(done, healthy.cluster, healthy.cluster)
 
-        outages = [Outage(cluster, index, failure, lasts) for index in select(healthy.calls)
-                   for failure in failures_of(healthy.calls[index]) for lasts in (False, True)]
-        for outage in outages:
-            with self.subTest(shlex.join(healthy.calls[outage.index]), index=outage.index, lasts=outage.lasts):
-                done = self.run_script(outage, *options, shell=shell)
-                self.assertTrue(outage.broken)
-                check(done, outage.cluster, healthy.cluster)
-                self.assertIn(done.returncode, (1, 4) if outage.lasts else (0, 1), done.stdout)
-        print(f"{self.id()}: {len(outages)} runs")
+        def run(outage):
+            done = self.run_script(outage, *options, shell=shell)
+            self.assertTrue(outage.broken)
+            check(done, outage.cluster, healthy.cluster)
+            return done
+
+        failures = [(index, failure) for index in select(healthy.calls) for failure in failures_of(healthy.calls[index])]
+        for index, failure in failures:
+            with self.subTest(shlex.join(healthy.calls[index]), index=index):
+                once = Outage(cluster, index, failure)
+                done = run(once)
+                self.assertIn(done.returncode, (0, 1), done.stdout)
+                # If the script does not repeat the call, a lasting failure gives the same run.
+                if once.broken in once.calls[index + 1:]:
+                    done = run(Outage(cluster, index, failure, lasts=True))
+                self.assertIn(done.returncode, (1, 4), done.stdout)
+        print(f"{self.id()}: {len(failures)} failures, each once and for good")
 
     def check_ganeti(self, done, master, healthy):
         self.assertEqual(master.cluster.harm, [], done.stdout)
