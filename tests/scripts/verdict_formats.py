@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Every format shows the verdict, the checks, the warnings and the consequences that the JSON has.
 
-Renders the plans of the golden cases in every format: all with BALLAST_LONG, and otherwise enough to cover every trait of a sample of the cases.
+Renders the plans of all golden cases in every format, and checks them with verdict_prose.py.
 Then runs the planners themselves in every format, which must not change the plan.
 """
 import argparse
@@ -11,14 +11,19 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
-from summaries import DISCONNECTS, IRREVERSIBLE, omissions
-from verdict_prose import PLANNERS, golden, plans_of
+from summaries import omissions
+from verdict_prose import SpelledFloat, prose_problems
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import golden
+
+PLANNERS = ("hbal", "hroller", "hsqueeze", "hfdb", "htidb")
 FULL_FORMATS = {"text -v": ["-v"], "markdown": ["--markdown"], "html": ["--html"], "shell": ["--shell"]}
 SUMMARIES = {"text": [], "comment": ["--markdown", "--summary"]}
 OPENINGS = {"safe": "Safe", "existing-problem": "Needs review: no danger found in the change",
@@ -28,6 +33,20 @@ DENSITY = "--current data/fdb/density/cluster.yaml --kube data/fdb/density/pods.
 FIG1 = "--current data/tidb/figures/values-fig1.yaml --kube data/tidb/state/fig1-healthy/kube.json --now 2026-11-28T12:00:00Z"
 COMMANDS = (f"hfdb plan {DENSITY} --set version=7.4.1", f"hfdb drain {DENSITY} --node node-2", f"htidb plan {FIG1} --set tikv.replicas=2",
             f"htidb plan {FIG1} --set pd.image=pingcap/pd:v2.0.0", "hbal -t data/ganeti/office.data")
+QUOTED = re.compile(r'"(?:[^"\\]|\\.)*"')
+# A call that rejects the additional option still leaves no plan, which is all that matters here.
+SAVE = '{0}() {{ command {0} "$@" --save-plan "$(mktemp -p "$PLANS")"; }}\n'
+
+
+def plans_of(case, bin_folder):
+    with tempfile.TemporaryDirectory() as name:
+        scratch = pathlib.Path(name)
+        shutil.copytree(case, scratch / "case")
+        (scratch / "plans").mkdir()
+        (scratch / "save.sh").write_text("unset BASH_ENV\n" + "".join(SAVE.format(tool) for tool in PLANNERS))
+        environment = dict(golden.environment(bin_folder), BASH_ENV=str(scratch / "save.sh"), PLANS=str(scratch / "plans"))
+        subprocess.run(["bash", "cmd"], cwd=scratch / "case", env=environment, stdin=subprocess.DEVNULL, capture_output=True, check=False)
+        return [json.loads(text, parse_float=SpelledFloat) for path in (scratch / "plans").iterdir() if (text := path.read_text(errors="replace"))]
 
 
 def letters(text):
@@ -51,6 +70,12 @@ def without_domain(text, plan):
     return text
 
 
+def withheld(text, plan):
+    """A comment replaces the free text of a manifest, if a sentence quotes it or repeats a changed value (docs/gate.md)."""
+    values = {one["to"] for one in plan.get("differences", []) if isinstance(one.get("to"), str)}
+    return " ".join("(not shown)" if word in values else word for word in QUOTED.sub("(not shown)", text).split())
+
+
 def step_labels(name, output):
     patterns = {"comment": r"^- \*\*([\d,-]+)\.\*\* ", "text": r"^ +([\d,-]+)\. ", "html": r'^<dt><a href="#s\d+">(\d[\d,-]*)</a>'}
     return re.findall(patterns[name], output, re.MULTILINE)
@@ -60,8 +85,10 @@ def format_problems(name, output, plan, overview):
     shown = visible_text(name, output, plan)
 
     def has(text):
+        if name != "comment":
+            return letters(without_domain(text, plan)) in shown
         # A comment shortens very long sentences.
-        return letters(without_domain(text, plan))[:400 if name == "comment" else None] in shown
+        return any(letters(without_domain(one, plan))[:400] in shown for one in (text, withheld(text, plan)))
 
     # The summary for a terminal prints the details before the verdict.
     if not all(map(has, plan.get("assessment", "").split(". ") if name == "text" else [plan.get("assessment", "")])):
@@ -79,41 +106,25 @@ def format_problems(name, output, plan, overview):
         yield f"numbers its steps {labels}, but the HTML report has {overview}"
 
 
-def traits(plan):
-    """The kinds of content that the formats must show."""
-    found = {("verdict", plan["verdict"], plan["tool"], bool(plan["steps"]))}
-    found |= {("check", one["code"], one["result"], one.get("origin")) for one in plan["checks"]}
-    found |= {("warning", one["code"], one["severity"]) for one in plan["warnings"]}
-    found |= {("block", one.get("code")) for one in plan["blocked"]}
-    found |= {("step", one["action"], bool(IRREVERSIBLE.match(step)), bool(DISCONNECTS.match(step)))
-              for one in plan["steps"] for step in [f"{one['action']} {one['subject'].get('group', '')}"]}
-    # A format may have to escape these.
-    found |= {("character", one) for one in set(json.dumps(plan, ensure_ascii=False)) if not (one.isascii() and one.isalnum())}
-    return {(plan["system"], *trait) for trait in found}
-
-
-def covering(named_plans):
-    """Yields the shortest plan with each trait."""
-    seen = set()
-    for name, plan in sorted(named_plans, key=lambda one: (len(one[1]["steps"]), one[0], one[1]["headline"])):
-        if new := traits(plan) - seen:
-            seen |= new
-            yield name, plan
-
-
 def plan_problems(plan, bin_folder):
-    text, overview = json.dumps(plan), []
+    text, overview, environment = json.dumps(plan), [], golden.environment(bin_folder)
+
+    def show(document, *words):
+        return subprocess.run([bin_folder / "hplan", "show", *words, "-"], input=document, capture_output=True, text=True, errors="replace",
+                              env=environment, check=False)
+
     if plan["verdict"] != "unchanged" and not plan.get("assessment", "").startswith(OPENINGS[plan["verdict"]]):
         yield f"the verdict {plan['verdict']} has the assessment {plan.get('assessment')}"
     for name, words in (FULL_FORMATS | SUMMARIES).items():
         level = "danger" if name in SUMMARIES else "unchecked"
-        done = subprocess.run([bin_folder / "hplan", "show", *words, f"--fail-on={level}", "-"], input=text, capture_output=True, text=True,
-                              errors="replace", env=golden.environment(bin_folder), check=False)
+        done = show(text, *words, f"--fail-on={level}")
         fails = plan["verdict"] in ("unsafe", "blocked", *(("unchecked", "caution") if level == "unchecked" else ()))
         if done.returncode != (3 if fails else 0) or done.stderr:
             yield f"{name}: status {done.returncode} for the verdict {plan['verdict']} {done.stderr}"
         if name == "html":
             overview = step_labels(name, done.stdout)
+        if name == "comment":
+            yield from prose_problems(plan, done, show)
         yield from (f"{name}: {problem}" for problem in format_problems(name, done.stdout, plan, overview))
 
 
@@ -141,17 +152,18 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", required=True, type=pathlib.Path)
     bin_folder = parser.parse_args().bin.resolve()
-    cases = golden.sample(PLANNERS, one_in=12)
+    cases = golden.selected(PLANNERS)
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         found = pool.map(lambda case: plans_of(case, bin_folder), cases)
         plans = {plan["seal"]: (case.relative_to(golden.GOLDEN), plan) for case, own in zip(cases, found, strict=True) for plan in own}
-        chosen = list(plans.values() if os.environ.get("BALLAST_LONG") else covering(plans.values()))
-        problems = [problem for own in pool.map(lambda one: [f"{one[0]}: {text}" for text in plan_problems(one[1], bin_folder)], chosen)
+        problems = [problem for own in pool.map(lambda one: [f"{one[0]}: {text}" for text in plan_problems(one[1], bin_folder)], plans.values())
                     for problem in own]
     problems += [problem for command in COMMANDS for problem in planner_problems(command, bin_folder)]
+    if len(plans) < len(cases) / 3:
+        problems.append(f"{len(cases)} cases gave only {len(plans)} plans")
     if missing := set(OPENINGS) - {plan["verdict"] for _, plan in plans.values()}:
         problems.append(f"no golden plan has the verdicts {missing}")
-    print("\n".join(problems) or f"rendered {len(chosen)} of {len(plans)} plans; each has one verdict in all formats")
+    print("\n".join(problems) or f"rendered {len(plans)} plans; each has one verdict in all formats, whatever its wording")
     return 1 if problems else 0
 
 

@@ -20,7 +20,6 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import zlib
 from concurrent.futures import ThreadPoolExecutor
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -156,11 +155,6 @@ def selected(names):
         return name in exact or any(name.startswith(n if "/" in n else n + "/") for n in names if n not in exact)
 
     return [c for c in cases if is_meant(c)]
-
-
-def sample(names, one_in):
-    """All cases with BALLAST_LONG, and otherwise a part that is chosen by name, so that a new case displaces no other."""
-    return [case for case in selected(names) if os.environ.get("BALLAST_LONG") or zlib.crc32(case.name.encode()) % one_in == 0]
 
 
 def main():
