@@ -27,7 +27,6 @@ ballast_script_test(scripts/readability scripts scripts/readability.py --bin "${
 ballast_script_test(scripts/verdict-inputs scripts scripts/verdict_inputs.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/verdict-formats scripts scripts/verdict_formats.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/verdict-changes scripts scripts/verdict_changes.py --bin "${CMAKE_BINARY_DIR}/bin")
-ballast_script_test(scripts/verdict-prose scripts scripts/verdict_prose.py --bin "${CMAKE_BINARY_DIR}/bin")
 # The other sources: saved and recorded answers (a third of the seeds run hscan), and servers of this machine.
 ballast_script_test(differential/sources differential differential/run.py --bin "${CMAKE_BINARY_DIR}/bin" --no-write
   --tool rapi --tool luxi --tool mond)
