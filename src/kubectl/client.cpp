@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 
 #include "ballast/core/collect.hpp"
@@ -135,6 +136,31 @@ class ItemSplitter {
 
 }  // namespace
 
+bool is_cluster_wide(const std::set<std::string>& namespaces) {
+  return namespaces.size() != 1 && !namespaces.contains("");
+}
+
+Listing failed_listing(const std::set<std::string>& namespaces, const Failure& failure) {
+  Listing listing;
+  if (namespaces.empty()) listing.failures[""] = failure;
+  for (const std::string& name_space : namespaces) listing.failures[name_space] = failure;
+  return listing;
+}
+
+Failure invalid_list(std::string_view verb, std::string_view subject) {
+  return {Failure::Kind::Other,
+          fmt::format("kubectl {} {} did not print a JSON List", verb, subject)};
+}
+
+std::string without_fields(std::string_view object, Keys skipped) {
+  if (skipped.empty()) return std::string(object);
+  std::string reduced;
+  ItemSplitter splitter(skipped, [&](std::string_view item, std::string_view) { reduced = item; });
+  splitter.feed(R"({"items":[)");
+  splitter.feed(object);
+  return reduced;
+}
+
 Words Client::command_line(Words arguments) const {
   if (!namespace_.empty()) arguments.insert(arguments.begin() + 1, "--namespace=" + namespace_);
   arguments.insert(std::ranges::find(arguments, "--"), connection_flags_.begin(),
@@ -207,8 +233,7 @@ Reply<void> Client::call_for_items(const Words& arguments,
   auto done =
       call({command_line(arguments), [&](std::string_view bytes) { splitter.feed(bytes); }}, false);
   if (!done || (is_valid && splitter.is_complete())) return done;
-  return other_failure(
-      fmt::format("kubectl {} {} did not print a JSON List", arguments[0], arguments[1]));
+  return tl::unexpected(invalid_list(arguments[0], arguments[1]));
 }
 
 Reply<void> Client::list(const Words& arguments, const std::function<void(doc::Tree)>& take,
@@ -227,10 +252,28 @@ Reply<Objects> Client::list(const Words& arguments) {
   return objects;
 }
 
+Reply<void> Client::list_texts(
+    Words arguments, std::chrono::seconds time_limit,
+    const std::function<void(std::string_view, std::string_view)>& take) {
+  static constexpr auto kContents = std::to_array<std::string_view>({"metadata", "spec", "status"});
+  bool is_valid = true;
+  ItemSplitter splitter(kContents, [&](std::string_view outline, std::string_view whole_item) {
+    const auto parsed = doc::parse_json(outline, "");
+    is_valid = is_valid && parsed && parsed->size() == 1;
+    if (is_valid) take(text_at(parsed->front(), {"kind"}), whole_item);
+  });
+
+  arguments.insert(arguments.begin(), "get");
+  arguments.emplace_back("--output=json");
+  const auto feed = [&](std::string_view bytes) { splitter.feed(bytes); };
+  auto done = call({command_line(arguments), feed, {}, time_limit}, false);
+  if (!done || (is_valid && splitter.is_complete())) return done;
+  return tl::unexpected(invalid_list(arguments[0], arguments[1]));
+}
+
 Listing Client::list_in(const std::set<std::string>& namespaces, const Words& arguments,
                         const std::function<void(const std::string&, doc::Tree)>& take) {
-  Listing listing;
-  if (namespaces.size() != 1 && !namespaces.contains("")) {
+  if (is_cluster_wide(namespaces)) {
     Words everywhere = arguments;
     everywhere.emplace_back("--all-namespaces");
     namespace_.clear();
@@ -239,12 +282,11 @@ Listing Client::list_in(const std::set<std::string>& namespaces, const Words& ar
       take(name_space, std::move(object));
     });
     if (done) return {{}, true};
-    if (namespaces.empty()) return {{{"", done.error()}}};
-    if (done.error().kind != Failure::Kind::Denied) {
-      for (const std::string& one : namespaces) listing.failures[one] = done.error();
-      return listing;
-    }
+    if (namespaces.empty() || done.error().kind != Failure::Kind::Denied)
+      return failed_listing(namespaces, done.error());
   }
+
+  Listing listing;
   for (const std::string& one : namespaces) {
     namespace_ = one;
     const auto done = list(arguments, [&](doc::Tree object) { take(one, std::move(object)); });

@@ -4,6 +4,7 @@
 
 #include <tl/expected.hpp>
 
+#include <chrono>
 #include <functional>
 #include <map>
 #include <optional>
@@ -41,6 +42,13 @@ struct Listing {
   bool is_cluster_wide = false;             ///< the objects of all namespaces have arrived
 };
 
+/// Whether Client::list_in begins with one call for all namespaces.
+bool is_cluster_wide(const std::set<std::string>& namespaces);
+Listing failed_listing(const std::set<std::string>& namespaces, const Failure& failure);
+Failure invalid_list(std::string_view verb, std::string_view subject);
+/// The JSON of an object, as Client::list would pass it on.
+std::string without_fields(std::string_view object, Keys skipped);
+
 struct Printed {
   std::string output;
   std::string summary;  ///< standard output and standard error in one line, for an error message
@@ -61,6 +69,9 @@ class Client {
   Reply<void> list(const Words& arguments, const std::function<void(doc::Tree)>& take,
                    Keys skipped = {}, bool (*needs_all)(const doc::Tree&) = nullptr);
   Reply<Objects> list(const Words& arguments);
+  /// Passes on the kind and the JSON of each object, of which only the top level is checked.
+  Reply<void> list_texts(Words arguments, std::chrono::seconds time_limit,
+                         const std::function<void(std::string_view, std::string_view)>& take);
   /// Lists each object once, and passes it on with its namespace. Several namespaces share one
   /// cluster-wide call unless that is denied. No namespaces means all, and "" that of the context.
   Listing list_in(const std::set<std::string>& namespaces, const Words& arguments,

@@ -8,6 +8,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/scheduling_state.hpp"
+#include "kubectl/joined_lists.hpp"
 #include "kubectl/readers.hpp"
 #include "kubectl/surroundings.hpp"
 #include "operators/input/operator_scope.hpp"
@@ -44,6 +45,10 @@ bool may_hold_edits_back(const Capture& capture) {
                   std::ranges::any_of(doc::entries_of(object.find("status")), is_changing);
          });
 }
+
+bool is_fdb_capture(const Capture& capture) { return capture.kind->owner == Operator::Fdb; }
+
+bool has_statefulsets(const Capture& capture) { return capture.kind->owner == Operator::TidbV1; }
 
 bool has_tidb_service(const Capture& capture) {
   return std::ranges::any_of(capture.current, [](const doc::Tree& object) {
@@ -86,36 +91,47 @@ doc::Tree reduced_operator(const doc::Tree& workload) {
   return kept;
 }
 
+constexpr ListedKind kServiceList{"services", "Service"};
+constexpr ListedKind kStatefulSetList{"statefulsets.apps", "StatefulSet"};
+constexpr ListedKind kConfigMapList{"configmaps", "ConfigMap"};
+constexpr ListedKind kClaimList{"persistentvolumeclaims", "PersistentVolumeClaim"};
+constexpr ListedKind kTsoList{"tsos.core.pingcap.com", "TSO"};
+constexpr ListedKind kPodList{"pods", "Pod"};
+constexpr ListedKind kOperatorList{"deployments.apps", "Deployment", {}, is_operator};
+constexpr ListedKind kBudgetList{"poddisruptionbudgets.policy", "PodDisruptionBudget"};
+constexpr ListedKind kNodeList{"nodes", "Node", kUnusedNodeFields};
+constexpr ListedKind kNamespaceList{"namespaces", "Namespace"};
+constexpr ListedKind kVolumeList{"persistentvolumes", "PersistentVolume"};
+constexpr ListedKind kStorageClassList{"storageclasses.storage.k8s.io", "StorageClass"};
+
 /// Reads each resource once, and offers every object to the clusters of its namespace.
 class ResourceReader {
  public:
   ResourceReader(const Options& options, Client& client, std::vector<Capture>& captures)
-      : options_(options), client_(client) {
+      : options_(options), client_(client), lists_(client) {
     for (Capture& capture : captures) {
       if (capture.is_plannable()) clusters_.push_back({&capture, Membership(capture)});
     }
   }
 
   Surroundings read() {
-    const auto of = [](Operator owner) {
-      return [owner](const Capture& capture) { return capture.kind->owner == owner; };
-    };
-    read_own({"services", "A-NO-SERVICES", "the services match the spec"}, of(Operator::Fdb));
-    read_own({"services", "A-NO-TIDB-SERVICES", "TiDB's Service matches the spec"},
+    announce_lists();
+    read_own({kServiceList, "A-NO-SERVICES", "the services match the spec"}, is_fdb_capture);
+    read_own({kServiceList, "A-NO-TIDB-SERVICES", "TiDB's Service matches the spec"},
              has_tidb_service);
-    read_own({"statefulsets.apps", "A-NO-STATEFULSETS", "no rollout is in progress"},
-             of(Operator::TidbV1));
+    read_own({kStatefulSetList, "A-NO-STATEFULSETS", "no rollout is in progress"},
+             has_statefulsets);
     // If this is denied, the plan itself says that it may lack earlier edits.
-    read_own({"configmaps"}, may_hold_edits_back);
-    read_own({"persistentvolumeclaims", "A-NO-CLAIMS", "the PVCs match the spec"});
+    read_own({kConfigMapList}, may_hold_edits_back);
+    read_own({kClaimList, "A-NO-CLAIMS", "the PVCs match the spec"});
     // Only the instances say which TSO pod is the primary. The plan names that assumption itself.
-    read_own({"tsos.core.pingcap.com"}, [](const Capture& capture) {
+    read_own({kTsoList}, [](const Capture& capture) {
       return std::ranges::any_of(capture.current, [](const doc::Tree& object) {
         return text_at(object, {"kind"}) == "TSOGroup";
       });
     });
     const Listing pods =
-        read_own({"pods", "A-NO-PODS", "all pods are running, ready and up to date"});
+        read_own({kPodList, "A-NO-PODS", "all pods are running, ready and up to date"});
     for (const Cluster& cluster : clusters_) {
       Capture& capture = *cluster.capture;
       capture.has_pod_list = !pods.failures.contains(capture.index.name_space);
@@ -146,7 +162,7 @@ class ResourceReader {
   };
 
   struct Resource {
-    std::string name;
+    ListedKind list;
     const char* code = "";
     std::string_view assumed{};  ///< if the read is denied; empty: nothing is recorded
   };
@@ -155,13 +171,34 @@ class ResourceReader {
     if (failure.kind != Failure::Kind::Denied) {
       if (!capture.error) capture.error = Error{failure.message, {}};
     } else if (!resource.assumed.empty()) {
-      capture.assume(resource.code,
-                     fmt::format("{} (listing {} was denied)", resource.assumed, resource.name));
+      capture.assume(resource.code, fmt::format("{} (listing {} was denied)", resource.assumed,
+                                                resource.list.resource));
     }
   }
 
   void assume_all(const char* code, const char* text) {
     for (const Cluster& cluster : clusters_) cluster.capture->assume(code, text);
+  }
+
+  /// ConfigMaps and the pods of all namespaces are too large to wait in memory, and a missing CRD
+  /// would fail the whole call. So those lists are read alone.
+  void announce_lists() {
+    if (!options_.no_nodes) {
+      for (const ListedKind& kind : {kNodeList, kNamespaceList, kVolumeList, kStorageClassList})
+        lists_.announce(kind);
+    }
+    lists_.announce(kOperatorList);
+
+    const auto announce_own = [&](const ListedKind& kind, bool (*is_needed)(const Capture&)) {
+      const std::set<std::string> namespaces = readable_namespaces(is_needed);
+      if (!namespaces.empty()) lists_.announce(kind, namespaces);
+    };
+    if (readable_namespaces().size() == 1) announce_own(kPodList, nullptr);
+    announce_own(kClaimList, nullptr);
+    announce_own(kServiceList, is_fdb_capture);
+    announce_own(kServiceList, has_tidb_service);
+    announce_own(kStatefulSetList, has_statefulsets);
+    if (options_.command != "plan") lists_.announce(kBudgetList, budget_namespaces());
   }
 
   Listing read_own(const Resource& resource,
@@ -179,7 +216,7 @@ class ResourceReader {
     const auto take = [&](const std::string& name_space, const doc::Tree& object) {
       add(name_space, object, readers[name_space]);
     };
-    Listing listing = client_.list_in(namespaces, {resource.name}, take);
+    Listing listing = lists_.list_in(namespaces, resource.list, take);
     for (const auto& [name_space, failure] : listing.failures) {
       for (const Cluster* cluster : readers[name_space].all)
         record(resource, failure, *cluster->capture);
@@ -187,12 +224,19 @@ class ResourceReader {
     return listing;
   }
 
-  [[nodiscard]] std::set<std::string> readable_namespaces() const {
+  [[nodiscard]] std::set<std::string> readable_namespaces(
+      bool (*is_needed)(const Capture&) = nullptr) const {
     std::set<std::string> namespaces;
     for (const Cluster& cluster : clusters_) {
-      if (!cluster.capture->error) namespaces.insert(cluster.capture->index.name_space);
+      if (!cluster.capture->error && (is_needed == nullptr || is_needed(*cluster.capture)))
+        namespaces.insert(cluster.capture->index.name_space);
     }
     return namespaces;
+  }
+
+  [[nodiscard]] std::set<std::string> budget_namespaces() const {
+    if (options_.is_roll()) return {};
+    return readable_namespaces();
   }
 
   /// Only its Deployment shows an operator that is scaled to 0. If the list cannot be read, the
@@ -202,22 +246,19 @@ class ResourceReader {
     const auto take = [&](const std::string& name_space, const doc::Tree& deployment) {
       if (is_operator(deployment)) out_.add_operator(name_space, reduced_operator(deployment));
     };
-    if (namespaces.empty() || client_.list_in({}, {"deployments.apps"}, take).is_cluster_wide)
-      return;
-    for (const std::string& one : namespaces) client_.list_in({one}, {"deployments.apps"}, take);
+    if (namespaces.empty() || lists_.list_in({}, kOperatorList, take).is_cluster_wide) return;
+    for (const std::string& one : namespaces) lists_.list_in({one}, kOperatorList, take);
   }
 
   /// An account that may not list budgets still gets its plans, and a quiet health report.
   void read_budgets() {
-    std::set<std::string> namespaces = readable_namespaces();
-    if (namespaces.empty()) return;
-    if (options_.is_roll()) namespaces.clear();
+    if (readable_namespaces().empty()) return;
     const Listing listing =
-        client_.list_in(namespaces, {"poddisruptionbudgets.policy"},
-                        [&](const std::string& name_space, const doc::Tree& budget) {
-                          out_.add_object(name_space, kube::trimmed_object(budget));
-                          add_to_pool(budget);
-                        });
+        lists_.list_in(budget_namespaces(), kBudgetList,
+                       [&](const std::string& name_space, const doc::Tree& budget) {
+                         out_.add_object(name_space, kube::trimmed_object(budget));
+                         add_to_pool(budget);
+                       });
     if (!listing.failures.empty())
       assume_all("A-NO-BUDGETS",
                  "no PodDisruptionBudget holds up a drain (they could not be listed)");
@@ -265,11 +306,12 @@ class ResourceReader {
 
   /// False if the read failed.
   bool read_global(const Resource& resource, const Words& arguments,
-                   const std::function<void(doc::Tree)>& take, Keys skipped = {}) {
+                   const std::function<void(doc::Tree)>& take) {
     const auto has_error = [](const Cluster& one) { return one.capture->error.has_value(); };
     if (std::ranges::all_of(clusters_, has_error)) return false;
-    const auto done = client_.list(arguments.empty() ? Words{resource.name} : arguments, take,
-                                   skipped, is_operator);
+    const auto done = arguments.empty()
+                          ? lists_.list(resource.list, take)
+                          : client_.list(arguments, take, resource.list.skipped, is_operator);
     if (done) return true;
     for (const Cluster& cluster : clusters_) record(resource, done.error(), *cluster.capture);
     return false;
@@ -282,14 +324,14 @@ class ResourceReader {
       if (cluster.capture->has_pod_list) listed.insert(own.empty() ? "default" : own);
     }
     if (listed.empty()) return;
+    const ListedKind others{"pods in all namespaces", "Pod",
+                            options_.is_roll() ? Keys() : kUnusedPodFields};
     read_global(
-        {"pods in all namespaces", "A-NO-OTHER-PODS",
-         "pods of other namespaces leave enough capacity"},
+        {others, "A-NO-OTHER-PODS", "pods of other namespaces leave enough capacity"},
         {"pods", "--all-namespaces",
          "--field-selector=status.phase!=Succeeded,status.phase!=Failed,metadata.namespace!=" +
              joined(listed, ",metadata.namespace!=")},
-        [&](const doc::Tree& pod) { add(object_namespace(pod), pod, {}); },
-        options_.is_roll() ? Keys() : kUnusedPodFields);
+        [&](const doc::Tree& pod) { add(object_namespace(pod), pod, {}); });
   }
 
   void add_node(const doc::Tree& node) {
@@ -305,26 +347,24 @@ class ResourceReader {
 
   /// The other objects here matter only for scheduling, so they are not read without the nodes.
   void read_nodes(bool has_all_pods) {
-    if (!read_global(
-            {"nodes", "A-NO-NODES", "new and recreated pods can be scheduled"}, {},
-            [&](const doc::Tree& node) { add_node(node); }, kUnusedNodeFields))
+    if (!read_global({kNodeList, "A-NO-NODES", "new and recreated pods can be scheduled"}, {},
+                     [&](const doc::Tree& node) { add_node(node); }))
       return;
     if (!out_.has_nodes())
       return assume_all("A-NO-NODES", "nodes will be added for the pods (the cluster has none)");
     if (!has_all_pods) read_other_pods();
     // The scheduling model names this assumption itself if a rule selects namespaces by label.
-    read_global({"namespaces"}, {}, [&](const doc::Tree& one) {
+    read_global({kNamespaceList}, {}, [&](const doc::Tree& one) {
       if (object_name(one) == "kube-system") out_.cluster_uid = text_at(one, {"metadata", "uid"});
       out_.add_object("", kube::trimmed_object(one));
     });
-    if (!read_global(
-            {"persistentvolumes", "A-NO-VOLUMES", "every volume can be mounted on every node"}, {},
-            [&](const doc::Tree& volume) {
-              out_.add_volume(kube::trimmed_object(volume));
-              add_to_pool(volume);
-            }))
+    if (!read_global({kVolumeList, "A-NO-VOLUMES", "every volume can be mounted on every node"}, {},
+                     [&](const doc::Tree& volume) {
+                       out_.add_volume(kube::trimmed_object(volume));
+                       add_to_pool(volume);
+                     }))
       return;
-    read_global({"storageclasses.storage.k8s.io", "A-NO-STORAGE-CLASSES",
+    read_global({kStorageClassList, "A-NO-STORAGE-CLASSES",
                  "a StorageClass without local volumes provisions in every zone"},
                 {},
                 [&](const doc::Tree& one) { out_.add_storage_class(kube::trimmed_object(one)); });
@@ -332,6 +372,7 @@ class ResourceReader {
 
   const Options& options_;
   Client& client_;
+  JoinedLists lists_;
   std::vector<Cluster> clusters_;
   Surroundings out_;
 };

@@ -24,6 +24,7 @@ KUBECTL = """#!/bin/sh
 case "$*" in
   apply*) for word in "$@"; do case $word in --namespace=*) file=desired-${word#*=} ;; esac; done ;;
   *--field-selector*) file=others ;;
+  "get nodes,"*) file=joined ;;
   *) for word in "$@"; do case $word in get | -*) ;; *) file=$word ;; esac; done ;;
 esac
 [ -f "$FILES/$file" ] || file=empty
@@ -93,6 +94,8 @@ def prepare(folder, edit, nodes, pods, cores=32):
     write_list(folder / "pods", own if len(namespaces) == 1 else itertools.chain(own, others))
     write_list(folder / "others", others)
     write_list(folder / "nodes", (node(i, cores) for i in range(nodes)))
+    system = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "kube-system"}}
+    write_list(folder / "joined", itertools.chain((node(i, cores) for i in range(nodes)), [system]))
     write_list(folder / "empty", [])
     write_list(folder / "tidbclusters.pingcap.com", [cluster("v8.5.2", stores, "4", namespace) for namespace in namespaces])
     desired = [cluster("v8.5.3", stores + added, "30" if edit == "blocked" else "4", namespace) for namespace in namespaces]

@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import unittest.mock
 
 import yaml
@@ -48,6 +49,62 @@ class ReadOnlyTest(PluginTest):
     def edit_kubectl(self, old, new):
         program = self.directory / "bin/kubectl"
         program.write_text(program.read_text().replace(old, new, 1))
+
+
+class JoinedLists(ReadOnlyTest):
+    def setUp(self):
+        super().setUp()
+        self.edit_kubectl("names=", '[ -n "$IS_PART" ] || echo "$*" >> "$RESPONSES/calls"\nexport IS_PART=yes\nnames=')
+        self.edit_kubectl("  while [", '  . "$RESPONSES/joined"\n  while [')
+        claim = resource("PersistentVolumeClaim", "tikv-shop-tikv-0", "db", labels=tidb_labels("tikv"))
+        self.lists = {"pods": pods_of("shop"), "persistentvolumeclaims": [claim], "statefulsets": [], "poddisruptionbudgets": [],
+                      "nodes": NODES, "namespaces": [resource("Namespace", "db")], "persistentvolumes": [], "storageclasses": [], "deployments": []}
+        self.serve(**self.lists)
+
+    def read(self, before_joining=""):
+        """The outcome and the saved objects. The shell code runs at the start of each joined call."""
+        (self.directory / "joined").write_text(before_joining)
+        (self.directory / "calls").write_text("")
+        shutil.rmtree(self.saved, ignore_errors=True)
+        done = self.run_tool("kubectl-ballast", "analyze", "tc/shop", "-n", "db", "--no-exec", "--save", self.saved)
+        self.calls = re.findall(r"(?m)^get (?:-\S+ )?(\S+)", (self.directory / "calls").read_text())
+        files = {path.name: json.loads(path.read_text()) for path in self.saved.glob("*.json")}
+        return done.returncode, done.stderr, assumptions(files.pop("index.json", {})), files
+
+    def test_one_call_for_each_scope(self):
+        self.assertEqual(self.read("exit 1"), self.read())
+        self.assertEqual([call.count(",") + 1 for call in self.calls], [1, 4, 5, 1], self.calls)
+
+    def test_each_list_fails_after_its_first_object(self):
+        for name, items in self.lists.items():
+            for errors in (DENIED, "error: etcd is unavailable\n"):
+                with self.subTest(name, errors=errors):
+                    self.serve(**self.lists)
+                    self.respond(name, as_list(items[:1]), errors, 1)
+                    self.assertEqual(self.read(), self.read("exit 1"))
+
+    def test_doubtful_output_is_not_taken_for_empty_lists(self):
+        expected = self.read()
+        self.assertIn("tikv-shop-tikv-0", str(expected))
+        two_kinds = [NODES[0], *self.lists["namespaces"]]
+        for output in ("", as_list([]), as_list(NODES), as_list(two_kinds)[:-2], as_list([*two_kinds, {}])):
+            with self.subTest(output):
+                self.assertEqual(self.read(f"echo '{output}'; exit"), expected)
+
+    def test_invalid_object_fails_its_list(self):
+        for name in ("pods", "nodes"):
+            self.serve(**self.lists)
+            self.respond(name, as_list(self.lists[name]).replace('"name":', '"name"'))
+            self.assertIn(f"kubectl get {name} did not print a JSON List", self.read()[1])
+
+    def test_timeout_costs_one_more_call(self):
+        timeout = "Unable to connect to the server: i/o timeout"
+        self.read(f"echo '{timeout}' >&2; exit 1")
+        self.assertEqual(sum("," in call for call in self.calls), 1)
+        for name in self.lists:
+            self.respond(name, "", timeout, 1)
+        self.assertIn(timeout, self.read()[1])
+        self.assertEqual(len(self.calls), 3, self.calls)
 
 
 class Clusters(ReadOnlyTest):
@@ -121,7 +178,8 @@ class Clusters(ReadOnlyTest):
         namespaces = ["db", "qa", "staging"]
         pods = [one for namespace in namespaces for one in pods_of("shop", namespace)]
         pods[-1]["status"] = {"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}]}
-        self.serve(tidbclusters=[tidb("shop", namespace) for namespace in namespaces], pods=pods, nodes=NODES)
+        self.serve(tidbclusters=[tidb("shop", namespace) for namespace in namespaces], pods=pods, nodes=NODES,
+                   namespaces=[resource("Namespace", name) for name in namespaces])
         self.assertEqual(self.rows("analyze", "-A", "--fail-on", "danger"),
                          [3, "staging tc/shop unhealthy", "db tc/shop unchecked", "qa tc/shop unchecked"])
         calls = [line.split() for line in (self.directory / "calls").read_text().splitlines()]

@@ -91,6 +91,31 @@ def test_denied_reads(server, directory):
     expect_one_line(server.run("kubectl-ballast", "plan", "-f", EXAMPLES / "fdb.yaml", *LIMITED), "forbidden", "foundationdbclusters")
 
 
+def test_joined_lists(server, directory):
+    """A wrapper that rejects joined lists changes neither the saved objects nor the assumptions, also if kinds are denied."""
+    write_program(directory / "bin/kubectl", f"""echo "$*" >> "$CALLS"
+for word; do case $word in -*) ;; *,*) [ "$JOINS" = yes ] || exit 1 ;; esac; done
+exec {shlex.quote(str(server.kubectl_path))} "$@" """)
+
+    def read(joins):
+        calls, saved = directory / "calls", directory / "saved"
+        calls.write_text("")
+        environment = {"PATH": f"{directory / 'bin'}:{server.environment['PATH']}", "CALLS": str(calls), "JOINS": joins}
+        server.plan("kubectl-ballast", "analyze", "tc/shop", "--no-exec", "--save", saved, *LIMITED, environment=environment)
+        files = {path.name: json.loads(path.read_text()) for path in saved.glob("*.json")}
+        return assumptions(files.pop("index.json")), files, len(calls.read_text().splitlines())
+
+    for denied in ({}, {"persistentvolumeclaims": "A-NO-CLAIMS", "storageclasses": "A-NO-STORAGE-CLASSES"}):
+        roles = documented_roles()
+        for role in roles:
+            role["rules"] = [rule | {"resources": allowed} for rule in role["rules"] if (allowed := sorted(set(rule["resources"]) - denied.keys()))]
+        grant(server, roles)
+        (assumed, files, count), single = read("yes"), read("no")
+        assert (assumed, files) == single[:2], f"single lists give another result if {list(denied)} are denied"
+        assert {code for code, text in assumed.items() if "denied" in text} == set(denied.values()), assumed
+        assert denied or count == 4, count
+
+
 def test_inputs(server, directory):
     """Standard input, a directory and a kustomization give the same plan; the running databases need no change."""
     (directory / "shop.yaml").write_text(SECRET + GROWN)

@@ -12,7 +12,25 @@ import unittest
 from databases import EXAMPLES, PD_RESPONSES, write_program
 from server import READY, as_list, documents, resource
 
-KUBECTL = """for word; do case $word in -*) ;; *) last=$word ;; esac; done
+# The start of a stand-in for one resource. Like kubectl, it answers a joined call with the lists that succeed, and fails if any has failed.
+JOINING = r"""names= flags= everywhere= items= status=0
+for part; do
+  case $1:$part in get:--all-namespaces) everywhere=$part ;; get:-*) flags="$flags $part" ;; get:*,*) names=$part, ;; esac
+done
+if [ -n "$names" ]; then
+  while [ -n "$names" ]; do
+    name=${names%%,*} names=${names#*,}
+    case $name in nodes | namespaces | persistentvolumes | storageclasses.*) scope= ;; *) scope=$everywhere ;; esac
+    list=$("$0" get "$name" $scope $flags) || status=1
+    list=${list#*\[}
+    list=${list%\]*}
+    items=$items${items:+${list:+,}}$list
+  done
+  printf '{"kind": "List", "items": [%s]}' "$items"
+  exit $status
+fi
+"""
+KUBECTL = JOINING + """for word; do case $word in -*) ;; *) last=$word ;; esac; done
 case "$*" in
   api-resources*) echo pdgroups.core.pingcap.com; exit ;;
   *--all-namespaces*) last=none ;;

@@ -6,10 +6,10 @@ import json
 import shutil
 
 from databases import write_program
-from recorded import PluginTest, example, main, owned
+from recorded import JOINING, PluginTest, example, main, owned
 from server import as_list, documents, resource
 
-KUBECTL = """scope=own
+KUBECTL = JOINING + """scope=own
 for word; do
   case $word in --all-namespaces) scope=all ;; --field-selector=*) scope=other ;; -*) ;; *) last=$word ;; esac
 done
