@@ -14,13 +14,21 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 from rolls import memory, objects
-from rolls.memory import Cluster, Fdb, Tidb, outage_reply
+from rolls.memory import Cluster, Fdb, Tidb, is_joined, outage_reply
+from rolls.replay import Replay
 
 # Only the pause between two polls moves the script's clock. Functions cost much less than stand-in programs.
+# With `replays`, no call hangs, so the watcher of a call blocks on a pipe until the script ends it.
 LAUNCH = """
 echo $$ >process
 date() { read -r now <clock; echo "$now"; }
-sleep() { case $1 in 1) command sleep 0.05 ;; 100) echo $(($(date) + 100)) >clock; command kubectl sleep ;; esac; }
+sleep() {
+  case $1:${caller:+${REPLAYS:-}} in
+    1:yes) read -r _ <never ;;
+    1:*) command sleep 0.05 ;;
+    100:*) echo $(($(date) + 100)) >clock; command kubectl sleep ;;
+  esac
+}
 . "$0"
 """
 UPGRADE = ("kubectl", "upgrade")
@@ -29,6 +37,8 @@ UPGRADE = ("kubectl", "upgrade")
 class MemoryTest(unittest.TestCase):
     maxDiff = None
     is_observed = True
+    joins_lists = True
+    replays = False
     shell = "sh"
 
     def setUp(self):
@@ -38,9 +48,14 @@ class MemoryTest(unittest.TestCase):
         self.addCleanup(self.server.server_close)
         self.addCleanup(self.server.shutdown)
         self.environment = {"PATH": f"{self.directory}:{harness.environment()['PATH']}", "LC_ALL": "C", "TMPDIR": str(self.directory)}
+        if self.replays:
+            os.mkfifo(self.directory / "never")
+            self.environment["REPLAYS"] = "yes"
+            self.server.replay = Replay(self.directory, harness.environment(self.environment))
 
     def reset(self, kind):
         self.cluster = self.server.cluster = Cluster(kind)
+        self.cluster.joins_lists = self.joins_lists
         shutil.rmtree(self.state, ignore_errors=True)
         (self.directory / "clock").write_text("1000\n")
         return self.cluster
@@ -58,6 +73,7 @@ class MemoryTest(unittest.TestCase):
         done = subprocess.run([self.shell, "-c", LAUNCH, self.script, "--timeout=500", "--interval=100", *words], cwd=self.directory,
                               env=harness.environment(self.environment), stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8",
                               timeout=120, check=False)
+        self.assertEqual(self.server.errors, [])
         if self.is_observed:
             self.assertEqual(self.cluster.violations, [], done.stdout)
         if status is not None:
@@ -81,12 +97,22 @@ class MemoryTest(unittest.TestCase):
 
 class TidbFaults(MemoryTest):
     kind = Tidb
+    replays = True
+
+    def selections(self):
+        """Single lists make up for a joined one that fails. So the joined calls are tested first, and then all calls without joining."""
+        yield is_joined
+        self.joins_lists = False
+        yield self.is_tested
 
     def calls_of_a_roll(self):
-        self.begin(self.kind)
-        self.assert_done(self.roll(*UPGRADE, status=0).stdout)
-        self.lock_call = self.cluster.calls.index("create -f=-")
-        return [(number, call) for number, call in enumerate(self.cluster.calls) if self.is_tested(call)]
+        for is_selected in self.selections():
+            self.begin(self.kind)
+            self.assert_done(self.roll(*UPGRADE, status=0).stdout)
+            self.lock_call = self.cluster.calls.index("create -f=-")
+            calls = [(number, call) for number, call in enumerate(self.cluster.calls) if is_selected(call)]
+            self.assertTrue(calls)
+            yield from calls
 
     def is_tested(self, _call):
         return True
@@ -145,9 +171,10 @@ class TidbFaults(MemoryTest):
             return cluster.calls
 
         self.begin(self.kind)
-        for call in sorted(filter(self.is_tested, set(roll_without(None)))):
-            with self.subTest(call):
-                roll_without(call)
+        for is_selected in self.selections():
+            for call in sorted(filter(is_selected, set(roll_without(None)))):
+                with self.subTest(call):
+                    roll_without(call)
 
     def test_peer_that_only_the_unread_status_shows(self):
         def fail_silently():

@@ -41,6 +41,7 @@ class RecordTest(MemoryTest):
 
 
 class HostileCluster(RecordTest):
+    replays = True
     # The text is added behind each match in the responses of the cluster.
     FIELDS = (
         (Tidb, '"c2'), (Tidb, '"namespace": "db'), (Tidb, '"namespace": "apps'), (Tidb, '"name": "db(?=")'), (Tidb, '"db-tikv-0'),
@@ -84,7 +85,8 @@ class HostileCluster(RecordTest):
         self.assertEqual((done.returncode, self.cluster.violations), (0, []), done.stdout)
 
     def test_error_messages(self):
-        for text in ("get configmap", "create", "patch", "cordon", "scheduler add", "region check", "drain a1", "get pods"):
+        for text in ("get configmap", "create", "patch", "cordon", "scheduler add", "region check", "drain a1", "get pods,", "get pods "):
+            self.joins_lists = text != "get pods "
             for status in (0, 1):
                 with self.subTest(text, status=status):
                     self.begin(Tidb)
@@ -93,6 +95,8 @@ class HostileCluster(RecordTest):
 
 
 class HostileLock(RecordTest):
+    replays = True
+
     def try_locks(self, locks, *operations):
         self.is_observed = False
         objects = self.cluster.objects

@@ -6,6 +6,7 @@ As in pool.py, slow work happens only while the script sleeps between two polls,
 import contextlib
 import copy
 import json
+import os
 import random
 import re
 import socketserver
@@ -21,10 +22,14 @@ from .pool import LABEL, NODES
 
 ZONES = {node: node[0] for node in NODES}
 KUBECTL = r"""#!/bin/bash
-case " $* " in *" create "*) input=$(cat) ;; esac
+case " $* " in
+  *" create "*) read -r -N 99999999 input ;;
+  *" --ask=may-start "* | *" --ask=is-lock-lost "*) ;;
+  *" --ask="*) [ -z "$REPLAYS" ] || read -r -N 99999999 input ;;
+esac
 printf -v request '%s\037' "$input" "$@"
 exec 3<>/dev/tcp/127.0.0.1/PORT && printf '%s\0' "$request" >&3
-read -r status <&3 && read -r errors <&3
+read -r status <&3 && IFS= read -r -d '' errors <&3
 [ "$status" != plugin ] || exec kubectl-ballast "${@:2}" 3<&-
 [ -z "$errors" ] || echo "$errors" >&2
 read -r -N 99999999 output <&3
@@ -38,7 +43,13 @@ def outage_reply(call):
     is_list = re.match(r"get [a-z0-9.,]+( -|$)", call) and "json" in call
     empty = {"apiVersion": "v1", "items": [], "kind": "List", "metadata": {"resourceVersion": ""}}
     errors = "The connection to the server 127.0.0.1:6443 was refused - did you specify the right host or port?"
+    if is_list:
+        errors = "\n".join(errors for _ in call.split()[1].split(","))
     return 1, errors, json.dumps(empty, indent=4) + "\n" if is_list else ""
+
+
+def is_joined(call):
+    return bool(re.match(r"get \S+,", call))
 
 
 def name_of(item):
@@ -147,7 +158,7 @@ class Cluster:
 
     def __init__(self, kind):
         self.deferred, self.calls, self.violations, self.upgraded = [], [], [], []
-        self.evicted = {}
+        self.evicted, self.joins_lists = {}, True
         self.intercept, self.rewrite = lambda call: None, lambda output: output
         self.database = kind(self.deferred.append)
         web = roll_pools.Workload("web", NODES[:2])
@@ -247,6 +258,13 @@ class Cluster:
         return 0, "", self.rewrite(output)
 
     def respond(self, text, *arguments):
+        try:
+            return self.dispatch(text, arguments)
+        except Exception:
+            self.violations.append(traceback.format_exc())
+            return 1, "", ""
+
+    def dispatch(self, text, arguments):
         """The tests add two subcommands to kubectl: `sleep` lets time pass, and `upgrade` is the user's command."""
         if arguments == ("sleep",):
             self.advance()
@@ -262,30 +280,31 @@ class Cluster:
             else:
                 words.append(word)
         command = list(rest)
+        if is_joined(" ".join(words)) and not self.joins_lists:
+            return 1, "error: one of the lists has failed", as_list([])
         self.calls.append(" ".join([*words, *(f"{key}={value}" for key, value in flags.items() if key not in ("--patch-file", "--timeout")), *command]))
         return self.intercept(self.calls[-1]) or self.perform(words, flags, command, text)
 
 
 class Call(socketserver.BaseRequestHandler):
     def handle(self):
-        cluster, request = self.server.cluster, b""
+        cluster, replay, request = self.server.cluster, self.server.replay, b""
         while not request.endswith(b"\0"):
             if not (part := self.request.recv(65536)):
                 return
             request += part
-        try:
-            reply = cluster.respond(*request.decode().split("\37")[:-1])
-        except Exception:
-            cluster.violations.append(traceback.format_exc())
-            reply = 1, "", ""
+        words = os.fsdecode(request).split("\37")[:-1]
+        status, errors, output = replay.respond(cluster, *words) if replay else cluster.respond(*words)
         with contextlib.suppress(ConnectionError):  # The script ends a call that hangs.
-            self.request.sendall("\n".join(map(str, reply)).encode())
+            self.request.sendall(os.fsencode(f"{status}\n{errors}\0{output}"))
 
 
 def serve(directory):
     """Puts a kubectl into the directory, which works on the attribute `cluster` of the returned server."""
     server = socketserver.ThreadingTCPServer(("127.0.0.1", 0), Call)
-    server.daemon_threads = True
+    server.daemon_threads, server.replay = True, None
+    server.errors = []
+    server.handle_error = lambda *_: server.errors.append(traceback.format_exc())
     (directory / "kubectl").write_text(KUBECTL.replace("PORT", str(server.server_address[1])))
     (directory / "kubectl").chmod(0o755)
     threading.Thread(target=server.serve_forever, daemon=True).start()
