@@ -8,7 +8,7 @@ import signal
 import subprocess
 
 import roll_test
-from roll_test import FIRST_WAVE, ROLL, PoolTest, long_form
+from roll_test import FIRST_WAVE, ROLL, PoolTest
 from rolls import objects
 from rolls.forwarder import Forwarder
 from rolls.pool import POLL
@@ -91,11 +91,9 @@ class Lock(Stop):
     def test_second_roll_is_refused(self):
         self.assertIn("another roll is unfinished, and has prepared b1", self.second_roll(self.output_of(*ROLL, "--node=a2", "-o", "shell")))
 
-    @long_form
     def test_released_script_sees_a_prepared_node(self):
         self.assertIn("b1 is cordoned and prepared", self.second_roll((HERE / "rolls/script-0.5.0.txt").read_text()))
 
-    @long_form
     def test_rolls_that_start_together(self):
         for node in ("a2", "b1"):
             (self.directory / node).write_text(self.output_of(*ROLL, f"--node={node}", "-o", "shell"))
@@ -104,7 +102,6 @@ class Lock(Stop):
         self.assertEqual((sorted(one.wait(300) for one in scripts), len(pool.upgraded), pool.violations), ([0, 3], 1, []))
         self.assert_nothing_is_left()
 
-    @long_form
     def test_node_that_is_prepared_by_hand_meanwhile(self):
         def prepare():
             server.patch(resource("Node", "b1"), {"spec": {"unschedulable": True}})
@@ -150,7 +147,6 @@ class Lock(Stop):
         self.assertEqual(pool.ever_cordoned, set())
         self.assert_nothing_is_left()
 
-    @long_form
     def test_other_control_plane_with_the_same_context_name(self):
         other = self.directory / "other"
         self.addCleanup(subprocess.run, [HERE / "control-plane", "down", other], check=False)

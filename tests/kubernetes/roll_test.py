@@ -4,6 +4,7 @@
 
 The API server, the scheduler, the controllers and kubectl drain are real. The kubelet, pd-ctl and sleep are stand-ins.
 """
+import json
 import os
 import pathlib
 import re
@@ -19,7 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 from control_plane import start_for_module
 from databases import NAMESPACE
-from rolls import budgets, objects
+from rolls import budgets, lists, objects
 from rolls.forwarder import Forwarder
 from rolls.memory import outage_reply
 from rolls.pool import LABEL, MAX_UNAVAILABLE, NODES, POLL, VOLUMES, Pool
@@ -27,7 +28,6 @@ from server import wait_for
 
 ROLL = ["kubectl", "ballast", "roll", "-A"]
 FIRST_WAVE = ["a1", "a2"]
-long_form = unittest.skipUnless(harness.IS_LONG, "further variants run with BALLAST_LONG=1")
 
 
 def setUpModule():
@@ -97,8 +97,8 @@ class PoolTest(unittest.TestCase):
         self.assertEqual(sorted(pool.ever_cordoned), nodes)
         self.assertEqual((pool.cordoned(), pool.pd.evicting, pool.pd.lagging), (set(), set(), set()))
 
-    def finish(self, *options):
-        self.run_script(*options, status=0)
+    def finish(self, *options, environment=None):
+        self.run_script(*options, status=0, environment=environment)
         self.assert_at_rest_after(self.nodes)
         self.assertEqual(pool.serving(), {*VOLUMES, "shop-tidb-0", "shop-tidb-1"})
         self.assert_nothing_is_left()
@@ -108,8 +108,6 @@ class Script(PoolTest):
     def test_finishes(self):
         """One command of pd-ctl fails on the way, with the exit status 0."""
         self.assertEqual(self.write_script(), ["a1 a2", "b1 b2", "c1 c2"])
-        if not harness.IS_LONG:
-            self.write_script(FIRST_WAVE)
         pool.hooks["leader transfer"] = lambda: (0, 'Failed to transfer leadership: [500] "no valid pd to transfer etcd leader"\n\n')
         self.finish()
 
@@ -121,14 +119,13 @@ class Script(PoolTest):
             both_run.wait()
             return response
 
-        self.write_script([*FIRST_WAVE, "b1", "b2"] if harness.IS_LONG else FIRST_WAVE)
+        self.write_script([*FIRST_WAVE, "b1", "b2"])
         pool.hooks = {"upgrade a1": lambda: end_with(None), "upgrade a2": lambda: end_with((1, ""))}
         self.run_script(status=128 + signal.SIGTERM)
         self.assertEqual((pool.upgraded, pool.cordoned()), (["a1"], set(FIRST_WAVE)))
         self.assertIn("unfinished run", self.run_script(status=2))
-        self.finish("--resume")
+        self.finish("--resume", environment={"ONLY_KUBECTL": "yes"})
 
-    @long_form
     def test_resumes_after_a_kill_during_the_preparation(self):
         self.write_script(FIRST_WAVE)
         pool.hooks["scheduler add"] = self.kill
@@ -137,7 +134,6 @@ class Script(PoolTest):
         self.assertEqual((pool.upgraded, pool.cordoned()), ([], set(FIRST_WAVE)))
         self.finish("--resume")
 
-    @long_form
     def test_resumes_after_a_kill_during_the_drain(self):
         """The evicted pods are still in their grace period, and Ready, when the script resumes."""
         def kill_after_the_evictions():
@@ -151,7 +147,6 @@ class Script(PoolTest):
         self.assertEqual(pool.upgraded, [])
         self.finish("--resume")
 
-    @long_form
     def test_stops_if_an_unrelated_pod_fails_between_waves(self):
         """The pod is on c2, which belongs to neither wave."""
         self.write_script([*FIRST_WAVE, "b1", "b2"])
@@ -181,10 +176,20 @@ class Script(PoolTest):
         self.output_of(*kubectl, "get", "nodes")
         forwarder.close()
         for call in ("get nodes --output=json", "get pods --all-namespaces --output=json", "get configmap/ballast-roll --ignore-not-found --output=json",
+                     "get nodes,namespaces --all-namespaces --output=json",
                      "cordon a1", "drain a1", "label node a1 a=b", "exec shop-pd-0 -- true", "delete configmap ballast-roll --ignore-not-found"):
             with self.subTest(call):
                 done = server.run(*kubectl, *call.split())
                 self.assertEqual((done.returncode, done.stderr.strip().replace(str(forwarder.port), "6443"), done.stdout), outage_reply(call))
+
+    def test_direct_lists_equal_those_of_kubectl(self):
+        for call in ("nodes", "pods,persistentvolumeclaims,statefulsets.apps --namespace=db", "pods --all-namespaces --field-selector=spec.nodeName=a1",
+                     "namespaces,persistentvolumes,storageclasses.storage.k8s.io,deployments.apps,poddisruptionbudgets.policy --all-namespaces",
+                     "tidbclusters.pingcap.com --all-namespaces --show-managed-fields"):
+            words = [*call.split(), "--output=json"]
+            # A controller may still write a status between the two reads.
+            wait_for(f"equal lists of {call}", lambda words=words: json.loads(lists.output_of_get(server, words))["items"]
+                     == json.loads(self.output_of("kubectl", "get", *words))["items"], 20)
 
     def test_never_accepts_an_unread_status(self):
         script = self.output_of(*ROLL, "--node=a1", "--no-exec", "-o", "shell")
@@ -205,7 +210,7 @@ class Reports(PoolTest):
         self.set_budgets()
 
     def test_status_notes_budgets(self):
-        loose = [({name: 2}, ["N-BUDGET-TOO-LOOSE"]) for name in harness.sample(MAX_UNAVAILABLE, 3)]
+        loose = [({name: 2}, ["N-BUDGET-TOO-LOOSE"]) for name in MAX_UNAVAILABLE]
         for changes, codes in (({}, []), ({"pd": 0}, ["N-BUDGET-BLOCKS"]), *loose):
             with self.subTest(changes):
                 self.set_budgets(**{"tikv": 1} | changes)
