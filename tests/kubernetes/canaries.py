@@ -15,7 +15,6 @@ CANARY = "canary4711"
 ENCODED = base64.b64encode(CANARY.encode()).decode()
 SOURCES = ["plain", "encrypted", "uncommitted"]
 REFERENCE = [{"kind": "Secret", "name": "values"}]
-SHORT_FORM = ["tidb-encrypted", "fdb-uncommitted", "chart-plain"]
 
 
 def tidb(namespace, count, value, encoded=None):
@@ -107,7 +106,7 @@ def check(server, directory, options):
     problems = []
     for layout, source in itertools.product(["tidb", "fdb"] + ["chart"] * has_helm(server), SOURCES):
         name = f"{layout}-{source}"
-        if not re.search(options.only, name) or not (options.all_variants or name in SHORT_FORM):
+        if not re.search(options.only, name):
             continue
         objects = deploy(server, directory / name, layout, server.namespace(name))
         try:

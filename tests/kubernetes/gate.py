@@ -18,7 +18,6 @@ CHANGES = {
     "only-cluster": ([SHOP], []), "rename": ([SHOP], [CART]), "one-of-three": ([SHOP, ORDERS, LEDGER], [SHOP, LEDGER]),
     "all-kinds": ([SHOP, ORDERS, LEDGER], []), "kept": ([SHOP, KEPT], [SHOP]), "scale-out": ([SHOP], [GROWN]),
 }
-SHORT_FORM = {"applyset": ["rename", "scale-out"], "prune": ["all-kinds"], "helm": ["kept", "only-cluster"]}
 RELEASE = "release"
 
 
@@ -115,8 +114,7 @@ def check(server, directory, options):
         tools.append("helm")
     else:
         print("  skipping Helm, which micromamba could not install")
-    tests = {f"{tool}-{name}": (compare_deletions, tool, *change) for tool in tools for name, change in CHANGES.items()
-             if options.all_variants or name in SHORT_FORM[tool]}
+    tests = {f"{tool}-{name}": (compare_deletions, tool, *change) for tool in tools for name, change in CHANGES.items()}
     tests |= {"rollout": (check_troubled_rollout,), "discovery": (check_failed_discovery,)}
     problems, deleted = [], 0
     for name, (test, *arguments) in tests.items():

@@ -84,7 +84,7 @@ def setUpModule():
 class ReadOnlyAccount(unittest.TestCase):
     def check(self, edits, verdicts):
         for cluster, assignments in edits.items():
-            for assignment in harness.sample(assignments, 4):
+            for assignment in assignments:
                 with self.subTest(assignment):
                     plan = server.plan("kubectl", "ballast", "plan", cluster, "--set", assignment, *LIMITED)
                     self.assertLessEqual({"A-NO-DRY-RUN", "A-NO-DATABASE-STATUS"}, {one["code"] for one in plan["assumptions"]})

@@ -3,7 +3,7 @@
 """Tests kubectl-ballast, hfdb and htidb against a real etcd, API server, controller manager and scheduler.
 
 The short form uses the small CRDs in crds.yaml. --long uses the operators' own CRDs and example manifests if BALLAST_SHARED has them.
-BALLAST_LONG=1 runs more variants with the small CRDs. Exit status 77 means that the control plane cannot be installed here.
+Exit status 77 means that the control plane cannot be installed here.
 """
 import argparse
 import importlib
@@ -55,7 +55,6 @@ def main():
     if not set(options.stages) <= set(STAGES):
         parser.error(f"the stages are {', '.join(STAGES)}")
     options.stages = options.stages or STAGES
-    options.all_variants = bool(options.long or options.only or os.environ.get("BALLAST_LONG"))
     options.scenarios = options.scenarios or (300 if options.long else 30)
     options.seed = options.seed or (random.randrange(10**6, 10**7) if options.long else 1)
     cache = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache")

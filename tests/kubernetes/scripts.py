@@ -13,8 +13,6 @@ EDITS = [
     ("tc/shop", ["tikv.replicas=2"]),
     ("cluster/ledger", ["kv.template.spec.resources.cpu=2"]),
     ("fdb/orders", ["processes.general.customParameters=[knob_x=1]"]),
-]
-MORE_EDITS = [
     ("tc/shop", ["tidb.replicas=3"]),
     ("tc/shop", ["tidb.replicas=1"]),
     ("tc/shop", ["pd.replicas=1"]),
@@ -79,11 +77,10 @@ def rejected_commands(server, commands, directory, tools):
     print(f"  {len(kinds)} kinds of printed commands were run")
 
 
-def check(server, directory, options):
+def check(server, directory, _options):
     tools = databases.start(server)
     problems, commands, scripts = [], set(), 0
-    requests = [["plan", name, *(f"--set={assignment}" for assignment in assignments)]
-                for name, assignments in EDITS + (MORE_EDITS if options.long else [])]
+    requests = [["plan", name, *(f"--set={assignment}" for assignment in assignments)] for name, assignments in EDITS]
     for request in [*requests, ["drain", "fdb/orders", "--node", databases.NODES[0]]]:
         label = " ".join(request)
         made = server.run("kubectl-ballast", *request, "-n", NAMESPACE, "--no-exec", "-o", "shell", "--save-plan", directory / "plan.json")
