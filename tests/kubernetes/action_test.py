@@ -25,7 +25,7 @@ import urllib.parse
 import yaml
 from databases import EXAMPLES
 from recorded import PluginTest, main
-from server import ROOT
+from server import GO_SETTINGS, ROOT
 
 ACTION = ROOT / ".github/actions/gate"
 MANUAL = (ROOT / "docs/gate.md").read_text()
@@ -85,7 +85,7 @@ class Repository:
 
     def __init__(self, directory, environment, files):
         self.directory, self.origin = directory, directory / "origin"
-        self.environment = environment | {"GIT_CONFIG_GLOBAL": os.devnull, "BALLAST_CONFIG": "", "HOME": str(directory)}
+        self.environment = environment | GO_SETTINGS | {"GIT_CONFIG_GLOBAL": os.devnull, "BALLAST_CONFIG": "", "HOME": str(directory)}
         self.api = http.server.HTTPServer(("127.0.0.1", 0), Api)
         self.api.comments, self.api.calls, self.api.credentials, self.api.is_read_only = [], [], [], False
         self.address = f"http://127.0.0.1:{self.api.server_port}"

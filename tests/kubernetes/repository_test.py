@@ -18,6 +18,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 from action_test import TOOLS, install_tools
 from layouts import Layout, application, application_set, bootstrap, chart, commit, database, flux, git, helm_release, store_patch, thing, web, write
+from server import GO_SETTINGS
 
 REGISTRY = {"kind": "HelmRepository", "name": "charts"}
 
@@ -41,7 +42,7 @@ class Gate(unittest.TestCase):
 
     def run_gate(self, *words, path=None):
         return harness.run("kubectl-ballast", "plan", "--offline", "--base=main", "--fail-on=danger", "--detailed-exit-code", *words,
-                           status=None, cwd=self.root, env={"PATH": path or f"{TOOLS}{os.pathsep}{os.environ['PATH']}"})
+                           status=None, cwd=self.root, env=GO_SETTINGS | {"PATH": path or f"{TOOLS}{os.pathsep}{os.environ['PATH']}"})
 
     def gate(self, edit, *words, path=None):
         """The exit status, then "CLUSTER VERDICT" for each row. The edit is undone afterwards."""
