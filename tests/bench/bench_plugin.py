@@ -144,7 +144,7 @@ def main():
         with tempfile.TemporaryDirectory() as name:
             folder = pathlib.Path(name)
             prepare(folder, edit, int(nodes), int(pods))
-            size = sum(file.stat().st_size for file in folder.iterdir()) / 2**20
+            size = sum(file.stat().st_size for file in folder.iterdir() if file.name != "joined") / 2**20
             os.environ.update(FILES=name, PATH=f"{name}{os.pathsep}{path}")
             result = measured.least([pathlib.Path(args.bin) / "kubectl-ballast", "plan", "-f", folder / "desired", "--no-exec"], args.limit, (0, 3))
         figures = f"{result.cpu:.3f} | {result.mib:.1f} | {result.status}" if result else "- | - | -"
