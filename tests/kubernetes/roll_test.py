@@ -4,7 +4,6 @@
 
 The API server, the scheduler, the controllers and kubectl drain are real. The kubelet, pd-ctl and sleep are stand-ins.
 """
-import json
 import os
 import pathlib
 import re
@@ -20,7 +19,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 from control_plane import start_for_module
 from databases import NAMESPACE
-from rolls import budgets, lists, objects
+from rolls import budgets, objects
 from rolls.forwarder import Forwarder
 from rolls.memory import outage_reply
 from rolls.pool import LABEL, MAX_UNAVAILABLE, NODES, POLL, VOLUMES, Pool
@@ -124,7 +123,7 @@ class Script(PoolTest):
         self.run_script(status=128 + signal.SIGTERM)
         self.assertEqual((pool.upgraded, pool.cordoned()), (["a1"], set(FIRST_WAVE)))
         self.assertIn("unfinished run", self.run_script(status=2))
-        self.finish("--resume", environment={"ONLY_KUBECTL": "yes"})
+        self.finish("--resume")
 
     def test_resumes_after_a_kill_during_the_preparation(self):
         self.write_script(FIRST_WAVE)
@@ -181,15 +180,6 @@ class Script(PoolTest):
             with self.subTest(call):
                 done = server.run(*kubectl, *call.split())
                 self.assertEqual((done.returncode, done.stderr.strip().replace(str(forwarder.port), "6443"), done.stdout), outage_reply(call))
-
-    def test_direct_lists_equal_those_of_kubectl(self):
-        for call in ("nodes", "pods,persistentvolumeclaims,statefulsets.apps --namespace=db", "pods --all-namespaces --field-selector=spec.nodeName=a1",
-                     "namespaces,persistentvolumes,storageclasses.storage.k8s.io,deployments.apps,poddisruptionbudgets.policy --all-namespaces",
-                     "tidbclusters.pingcap.com --all-namespaces --show-managed-fields"):
-            words = [*call.split(), "--output=json"]
-            # A controller may still write a status between the two reads.
-            wait_for(f"equal lists of {call}", lambda words=words: json.loads(lists.output_of_get(server, words))["items"]
-                     == json.loads(self.output_of("kubectl", "get", *words))["items"], 20)
 
     def test_never_accepts_an_unread_status(self):
         script = self.output_of(*ROLL, "--node=a1", "--no-exec", "-o", "shell")

@@ -17,7 +17,7 @@ from databases import EXAMPLES, NAMESPACE
 from rollouts import kubelet
 from server import documents, resource, wait_for
 
-from . import lists, objects
+from . import objects
 from .pd_ctl import REGIONS, PdCtl
 
 NODES = ["a1", "b1", "c1", "a2", "b2", "c2"]  # The letter is the zone.
@@ -25,19 +25,11 @@ VOLUMES = {f"shop-{component}-{i}": NODES[i] for component, count in (("tikv", 6
 MAX_UNAVAILABLE = {"pd": 1, "tikv": 2, "tidb": 1}
 POLL = "3"
 LABEL = "ballast/prepared"
-# Most starts of kubectl would only pass a question of the script on to the plugin, or read a list for it. They are saved unless
-# $ONLY_KUBECTL is set. The script's own calls, and the plans, always use kubectl.
-STAND_IN = """#!/bin/bash
+STAND_IN = """#!/usr/bin/env bash
 ask() {{
   exec 3<>/dev/tcp/127.0.0.1/{port} && echo "${{0##*/}} $*" >&3 && read -r status <&3 && cat <&3 && return "$status"
 }}
 export GOGC=off GOMAXPROCS=1  # kubectl starts hundreds of times, and needs less CPU time this way.
-if [ -z "$ONLY_KUBECTL" ] && [ "$KUBECONFIG" = {kubeconfig} ]; then
-  case "$IN_QUESTION:$*" in
-    ":ballast roll "*--ask=*) ask "$@" && IN_QUESTION=yes exec kubectl-ballast "${{@:2}}"; exit ;;
-    "yes:get "*) ask "$@" && exit ;;
-  esac
-fi
 case "${{0##*/}} $*" in
   "sleep 1") exec /bin/sleep 0.5 ;;  # The script polls its own processes.
   kubectl*" exec "* | sleep* | upgrade*) ask "$@" ;;
@@ -119,8 +111,7 @@ class Pool:
         listener.pool, listener.daemon_threads = self, True
         programs.mkdir()
         for name in ("kubectl", "sleep", "upgrade"):
-            (programs / name).write_text(STAND_IN.format(port=listener.server_address[1], kubectl=shlex.quote(str(server.kubectl_path)),
-                                                         kubeconfig=shlex.quote(server.environment["KUBECONFIG"])))
+            (programs / name).write_text(STAND_IN.format(port=listener.server_address[1], kubectl=shlex.quote(str(server.kubectl_path))))
             (programs / name).chmod(0o755)
         server.environment["PATH"] = f"{programs}{os.pathsep}{server.environment['PATH']}"
         create_objects(server)
@@ -220,9 +211,6 @@ class Pool:
 
     def respond(self, call):
         """Returns the exit status and the output of a stand-in."""
-        if call.startswith("kubectl get "):
-            output = lists.output_of_get(self.server, call.split()[2:])
-            return (0, output) if output else (1, "")
         if response := self.run_hook(call):
             return response
         if call == f"sleep {POLL}":
