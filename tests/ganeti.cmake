@@ -13,8 +13,6 @@ ballast_script_test(structure/document-schemas structure support/check_documents
 ballast_script_test(plan/report_in_browser browser browser/report_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/run scripts scripts/run.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/ganeti scripts scripts/ganeti_scripts.py --bin "${CMAKE_BINARY_DIR}/bin")
-# It starts thousands of short processes, which is slow on a busy machine.
-set_tests_properties(scripts/ganeti PROPERTIES TIMEOUT 1800)
 ballast_script_test(scripts/failed-calls scripts scripts/failed_calls.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/long_runs scripts scripts/long_runs.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/cron scripts scripts/cron.py --bin "${CMAKE_BINARY_DIR}/bin")
@@ -43,3 +41,5 @@ foreach(name ganeti/small_clusters ganeti/rules_matrix ganeti/hostile_names gane
   get_filename_component(label "${name}" DIRECTORY)
   ballast_script_test(${name} ${label} ${name}.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
+# These start thousands of short processes, which is slow on a busy machine.
+set_tests_properties(scripts/ganeti scripts/verdict-formats ganeti/rules_matrix ganeti/small_clusters PROPERTIES TIMEOUT 1800)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # Sourced by the scripts: locates the project, and configures and builds it.
+# shellcheck shell=bash
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 cd_root() { cd "$root"; }
