@@ -28,6 +28,18 @@ std::size_t end_of_quote(std::string_view text, std::size_t open) {
   return std::min(at, text.size());
 }
 
+/// The position of the `=` before the value. A path can select the item of a list by its name or
+/// its ID, as in env[name=TZ].value, and a comment shows both.
+std::size_t end_of_path(std::string_view assignment) {
+  std::size_t equals = assignment.find('=');
+  while (equals != std::string_view::npos) {
+    const std::string_view path = assignment.substr(0, equals);
+    if (!path.ends_with("[name") && !path.ends_with("[id")) break;
+    equals = assignment.find('=', equals + 1);
+  }
+  return equals;
+}
+
 }  // namespace
 
 bool FreeText::add(const std::string& path, const Value& value) {
@@ -132,10 +144,7 @@ void FreeText::withhold_block(plan::Blocked& blocked) const {
     std::erase_if(remedy.commands,
                   [&](const std::string& command) { return known.withheld(command) != command; });
     for (std::string& assignment : remedy.set) {
-      std::size_t equals = assignment.find('=');
-      // A path can select the item of a list, as in env[name=TZ].value.
-      while (equals != std::string::npos && assignment.substr(0, equals).ends_with("[name"))
-        equals = assignment.find('=', equals + 1);
+      const std::size_t equals = end_of_path(assignment);
       const std::string path = "spec." + assignment.substr(0, equals);
       if (is_typed_value(path, trimmed(std::string_view(assignment).substr(equals + 1), "\"'[]")))
         continue;
