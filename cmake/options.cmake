@@ -86,7 +86,7 @@ if(BALLAST_QUICK_BUILD AND PROJECT_IS_TOP_LEVEL)
   include(CheckLinkerFlag)
   check_linker_flag(CXX -fuse-ld=mold BALLAST_HAS_MOLD)
   if(BALLAST_HAS_MOLD)
-    target_link_options(ballast_options INTERFACE -fuse-ld=mold)
+    target_link_options(ballast_options INTERFACE -fuse-ld=mold LINKER:--build-id=none)  # Computing the ID takes a quarter of the time.
   endif()
 endif()
 
