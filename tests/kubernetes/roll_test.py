@@ -96,8 +96,8 @@ class PoolTest(unittest.TestCase):
         self.assertEqual(sorted(pool.ever_cordoned), nodes)
         self.assertEqual((pool.cordoned(), pool.pd.evicting, pool.pd.lagging), (set(), set(), set()))
 
-    def finish(self, *options, environment=None):
-        self.run_script(*options, status=0, environment=environment)
+    def finish(self, *options):
+        self.run_script(*options, status=0)
         self.assert_at_rest_after(self.nodes)
         self.assertEqual(pool.serving(), {*VOLUMES, "shop-tidb-0", "shop-tidb-1"})
         self.assert_nothing_is_left()
