@@ -7,14 +7,18 @@
 export CCACHE_BASEDIR="$1"
 shift
 
-previous='' log=''
+previous='' object=''
 for word; do
-  [ "$previous" != -o ] || log=$word.log
+  [ "$previous" != -o ] || object=$word
   previous=$word
 done
+touch "${object:?the command has no -o}.started"
 
 if command -v ccache >/dev/null; then set -- ccache "$@"; fi
-"$@" 2>"${log:?the command has no -o}"
+"$@" 2>"$object.log"
 status=$?
-cat "$log" >&2
+cat "$object.log" >&2
+
+# A source that was saved during the compilation must be newer than the object, or ninja would miss the edit.
+[ "$status" -ne 0 ] || touch -c -r "$object.started" "$object"
 exit "$status"

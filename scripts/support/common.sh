@@ -7,6 +7,9 @@ cd_root() { cd "$root"; }
 say() { echo "${0##*/}: $*" >&2; }
 . "$root/scripts/support/dependencies.sh"
 
+# print_header: prints the comment at the start of the script, which is its help.
+print_header() { sed -n '3,/^[^#]/s/^# //p' "$0"; }
+
 # quietly COMMAND...: shows the command's output only if it fails.
 quietly() {
   local log

@@ -11,7 +11,7 @@ stage() {
 
   # A function ignores `set -e` if its status is tested with `if` or `||`.
   set +e
-  { times=$({ time (set -e; "$@" >&3 2>&4 3>&- 4>&-); } 2>&1); } 3>&1 4>&2
+  { times=$({ time { (set -e; "$@") >&3 2>&4 3>&- 4>&-; }; } 2>&1); } 3>&1 4>&2
   local status=$?
   set -e
 

@@ -96,6 +96,10 @@ class Rebuilds(unittest.TestCase):
         self.shell("git checkout -q src; build release; show_warnings release")
         self.assertIn("unknown", self.shell("find build -name unit.cpp.o.log -delete; show_warnings release", status=1))
 
+    def test_an_edit_during_the_compilation_is_newer_than_the_object(self):
+        compiler = "sh -c 'sleep 0.1; touch src/a.cpp a.o' compiler"
+        self.shell(f"CCACHE_DISABLE=1 sh cmake/steps/compile.sh / {compiler} -o a.o; [[ -f a.o && src/a.cpp -nt a.o ]]")
+
     def test_nothing_is_compiled_twice(self):
         self.shell("export BALLAST_WERROR=ON CXXFLAGS=-O0; configure release BALLAST_TESTS=ON; configure optimized")
         self.expect_build(set(), 11)

@@ -48,7 +48,15 @@ class Runners(unittest.TestCase):
             done = subprocess.run(["bash", "-c", f"{start}; stage first {first} stage second echo printed"], cwd=harness.ROOT,
                                   capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, status, done.stderr)
+            self.assertNotRegex(done.stderr, r"\d", "the times have missed the table")
             self.assertRegex(done.stdout, rf"^printed\n\nstage .*\nfirst +{result} +\d+ s +\d+ s\nsecond +passed ")
+
+    def test_a_mistyped_argument_does_not_start_all_tests(self):
+        for word in ("--quik", "quick", "-Runit", "--tests-regex=unit", "-R"):
+            # --help ends the script before it builds anything.
+            done = subprocess.run([harness.ROOT / "scripts/test", "-j2", "--timeout", "5", word, "--help"], capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, 2, word)
+            self.assertIn(word, done.stderr)
 
 
 if __name__ == "__main__":
