@@ -51,6 +51,25 @@ std::string shown_parts(const Parts& parts) {
   return result + ']';
 }
 
+/// Removes the first character. A lone surrogate from JSON is one character, as it is for htools,
+/// and any other invalid byte stands for itself.
+char32_t take_code_point(std::string_view& text) {
+  const auto octet = [&](std::size_t at) -> char32_t {
+    return static_cast<unsigned char>(text[at]);
+  };
+  std::size_t length = utf8_sequence_length(text);
+  char32_t code = length == 0 ? octet(0) : utf8_decode(text);
+
+  if (text.size() >= 3 && octet(0) == 0xEDU && (octet(1) & 0xE0U) == 0xA0U &&
+      (octet(2) & 0xC0U) == 0x80U) {
+    code = 0xD000U | ((octet(1) & 0x3FU) << 6U) | (octet(2) & 0x3FU);
+    length = 3;
+  }
+
+  text.remove_prefix(std::max<std::size_t>(length, 1));
+  return code;
+}
+
 }  // namespace
 
 std::vector<std::string_view> split(std::string_view text, char separator) {
@@ -86,14 +105,10 @@ std::string shown_string(std::string_view text) {
   std::string result = "\"";
   char ambiguous = 0;
   while (!text.empty()) {
-    const std::size_t length = utf8_sequence_length(text);
-    const char32_t code =
-        length == 0 ? static_cast<unsigned char>(text.front()) : utf8_decode(text);
-    const Escape piece = escape_of(code);
+    const Escape piece = escape_of(take_code_point(text));
     if (must_separate(ambiguous, piece.text.front())) result += "\\&";
     result += piece.text;
     ambiguous = piece.ambiguous_before;
-    text.remove_prefix(length == 0 ? 1 : length);
   }
   return result + '"';
 }

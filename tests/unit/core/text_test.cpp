@@ -31,6 +31,7 @@ TEST_CASE("shown strings use the reference's escapes") {
                      "1") == R"("\233\&1")");
   CHECK(shown_string("\xC3\xA9x") == R"("\233x")");
   CHECK(shown_string(std::string_view("\0", 1)) == R"("\NUL")");
+  CHECK(shown_string("\xED\xA0\x80x\xED\xA0") == R"("\55296x\237\160")");
   CHECK(shown_string("\x0eH") == R"("\SO\&H")");
   CHECK(shown_string("\x7f") == R"("\DEL")");
 }
