@@ -38,6 +38,8 @@ set_tests_properties(kubernetes/operator PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 ballast_script_test(kubernetes/fdb-operator kubernetes kubernetes/fdb_operator_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(kubernetes/fdb-operator PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 ballast_script_test(kubernetes/spellings kubernetes kubernetes/spellings.py --bin "${CMAKE_BINARY_DIR}/bin")
+# This manifest has dropped settings in another order than its JSON.
+ballast_script_test(kubernetes/spellings-3695764 kubernetes kubernetes/spellings.py --bin "${CMAKE_BINARY_DIR}/bin" --seed 3695764 --count 1)
 ballast_script_test(operator/fdb-states operator operator/fdb_states_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-load operator operator/fdb_load_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/releases operator operator/releases_test.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -455,8 +455,9 @@ PrunedFields prune_fields(Documents& current, Documents& desired, const Document
     append_all(result.remarks, compare_unknown_fields(before, after, path, crd, rejected, edits));
     const auto old_settings =
         prune_mappings(known, counterpart(written_current, object), path, result);
-    const auto settings =
-        prune_mappings(&object, counterpart(written_desired, object), path, result);
+    auto settings = prune_mappings(&object, counterpart(written_desired, object), path, result);
+    // The order of the keys in a manifest must not affect the plan.
+    std::ranges::sort(settings, {}, &UnknownField::path);
     for (const UnknownField& field : settings) {
       const UnknownField* old = same_field(old_settings, field);
       if (old != nullptr && old->value == field.value) continue;
