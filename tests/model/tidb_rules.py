@@ -253,7 +253,9 @@ class Model:
             at = told.find("evict leaders")
             if at < 0 or told.find("set partition") < at:
                 raise Broken(f"{name} restarts before its leaders are elsewhere: {told!r}")
-            self.states[name] = "Up"
+            # PD keeps a store Offline through a restart.
+            if self.states.get(name) != "Offline":
+                self.states[name] = "Up"
 
     def is_free(self, told, name):
         """Without a store, or let go by the StatefulSet already."""
