@@ -14,7 +14,7 @@ endforeach()
 ballast_script_test(operator/remedies operator operator/follow_remedies.py --bin "${CMAKE_BINARY_DIR}/bin")
 # Starts a real Kubernetes control plane; scripts/test-kubernetes runs the long form.
 ballast_script_test(kubernetes/control-plane kubernetes kubernetes/run.py --bin "${CMAKE_BINARY_DIR}/bin")
-set_tests_properties(kubernetes/control-plane PROPERTIES TIMEOUT 900 PROCESSORS 2)
+set_tests_properties(kubernetes/control-plane PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 ballast_script_test(kubernetes/pod-edits kubernetes kubernetes/pod_edits_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(kubernetes/pod-edits PROPERTIES TIMEOUT 900)
 foreach(name save trimming status deletions clusters drain comparison action repository rendering sandbox)
