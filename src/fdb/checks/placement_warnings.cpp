@@ -8,6 +8,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/checks/margins.hpp"
 #include "ballast/fdb/checks/warnings.hpp"
@@ -201,17 +202,23 @@ void warn_of_unsafe_exclusions(WarningList& list) {
 /// Recreated pods and new localities can take places away without any exclusion.
 void warn_of_final_places(WarningList& list) {
   const World& world = list.simulation.world;
-  const auto reports_it = [](const TraceStep& step) {
-    return !step.unserved.empty() || step.action == Action::Blocked;
-  };
+  const auto reports_it = [](const TraceStep& step) { return !step.unserved.empty(); };
   if (!world.db.configuration || list.simulation.steps.empty() ||
       std::ranges::any_of(list.simulation.steps, reports_it))
     return;
+
+  // A block explains the pods that are missing, but the exclusions before it have taken effect.
+  const bool is_blocked = contains(list.simulation.steps, Action::Blocked, &TraceStep::action);
+  if (is_blocked && list.steps_of(Action::Exclude).empty()) return;
+
   const DatabaseConfiguration& last = *world.db.configuration;
   const Workers before = snapshot_workers(list.snapshot);
   const Workers after = workers_of(world);
-  if (const std::string text = replica_shortage(last, world.db, after, &before); !text.empty())
-    return list.warn("zone-shortage", "Afterwards " + text + ".");
+  if (const std::string text = replica_shortage(last, world.db, after, &before); !text.empty()) {
+    if (!is_blocked) list.warn("zone-shortage", "Afterwards " + text + ".");
+    return;
+  }
+
   const Database& db = list.snapshot.database;
   if (world.wanted[index(ProcessClass::Log)] > 0 && !has_dedicated_logs(last, world.db, after) &&
       has_dedicated_logs(live_configuration(db, list.snapshot.spec), db, before)) {
