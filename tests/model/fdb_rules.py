@@ -266,7 +266,8 @@ class Model:
                 raise Broken(f"{len(leaving)} of {len(valid)} servers of class {kind} are excluded, and {desired} are wanted")
         for group in groups:
             group.excluded = True
-        for kind in {"storage", "log"} & {group.kind for group in groups}:
+        # A process that has never joined the database holds no replica, so its exclusion takes no zone away.
+        for kind in {"storage", "log"} & {group.kind for group in groups if not group.never_seen}:
             left = self.zones_of(kind)
             # FoundationDB recruits logs on storage processes as a last resort (ProcessClass::machineClassFitness).
             if kind == "log" and self.reports_logs_on_storage:
