@@ -21,7 +21,7 @@ ballast_unit(COLD ganeti_explain ganeti_driver)
 
 ballast_unit(HOT ganeti_capacity)
 ballast_unit(COLD ganeti_maintenance ganeti_cli)
-ballast_unit(COLD kube operators_input operators_plan operators_judge operators_cli)
+ballast_unit(COLD kube operators_input operators_plan operators_rules operators_judge operators_cli)
 ballast_unit(COLD fdb_model fdb_backend fdb_simulation fdb_checks fdb_cli)
 ballast_unit(COLD tidb_model tidb_backend tidb_simulation tidb_checks tidb_cli)
 ballast_unit(COLD repository)

@@ -24,18 +24,19 @@ ballast_library(ganeti_cli ganeti/cli ballast_ganeti_driver ballast_ganeti_capac
 ballast_library(kube kube ballast_doc)
 ballast_library(operators_input operators/input ballast_kube nlohmann_json::nlohmann_json)
 ballast_library(operators_plan operators/plan ballast_plan)
+ballast_library(operators_rules operators/rules ballast_operators_input ballast_operators_plan ballast_report)
 ballast_library(operators_judge operators/judge ballast_operators_input ballast_operators_plan ballast_report)
 ballast_library(operators_cli operators/cli ballast_operators_judge ballast_cli)
 
 ballast_library(fdb_model fdb/model ballast_kube)
 ballast_library(fdb_backend fdb/backend ballast_fdb_model ballast_operators_input)
 ballast_library(fdb_simulation fdb/simulation ballast_fdb_model ballast_operators_plan)
-ballast_library(fdb_checks fdb/checks ballast_fdb_simulation ballast_operators_judge)
+ballast_library(fdb_checks fdb/checks ballast_fdb_simulation ballast_operators_rules ballast_operators_judge)
 ballast_library(fdb_cli fdb/cli ballast_fdb_checks ballast_fdb_backend ballast_operators_cli)
 
 ballast_library(tidb_model tidb/model ballast_kube)
 ballast_library(tidb_backend tidb/backend ballast_tidb_model ballast_operators_input)
-ballast_library(tidb_simulation tidb/simulation ballast_tidb_model ballast_operators_judge)
+ballast_library(tidb_simulation tidb/simulation ballast_tidb_model ballast_operators_rules ballast_operators_judge)
 ballast_library(tidb_checks tidb/checks ballast_tidb_simulation ballast_tidb_backend ballast_operators_judge)
 ballast_library(tidb_cli tidb/cli ballast_tidb_checks ballast_operators_cli)
 
@@ -67,7 +68,7 @@ ballast_embed(ballast_report kReportFiles report/systems/evidence.tsv report/rep
 ballast_embed(ballast_report kRollScript
   report/roll/actions.sh report/roll/processes.sh report/roll/record.sh report/roll/waves.sh report/roll/main.sh)
 ballast_embed(ballast_operators_input kOperatorFiles ${schemas} "${PROJECT_SOURCE_DIR}/data/operators/releases.tsv")
-ballast_embed(ballast_operators_judge kSettingTables ${setting_tables})
+ballast_embed(ballast_operators_rules kSettingTables ${setting_tables})
 include("${PROJECT_SOURCE_DIR}/cmake/operators.cmake")
 ballast_operator_releases(ballast_kube)
 

@@ -31,7 +31,7 @@ function(ballast_unit_tests name libraries)
   set_tests_properties(unit/${name} PROPERTIES LABELS unit)
 endfunction()
 
-ballast_unit_tests(common "ballast_operators_cli" core plan report cli doc kube operators)
+ballast_unit_tests(common "ballast_operators_cli;ballast_operators_rules" core plan report cli doc kube operators)
 ballast_unit_tests(repository ballast_repository repository)
 ballast_unit_tests(ganeti ballast_ganeti_cli ganeti)
 ballast_unit_tests(databases "ballast_fdb;ballast_tidb" fdb tidb)

@@ -14,7 +14,7 @@
 #include "core/strings.hpp"
 #include "kubectl/applier.hpp"
 #include "operators/input/operator_scope.hpp"
-#include "operators/judge/pods.hpp"
+#include "operators/rules/pods.hpp"
 #include "repository/deletion.hpp"
 #include "repository/text.hpp"
 #include "tidb/model/spec.hpp"

@@ -17,7 +17,7 @@
 #include "kubectl/roll_questions.hpp"
 #include "operators/cli/saved_pool.hpp"
 #include "operators/cli/settings.hpp"
-#include "operators/judge/checked_field.hpp"
+#include "operators/rules/checked_field.hpp"
 #include "tidb/cli/settings.hpp"
 
 namespace ballast::kubectl {

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "fdb/checks/warnings.hpp"
-#include "operators/judge/pods.hpp"
+#include "operators/rules/pods.hpp"
 #include "tidb/checks/rules.hpp"
 
 namespace {

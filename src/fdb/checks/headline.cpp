@@ -17,7 +17,7 @@
 #include "ballast/plan/changes.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/model/spec.hpp"
-#include "operators/judge/diff.hpp"
+#include "operators/rules/diff.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -27,7 +27,7 @@
 #include "fdb/checks/resilience.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/checks/warnings.hpp"
-#include "operators/judge/diff.hpp"
+#include "operators/rules/diff.hpp"
 
 namespace ballast::fdb {
 namespace {

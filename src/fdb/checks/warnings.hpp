@@ -9,8 +9,8 @@
 #include "ballast/fdb/checks/warnings.hpp"
 #include "ballast/fdb/model/cluster.hpp"
 #include "ballast/plan/plan.hpp"
-#include "operators/judge/diff.hpp"
-#include "operators/judge/pods.hpp"
+#include "operators/rules/diff.hpp"
+#include "operators/rules/pods.hpp"
 
 namespace ballast::fdb {
 

@@ -8,8 +8,8 @@
 
 #include "ballast/plan/plan.hpp"
 #include "ballast/tidb/simulation/input.hpp"
-#include "operators/judge/diff.hpp"
-#include "operators/judge/pods.hpp"
+#include "operators/rules/diff.hpp"
+#include "operators/rules/pods.hpp"
 #include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {

@@ -12,7 +12,7 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "ballast/tidb/simulation/review.hpp"
-#include "operators/judge/diff.hpp"
+#include "operators/rules/diff.hpp"
 #include "tidb/model/spec.hpp"
 #include "tidb/simulation/assessment.hpp"
 

@@ -11,7 +11,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/simulation/input.hpp"
-#include "operators/judge/settings.hpp"
+#include "operators/rules/settings.hpp"
 #include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {

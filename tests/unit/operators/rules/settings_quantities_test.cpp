@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "operators/judge/catalogue.hpp"
-#include "operators/judge/reading.hpp"
+#include "operators/rules/catalogue.hpp"
+#include "operators/rules/reading.hpp"
 
 using namespace ballast::operators;
 using namespace ballast::operators::server_settings;

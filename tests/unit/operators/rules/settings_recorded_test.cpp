@@ -6,7 +6,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/toml.hpp"
-#include "operators/judge/settings.hpp"
+#include "operators/rules/settings.hpp"
 #include "support/test_files.hpp"
 
 using namespace ballast;

@@ -7,8 +7,8 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "core/strings.hpp"
-#include "operators/judge/reading.hpp"
-#include "operators/judge/relations.hpp"
+#include "operators/rules/reading.hpp"
+#include "operators/rules/relations.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "operators/judge/settings.hpp"
+#include "operators/rules/settings.hpp"
 
 #include <doctest/doctest.h>
 

@@ -14,8 +14,8 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "core/strings.hpp"
-#include "operators/judge/checked_field.hpp"
-#include "operators/judge/pods.hpp"
+#include "operators/rules/checked_field.hpp"
+#include "operators/rules/pods.hpp"
 
 namespace ballast::operators {
 namespace pod_validation {

@@ -11,8 +11,8 @@
 
 #include "ballast/doc/tree.hpp"
 #include "ballast/plan/plan.hpp"
-#include "operators/judge/rule.hpp"
-#include "operators/judge/settings.hpp"
+#include "operators/rules/rule.hpp"
+#include "operators/rules/settings.hpp"
 
 namespace ballast::operators {
 

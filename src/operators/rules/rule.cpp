@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // How the findings of a rule reach a plan.
-#include "operators/judge/rule.hpp"
+#include "operators/rules/rule.hpp"
 
 #include <fmt/format.h>
 
@@ -14,7 +14,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
-#include "operators/judge/diff.hpp"
+#include "operators/rules/diff.hpp"
 
 namespace ballast::operators {
 

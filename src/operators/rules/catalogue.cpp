@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The tables of the settings of each server and release.
-#include "operators/judge/catalogue.hpp"
+#include "operators/rules/catalogue.hpp"
 
 #include <fmt/format.h>
 

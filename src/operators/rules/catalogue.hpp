@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "operators/judge/settings.hpp"
+#include "operators/rules/settings.hpp"
 
 namespace ballast::operators::server_settings {
 

@@ -8,7 +8,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "core/strings.hpp"
-#include "operators/judge/reading.hpp"
+#include "operators/rules/reading.hpp"
 
 namespace ballast::operators::server_settings {
 namespace {

@@ -6,7 +6,7 @@
 // the relation depends on the node or on the history of a store, which no manifest shows. Those
 // cannot simply be unknown, because the defaults follow the node and so meet its bounds. Instead,
 // each relation is evaluated in the extreme cases, and is open if the results differ.
-#include "operators/judge/relations.hpp"
+#include "operators/rules/relations.hpp"
 
 #include <fmt/format.h>
 

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <variant>
 
-#include "operators/judge/catalogue.hpp"
-#include "operators/judge/settings.hpp"
+#include "operators/rules/catalogue.hpp"
+#include "operators/rules/settings.hpp"
 
 namespace ballast::operators::server_settings {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The rules for pods that Kubernetes accepts, but that may not work.
-#include "operators/judge/pods.hpp"
+#include "operators/rules/pods.hpp"
 
 #include <fmt/format.h>
 
@@ -15,7 +15,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/quantity.hpp"
-#include "operators/judge/diff.hpp"
+#include "operators/rules/diff.hpp"
 
 namespace ballast::operators {
 namespace pod_rules {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // A configuration as its server reads it.
-#include "operators/judge/reading.hpp"
+#include "operators/rules/reading.hpp"
 
 #include <fmt/format.h>
 

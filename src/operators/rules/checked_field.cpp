@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The demands that the API server can make on a value, and the syntax of Kubernetes' names.
-#include "operators/judge/checked_field.hpp"
+#include "operators/rules/checked_field.hpp"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>

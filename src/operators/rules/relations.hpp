@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "operators/judge/reading.hpp"
+#include "operators/rules/reading.hpp"
 
 namespace ballast::operators::server_settings {
 

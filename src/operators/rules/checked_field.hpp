@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "ballast/doc/tree.hpp"
-#include "operators/judge/rule.hpp"
+#include "operators/rules/rule.hpp"
 
 namespace ballast::operators {
 

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "ballast/doc/access.hpp"
-#include "operators/judge/rule.hpp"
+#include "operators/rules/rule.hpp"
 
 namespace ballast::operators {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What a change of settings or of the version does to a server.
-#include "operators/judge/settings.hpp"
+#include "operators/rules/settings.hpp"
 
 #include <fmt/format.h>
 
@@ -12,9 +12,9 @@
 #include "ballast/core/strings.hpp"
 #include "core/strings.hpp"
 #include "core/value_types.hpp"
-#include "operators/judge/catalogue.hpp"
-#include "operators/judge/reading.hpp"
-#include "operators/judge/relations.hpp"
+#include "operators/rules/catalogue.hpp"
+#include "operators/rules/reading.hpp"
+#include "operators/rules/relations.hpp"
 
 namespace ballast::operators {
 

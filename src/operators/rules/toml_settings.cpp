@@ -11,7 +11,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "core/strings.hpp"
-#include "operators/judge/reading.hpp"
+#include "operators/rules/reading.hpp"
 
 namespace ballast::operators::server_settings {
 

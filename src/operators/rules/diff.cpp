@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The typed difference of two specs, and the rules for it that all operators share.
-#include "operators/judge/diff.hpp"
+#include "operators/rules/diff.hpp"
 
 #include <fmt/format.h>
 
