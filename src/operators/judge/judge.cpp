@@ -16,9 +16,6 @@ namespace {
 
 // What a command does.
 
-/// A bounce restarts the processes, but keeps their pods and volumes.
-enum class Verb : std::uint8_t { Restarts, Bounces, Evicts, Removes, Awaits };
-
 /// The other actions leave the pods and their volumes alone.
 constexpr auto kVerbs = std::to_array<std::pair<std::string_view, Verb>>({
     {"delete-pod", Verb::Restarts},
@@ -34,22 +31,6 @@ constexpr auto kVerbs = std::to_array<std::pair<std::string_view, Verb>>({
     {"failover-replace", Verb::Removes},
     {"wait", Verb::Awaits},
 });
-
-struct PodEffect {
-  Verb verb;
-  Pod pod;
-  int step;
-};
-
-struct Effects {
-  Effect base;                    ///< Edits or Drains
-  std::vector<Effect> whole{};    ///< the others that concern no particular pod
-  std::vector<PodEffect> pods{};  ///< in order
-  int step = 0;                   ///< the one that stands for the whole plan
-  bool leaves_no_spare = false;
-  bool finishes = true;
-  NameSet nodes{};  ///< of a wave
-};
 
 std::string role_in_group(const std::string& group) { return group.substr(0, group.find('/')); }
 
@@ -114,15 +95,6 @@ Effects effects_of_wave(const Diagnosis& diagnosis, const Wave& wave, const plan
   return effects;
 }
 
-// What that means for each condition.
-
-struct Ruling {
-  Level base = Level::Irrelevant;  ///< without any particular effect
-  Level level = Level::Irrelevant;
-  Effect effect = Effect::Edits;  ///< the first that gives the level
-  std::vector<int> steps{};       ///< those that give it
-};
-
 /// The stop of a pod that is down already costs nothing more.
 NameSet pods_that_are_down(const Diagnosis& diagnosis) {
   NameSet down;
@@ -133,45 +105,6 @@ NameSet pods_that_are_down(const Diagnosis& diagnosis) {
     if (one.kind == Kind::ServerFailed) down.insert(one.pods.begin(), one.pods.end());
   }
   return down;
-}
-
-Ruling weigh(const Condition& condition, const Effects& effects, const NameSet& down) {
-  if (!condition.node.empty() && effects.nodes.contains(condition.node)) return {};
-  const Level base = level_of(condition.kind, effects.base);
-  Ruling ruling{base, base};
-  const auto apply = [&](Effect effect, int step) {
-    const Level level = level_of(condition.kind, effect);
-    if (level > ruling.level) ruling = {base, level, effect};
-    if (level == ruling.level && level >= Level::Caution && step > 0)
-      append_once(ruling.steps, step);
-  };
-  if (effects.base == Effect::Drains) apply(effects.base, effects.step);
-  for (const Effect effect : effects.whole) apply(effect, effects.step);
-  const NameSet own(condition.pods.begin(), condition.pods.end());
-  NameSet kept = own;
-  NameSet affected = own;
-  for (const auto& [verb, pod, step] : effects.pods) {
-    const bool stops = verb == Verb::Restarts || verb == Verb::Evicts;
-    if (verb == Verb::Bounces) {
-      // All processes stop at once, so nothing waits for a failed one. The simulation covers the
-      // conditions of the whole database.
-      if (!affected.empty() && !down.contains(pod.id)) apply(Effect::RestartsOther, step);
-    } else if (own.contains(pod.id)) {
-      if (stops) apply(verb == Verb::Evicts ? Effect::EvictsIt : Effect::RestartsIt, step);
-      if (verb == Verb::Removes) kept.erase(pod.id);
-      // After a restart or a wait, an operator continues only if the pod is healthy.
-      if (verb == Verb::Removes || (verb != Verb::Evicts && down.contains(pod.id)))
-        affected.erase(pod.id);
-    } else if (stops && !down.contains(pod.id) && (own.empty() || !affected.empty())) {
-      if (verb == Verb::Restarts) apply(Effect::RestartsOther, step);
-      if (condition.role.empty() ? !pod.is_stateful : condition.role != pod.role) continue;
-      apply(verb == Verb::Evicts ? Effect::EvictsPeer : Effect::RestartsPeer, step);
-      if (effects.leaves_no_spare) apply(Effect::StopsLastSpare, step);
-    }
-  }
-  if (!own.empty() && kept.empty() && effects.finishes && ruling.level == base)
-    ruling.base = ruling.level = level_of(condition.kind, Effect::RemovesIt);
-  return ruling;
 }
 
 // The findings in the plan.
@@ -299,6 +232,49 @@ void block_endless_change(plan::Plan& plan) {
 }
 
 }  // namespace
+
+Ruling weigh(const Condition& condition, const Effects& effects, const NameSet& down) {
+  if (!condition.node.empty() && effects.nodes.contains(condition.node)) return {};
+
+  const Level base = level_of(condition.kind, effects.base);
+  Ruling ruling{base, base};
+  const auto apply = [&](Effect effect, int step) {
+    const Level level = level_of(condition.kind, effect);
+    if (level > ruling.level) ruling = {base, level, effect};
+    if (level == ruling.level && level >= Level::Caution && step > 0)
+      append_once(ruling.steps, step);
+  };
+
+  if (effects.base == Effect::Drains) apply(effects.base, effects.step);
+  for (const Effect effect : effects.whole) apply(effect, effects.step);
+
+  const NameSet own(condition.pods.begin(), condition.pods.end());
+  NameSet kept = own;
+  NameSet affected = own;
+  for (const auto& [verb, pod, step] : effects.pods) {
+    const bool stops = verb == Verb::Restarts || verb == Verb::Evicts;
+    if (verb == Verb::Bounces) {
+      // All processes stop at once, so nothing waits for a failed one. The simulation covers the
+      // conditions of the whole database.
+      if (!affected.empty() && !down.contains(pod.id)) apply(Effect::RestartsOther, step);
+    } else if (own.contains(pod.id)) {
+      if (stops) apply(verb == Verb::Evicts ? Effect::EvictsIt : Effect::RestartsIt, step);
+      if (verb == Verb::Removes) kept.erase(pod.id);
+      // After a restart or a wait, an operator continues only if the pod is healthy.
+      if (verb == Verb::Removes || (verb != Verb::Evicts && down.contains(pod.id)))
+        affected.erase(pod.id);
+    } else if (stops && !down.contains(pod.id) && (own.empty() || !affected.empty())) {
+      if (verb == Verb::Restarts) apply(Effect::RestartsOther, step);
+      if (condition.role.empty() ? !pod.is_stateful : condition.role != pod.role) continue;
+      apply(verb == Verb::Evicts ? Effect::EvictsPeer : Effect::RestartsPeer, step);
+      if (effects.leaves_no_spare) apply(Effect::StopsLastSpare, step);
+    }
+  }
+
+  if (!own.empty() && kept.empty() && effects.finishes && ruling.level == base)
+    ruling.base = ruling.level = level_of(condition.kind, Effect::RemovesIt);
+  return ruling;
+}
 
 void judge_edit(const Diagnosis& diagnosis, plan::Plan& plan) {
   block_endless_change(plan);

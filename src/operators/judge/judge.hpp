@@ -11,6 +11,36 @@
 
 namespace ballast::judge {
 
+/// A bounce restarts the processes, but keeps their pods and volumes.
+enum class Verb : std::uint8_t { Restarts, Bounces, Evicts, Removes, Awaits };
+
+struct PodEffect {
+  Verb verb;
+  Pod pod;
+  int step;
+};
+
+/// What a command does.
+struct Effects {
+  Effect base;                    ///< Edits or Drains
+  std::vector<Effect> whole{};    ///< the others that concern no particular pod
+  std::vector<PodEffect> pods{};  ///< in order
+  int step = 0;                   ///< the one that stands for the whole plan
+  bool leaves_no_spare = false;
+  bool finishes = true;
+  NameSet nodes{};  ///< of a wave
+};
+
+struct Ruling {
+  Level base = Level::Irrelevant;  ///< without any particular effect
+  Level level = Level::Irrelevant;
+  Effect effect = Effect::Edits;  ///< the first that gives the level
+  std::vector<int> steps{};       ///< those that give it
+};
+
+/// What the effects mean for one condition. `down` are the pods that do not serve now.
+Ruling weigh(const Condition& condition, const Effects& effects, const NameSet& down);
+
 /// Adds the findings to a plan that the operator carries out. Call it once the plan has its steps
 /// and its fault tolerance.
 void judge_edit(const Diagnosis& diagnosis, plan::Plan& plan);
