@@ -14,6 +14,7 @@
 #include "ballast/cli/run_main.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "cli/configuration.hpp"
@@ -192,25 +193,24 @@ Status apply_site(const Usage& usage, const std::vector<Option>& table, const Sc
   return {};
 }
 
-}  // namespace
-
-Result<ParsedLine> parse_command_line(const Usage& usage, const std::vector<Option>& options,
-                                      const std::vector<std::string>& words) {
-  std::vector<std::string> inherited;
-  return parse_with_origins(usage, options, words, inherited);
-}
-
-Result<ParsedLine> parse_with_origins(const Usage& usage, const std::vector<Option>& options,
-                                      const std::vector<std::string>& words,
-                                      std::vector<std::string>& inherited) {
+std::vector<Option> table_with_lists(const std::vector<Option>& options) {
   std::vector<Option> table = complete_table(options);
   for (Option& option : table) {
     if (option.list == ListKind::None) option.list = implied_list_kind(option.name);
   }
-  Scan scan =
-      usage.commands.empty() ? scan_words(table, words) : parse_subcommands(usage, table, words);
+  return table;
+}
+
+Status check_syntax(const Usage& usage, const Scan& scan) {
   if (!scan.errors.empty() || !scan.unrecognized.empty())
     return fail(Error{syntax_error(usage, scan), {}, Fault::Usage});
+  return {};
+}
+
+Result<ParsedLine> apply_scan(const Usage& usage, const std::vector<Option>& table, Scan scan,
+                              std::vector<std::string>& inherited) {
+  if (Status valid = check_syntax(usage, scan); !valid) return fail(valid.error());
+
   const ParsedLine::Wish wish = wish_of(scan);
   std::string command = command_of(usage, scan);
   std::vector<std::string> notes;
@@ -236,6 +236,59 @@ Result<ParsedLine> parse_with_origins(const Usage& usage, const std::vector<Opti
     if (const Status applied = apply_value(usage, found); !applied) return fail(applied.error());
   }
   return ParsedLine{wish, std::move(scan.arguments), std::move(command), std::move(notes)};
+}
+
+}  // namespace
+
+Result<ParsedLine> parse_command_line(const Usage& usage, const std::vector<Option>& options,
+                                      const std::vector<std::string>& words) {
+  std::vector<std::string> inherited;
+  return parse_with_origins(usage, options, words, inherited);
+}
+
+Result<ParsedLine> parse_with_origins(const Usage& usage, const std::vector<Option>& options,
+                                      const std::vector<std::string>& words,
+                                      std::vector<std::string>& inherited) {
+  const std::vector<Option> table = table_with_lists(options);
+  return apply_scan(
+      usage, table,
+      usage.commands.empty() ? scan_words(table, words) : parse_subcommands(usage, table, words),
+      inherited);
+}
+
+Result<GivenOptions> scan_options(const Usage& usage, const std::vector<Option>& options,
+                                  const std::vector<std::string>& words,
+                                  std::vector<std::string>& arguments) {
+  const std::vector<Option> table = table_with_lists(options);
+  const Scan scan = parse_subcommands(usage, table, words);
+  if (Status valid = check_syntax(usage, scan); !valid) return fail(valid.error());
+
+  append_all(arguments, scan.arguments);
+  return mapped(scan.found, [](const Found& found) {
+    return GivenOption{found.option->name, found.value};
+  });
+}
+
+Result<ParsedLine> apply_options(const Usage& usage, const std::vector<Option>& options,
+                                 const std::string& command, const GivenOptions& given,
+                                 std::vector<std::string>& inherited) {
+  const std::vector<Option> table = table_with_lists(options);
+  Scan scan;
+  scan.arguments = {command};
+
+  for (const auto& [name, value] : given) {
+    const Option* option = find_by(table, name, &Option::name);
+    if (option == nullptr) {
+      scan.unrecognized.push_back(fmt::format("unrecognized option `--{}'", name));
+    } else if (option->takes == Takes::Value && !value) {
+      scan.errors.push_back(fmt::format("option `--{}' requires an argument", name));
+    } else if (option->takes == Takes::Nothing && value) {
+      scan.errors.push_back(fmt::format("option `--{}' doesn't allow an argument", name));
+    } else {
+      scan.found.push_back({option, value});
+    }
+  }
+  return apply_scan(usage, table, std::move(scan), inherited);
 }
 
 std::string complaint_of(std::string_view message, std::string_view tool) {

@@ -15,7 +15,9 @@
 #include "ballast/plan/estimate.hpp"
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
+#include "cli/exit_policy.hpp"
 #include "cli/option_table.hpp"
+#include "cli/options.hpp"
 #include "report/checks.hpp"
 #include "report/pool.hpp"
 
@@ -92,9 +94,7 @@ Option fail_on_option(FailOn& into) {
 }
 
 bool fails(const plan::Plan& plan, FailOn level) {
-  if (level == FailOn::Nothing) return false;
-  return report::review_of(plan).level >=
-         (level == FailOn::Danger ? report::Level::Unsafe : report::Level::Unchecked);
+  return level != FailOn::Nothing && ExitPolicy{level}.rejects(report::review_of(plan).level);
 }
 
 std::string render_document(const report::Document& document, const report::DocumentPage& page,
@@ -160,13 +160,15 @@ int write_output(std::string_view text, const PlanOutput& output, std::string_vi
 }
 
 int status_of(const plan::Plan& plan, const PlanOutput& output) {
-  if (fails(plan, output.fail_on)) return kBlocked;
-  if (!output.detailed_exit_code) return kDone;
-  if (report::review_of(plan).level == report::Level::Blocked) return kBlocked;
-  return plan.steps.empty() && plan::unplanned_names(plan).empty() ? kDone : kHasChanges;
+  return exit_status(standing_of(plan), policy_of(output));
 }
 
 int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool, Streams& streams) {
+  return print_plan_under(policy_of(output), std::move(plan), output, tool, streams);
+}
+
+int print_plan_under(const ExitPolicy& policy, plan::Plan plan, const PlanOutput& output,
+                     std::string_view tool, Streams& streams) {
   std::int64_t parallel = output.parallel > 0 ? output.parallel : plan::parallel_copies(plan);
   if (parallel == 0) parallel = plan.tool == "hbal" ? plan::kAllTransfers : 1;
   // The moves of a Ganeti plan carry their times, so a resumed plan needs no rate.
@@ -175,7 +177,7 @@ int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool,
     plan::estimate_time(plan, {output.rate_mib, parallel});
   const PlanStyle style{!output.file && is_colour_wanted(), output.verbose, output.summary};
   const int status = write_output(display_plan(plan, output.format, style), output, tool, streams);
-  return status == kDone ? status_of(plan, output) : status;
+  return status == kDone ? exit_status(standing_of(plan), policy) : status;
 }
 
 OptionTable plan_file_rows(PlanFiles& files, const std::string& planning,
@@ -218,14 +220,14 @@ std::string text_of(const Value& value) {
   return text == nullptr ? "" : *text;
 }
 
-void add_option(std::vector<std::string>& words, std::string name, const Value& value) {
+void add_option(GivenOptions& options, std::string name, const Value& value) {
   std::ranges::replace(name, '_', '-');
   if (const auto* list = value.get<ValueList>()) {
-    for (const Value& item : *list) add_option(words, name, item);
+    for (const Value& item : *list) add_option(options, name, item);
     return;
   }
   const bool is_flag = value == Value(true);
-  words.push_back("--" + name + (is_flag ? "" : "=" + text_of(value)));
+  options.push_back({name, is_flag ? std::nullopt : std::optional(text_of(value))});
 }
 
 bool says_the_wish(const std::string& word) {
@@ -234,15 +236,24 @@ bool says_the_wish(const std::string& word) {
 
 }  // namespace
 
+GivenOptions options_in_plan(const plan::Plan& plan, bool has_other_edit) {
+  GivenOptions options;
+  if (!plan.profile.empty()) options.push_back({"profile", plan.profile});
+  if (const auto* recorded = plan.options.get<ValueMap>()) {
+    for (const auto& [name, value] : *recorded) {
+      if (name != "set" || !has_other_edit) add_option(options, name, value);
+    }
+  }
+  return options;
+}
+
 std::vector<std::string> planner_words(const plan::Plan& plan,
                                        const std::vector<std::string>& given) {
   std::vector<std::string> words;
-  if (!plan.profile.empty()) words.push_back("--profile=" + plan.profile);
-  const bool has_wish = std::ranges::any_of(given, says_the_wish);
-  if (const auto* options = plan.options.get<ValueMap>()) {
-    for (const auto& [name, value] : *options) {
-      if (name != "set" || !has_wish) add_option(words, name, value);
-    }
+  for (const auto& [name, value] :
+       options_in_plan(plan, std::ranges::any_of(given, says_the_wish))) {
+    // The assignments hold the edit that was found, and a new search could add to it.
+    if (name != "goal") words.push_back("--" + name + (value ? "=" + *value : ""));
   }
   words.insert(words.end(), given.begin(), given.end());
   return words;

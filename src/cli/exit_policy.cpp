@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "cli/exit_policy.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/plan/changes.hpp"
+#include <algorithm>
+#include <array>
+
+namespace ballast::cli {
+
+Standing standing_of(const plan::Plan& plan, const report::Review& review) {
+  // An operator applies some edits without any step.
+  const bool has_edit =
+      plan.system != plan::System::Ganeti && plan.result == plan::Outcome::Changes;
+  return {.level = review.level,
+          .has_work = has_edit || !plan.steps.empty() || !plan::unplanned_names(plan).empty()};
+}
+
+Standing standing_of(const plan::Plan& plan) { return standing_of(plan, report::review_of(plan)); }
+
+Standing standing_of(report::Health health) {
+  using report::Level;
+  constexpr std::array kLevels{Level::Safe, Level::Unchecked, Level::Caution, Level::Unsafe};
+  static_assert(kLevels.size() == static_cast<std::size_t>(report::Health::Unhealthy) + 1);
+  return {.level = kLevels.at(static_cast<std::size_t>(health)),
+          .has_work = health >= report::Health::Caution};
+}
+
+report::Level ExitPolicy::threshold() const {
+  if (fail_on == FailOn::Unchecked) return report::Level::Unchecked;
+  return fail_on == FailOn::Danger ? report::Level::Unsafe : report::Level::Blocked;
+}
+
+bool ExitPolicy::rejects(report::Level level) const {
+  return fail_on != FailOn::Nothing && level >= threshold();
+}
+
+ExitPolicy policy_of(const PlanOutput& output) {
+  return {.fail_on = output.fail_on,
+          .reports_work = output.detailed_exit_code,
+          .fails_on_block = output.detailed_exit_code};
+}
+
+ExitPolicy stricter_policy(const ExitPolicy& first, const ExitPolicy& second) {
+  static_assert(FailOn::Nothing < FailOn::Danger && FailOn::Danger < FailOn::Unchecked);
+  return {.fail_on = std::max(first.fail_on, second.fail_on),
+          .reports_work = first.reports_work || second.reports_work,
+          .fails_on_block = first.fails_on_block || second.fails_on_block};
+}
+
+int exit_status(const Standing& standing, const ExitPolicy& policy) {
+  if (standing.is_error) return kFailed;
+  if (standing.is_invalid || policy.rejects(standing.level)) return kBlocked;
+  if (policy.fails_on_block && standing.level == report::Level::Blocked) return kBlocked;
+  return policy.reports_work && standing.has_work ? kHasChanges : kDone;
+}
+
+int worst_status(std::span<const int> statuses) {
+  for (const int status : {kFailed, kBlocked, kHasChanges}) {
+    if (contains(statuses, status)) return status;
+  }
+  return kDone;
+}
+
+}  // namespace ballast::cli

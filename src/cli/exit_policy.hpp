@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The one rule that turns results into an exit status.
+//
+// A plan, a health report and a row of the plugin's table each have a Standing. A run resolves its
+// ExitPolicy once, from flags, variables and the configuration file. No format has a say in either.
+#pragma once
+
+#include "ballast/cli/plan_output.hpp"
+#include "report/checks.hpp"
+#include "report/verdict.hpp"
+#include <span>
+
+namespace ballast::cli {
+
+/// All that the exit status needs to know about a result.
+struct Standing {
+  report::Level level = report::Level::Unchanged;
+  bool has_work = false;    ///< there is something to do, or to look at
+  bool is_invalid = false;  ///< a saved plan no longer holds, which fails under every policy
+  bool is_error = false;    ///< there is no result
+};
+
+Standing standing_of(const plan::Plan& plan, const report::Review& review);
+Standing standing_of(const plan::Plan& plan);
+Standing standing_of(report::Health health);
+
+struct ExitPolicy {
+  FailOn fail_on = FailOn::Nothing;
+  bool reports_work = false;  ///< --detailed-exit-code
+  /// Released defaults let a block pass in the Ganeti tools, and in a plan that hplan only reads.
+  bool fails_on_block = true;
+
+  /// The lowest level that fails the run, if blocks do.
+  [[nodiscard]] report::Level threshold() const;
+  /// Whether --fail-on is given, and rejects the level.
+  [[nodiscard]] bool rejects(report::Level level) const;
+};
+
+/// The policy of the Ganeti tools and of `hplan show`.
+ExitPolicy policy_of(const PlanOutput& output);
+
+/// Fails whenever one of the two does.
+ExitPolicy stricter_policy(const ExitPolicy& first, const ExitPolicy& second);
+
+int exit_status(const Standing& standing, const ExitPolicy& policy);
+
+/// The status of a run with several results.
+int worst_status(std::span<const int> statuses);
+
+/// Like print_plan(), under another policy than that of `output`.
+int print_plan_under(const ExitPolicy& policy, plan::Plan plan, const PlanOutput& output,
+                     std::string_view tool, Streams& streams);
+
+}  // namespace ballast::cli
