@@ -34,7 +34,7 @@ endfunction()
 ballast_unit_tests(common "ballast_operators_cli;ballast_operators_rules" core plan report cli doc kube operators)
 ballast_unit_tests(repository ballast_repository repository)
 ballast_unit_tests(ganeti ballast_ganeti_cli ganeti)
-ballast_unit_tests(databases "ballast_fdb;ballast_tidb" fdb tidb)
+ballast_unit_tests(databases "ballast_fdb;ballast_tidb" fdb tidb engines)
 
 # ballast_properties(GROUP LIBRARIES NAME[=SEEDS]...): tests/property/NAME.cpp becomes the program property_NAME, which takes
 # [SEEDS] [FIRST_SEED]. The programs of a group are links to one executable. The test runs only SEEDS seeds unless BALLAST_LONG is set.

@@ -17,7 +17,7 @@ ballast_script_test(kubernetes/control-plane kubernetes kubernetes/run.py --bin 
 set_tests_properties(kubernetes/control-plane PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 ballast_script_test(kubernetes/pod-edits kubernetes kubernetes/pod_edits_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(kubernetes/pod-edits PROPERTIES TIMEOUT 900)
-foreach(name save trimming status deletions clusters drain comparison action repository rendering sandbox)
+foreach(name save trimming status deletions clusters drain comparison agreement action repository rendering sandbox)
   ballast_script_test(kubernetes/${name} kubernetes kubernetes/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
 ballast_script_test(kubernetes/read-only kubernetes kubernetes/read_only_test.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -17,6 +17,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/changes.hpp"
 #include "fdb/checks/warnings.hpp"
+#include "operators/engine/comparison.hpp"
 #include "report/verdict.hpp"
 #include "tidb/checks/rules.hpp"
 
@@ -27,11 +28,6 @@ using report::Level;
 
 bool is_finding_character(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || contains(std::string_view("-_.:/"), c);
-}
-
-/// Whether a warning with this code and rule is the block itself.
-bool repeats_block(const plan::Plan& plan, std::string_view code, std::string_view rule) {
-  return rule.empty() && contains(plan.blocked, code, &plan::Blocked::code);
 }
 
 void add_block_findings(const plan::Plan& plan, std::vector<NamedFinding>& found) {
@@ -75,9 +71,10 @@ std::vector<NamedFinding> named_findings(const plan::Plan& plan) {
   const report::Review review = report::review_of(plan);
   const auto is_finding = [&](const report::Judged& check) {
     const Level level = report::check_level(check);
-    const bool is_block = check.cause.empty()
-                              ? level == Level::Blocked && !plan.blocked.empty()
-                              : check.is_implied || repeats_block(plan, check.cause, check.rule);
+    const bool is_block =
+        check.cause.empty()
+            ? level == Level::Blocked && !plan.blocked.empty()
+            : check.is_implied || engine::repeats_block(plan, check.cause, check.rule);
     return level >= Level::Unchecked && !is_block;
   };
   for (const report::Judged& check : review.by_cause | ranges::views::filter(is_finding))
@@ -94,44 +91,6 @@ bool mentions_finding(const plan::Plan& plan, const std::string& name) {
   return contains(plan.warnings, name, &plan::Warning::rule) ||
          contains(plan.warnings, name, &plan::Warning::code) ||
          contains(plan.assumptions, name, &plan::CodedText::code);
-}
-
-void add_later_dangers(const plan::Plan& continued, plan::Plan& plan) {
-  const auto is_new_danger = [&](const plan::Warning& warning) {
-    const auto is_same = [&](const plan::Warning& known) {
-      return known.code == warning.code && known.rule == warning.rule &&
-             known.severity == warning.severity;
-    };
-    return warning.severity == plan::Severity::Danger &&
-           !repeats_block(plan, warning.code, warning.rule) &&
-           std::ranges::none_of(plan.warnings, is_same);
-  };
-  for (plan::Warning& danger :
-       continued.warnings | ranges::views::filter(is_new_danger) | ranges::to_vector) {
-    danger.steps.clear();  // The blocked plan lacks these steps.
-    plan.warnings.push_back(std::move(danger));
-  }
-}
-
-void add_later_blocks(const plan::Plan& continued, plan::Plan& plan) {
-  for (const plan::Blocked& block : continued.blocked) {
-    if (!contains(plan.blocked, block.code, &plan::Blocked::code))
-      plan.blocked.emplace_back(block).step.reset();
-  }
-}
-
-std::vector<std::string> smallest_fix(const plan::Plan& plan) {
-  // An assignment that starts with a plus adds a whole object.
-  const auto size_of = [](const std::vector<std::string>& fix) {
-    return std::tuple(fix.empty(), !fix.empty() && fix.front().starts_with('+'), fix.size());
-  };
-  std::vector<std::string> smallest;
-  for (const plan::Blocked& block : plan.blocked) {
-    for (const plan::Remedy& remedy : block.remedies) {
-      if (size_of(remedy.set) < size_of(smallest)) smallest = remedy.set;
-    }
-  }
-  return smallest;
 }
 
 std::string acceptance_hint(std::string_view name) {

@@ -37,7 +37,6 @@ const char* temporary_path = nullptr;  // NOLINT(cppcoreguidelines-avoid-non-con
 void remove_temporary_directory() {
   if (temporary_path == nullptr) return;
   const int descriptor = ::open(temporary_path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  for (const char* name : kCaptureFiles) ::unlinkat(descriptor, name, 0);
   ::unlinkat(descriptor, TemporaryDirectory::kScratchFile, 0);
   ::close(descriptor);
   ::rmdir(temporary_path);
@@ -82,6 +81,13 @@ namespace {
 
 using Path = std::filesystem::path;
 using operators::kSavedIndex;
+
+constexpr std::array kCaptureFiles{"index.json",          "current.json",       "desired.json",
+                                   "kube.json",           "nodes.json",         "pvs.json",
+                                   "status.json",         "pd-store.json",      "pd-member.json",
+                                   "pd-health.json",      "pd-config.json",     "pd-rules.json",
+                                   "pd-limits.json",      "pd-schedulers.json", "pd-evictions.json",
+                                   "pd-rule-groups.json", "crds.json",          "operator.json"};
 
 constexpr std::string_view kChecksums = "sha256";
 constexpr std::string_view kStagingPrefix = ".ballast-save-";
@@ -270,18 +276,11 @@ Status write_capture(const Capture& capture, const std::string& directory) {
   return replaced;
 }
 
-Status write_temporary_capture(const Capture& capture, const std::string& directory) {
-  // These files need neither checksums nor a flush to the disk, which cost more than the planning.
-  const auto write = [&](std::string_view name, std::string_view text) {
-    return repo::write_scratch_file((Path(directory) / name).string(), text);
-  };
-  // An index without this key counts as one of release 0.2.0, whose invalid values are tolerated.
-  doc::Tree index = doc::parse_json(saved_index(capture.index), "")->front();
-  index.set(kChecksums, doc::Tree::map());
-  const auto write_entry = [&](const auto& file) { return write(file.first, file.second); };
-  if (std::ranges::all_of(capture.files, write_entry) && write(kSavedIndex, doc::emit_json(index)))
-    return {};
-  return fail(system_error_at("cannot write to the directory", directory));
+Result<operators::InputSet> planner_inputs(Capture capture, const operators::InputFiles& given,
+                                           const std::string& saved_in) {
+  return operators::InputReader().read_capture(given, std::move(capture.index),
+                                               std::move(capture.files),
+                                               saved_in.empty() ? "(captured)" : saved_in);
 }
 
 }  // namespace ballast::kubectl

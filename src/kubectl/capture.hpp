@@ -17,19 +17,9 @@
 #include "kubectl/cluster_kinds.hpp"
 #include "kubectl/manifests.hpp"
 #include "kubectl/unknown_values.hpp"
+#include "operators/input/files.hpp"
 
 namespace ballast::kubectl {
-
-// What the plugin has read from the cluster, on its way to the planner's input directory.
-
-inline constexpr std::array kCaptureFiles{
-    "index.json",     "current.json",       "desired.json",      "kube.json",
-    "nodes.json",     "pvs.json",           "status.json",       "pd-store.json",
-    "pd-member.json", "pd-health.json",     "pd-config.json",    "pd-rules.json",
-    "pd-limits.json", "pd-schedulers.json", "pd-evictions.json", "pd-rule-groups.json",
-    "crds.json",      "operator.json"};
-
-inline constexpr const char* kNoDryRun = "A-NO-DRY-RUN";
 
 /// Builds the text of a List, one item per line.
 class ListText {
@@ -146,7 +136,7 @@ inline std::string acceptance(const std::string& name_space, const std::string& 
 }
 
 /// A private directory that is removed at the end, and also on SIGINT, SIGTERM and SIGHUP. Only one
-/// may exist at a time, and it may hold only the files of a capture and kScratchFile.
+/// may exist at a time, and it may hold only kScratchFile.
 class TemporaryDirectory {
  public:
   static constexpr const char* kScratchFile = "manifest.yaml";
@@ -170,7 +160,9 @@ class TemporaryDirectory {
 /// and only after all new files have been written.
 Status write_capture(const Capture& capture, const std::string& directory);
 
-/// Writes the same files into a TemporaryDirectory, where they replace those of the last cluster.
-Status write_temporary_capture(const Capture& capture, const std::string& directory);
+/// The capture as the input of a planner, together with the files that the user has named.
+/// `saved_in` is its directory, or empty.
+Result<operators::InputSet> planner_inputs(Capture capture, const operators::InputFiles& given,
+                                           const std::string& saved_in);
 
 }  // namespace ballast::kubectl

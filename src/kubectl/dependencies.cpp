@@ -327,11 +327,8 @@ class DependencyCheck {
     if (options_.is_offline && now.is_for_fdb &&
         text_at(now.document->object, {"kind"}) == "Deployment")
       capture_.add_file(capture_.index.kube, "operator.json", doc::emit_json(now.document->object));
-    const auto is_given = [](const std::string& flag) {
-      return flag.starts_with("--operator-version");
-    };
     if (!tidb::parse_release(old.version) || !tidb::parse_release(now.version) ||
-        std::ranges::any_of(options_.planner_flags, is_given))
+        !options_.operator_release.empty())
       return false;
     // The running pods are better evidence of an operator that does not change.
     if (options_.is_offline || old.version != now.version)

@@ -51,17 +51,6 @@ Result<Wanted> parse_wanted(const Options& options) {
                           quoted(type)));
 }
 
-/// The RELEASE of --operator-version [RUNNING:]RELEASE, which may also follow "--".
-std::string given_operator_release(const Words& flags) {
-  std::string release;
-  for (std::size_t i = 0; i < flags.size(); ++i) {
-    if (flags[i].starts_with("--operator-version=") ||
-        (i > 0 && flags[i - 1] == "--operator-version"))
-      release = flags[i].substr(flags[i].find_last_of("=:") + 1);
-  }
-  return release;
-}
-
 ClusterId id_of(const Capture& capture) {
   return {capture.kind, capture.index.name_space, capture.index.name};
 }
@@ -395,7 +384,8 @@ class ClusterFinder {
              (release.empty() || release == object_name(one.object) ||
               release == repo::name_of(old.release));
     };
-    return options_.fail_on != cli::FailOn::Nothing && !options_.compares() && is_helm(old.tool) &&
+    return options_.planners.policy(old.cluster.kind).fail_on != cli::FailOn::Nothing &&
+           !options_.compares() && is_helm(old.tool) &&
            std::ranges::any_of(captures_, [&](const Capture& other) {
              return other.kind == old.cluster.kind &&
                     other.index.name_space == old.cluster.name_space &&
@@ -457,7 +447,8 @@ class ClusterFinder {
   void add_unread_kinds() {
     if (options_.wants_one_cluster()) return;
     const bool is_lenient = options_.command == "analyze" && captures_.size() == 1 &&
-                            !options_.all_namespaces && options_.fail_on == cli::FailOn::Nothing;
+                            !options_.all_namespaces &&
+                            options_.planners.policy(nullptr).fail_on == cli::FailOn::Nothing;
     for (const Unread& one : unread_) {
       if (one.failure.kind == Failure::Kind::UnknownResource) continue;
       // Manifests name their clusters, so an account need not see the other kinds.
@@ -530,7 +521,7 @@ Result<std::vector<Capture>> find_clusters(const Options& options, Input input, 
   ClusterFinder finder(options, std::move(*wanted), client, streams);
   const Input shared{input.reading, input.crds};
   const std::string environment = input.environment;
-  const std::string release = given_operator_release(options.planner_flags);
+  const std::string& release = options.operator_release;
   const bool has_manifests = !input.head.manifests.empty() || options.compares();
   auto captures = has_manifests ? finder.in_manifests(std::move(input)) : finder.on_server();
   if (!captures) return captures;

@@ -14,14 +14,13 @@
 
 #include "ballast/cli/options.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/report/formats.hpp"
 #include "core/strings.hpp"
-#include "fdb/cli/settings.hpp"
 #include "kubectl/acceptance.hpp"
-#include "kubectl/roll.hpp"
-#include "tidb/cli/settings.hpp"
+#include "operators/cli/settings.hpp"
 
 namespace ballast::kubectl {
 
@@ -57,46 +56,95 @@ Arguments after -- go to hfdb or htidb unchanged. Nothing is written to the clus
 Exit status: 0 done, 1 error, 2 wrong usage, 3 blocked. With --detailed-exit-code, 2 means that )"
                                   "the plan has steps.";
 
-/// Declares an option that is handed to another program under the same long name.
-CLI::Option* pass_on(CLI::App& app, const std::string& name, const std::string& value_name,
-                     const std::string& help, std::vector<std::string>& words) {
-  const std::string flag = name.substr(name.rfind("--"));
+/// Calls `take` for each use of the option. A flag has no `value_name`.
+CLI::Option* on_each_use(CLI::App& app, const std::string& name, const std::string& value_name,
+                         const std::string& help,
+                         const std::function<void(const cli::GivenOption&)>& take) {
+  const std::string key = name.substr(name.rfind("--") + 2);
   if (value_name.empty())
     return app.add_flag_callback(
-        name, [&words, flag] { words.push_back(flag); }, help);
-  const auto append = [&words, flag](const std::string& value) {
-    words.push_back(flag + "=" + value);
-  };
-  return app.add_option_function<std::string>(name, append, help)
+        name, [take, key] { take({key}); }, help);
+  const auto take_value = [take, key](const std::string& value) { take({key, value}); };
+  return app.add_option_function<std::string>(name, take_value, help)
       ->type_name(value_name)
       ->trigger_on_parse();
 }
 
-/// The option tables of hfdb and htidb. The plugin only reads their rows, and never applies one.
-struct PlannerTables {
-  fdb::Settings of_fdb;
-  tidb::Settings of_tidb;
-  cli::OptionTable fdb_rows = fdb::option_rows(of_fdb);
-  cli::OptionTable tidb_rows = tidb::option_rows(of_tidb);
-  /// An option of both planners appears twice.
-  cli::OptionTable both = cli::joined_tables({fdb_rows, tidb_rows});
-};
-
-bool has_row(const cli::OptionTable& table, const std::string& id) {
-  return std::ranges::find(table, id, &cli::TableRow::id) != table.end();
+/// Declares an option that is handed to kubectl under the same long name.
+CLI::Option* pass_on(CLI::App& app, const std::string& name, const std::string& value_name,
+                     const std::string& help, std::vector<std::string>& words) {
+  return on_each_use(app, name, value_name, help, [&words](const cli::GivenOption& option) {
+    words.push_back("--" + option.name + (option.value ? "=" + *option.value : ""));
+  });
 }
 
-void pass_on_row(CLI::App& command, const cli::TableRow& row, const PlannerTables& tables,
-                 std::vector<std::string>& words) {
+/// Binds the planners' options to the plugin's own settings, and keeps them for the planners.
+struct PlannerBindings {
+  Options& options;
+  cli::OptionTable rows = options.planners.rows();
+  cli::OptionTable shared = shared_rows(options.shared);
+  cli::GivenOptions given{};
+
+  /// Throws, as the validators of CLI11 do.
+  void apply(const cli::GivenOption& option) {
+    given.push_back(option);
+    if (const cli::TableRow* row = find_by(shared, option.name, &cli::TableRow::id)) {
+      if (const Status applied = row->option.apply(option.value); !applied)
+        throw CLI::ValidationError("--" + option.name, applied.error().message);
+    }
+    if (option.name == "operator-version" && option.value)
+      options.operator_release = option.value->substr(option.value->rfind(':') + 1);
+  }
+
+  void apply_words(const std::vector<std::string>& words) {
+    const auto scanned = options.planners.scan(words);
+    if (!scanned) throw CLI::ValidationError(scanned.error().message);
+    if (contains(*scanned, "version", &cli::GivenOption::name)) throw CLI::CallForVersion();
+    for (const cli::GivenOption& option : *scanned) apply(option);
+  }
+
+  /// A given option that cannot apply to several clusters; empty if there is none.
+  [[nodiscard]] std::string one_cluster_option() const {
+    // A roll is one plan, however many clusters it has.
+    if (options.is_roll()) return "";
+    if (options.format == cli::PlanFormat::Shell || options.format == cli::PlanFormat::Html)
+      return fmt::format("-o {}", cli::word_of(options.format));
+    if (!options.save.empty()) return "--save";
+    if (!options.sets.empty()) return "--set";
+
+    const cli::TableRow* found = find_where(rows, [&](const cli::TableRow& row) {
+      const bool is_of_table = row.id == "metrics" && options.command == "analyze";
+      return row.needs_one_cluster && !is_of_table &&
+             contains(given, row.id, &cli::GivenOption::name);
+    });
+    return found == nullptr ? "" : "--" + found->id;
+  }
+
+  /// Adds the options that the plugin declares itself, and resolves the defaults for all others.
+  void configure_planners(const std::string& command) const {
+    cli::GivenOptions all;
+    if (options.format != cli::PlanFormat::Text)
+      all.push_back({"format", std::string(cli::word_of(options.format))});
+    if (options.is_temporary) all.push_back({"temporary"});
+    if (!options.is_roll()) operators::add_values("node", options.nodes, all);
+    operators::add_values("zone", options.zones, all);
+    append_all(all, given);
+    options.planners.configure(command, all, operators::policy_of(options.shared));
+  }
+};
+
+void declare_row(CLI::App& command, const cli::TableRow& row, PlannerBindings& bindings) {
   const cli::Option& option = row.option;
+  const Planners& planners = bindings.options.planners;
   std::string help = option.help;
-  if (!has_row(tables.tidb_rows, row.id)) help.insert(0, "FoundationDB: ");
-  if (!has_row(tables.fdb_rows, row.id)) help.insert(0, "TiDB: ");
+  if (!planners.takes(Operator::TidbV1, option.name)) help.insert(0, "FoundationDB: ");
+  if (!planners.takes(Operator::Fdb, option.name)) help.insert(0, "TiDB: ");
   help.front() = static_cast<char>(std::toupper(help.front()));
   const std::string letter = option.letter == 0 ? "" : fmt::format("-{},", option.letter);
   CLI::Option* passed =
-      pass_on(command, letter + "--" + option.name,
-              option.completion == "file" ? "FILE" : option.value_name, help, words);
+      on_each_use(command, letter + "--" + option.name,
+                  option.completion == "file" ? "FILE" : option.value_name, help,
+                  [&bindings](const cli::GivenOption& given) { bindings.apply(given); });
   passed->group(option.is_common                          ? kCommonGroup
                 : option.group == cli::kPlanOutputHeading ? "Output"
                                                           : "Planning");
@@ -107,14 +155,14 @@ void pass_on_row(CLI::App& command, const cli::TableRow& row, const PlannerTable
 }
 
 /// Declares the options whose rows name the plugin and this subcommand.
-void add_planner_options(CLI::App& command, const PlannerTables& tables, Options& options) {
+void add_planner_options(CLI::App& command, PlannerBindings& bindings) {
   const std::string& name = command.get_name();
-  for (const cli::TableRow& row : tables.both) {
+  for (const cli::TableRow& row : bindings.rows) {
     const bool is_listed =
         row.is_for("all") || row.is_for(name) || (name == "analyze" && row.is_for("show"));
     if (row.is_for("kubectl") && is_listed &&
         command.get_option_no_throw("--" + row.option.name) == nullptr)
-      pass_on_row(command, row, tables, options.planner_flags);
+      declare_row(command, row, bindings);
   }
 }
 
@@ -157,7 +205,8 @@ void add_cluster_options(CLI::App& app, Options& options) {
           flags);
 }
 
-void add_output_options(CLI::App& app, Options& options, bool makes_plan) {
+void add_output_options(CLI::App& app, PlannerBindings& bindings, bool makes_plan) {
+  Options& options = bindings.options;
   app.option_defaults()->group("Output");
   app.add_option_function<std::string>(
          "-o,--output,--format",
@@ -171,8 +220,9 @@ void add_output_options(CLI::App& app, Options& options, bool makes_plan) {
       "--json", [&options] { options.format = cli::PlanFormat::Json; }, "The same as -o json");
   app.add_option_function<std::string>(
          "--fail-on",
-         [&options](const std::string& word) {
-           options.fail_on = cli::parse_fail_on(word).value_or(cli::FailOn::Unchecked);
+         [&bindings](const std::string& word) {
+           bindings.apply({"fail-on", word});
+           bindings.options.has_fail_on = true;
          },
          makes_plan
              ? "Exit with 3 if a plan is blocked or not safe (danger), or if any check fails "
@@ -246,7 +296,8 @@ void add_plan_options(CLI::App& app, Options& options) {
       ->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
 }
 
-void declare_commands(CLI::App& app, const PlannerTables& tables, Options& options) {
+void declare_commands(CLI::App& app, PlannerBindings& bindings) {
+  Options& options = bindings.options;
   app.footer(kExamples);
   app.option_defaults()->group("Options");
   app.set_help_flag("-h,--help", "Print the common options (-h) or all options (--help)");
@@ -283,8 +334,8 @@ void declare_commands(CLI::App& app, const PlannerTables& tables, Options& optio
     // The inherited help flag is in CLI11's default group, whose name depends on its release.
     command->get_help_ptr()->group(kCommonGroup);
     add_cluster_options(*command, options);
-    add_output_options(*command, options, command != status && command != analyze);
-    add_planner_options(*command, tables, options);
+    add_output_options(*command, bindings, command != status && command != analyze);
+    add_planner_options(*command, bindings);
   }
   roll->remove_option(roll->get_option("--no-nodes"));
 }
@@ -325,32 +376,6 @@ bool asks_for_json(const std::vector<std::string>& words) {
       [&](const char* spelling) { return line.find(spelling) != std::string::npos; });
 }
 
-/// The summary of several clusters is printed here, so it needs the planners' output options too.
-void read_shared_flags(const PlannerTables& tables, Options& options) {
-  const auto has = [&](const std::string& flag) { return contains(options.planner_flags, flag); };
-  options.style = {has("--color=always") || (!has("--color=never") && cli::is_colour_wanted()),
-                   has("--verbose"), has("--summary")};
-  options.detailed_exit_code = has("--detailed-exit-code");
-  options.quiet_if_nothing = has("--quiet-if-nothing");
-  // A roll is one plan, however many clusters it has.
-  if (options.is_roll()) return;
-  for (const std::string& flag : options.planner_flags) {
-    const std::string name = flag.substr(0, flag.find('='));
-    if (flag.starts_with("--metrics=")) {
-      options.metrics = flag.substr(name.size() + 1);
-      if (options.command == "analyze") continue;
-    }
-    const auto needs_one = [&](const cli::TableRow& row) {
-      return row.needs_one_cluster && "--" + row.option.name == name;
-    };
-    if (std::ranges::any_of(tables.both, needs_one)) options.one_cluster_option = name;
-  }
-  if (!options.sets.empty()) options.one_cluster_option = "--set";
-  if (!options.save.empty()) options.one_cluster_option = "--save";
-  if (options.format == cli::PlanFormat::Shell || options.format == cli::PlanFormat::Html)
-    options.one_cluster_option = fmt::format("-o {}", cli::word_of(options.format));
-}
-
 /// kubectl splits the value of -f at commas. A file that has one in its name still wins.
 std::vector<std::string> split_file_lists(const std::vector<std::string>& values) {
   std::vector<std::string> files;
@@ -388,26 +413,29 @@ std::string comparison_problem(const Options& options) {
 
 /// Empty if the options make sense together.
 std::string usage_problem(const Options& options) {
-  if (options.is_roll()) {
-    const auto settings = pool_settings(options);
-    return settings ? "" : settings.error().message;
-  }
+  if (options.is_roll()) return "";
   if (std::string problem = comparison_problem(options); !problem.empty()) return problem;
   if (options.command == "plan" && options.cluster.empty() && !options.has_manifests() &&
-      options.sets.empty() && options.one_cluster_option != "--goal" &&
-      options.name_space.empty() && !options.all_namespaces)
+      options.sets.empty() && options.shared.goals.empty() && options.name_space.empty() &&
+      !options.all_namespaces)
     return "plan needs -f FILE, -k DIR, --base REVISION, -n NAMESPACE, -A or the NAME of a cluster";
   if (options.command == "drain" && options.drained_text().empty() && !options.wants_one_cluster())
     return "drain needs --node NAME or --zone NAME";
   if (options.one_cluster_option.empty()) return "";
   if (options.all_namespaces) return options.one_cluster_option + " cannot be used with -A";
-  if (options.command == "analyze" && options.fail_on != cli::FailOn::Nothing)
+  if (options.command == "analyze" && options.has_fail_on)
     return options.one_cluster_option + " cannot be used with " +
            (options.shows_progress ? "status" : "analyze") + " --fail-on";
   return "";
 }
 
 }  // namespace
+
+cli::OptionTable shared_rows(operators::CommonSettings& settings) {
+  return cli::joined_tables({operators::goal_rows(settings), operators::roll_rows(settings),
+                             operators::rule_rows(settings, {}),
+                             operators::output_rows(settings, {})});
+}
 
 std::string Options::drained_text() const {
   std::vector<std::string> names = nodes;
@@ -420,8 +448,8 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
   CLI::App app(
       "Predicts what the FoundationDB operator or TiDB Operator will do to a live cluster.",
       "kubectl ballast");
-  PlannerTables tables;
-  declare_commands(app, tables, options);
+  PlannerBindings bindings{options};
+  declare_commands(app, bindings);
   if (contains(words, "--help-completion")) {
     streams.out(completion_list(app, words));
     return cli::kDone;
@@ -436,6 +464,7 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
   std::string problem;
   try {
     app.parse(reversed);
+    if (separator != words.end()) bindings.apply_words({separator + 1, words.end()});
   } catch (const CLI::CallForHelp&) {
     streams.out(help_text(app.get_subcommands().empty() ? app : *app.get_subcommands().front(),
                           contains(words, "--help")));
@@ -449,12 +478,19 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
   if (problem.empty() && app.get_subcommands().empty())
     problem = "expected plan, status, analyze, drain or roll";
   if (problem.empty()) {
-    options.command = app.get_subcommands().front()->get_name();
-    options.shows_progress = options.command == "status";
-    if (options.shows_progress) options.command = "analyze";
-    if (separator != words.end())
-      options.planner_flags.insert(options.planner_flags.end(), separator + 1, words.end());
-    read_shared_flags(tables, options);
+    const std::string command = app.get_subcommands().front()->get_name();
+    options.shows_progress = command == "status";
+    options.command = options.shows_progress ? "analyze" : command;
+    if (contains(bindings.given, "help", &cli::GivenOption::name)) {
+      streams.out(options.planners.help(command));
+      return cli::kDone;
+    }
+
+    const operators::CommonSettings& shared = options.shared;
+    options.style = {shared.colour.value_or(cli::is_colour_wanted()), shared.verbosity > 0,
+                     shared.summary};
+    options.one_cluster_option = bindings.one_cluster_option();
+    bindings.configure_planners(command);
     options.files = split_file_lists(options.files);
     options.all_namespaces = options.all_namespaces || options.is_offline;
     // Without both revisions, there is nothing to compare.

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "ballast/cli/plan_output.hpp"
+#include "kubectl/planners.hpp"
 #include "repository/repository.hpp"
 
 namespace ballast::kubectl {
@@ -30,17 +31,17 @@ struct Options : repo::Request {
   bool no_nodes = false;
   bool is_json = false;
   std::vector<std::string> connection_flags;  ///< for every kubectl call
-  std::vector<std::string> planner_flags;
-  std::vector<std::string> nodes;  ///< to drain
-  std::vector<std::string> zones;  ///< to drain
+  std::vector<std::string> nodes;             ///< to drain
+  std::vector<std::string> zones;             ///< to drain
   bool is_temporary = false;
   std::string one_cluster_option;  ///< a given option that cannot apply to several clusters
   cli::PlanFormat format = cli::PlanFormat::Text;
   cli::PlanStyle style;
-  cli::FailOn fail_on = cli::FailOn::Nothing;
-  bool detailed_exit_code = false;
-  bool quiet_if_nothing = false;
-  std::string metrics;   ///< the file of --metrics, which is also among planner_flags
+  /// The planners' options that concern the whole run, as the command line alone sets them.
+  operators::CommonSettings shared;
+  bool has_fail_on = false;      ///< the flag is given, which makes a health report a table
+  std::string operator_release;  ///< the last one of --operator-version
+  Planners planners;
   std::string question;  ///< of a roll's script
 
   [[nodiscard]] bool is_roll() const { return command == "roll"; }
@@ -58,6 +59,9 @@ struct Options : repo::Request {
            ((selects_by_node() || (is_roll() && cluster.empty())) && name_space.empty());
   }
 };
+
+/// The rows of Options::shared. `settings` must outlive the table.
+cli::OptionTable shared_rows(operators::CommonSettings& settings);
 
 /// Returns an exit status if it has printed help, the version or a usage error.
 std::optional<int> parse_options(const std::vector<std::string>& words, Options& options,

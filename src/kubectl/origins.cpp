@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
@@ -108,9 +107,11 @@ std::optional<Place> only_line_with(repo::Checkout& checkout, const Paths& files
   return named.size() == 1 ? std::optional(named.front()) : std::nullopt;
 }
 
-std::optional<Place> manifest_place(const std::vector<Manifest>& manifests, const Place& place) {
-  auto documents = doc::parse_json(read_file(place.file).value_or(""), place.file);
-  for (const doc::Tree& object : kube::flatten_lists(std::move(documents).value_or(Objects()))) {
+std::optional<Place> manifest_place(const std::vector<Manifest>& manifests,
+                                    const operators::Sources& sources, const Place& place) {
+  const operators::Source* source = find_by(sources, place.file, &operators::Source::name);
+  if (source == nullptr) return std::nullopt;
+  for (const doc::Tree& object : kube::flatten_lists(source->documents().value_or(Objects()))) {
     const Manifest* manifest = find_where(manifests, [&](const Manifest& one) {
       return qualified_name(one.object) == qualified_name(object);
     });
@@ -142,24 +143,27 @@ Place source_place(const repo::Document& document, const Place& place) {
 }
 
 std::optional<Place> user_place(const Options& options, const Capture& capture,
-                                const std::string& directory, const Place& place) {
+                                const operators::InputSet& inputs, const Place& place) {
   const std::filesystem::path file(place.file);
   const std::string name = file.filename().string();
   const auto* content =
       find_where(kFileContents, [&](const auto& one) { return name.starts_with(one.first); });
   // Only the errors of reading have a line. A file that cannot be written is the user's own.
-  if (content == nullptr || place.line == 0 || file != std::filesystem::path(directory) / name)
+  if (content == nullptr || place.line == 0 ||
+      file != std::filesystem::path(inputs.directory) / name)
     return std::nullopt;
   const bool is_base = name == "current.json" && options.is_offline;
   if (is_base || name == "desired.json") {
-    if (auto found = manifest_place(is_base ? capture.base : capture.manifests, place))
+    if (auto found = is_base ? manifest_place(capture.base, inputs.current, place)
+                             : manifest_place(capture.manifests, inputs.desired, place))
       return found;
   }
   return Place{std::string(is_base ? "the base revision" : content->second)};
 }
 
 std::string with_user_places(const Options& options, const Capture& capture,
-                             const std::string& directory, std::string text) {
+                             const operators::InputSet& inputs, std::string text) {
+  const std::string& directory = inputs.directory;
   for (std::size_t at = text.find(directory); at != std::string::npos;
        at = text.find(directory, at + 1)) {
     std::size_t end = std::min(text.find(':', at + directory.size()), text.size());
@@ -169,7 +173,7 @@ std::string with_user_places(const Options& options, const Capture& capture,
       const auto read = std::from_chars(text.data() + end + 1, text.data() + text.size(), *number);
       if (read.ec == std::errc()) end = static_cast<std::size_t>(read.ptr - text.data());
     }
-    if (const auto own = user_place(options, capture, directory, place))
+    if (const auto own = user_place(options, capture, inputs, place))
       text.replace(at, end - at, to_string(*own));
   }
   return text;

@@ -15,13 +15,11 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
-#include "ballast/plan/changes.hpp"
 #include "ballast/report/formats.hpp"
 #include "ballast/report/words.hpp"
 #include "kubectl/acceptance.hpp"
 #include "kubectl/comparison.hpp"
 #include "operators/cli/metrics_file.hpp"
-#include "operators/cli/planner.hpp"
 #include "report/checks.hpp"
 
 namespace ballast::kubectl {
@@ -37,57 +35,8 @@ Rank rank_named(std::string_view word) {
   return static_cast<Rank>(found - kRankWords.begin());
 }
 
-/// Sets the rank and the summary of a plan that has steps or needs attention.
-void judge(Row& row, const plan::Plan& plan) {
-  const report::Review review = report::review_of(plan);
-  const report::Verdict verdict = report::verdict_from(plan, review);
-  row.rank = rank_named(report::verdict_word(review.level));
-  row.lacks_only_inputs = report::shown_level(review) == report::Level::NoDanger;
-  row.needs_attention = true;
-  row.summary = verdict.goal;
-  // The overview states the premise once for all rows.
-  if (review.level > report::Level::NoDanger) row.summary += " " + verdict.assessment;
-}
-
-bool takes_capacity(const Options& options, const Row& row) {
-  if (!row.plan || row.plan->steps.empty() || options.is_offline) return false;
-  const auto is_resource = [](const plan::Change& change) {
-    constexpr std::array kKeys{"requests", "limits", "resources", "nodeSelector", "affinity"};
-    return std::ranges::any_of(
-        kKeys, [&](const char* key) { return change.path.find(key) != std::string::npos; });
-  };
-  const plan::Totals& totals = row.plan->totals;
-  const bool is_drain = options.command == "drain";
-  return totals.added.value_or(0) > 0 || totals.replaced.value_or(0) > 0 ||
-         (is_drain && totals.restarted.value_or(0) > 0) ||
-         std::ranges::any_of(plan::changed_fields(*row.plan), is_resource);
-}
-
-/// Each cluster is planned alone, so two of them may count on the same free capacity.
-void flag_shared_capacity(const Options& options, std::vector<Row>& rows) {
-  const auto growing = filtered(
-      rows, [&](const Row& row) { return takes_capacity(options, row); },
-      [](Row& row) { return &row; });
-  for (Row* row : growing) {
-    if (growing.size() < 2 || !row->plan || !row->is_touched) continue;
-    row->plan->assumptions.push_back(
-        {"A-SHARED-CAPACITY", fmt::format("the nodes can also hold the new or larger pods of {}",
-                                          counted(growing.size() - 1, "other cluster"))});
-    judge(*row, *row->plan);
-    if (cli::fails(*row->plan, options.fail_on)) row->status = cli::kBlocked;
-  }
-}
-
-/// The exit status of a row that no planner has judged.
-int status_of(const Options& options, Rank rank) {
-  const Rank limit = options.fail_on == cli::FailOn::Danger ? Rank::Unhealthy : Rank::Unchecked;
-  if (options.fail_on != cli::FailOn::Nothing && rank <= limit) return cli::kBlocked;
-  return options.detailed_exit_code && rank <= Rank::Caution ? cli::kHasChanges : cli::kDone;
-}
-
 /// What the change does not touch is reported, and cannot fail it.
 void excuse(const Options& options, Row& row) {
-  row.status = cli::kDone;
   const bool has_steps = row.plan && !row.plan->steps.empty();
   const auto* kept =
       row.plan ? find_by(row.plan->assumptions, "A-CHART-DRIFT", &plan::CodedText::code) : nullptr;
@@ -112,20 +61,19 @@ void excuse(const Options& options, Row& row) {
     row.summary.insert(0, "Not part of this change. ");
 }
 
-/// Sorts the findings of a row into the accepted ones and the rest.
-void apply_acceptances(const Options& options, Row& row) {
+/// Sorts the findings of a row into the accepted ones and the rest. Returns whether it has
+/// findings, and all that matter are accepted.
+bool apply_acceptances(const Options& options, Row& row) {
   using report::Level;
   std::vector<NamedFinding> findings;
   if (row.plan) findings = named_findings(*row.plan);
   if (findings.empty()) {
-    if (row.rank > Rank::Unchecked || row.rank == Rank::Unhealthy) return;
+    if (row.rank > Rank::Unchecked || row.rank == Rank::Unhealthy) return false;
     findings.push_back({Level::Blocked, {word_of(row.rank)}});
     // The same acceptance must work with and without cluster access.
     if (row.rank == Rank::MayBeDeleted) findings.back().names.push_back(word_of(Rank::Deleted));
   }
-  const Level failing = options.fail_on == cli::FailOn::Nothing  ? Level::Blocked
-                        : options.fail_on == cli::FailOn::Danger ? Level::Unsafe
-                                                                 : Level::Unchecked;
+  const Level failing = options.planners.policy(row.kind).threshold();
   const auto is_accepted = [&](const std::string& name) {
     return contains(options.accepted, acceptance_of(row, name));
   };
@@ -136,17 +84,20 @@ void apply_acceptances(const Options& options, Row& row) {
         std::ranges::none_of(finding.names, is_accepted))
       append_once(row.unaccepted, finding.names.front());
   }
-  if (row.unaccepted.empty())
-    row.status = options.detailed_exit_code ? cli::kHasChanges : cli::kDone;
+  return row.unaccepted.empty();
 }
 
-/// Applies --previous and --accept to the verdict and the status of the row.
-void settle(const Options& options, Row& row) {
-  if (!row.is_touched) return excuse(options, row);
-  apply_acceptances(options, row);
-  if (options.compares() && options.detailed_exit_code && row.needs_attention && row.is_change &&
-      row.status == cli::kDone)
-    row.status = cli::kHasChanges;
+cli::Standing standing_of(const Options& options, const Row& row, bool is_accepted) {
+  if (!row.is_touched) return {};
+  if (row.rank == Rank::Error) return {.is_error = true};
+  if (is_accepted) return {.has_work = true};
+
+  const report::Level level = kRankWords.at(static_cast<std::size_t>(row.rank)).level;
+  cli::Standing standing{.level = level, .has_work = level >= report::Level::Caution};
+  if (row.plan) standing = cli::standing_of(*row.plan);
+  // In a comparison, a change that concerns a database counts even without steps.
+  if (options.compares() && row.needs_attention && row.is_change) standing.has_work = true;
+  return standing;
 }
 
 Status write_metrics(const std::string& file, const std::vector<Row>& rows) {
@@ -183,14 +134,13 @@ Row error_row(const Capture& capture, std::string message) {
   return {capture.index.name_space, capture.label(), Rank::Error, std::move(message)};
 }
 
-Row unplanned_row(const Options& options, const Capture& capture, const Unplanned& result) {
+Row unplanned_row(const Capture& capture, const Unplanned& result) {
   Row row{capture.index.name_space, capture.label(), result.rank, result.summary};
   for (const plan::Warning& one : capture.findings) {
     if (result.rank == Rank::Deleted) break;
     row.summary += " " + one.text;
     if (one.severity == plan::Severity::Danger) row.rank = std::min(row.rank, Rank::Unsafe);
   }
-  row.status = status_of(options, row.rank);
   return row;
 }
 
@@ -208,7 +158,6 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
     row.name_space = std::move(name_space);
     if (!name.empty()) row.cluster = std::move(name);
     row.rank = rank;
-    if (rank != Rank::Error) row.status = status_of(options, rank);
     return row;
   };
   const auto added = new_unreadable(input.head, input.base);
@@ -284,51 +233,35 @@ Row no_database_row(const Options& options, const repo::Reading& reading) {
       reading.has_unrendered_database ||
       (!options.is_offline && std::ranges::any_of(reading.head.documents, is_deployer));
   row.rank = options.names_inputs() && !is_explained ? Rank::NotRead : Rank::Unchecked;
-  row.status = status_of(options, row.rank);
   row.is_change = false;
   return row;
 }
 
-Row plan_row(const Options& options, const Capture& capture, plan::Plan plan,
-             const operators::Results& results) {
-  Row row{capture.index.name_space, capture.label(), Rank::Unchanged, kNoChanges, results.status};
-  append_all(plan.warnings, capture.findings);
-  // The premise cannot stand for the capacity that the edit itself takes away.
-  if (contains(plan.assumptions, kPremise, &plan::CodedText::code)) {
-    for (plan::Warning& note : plan.warnings) {
-      if (note.code != "N-LESS-CAPACITY") continue;
-      std::tie(note.code, note.severity) = std::pair("W-LESS-CAPACITY", plan::Severity::Warning);
-      if (capture.kind->owner != Operator::Fdb)
-        append_once(plan.assumptions,
-                    {"A-STORE-PLACEMENT", "every zone keeps enough stores for its replicas"});
-    }
-  }
-  if (cli::fails(plan, options.fail_on)) row.status = cli::kBlocked;
-  Words edits = options.compares() && capture.is_touched ? edited_fields(capture) : Words();
-  const auto& [from, to] = capture.operator_versions;
-  if (from != to) edits.push_back(fmt::format("the operator ({} -> {})", from, to));
-  const bool is_changed = !edits.empty() || !capture.findings.empty();
-  if (is_changed && plan.result == plan::Outcome::NoChange) {
-    plan.result = plan::Outcome::Changes;
-    plan.headline =
-        edits.empty()
-            ? fmt::format("Change what {} depends on, but not its manifest.", capture.index.name)
-            : fmt::format("Change {} of {}, without any step.", listed(edits), capture.index.name);
-  }
+Row plan_row(const Options& options, const Capture& capture, plan::Plan plan) {
+  Row row{capture.index.name_space, capture.label(), Rank::Unchanged, kNoChanges};
   if (prints_comment(options)) plan = free_text_of(capture).for_comment(std::move(plan));
-  row.needs_attention = false;
-  if (results.needs_attention || is_changed) judge(row, plan);
-  for (const plan::Warning& one : capture.findings) row.summary += " " + one.text;
+  const report::Review review = report::review_of(plan);
+
+  row.needs_attention = operators::is_news(plan, review, options.planners.policy(capture.kind));
+  if (row.needs_attention) {
+    const report::Verdict verdict = report::verdict_from(plan, review);
+    row.rank = rank_named(report::verdict_word(review.level));
+    row.lacks_only_inputs = report::shown_level(review) == report::Level::NoDanger;
+    row.summary = verdict.goal;
+    // The overview states the premise once for all rows.
+    if (review.level > report::Level::NoDanger) row.summary += " " + verdict.assessment;
+  }
+
+  for (const plan::Warning& finding : capture.findings) row.summary += " " + finding.text;
   row.plan = std::move(plan);
   return row;
 }
 
-Row analysis_row(const Options& options, const Capture& capture,
-                 const operators::HealthResult& health) {
+Row analysis_row(const Capture& capture, const operators::HealthReport& health) {
   const report::Document& document = health.document;
   Row row{capture.index.name_space, capture.label(),
-          rank_named(report::health_word(health.verdict.health())), health.summary};
-  row.needs_attention = health.verdict.needs_attention();
+          rank_named(report::health_word(health.verdict().health())), short_report(health)};
+  row.needs_attention = health.verdict().needs_attention();
   if (const auto* progress = find_by(document.tables, "progress", &report::DataTable::name)) {
     for (const char* part : {"change", "done", "now"}) {
       const auto* cells = find_where(
@@ -338,26 +271,28 @@ Row analysis_row(const Options& options, const Capture& capture,
                                    report::value_text(cells->back()));
     }
   }
-  row.status = status_of(options, row.rank);
   row.report = document;
   return row;
 }
 
-bool may_lack_nodes(const Row& row) {
-  if (row.rank == Rank::Error) return true;
-  if (!row.plan) return row.rank == Rank::Unhealthy;
-  const auto is_doubt = [](const plan::CodedText& one) { return one.code == "A-SCHEDULER-CHOICE"; };
-  return std::ranges::any_of(row.plan->assumptions, is_doubt) ||
-         contains(row.plan->warnings, "zones-unchecked", &plan::Warning::code) ||
-         std::ranges::any_of(report::checks_of(*row.plan), [](const report::Check& check) {
-           return check.result == report::CheckResult::Failed && !check.is_preexisting &&
-                  check.code != "settings";
-         });
+int decide_rows(const Options& options, std::vector<Row>& rows) {
+  for (Row& row : rows) {
+    // Invalid defaults may have been meant to fail this row.
+    const std::string error = options.planners.defaults_error(row.kind);
+    if (!error.empty() && row.is_touched && row.rank != Rank::Error) {
+      row.rank = Rank::Error;
+      row.summary = error;
+    }
+
+    if (!row.is_touched) excuse(options, row);
+    const bool is_accepted = row.is_touched && apply_acceptances(options, row);
+    row.status =
+        cli::exit_status(standing_of(options, row, is_accepted), options.planners.policy(row.kind));
+  }
+  return cli::worst_status(mapped(rows, &Row::status));
 }
 
-int present_overview(const Options& options, std::vector<Row> rows, cli::Streams& streams) {
-  flag_shared_capacity(options, rows);
-  for (Row& row : rows) settle(options, row);
+Status present_overview(const Options& options, std::vector<Row> rows, cli::Streams& streams) {
   std::ranges::stable_sort(
       rows, {}, [](const Row& row) { return std::tie(row.rank, row.name_space, row.cluster); });
   for (const Row& row : rows) {
@@ -378,16 +313,11 @@ int present_overview(const Options& options, std::vector<Row> rows, cli::Streams
   const auto is_news = [](const Row& row) {
     return row.needs_attention || row.status == cli::kBlocked;
   };
-  if (!options.quiet_if_nothing || std::ranges::any_of(rows, is_news))
+  if (!options.shared.files.quiet_if_nothing || std::ranges::any_of(rows, is_news))
     streams.out(overview_text(options, rows));
-  if (options.command == "analyze" && !options.metrics.empty()) {
-    if (const Status written = write_metrics(options.metrics, rows); !written)
-      return cli::report_failure(streams, kTool, written.error(), false);
-  }
-  for (const int status : {cli::kFailed, cli::kBlocked, cli::kHasChanges}) {
-    if (contains(rows, status, &Row::status)) return status;
-  }
-  return cli::kDone;
+
+  const std::string& metrics = options.shared.files.metrics;
+  return options.command == "analyze" && !metrics.empty() ? write_metrics(metrics, rows) : Status();
 }
 
 }  // namespace ballast::kubectl

@@ -9,7 +9,7 @@
 #include "ballast/plan/plan.hpp"
 #include "kubectl/capture.hpp"
 #include "kubectl/options.hpp"
-#include "operators/cli/planner.hpp"
+#include "operators/cli/health.hpp"
 #include "report/free_text.hpp"
 
 namespace ballast::kubectl {
@@ -17,25 +17,26 @@ namespace ballast::kubectl {
 struct RankWords {
   std::string_view word;   ///< for programs, and for health reports
   std::string_view label;  ///< the verdict for people, perhaps with a reason
+  report::Level level;     ///< for the exit policy, unless the row has a plan
 };
 
 /// In the order of Rank.
 inline constexpr auto kRankWords = std::to_array<RankWords>({
-    {"error", "error"},
-    {"deleted", "not safe: deleted"},
-    {"may-be-deleted", "not safe: may be deleted"},
-    {"blocked", "blocked"},
-    {"unsafe", "not safe"},
-    {"not-read", "not safe: not read"},
-    {"unhealthy", "unhealthy"},
-    {"caution", "needs review: a check failed"},
-    {"unchecked", "needs review: open check"},
-    {"existing-problem", "needs review: existing problem"},
-    {"drift", "needs review: drift"},
-    {"no-danger", "no danger found"},
-    {"safe", "safe"},
-    {"unchanged", "no changes"},
-    {"healthy", "healthy"},
+    {"error", "error", report::Level::Unsafe},
+    {"deleted", "not safe: deleted", report::Level::Unsafe},
+    {"may-be-deleted", "not safe: may be deleted", report::Level::Unsafe},
+    {"blocked", "blocked", report::Level::Blocked},
+    {"unsafe", "not safe", report::Level::Unsafe},
+    {"not-read", "not safe: not read", report::Level::Unsafe},
+    {"unhealthy", "unhealthy", report::Level::Unsafe},
+    {"caution", "needs review: a check failed", report::Level::Caution},
+    {"unchecked", "needs review: open check", report::Level::Unchecked},
+    {"existing-problem", "needs review: existing problem", report::Level::ExistingProblem},
+    {"drift", "needs review: drift", report::Level::ExistingProblem},
+    {"no-danger", "no danger found", report::Level::NoDanger},
+    {"safe", "safe", report::Level::Safe},
+    {"unchanged", "no changes", report::Level::Unchanged},
+    {"healthy", "healthy", report::Level::Safe},
 });
 static_assert(kRankWords.size() == static_cast<std::size_t>(Rank::Healthy) + 1);
 
@@ -48,7 +49,8 @@ struct Row {
   std::string cluster;  ///< KIND/NAME
   Rank rank = Rank::Error;
   std::string summary{};
-  int status = cli::kFailed;  ///< as if the cluster were the only one
+  const ClusterKind* kind = nullptr;  ///< chooses the exit policy; null if it is not known
+  int status = cli::kFailed;          ///< from decide_rows(), as if the cluster were the only one
   std::optional<plan::Plan> plan{};
   std::optional<report::Document> report{};  ///< the document of an analysis
   bool needs_attention = true;  ///< --quiet-if-nothing prints the table if any row does
@@ -72,29 +74,24 @@ inline bool prints_comment(const Options& options) {
 report::FreeText free_text_of(const Capture& capture);
 
 Row error_row(const Capture& capture, std::string message);
-Row unplanned_row(const Options& options, const Capture& capture, const Unplanned& result);
+Row unplanned_row(const Capture& capture, const Unplanned& result);
 /// An error that concerns no particular cluster.
 Row input_row(std::string message);
 /// The documents that cannot be read, and the other gaps.
 std::vector<Row> input_rows(const Options& options, const Input& input);
 Row no_database_row(const Options& options, const repo::Reading& reading);
 
-Row plan_row(const Options& options, const Capture& capture, plan::Plan plan,
-             const operators::Results& results);
-Row analysis_row(const Options& options, const Capture& capture,
-                 const operators::HealthResult& health);
+Row plan_row(const Options& options, const Capture& capture, plan::Plan plan);
+Row analysis_row(const Capture& capture, const operators::HealthReport& health);
 
-/// Whether a result that was made on a sample of the nodes could be better on all of them.
-bool may_lack_nodes(const Row& row);
-
-/// The assumption that the overview states once for all plans.
-inline constexpr const char* kPremise = "A-HEALTHY";
+/// Applies --previous and --accept to the rows, and gives each its exit status. Returns the worst.
+int decide_rows(const Options& options, std::vector<Row>& rows);
 
 /// Names the entries of --accept that match nothing. Empty if there are none.
 std::string unused_note(const Options& options, const std::vector<Row>& rows);
 std::string overview_text(const Options& options, const std::vector<Row>& all);
 
-/// Prints the rows and the plans, and returns the worst exit status.
-int present_overview(const Options& options, std::vector<Row> rows, cli::Streams& streams);
+/// Prints the decided rows and their plans. Fails if the metrics cannot be written.
+Status present_overview(const Options& options, std::vector<Row> rows, cli::Streams& streams);
 
 }  // namespace ballast::kubectl

@@ -64,9 +64,10 @@ Words notes_on(const Options& options, const std::vector<Row>& rows, bool has_ta
   Words failing;
   Words unread;
   for (const Row& row : rows) {
-    const auto* premise = row.plan && row.is_touched && has_table
-                              ? find_by(row.plan->assumptions, kPremise, &plan::CodedText::code)
-                              : nullptr;
+    const auto* premise =
+        row.plan && row.is_touched && has_table
+            ? find_by(row.plan->assumptions, engine::kPremise, &plan::CodedText::code)
+            : nullptr;
     if (premise != nullptr) append_once(notes, fmt::format("Assumed: {}.", premise->text));
     if (!row.is_cluster && !is_shown(options, row))
       append_once(row.cluster == "-" ? notes : unread,

@@ -347,12 +347,12 @@ class DesiredReader {
   }
 
   [[nodiscard]] bool lacks_dry_run() const {
-    return contains(capture_.index.assumptions, kNoDryRun, &Remark::code);
+    return contains(capture_.index.assumptions, engine::kNoDryRun, &Remark::code);
   }
 
   void assume_accepted(std::string_view reason) {
     if (lacks_dry_run()) return;
-    capture_.assume(kNoDryRun,
+    capture_.assume(engine::kNoDryRun,
                     fmt::format("the API server accepts the edit as it is written ({})", reason));
   }
 

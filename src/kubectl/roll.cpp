@@ -12,44 +12,47 @@
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
-#include "fdb/cli/settings.hpp"
 #include "kubectl/origins.hpp"
 #include "kubectl/roll_questions.hpp"
+#include "operators/cli/planner.hpp"
 #include "operators/cli/saved_pool.hpp"
-#include "operators/cli/settings.hpp"
 #include "operators/rules/checked_field.hpp"
-#include "tidb/cli/settings.hpp"
 
 namespace ballast::kubectl {
 namespace {
 
 constexpr operators::Program kRollProgram{kTool, "E020", "E015"};
 
-cli::OptionTable pool_rows(operators::CommonSettings& s) {
-  return cli::joined_tables(
-      {operators::roll_rows(s), operators::rule_rows(s, {}), operators::output_rows(s, {})});
+Result<operators::Pool> pool_of_capture(const Options& options, const Capture& capture,
+                                        const std::string& saved_in) {
+  auto call = options.planners.call(capture.kind->owner);
+  if (!call) return fail(join(operators::error_lines(call.error()), " "));
+  const auto inputs = planner_inputs(capture, call->frontend->files(), saved_in);
+  if (!inputs) return fail(inputs.error());
+
+  call->request.question = engine::JoinPool();
+  engine::Answer answer = call->frontend->answer(*inputs, call->request);
+  if (answer) return std::move(answer->pool).value();
+  return fail(with_user_places(options, capture, *inputs,
+                               join(operators::error_lines(answer.error()), " ")));
 }
 
-const cli::TableRow* row_for_flag(const cli::OptionTable& table, const std::string& flag) {
-  return find_by(table, flag.substr(0, flag.find('=')),
-                 [](const cli::TableRow& row) { return "--" + row.option.name; });
-}
+/// A roll is one plan for both databases, so the stricter of their defaults applies. No default can
+/// allow an unsafe wave.
+operators::CommonSettings roll_settings(const Options& options) {
+  operators::CommonSettings settings = options.shared;
+  settings.format = options.format;
+  const cli::ExitPolicy policy = options.planners.policy(nullptr);
+  settings.fail_on = policy.fail_on;
+  settings.detailed_exit_code = policy.reports_work;
 
-/// Each planner gets all flags except those that only the other one has.
-operators::OrLines<operators::Pool> load_database(const Options& options,
-                                                  const std::string& directory, bool is_fdb) {
-  fdb::Settings of_fdb;
-  tidb::Settings of_tidb;
-  const std::array tables{tidb::option_rows(of_tidb), fdb::option_rows(of_fdb)};
-  Words words{"roll", "--current=" + directory};
-  bool is_kept = true;
-  for (const std::string& word : options.planner_flags) {
-    if (word.starts_with('-'))
-      is_kept = row_for_flag(tables.at(is_fdb ? 1 : 0), word) != nullptr ||
-                row_for_flag(tables.at(is_fdb ? 0 : 1), word) == nullptr;
-    if (is_kept) words.push_back(word);
+  for (const Operator owner : {Operator::Fdb, Operator::TidbV1}) {
+    const operators::CommonSettings& own = options.planners.settings(owner);
+    if (own.max_nodes && (!settings.max_nodes || own.max_nodes < settings.max_nodes))
+      settings.max_nodes = own.max_nodes;
+    settings.node_minutes = std::max(settings.node_minutes, own.node_minutes);
   }
-  return (is_fdb ? fdb::pool_from_words : tidb::pool_from_words)(words, true);
+  return settings;
 }
 
 /// A save that fails halfway then leaves no index, instead of one for a mix of two states.
@@ -108,7 +111,7 @@ Status check_pool_names(const kube::SchedulingState& objects) {
 
 Value recorded_options(const Options& options, const operators::CommonSettings& settings) {
   Value recorded =
-      cli::with_recorded(Value::map(), pool_rows, settings, cli::KeyStyle::Underscores);
+      cli::with_recorded(Value::map(), shared_rows, settings, cli::KeyStyle::Underscores);
   operators::record(recorded, "node", options.nodes);
   // The script must reach the same cluster, but a plan must not hold a secret.
   operators::record(recorded, "connection",
@@ -119,26 +122,9 @@ Value recorded_options(const Options& options, const operators::CommonSettings& 
 
 }  // namespace
 
-Result<operators::CommonSettings> pool_settings(const Options& options) {
-  operators::CommonSettings settings;
-  const cli::OptionTable rows = pool_rows(settings);
-  for (const std::string& flag : options.planner_flags) {
-    const cli::TableRow* row = row_for_flag(rows, flag);
-    if (row == nullptr) continue;
-    const std::size_t equals = flag.find('=');
-    const Status applied = row->option.apply(
-        equals == std::string::npos ? "" : std::string_view(flag).substr(equals + 1));
-    if (!applied) return fail(fmt::format("--{}: {}", row->option.name, applied.error().message));
-  }
-  settings.format = options.format;
-  settings.fail_on = options.fail_on;
-  return settings;
-}
-
 Result<operators::Pool> read_pool(const Options& options, std::vector<Capture>& captures,
                                   const Surroundings& surroundings,
-                                  const std::function<Status(Capture&)>& complete,
-                                  const std::string& temporary) {
+                                  const std::function<Status(Capture&)>& complete) {
   if (!surroundings.has_nodes())
     return fail(
         captures.front().error.value_or(Error{"found no nodes; check that you may list them", {}}));
@@ -165,18 +151,16 @@ Result<operators::Pool> read_pool(const Options& options, std::vector<Capture>& 
     // A wave counts its pods as down until the nodes are back, so the other nodes do not matter.
     surroundings.add_files(capture, Surroundings::Extent::Own);
     const std::string directory =
-        saves ? options.save + "/" + operators::saved_name(unread.label) : temporary;
-    if (Status written = (saves ? write_capture : write_temporary_capture)(capture, directory);
-        !written)
+        saves ? options.save + "/" + operators::saved_name(unread.label) : "";
+    if (Status written = saves ? write_capture(capture, directory) : Status(); !written)
       return fail(written.error());
-    if (auto one = load_database(options, directory, capture.kind->owner == Operator::Fdb)) {
+    if (auto one = pool_of_capture(options, capture, directory)) {
       pool.databases.push_back(std::move(one->databases.front()));
     } else {
       const bool lacks_status =
           !capture.status_failure.empty() && capture.kind->owner == Operator::Fdb;
       pool.unread.emplace_back(unread).reason =
-          lacks_status ? capture.status_failure
-                       : with_user_places(options, capture, directory, join(one.error(), " "));
+          lacks_status ? capture.status_failure : to_string(one.error());
     }
   }
   const std::string file = options.save + operators::kPoolFile;
@@ -188,21 +172,25 @@ Result<operators::Pool> read_pool(const Options& options, std::vector<Capture>& 
 
 Result<int> run_roll(const Options& options, const std::function<Result<operators::Pool>()>& read,
                      Client& client, cli::Streams& streams) {
-  const auto settings = pool_settings(options);
-  if (!settings) return fail(settings.error());
   if (!options.question.empty())
     return answer_script(options.question,
                          {.client = client,
                           .streams = streams,
                           .read_pool = read,
-                          .settings = {settings->allow_unsafe, settings->node_minutes},
+                          .settings = {options.shared.allow_unsafe, options.shared.node_minutes},
                           .nodes = {options.nodes.begin(), options.nodes.end()}});
 
   auto pool = read();
   if (!pool) return fail(pool.error());
-  const auto answer =
-      operators::present_roll(kRollProgram, std::move(*pool), options.nodes, *settings,
-                              recorded_options(options, *settings), streams);
+
+  const operators::CommonSettings settings = roll_settings(options);
+  const auto response = engine::answer_roll(
+      std::move(*pool), {.question = operators::roll_of(settings, options.nodes),
+                         .allow_unsafe = settings.allow_unsafe,
+                         .tool = kTool,
+                         .options = recorded_options(options, settings)});
+  if (!response) return fail(response.error());
+  const auto answer = operators::Output(kRollProgram, settings, streams).deliver(*response);
   if (!answer) return fail(answer.error().front().message, answer.error().front().place);
   return *answer;
 }

@@ -16,18 +16,13 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/operators/cli/settings.hpp"
 #include "ballast/operators/input/map_reader.hpp"
-#include "ballast/report/formats.hpp"
-#include "fdb/cli/settings.hpp"
-#include "kubectl/acceptance.hpp"
 #include "kubectl/capture.hpp"
+#include "kubectl/cluster_result.hpp"
 #include "kubectl/comparison.hpp"
-#include "kubectl/origins.hpp"
 #include "kubectl/overview.hpp"
 #include "kubectl/readers.hpp"
 #include "kubectl/roll.hpp"
 #include "operators/cli/planner.hpp"
-#include "repository/secrets.hpp"
-#include "tidb/cli/settings.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -60,44 +55,6 @@ void warn_of_default_namespace(const Options& options, const Capture& capture,
       "{}: warning: the manifest has no namespace, and the current one has no cluster named {}, so "
       "the plan creates it. If the cluster runs in another namespace, add -n NAMESPACE.\n",
       kTool, capture.index.name));
-}
-
-/// A comparison says once what it assumes about all that it did not read. With cluster access,
-/// --fail-on unchecked asks for each of those checks instead.
-void add_premise(const Options& options, Capture& capture) {
-  if (options.is_offline) {
-    return capture.assume(kPremise,
-                          "each cluster is healthy, runs the base revision, and has enough node "
-                          "capacity and disk space (no cluster was read)");
-  }
-  static constexpr auto kUnread =
-      std::to_array<std::string_view>({"A-NO-DATABASE-STATUS", "A-NO-NODES", "A-NO-OTHER-PODS",
-                                       "A-NO-PODS", "A-NO-STATEFULSETS", "A-NO-VOLUMES"});
-  const auto is_denied = [](const Remark& one) { return contains(kUnread, one.code); };
-  if (!options.compares() || options.fail_on == cli::FailOn::Unchecked ||
-      std::ranges::none_of(capture.index.assumptions, is_denied))
-    return;
-  std::erase_if(capture.index.assumptions, [](const Remark& one) { return one.code == kNoDryRun; });
-  capture.assume(kPremise,
-                 "what this account did not read is healthy and has enough capacity, and the API "
-                 "server accepts what the CRDs allow");
-}
-
-void add_cluster_files(Capture& capture) {
-  const auto add = [&](const Objects& objects, Words& role, const char* name) {
-    ListText list;
-    for (doc::Tree object : objects) {
-      doc::map_at(object, "metadata").erase("managedFields");
-      list.add(object);
-    }
-    if (!list.empty()) capture.add_file(role, name, list.text());
-  };
-  add(capture.current, capture.index.current, "current.json");
-  add(capture.desired, capture.index.desired, "desired.json");
-  // A TidbCluster may join a cluster that is not in this namespace.
-  const Objects& objects = capture.desired.empty() ? capture.current : capture.desired;
-  if (capture.kind->owner == Operator::TidbV1 && objects.size() == 1)
-    capture.index.name = object_name(objects.front());
 }
 
 Status check_only_one(const Options& options, const std::vector<Capture>& captures) {
@@ -135,19 +92,17 @@ Status check_has_database(const Options& options, const Input& input) {
                 " deploys"));
 }
 
-struct PlannerErrors {
-  std::vector<operators::Diagnostic> all;
-  bool are_captured = false;   ///< one of them was in a captured file, which the user has not seen
-  bool are_in_current = true;  ///< all of them are in the live objects, or in the base revision
-};
+/// Prints the table of decided rows. Returns their `status`, unless that fails.
+int report_rows(const Options& options, std::vector<Row> rows, int status, cli::Streams& streams) {
+  const Status printed = present_overview(options, std::move(rows), streams);
+  return printed ? status : cli::report_failure(streams, kTool, printed.error(), false);
+}
 
-/// Reads the clusters, and runs a planner on each.
+/// Reads the clusters, and asks a planner about each.
 class PluginRun {
  public:
   PluginRun(const Options& options, const std::string& temporary, cli::Streams& streams)
       : options_(options),
-        planner_flags_(options.planner_flags),
-        temporary_(temporary),
         scratch_file_(temporary + "/" + TemporaryDirectory::kScratchFile),
         client_(options.connection_flags, streams),
         streams_(streams) {}
@@ -157,31 +112,38 @@ class PluginRun {
       return run_roll(
           options_, [this] { return pool(); }, client_, streams_);
     if (Status read = read_clusters(); !read) return fail(read.error());
-    if (!has_table()) return present_one(captures_.front());
-    // The table writes the metrics of all clusters to one file.
-    if (options_.command == "analyze")
-      std::erase_if(planner_flags_,
-                    [](const auto& flag) { return flag.starts_with("--metrics="); });
     if (captures_.empty() && options_.wants_one_cluster() && options_.selects_by_node())
       return fail("no TiDB or FoundationDB pod runs on " + options_.drained_text());
-    for (Capture& capture : captures_) {
-      Row& row = rows_.emplace_back(row_of(capture));
-      row.is_touched = capture.is_touched;
-      row.accepted = capture.accepted;
-      if (prints_comment(options_) && !capture.unplanned) row.free_text = free_text_of(capture);
+    const bool is_table = has_table();
+
+    std::vector<Result<ClusterResult>> results;
+    for (Capture& capture : captures_) results.push_back(result_of(capture));
+    if (!options_.is_offline) share_capacity(results);
+    for (std::size_t i = 0; i < results.size(); ++i) {
+      if (results[i]) write_files(*results[i], is_table);
+      add_row(captures_[i], results[i]);
     }
+    const int status = cli::worst_status(
+        std::array{decide_rows(options_, rows_), decide_rows(options_, warned_rows_)});
+
+    // All is decided, so the format only chooses how it is shown.
+    if (!is_table && results.front() && results.front()->answer) {
+      print_document(captures_.front(), *results.front());
+      return status;
+    }
+    if (!is_table && demands_plan(results.front()))
+      return report_errors(captures_.front(), results.front());
     // A script has no table, and must not look like one without steps.
     if (options_.format == cli::PlanFormat::Shell)
       return fail(rows_.empty() ? "neither revision has a cluster" : rows_.front().summary);
-    return present_overview(options_, std::move(rows_), streams_);
+    return report_rows(options_, std::move(rows_), status, streams_);
   }
 
  private:
   Result<operators::Pool> pool() {
     if (Status read = read_clusters(); !read) return fail(read.error());
-    return read_pool(
-        options_, captures_, surroundings_, [this](Capture& one) { return complete(one); },
-        temporary_);
+    return read_pool(options_, captures_, surroundings_,
+                     [this](Capture& one) { return complete(one); });
   }
 
   [[nodiscard]] bool has_table() const {
@@ -189,7 +151,7 @@ class PluginRun {
     if (options_.all_namespaces || !options_.accepted.empty()) return true;
     if (contains(captures_.front().findings, plan::Severity::Danger, &plan::Warning::severity))
       return true;
-    if (options_.command == "analyze") return options_.fail_on != cli::FailOn::Nothing;
+    if (options_.command == "analyze") return options_.has_fail_on;
     if (options_.compares() && prints_comment(options_)) return true;
     // Programs read the other formats, and expect the document of one plan.
     return options_.compares() && !options_.wants_one_cluster() &&
@@ -218,6 +180,7 @@ class PluginRun {
           return fail(row.summary);
         streams_.err(visible(fmt::format("{}: warning: {}: {}", kTool, row.cluster, row.summary)) +
                      "\n");
+        if (options_.cluster.empty()) warned_rows_.push_back(row);
       }
     }
     for (Input& input : inputs) {
@@ -246,6 +209,8 @@ class PluginRun {
         capture.error = {capture.secrets.concealed(read.error().message), read.error().place,
                          read.error().fault};
     }
+    std::error_code ignored;
+    std::filesystem::remove(scratch_file_, ignored);
     if (options_.is_offline) return {};
     surroundings_ = read_resources(options_, client_, captures_);
     return options_.selects_by_node() ? keep_clusters_on_nodes() : Status();
@@ -289,10 +254,6 @@ class PluginRun {
     return check_only_one(options_, captures_);
   }
 
-  [[nodiscard]] const std::string& directory() const {
-    return options_.save.empty() ? temporary_ : options_.save;
-  }
-
   Status complete(Capture& capture) {
     if (capture.error) return fail(*capture.error);
     if (!options_.is_offline) {
@@ -305,225 +266,126 @@ class PluginRun {
     return {};
   }
 
-  /// The surroundings are large, so they are added only to a copy that is not kept.
-  Status write_input(Capture capture, Surroundings::Extent extent) const {
-    surroundings_.add_files(capture, extent);
-    capture.secrets.conceal_files(capture.files);
-    for (Remark& assumption : capture.index.assumptions)
-      assumption.text = capture.secrets.concealed(assumption.text);
-    std::error_code ignored;
-    std::filesystem::remove(scratch_file_, ignored);
-    return options_.save.empty() ? write_temporary_capture(capture, temporary_)
-                                 : write_capture(capture, options_.save);
-  }
-
-  /// `extra` comes before the user's own arguments for the planner.
-  operators::Results run_planner(const Capture& capture, const Words& extra,
-                                 cli::Streams& streams) const {
-    const bool is_fdb = capture.kind->owner == Operator::Fdb;
-    Words words{options_.shows_progress                    ? "status"
-                : options_.command == "analyze" && !is_fdb ? "show"
-                                                           : options_.command,
-                "--current=" + directory()};
-    for (const std::string& node : options_.nodes) {
-      // The planners reject a node that has no pod of the cluster.
-      if (!options_.selects_by_node() || !capture.has_pod_list || capture.nodes.contains(node))
-        words.push_back("--node=" + node);
-    }
-    if (options_.is_temporary) words.emplace_back("--temporary");
-    for (const std::string& zone : zones_of(capture)) words.push_back("--zone=" + zone);
-    if (options_.fail_on != cli::FailOn::Nothing && options_.command != "analyze")
-      words.emplace_back(options_.fail_on == cli::FailOn::Danger ? "--fail-on=danger"
-                                                                 : "--fail-on=unchecked");
+  [[nodiscard]] operators::ClusterOptions options_of(const Capture& capture) const {
+    operators::ClusterOptions cluster;
+    // The planners reject a node or a zone that has no pod of the cluster.
+    if (options_.selects_by_node() && capture.has_pod_list)
+      cluster.foreign_nodes =
+          filtered(options_.nodes, [&](const auto& node) { return !capture.nodes.contains(node); });
+    const Words zones = zones_of(capture);
+    cluster.foreign_zones =
+        filtered(options_.zones, [&](const auto& zone) { return !contains(zones, zone); });
     if (const auto& [from, to] = capture.operator_versions; !to.empty())
-      words.push_back(fmt::format("--operator-version={}:{}", from, to));
-    append_all(words, extra);
-    append_all(words, planner_flags_);
-    return (is_fdb ? fdb::run_for_results : tidb::run_for_results)({kTool, words}, streams);
+      cluster.operator_version = from + ":" + to;
+    return cluster;
   }
 
-  [[nodiscard]] operators::Results results_of(const Capture& capture,
-                                              const Words& extra = {}) const {
-    cli::Streams unprinted;
-    unprinted.hold();
-    return run_planner(capture, extra, unprinted);
+  [[nodiscard]] Surroundings::Extent extent_for(const Capture& capture) const {
+    using Extent = Surroundings::Extent;
+    if (captures_.size() == 1) return options_.all_namespaces ? Extent::Merged : Extent::Whole;
+    // A sample would have only some nodes of a zone.
+    return options_.zones.empty() && surroundings_.can_sample(capture) ? Extent::Sample
+                                                                       : Extent::Merged;
   }
 
-  /// The errors of a planner with the user's places.
-  [[nodiscard]] PlannerErrors errors_in(const Capture& capture,
-                                        const operators::Results& results) const {
-    PlannerErrors errors{results.errors};
-    for (operators::Diagnostic& one : errors.all) {
-      const auto own = user_place(options_, capture, directory(), one.place);
-      errors.are_captured = errors.are_captured || own;
-      errors.are_in_current = errors.are_in_current && one.place.file.ends_with("/current.json");
-      one.message = with_user_places(options_, capture, directory(), std::move(one.message));
-      one.place = own.value_or(one.place);
+  Result<ClusterResult> result_of(Capture& capture) {
+    if (capture.unplanned) return ClusterResult{.unplanned = capture.unplanned};
+    if (Status ready = complete(capture); !ready) return fail(ready.error());
+    auto result =
+        ask_planner(options_, capture, options_of(capture), surroundings_, extent_for(capture));
+    capture.files.clear();
+    return result;
+  }
+
+  void share_capacity(std::vector<Result<ClusterResult>>& results) const {
+    std::vector<engine::SharingPlan> plans;
+    for (std::size_t i = 0; i < results.size(); ++i) {
+      if (results[i] && results[i]->answer && results[i]->answer->plan)
+        plans.push_back({&*results[i]->answer->plan, captures_[i].is_touched});
     }
-    return errors;
+    engine::share_capacity(plans, options_.command == "drain");
   }
 
-  Result<int> present_one(Capture& capture) {
-    for (const plan::Warning& one : capture.findings)
-      capture.assume(one.code, "this does no harm: " + one.text);
-    Status ready = complete(capture);
-    if (ready) ready = write_input(capture, Surroundings::Extent::Whole);
-    if (!ready) return fail(ready.error());
-    Words format;
-    if (options_.format != cli::PlanFormat::Text)
-      format = {fmt::format("--format={}", cli::word_of(options_.format))};
-    streams_.hold();
-    const operators::Results results = run_planner(capture, format, streams_);
-    const int status = results.status;
-    if (status == cli::kFailed) {
-      const PlannerErrors errors = errors_in(capture, results);
-      if (!options_.one_cluster_option.empty() || !are_errors_inherited(capture, errors))
-        return report_errors(capture, errors);
-      streams_.forget();
-      streams_.release();
-      return present_overview(options_, {inherited_error_row(capture, errors)}, streams_);
-    }
-    streams_.release();
-    if (capture.is_touched || status == cli::kDone ||
-        (status == cli::kWrongUsage && !options_.detailed_exit_code))
-      return status;
+  void write_files(ClusterResult& result, bool is_table) {
+    if (!result.answer || !result.call) return;
+    operators::Frontend& frontend = *result.call->frontend;
+    // The table writes the metrics of all clusters to one file.
+    if (is_table && result.answer->health && !options_.shared.files.metrics.empty())
+      frontend.settings().files.metrics.clear();
+    if (const auto written = frontend.output(streams_).write_files(*result.answer); !written)
+      result.answer = tl::unexpected(written.error());
+  }
+
+  [[nodiscard]] Row row_of(const Capture& capture, const Result<ClusterResult>& result) const {
+    if (!result) return error_row(capture, to_string(result.error()));
+    if (result->unplanned) return unplanned_row(capture, *result->unplanned);
+    const engine::Answer& answer = result->answer;
+    if (!answer) return error_row(capture, join(operators::error_lines(answer.error()), " "));
+    return answer->health ? analysis_row(capture, *answer->health)
+                          : plan_row(options_, capture, answer->plan.value());
+  }
+
+  void add_row(const Capture& capture, const Result<ClusterResult>& result) {
+    Row& row = rows_.emplace_back(row_of(capture, result));
+    row.kind = capture.kind;
+    row.is_touched = capture.is_touched;
+    row.accepted = capture.accepted;
+    if (prints_comment(options_) && !capture.unplanned) row.free_text = free_text_of(capture);
+  }
+
+  /// Prints the plan or the report of the only cluster, as its planner would.
+  void print_document(const Capture& capture, const ClusterResult& result) {
+    const Planners::Call& call = result.call.value();
+    operators::start_output(call.frontend->program(), call.parsed, call.frontend->settings(),
+                            streams_);
+    call.frontend->output(streams_).print(*result.answer);
+
+    const auto& plan = result.answer->plan;
+    if (capture.is_touched || !plan ||
+        cli::exit_status(cli::standing_of(*plan), options_.planners.policy(capture.kind)) ==
+            cli::kDone)
+      return;
     streams_.err(fmt::format(
         "{}: note: the change does not touch {}, so this plan does not affect the exit status\n",
         kTool, capture.label()));
-    return cli::kDone;
   }
 
-  /// Replaces the held output of a planner that has failed, if it points into the captured files.
-  Result<int> report_errors(const Capture& capture, const PlannerErrors& errors) {
-    const bool is_comment =
-        options_.format == cli::PlanFormat::Markdown && options_.command == "plan";
-    if (errors.are_captured || is_comment) streams_.forget();
-    streams_.release();
-    const Words lines = operators::lines_of(errors.all);
-    if (is_comment && options_.style.summary)
-      return fail(free_text_of(capture).withheld(join(lines, " ")));
-    if (is_comment) return fail(join(lines, " "));
-    if (!errors.are_captured) return cli::kFailed;
-    for (const std::string& line : lines) streams_.err(fmt::format("{}: {}\n", kTool, line));
-    if (options_.is_json) {
-      const auto listed = mapped(errors.all, [](const operators::Diagnostic& one) {
-        return report::ListedError{one.code, one.path, one.message, one.place};
-      });
-      streams_.out(report::errors_to_json(join(lines, "\n"), listed,
-                                          capture.kind->owner == Operator::Fdb ? "hfdb" : "htidb",
-                                          cli::kFailed));
+  /// Whether no row can stand in for the missing plan of the only cluster.
+  [[nodiscard]] bool demands_plan(const Result<ClusterResult>& result) const {
+    if (!options_.one_cluster_option.empty() || (result && !result->call)) return true;
+    if (result && result->unplanned) return false;
+    return options_.wants_one_cluster() || captures_.front().is_touched;
+  }
+
+  Result<int> report_errors(const Capture& capture, const Result<ClusterResult>& result) {
+    if (!result) return fail(result.error());
+    const auto& errors = result->answer.error();
+    if (options_.format == cli::PlanFormat::Markdown && options_.command == "plan" &&
+        errors.front().fault != Fault::Usage) {
+      const std::string text = join(operators::error_lines(errors), " ");
+      return fail(prints_comment(options_) ? free_text_of(capture).withheld(text) : text);
     }
-    return cli::kFailed;
-  }
 
-  Row row_of(Capture& capture) {
-    if (capture.unplanned) return unplanned_row(options_, capture, *capture.unplanned);
-    if (Status ready = complete(capture); !ready)
-      return error_row(capture, to_string(ready.error()));
-    add_premise(options_, capture);
-    // A sample would have only some nodes of a zone.
-    const bool is_sampled =
-        captures_.size() > 1 && options_.zones.empty() && surroundings_.can_sample(capture);
-    Row row = planned_row(capture,
-                          is_sampled ? Surroundings::Extent::Sample : Surroundings::Extent::Merged);
-    if (is_sampled && may_lack_nodes(row)) row = planned_row(capture, Surroundings::Extent::Merged);
-    if (row.plan && !row.plan->blocked.empty() && !options_.accepted.empty()) {
-      look_past_block(capture, *row.plan);
-      if (prints_comment(options_)) row.plan = free_text_of(capture).for_comment(*row.plan);
+    // Invalid options can have kept the planner from seeing the flags.
+    operators::CommonSettings settings = options_.planners.settings(capture.kind->owner);
+    if (options_.is_json) settings.format = cli::PlanFormat::Json;
+    settings.detailed_exit_code = options_.planners.policy(capture.kind).reports_work;
+    if (options_.command == "analyze") {
+      operators::write_error_metric(settings.files.metrics, {{"namespace", options_.name_space},
+                                                             {"cluster", options_.cluster}});
     }
-    capture.files.clear();
-    if (!row.plan) return row;
-    for (plan::Warning& one : row.plan->warnings)
-      one.text = with_user_places(options_, capture, directory(), std::move(one.text));
-    return row;
-  }
-
-  /// The directory must still hold the input of `plan`.
-  void look_past_block(const Capture& capture, plan::Plan& plan) const {
-    constexpr int kMostBlocks = 5;
-    Words words{"--allow-unsafe"};
-    for (int passed = 0; passed < kMostBlocks; ++passed) {
-      const auto continued = results_of(capture, words).plan;
-      if (!continued) break;
-      add_later_dangers(*continued, plan);
-      if (passed == 0) add_later_blocks(*continued, plan);
-      // The rest of the edit runs once somebody has lifted the block, and no review sees it then.
-      const Words fix = smallest_fix(*continued);
-      if (fix.empty()) return;
-      for (const std::string& assignment : fix) words.push_back("--set=" + assignment);
-    }
-    plan.assumptions.push_back({"A-BEHIND-BLOCK", "the steps behind the block are safe"});
-  }
-
-  Row planned_row(const Capture& capture, Surroundings::Extent extent) {
-    if (Status written = write_input(capture, extent); !written)
-      return error_row(capture, to_string(written.error()));
-    operators::Results results = results_of(capture);
-    if (results.health) return analysis_row(options_, capture, *results.health);
-    if (results.plan) return plan_row(options_, capture, std::move(*results.plan), results);
-    const PlannerErrors errors = errors_in(capture, results);
-    if (errors.all.empty()) return error_row(capture, "the planner gave no result");
-    const std::string text = join(operators::lines_of(errors.all), " ");
-    // The change that repairs an invalid manifest must be able to pass.
-    if (options_.is_offline && errors.are_in_current && capture.is_touched &&
-        !is_invalid_alone(capture))
-      return unplanned_row(
-          options_, capture,
-          {Rank::Unchecked, "Not compared: the base revision is invalid at " + text});
-    if (are_errors_inherited(capture, errors)) return inherited_error_row(capture, errors);
-    return error_row(capture, text);
-  }
-
-  /// Whether each error is about an unknown value, or is also one of the base revision.
-  bool are_errors_inherited(const Capture& capture, const PlannerErrors& errors) {
-    if (!options_.compares() || !capture.is_touched || errors.all.empty()) return false;
-    const auto errors_of = [&](const std::vector<Manifest>& manifests) {
-      Capture alone;
-      alone.kind = capture.kind;
-      alone.index.kind = capture.index.kind;
-      alone.index.name = capture.index.name;
-      alone.desired = mapped(manifests, [](const Manifest& one) { return as_written(one.object); });
-      add_cluster_files(alone);
-      const bool is_written =
-          !manifests.empty() && options_.save.empty() && write_temporary_capture(alone, temporary_);
-      return is_written ? results_of(alone).errors : std::vector<operators::Diagnostic>();
-    };
-
-    // A planner can stop at the errors of the base revision, before it reads the new one.
-    std::vector<operators::Diagnostic> found = errors_of(capture.manifests);
-    append_all(found, errors.all);
-    const auto key_of = [](const operators::Diagnostic& one) { return one.path + one.message; };
-    const Words earlier = mapped(errors_of(capture.base), key_of);
-    return std::ranges::all_of(found, [&](const operators::Diagnostic& one) {
-      return !one.place.file.empty() &&
-             (repo::has_placeholder(one.message) || contains(earlier, key_of(one)));
-    });
-  }
-
-  [[nodiscard]] Row inherited_error_row(const Capture& capture, const PlannerErrors& errors) const {
-    return unplanned_row(options_, capture,
-                         {Rank::Unchecked,
-                          "Not planned, because a value is not known or is also "
-                          "invalid in the base revision: " +
-                              to_string(errors.all.back())});
-  }
-
-  /// Whether the planner also rejects the manifests as those of a new cluster.
-  bool is_invalid_alone(Capture capture) {
-    capture.index.current.clear();
-    return !write_input(capture, Surroundings::Extent::Whole) ||
-           results_of(capture).status == cli::kFailed;
+    return operators::report_errors(options_.planners.program(capture.kind->owner), settings,
+                                    errors, streams_);
   }
 
   const Options& options_;
-  Words planner_flags_;
-  const std::string& temporary_;
   std::string scratch_file_;
   Client client_;
   cli::Streams& streams_;
   repo::Reading reading_;
   std::vector<Capture> captures_;
   std::vector<Row> rows_;
+  std::vector<Row> warned_rows_;  ///< they count, although the output has room for only one cluster
   Surroundings surroundings_;
   std::set<std::string> known_zones_;  ///< empty if the user has named the cluster
 };
@@ -538,11 +400,11 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
                                  ? fail("cannot create a temporary directory; check TMPDIR")
                                  : PluginRun(options, temporary.path(), streams).run();
   if (!status && options.command == "analyze")
-    operators::write_error_metric(
-        options.metrics, {{"namespace", options.name_space}, {"cluster", options.cluster}});
+    operators::write_error_metric(options.shared.files.metrics, {{"namespace", options.name_space},
+                                                                 {"cluster", options.cluster}});
   // A job that posts the output must not leave an outdated comment, or none.
   if (!status && options.format == cli::PlanFormat::Markdown && options.command == "plan")
-    return present_overview(options, {input_row(to_string(status.error()))}, streams);
+    return report_rows(options, {input_row(to_string(status.error()))}, cli::kFailed, streams);
   return status ? *status : cli::report_failure(streams, kTool, status.error(), options.is_json);
 }
 

@@ -514,8 +514,11 @@ Recheck::Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Pl
            (warning.severity == plan::Severity::Warning &&
             !contains(saved.warnings, warning.code, &plan::Warning::code));
   });
-  if (const auto* skipped = find_by(rest.assumptions, "A-SKIPPED-FILES", &plan::CodedText::code))
-    warnings_.push_back({skipped->code, plan::Severity::Note, skipped->text, {}, {}});
+  // No check stands for these two, so the verdict does not mention them.
+  for (const char* code : {"A-SKIPPED-FILES", "A-INPUT-TIME"}) {
+    if (const auto* assumed = find_by(rest.assumptions, code, &plan::CodedText::code))
+      warnings_.push_back({assumed->code, plan::Severity::Note, assumed->text, {}, {}});
+  }
 }
 
 bool Recheck::has_new_danger() const {
@@ -548,8 +551,20 @@ std::string Recheck::headline() const {
 
 std::string Recheck::text() const {
   std::string text = headline() + "\n";
+  if (rest_.goal) {
+    text += "Goal: " + one_line(rest_.goal->text) + "\n";
+    for (const RemarkLine& line : goal_lines(*rest_.goal))
+      text += "  " + one_line(line.text) + "\n";
+  }
   if (!verdict_.assessment.empty()) text += one_line(verdict_.assessment) + "\n";
   for (const std::string& detail : verdict_.details) text += one_line(detail) + "\n";
+
+  const auto is_assumption = [](const plan::Warning& warning) {
+    return warning.severity == plan::Severity::Note;
+  };
+  for (const plan::Warning& assumed : filtered(warnings_, is_assumption))
+    text += fmt::format("Assumed: {} [{}]\n", one_line(assumed.text), assumed.code);
+
   text += check_details(saved_, steps_);
   if (!changes_.empty()) text += "\nChecks that have changed\n";
   for (const ChangedCheck& change : changes_) {
@@ -557,9 +572,11 @@ std::string Recheck::text() const {
         "  {}: {} -> {}: {}\n", change.code, verdict_word(change.before), verdict_word(change.now),
         change.text.empty() ? "it does not apply to the remaining steps" : one_line(change.text));
   }
-  if (!warnings_.empty())
+
+  const auto findings = filtered(warnings_, std::not_fn(is_assumption));
+  if (!findings.empty())
     text += "\nDangers and new warnings, with the step numbers of hplan resume\n";
-  for (const plan::Warning& warning : warnings_)
+  for (const plan::Warning& warning : findings)
     text += "  " + one_line(warning_line(rest_.system, warning)) + "\n";
   return text;
 }
@@ -593,6 +610,10 @@ Document Recheck::document() const {
     document.findings.push_back(
         {warning.severity == plan::Severity::Danger ? Severity::Error : Severity::Warning,
          warning.code, warning.text});
+  }
+  if (rest_.goal) {
+    const std::string edit = joined(goal_lines(*rest_.goal), " ", &RemarkLine::text);
+    document.findings.push_back({.code = "goal", .text = rest_.goal->text, .action = edit});
   }
   DataTable table{"changed_checks", {"check", "from", "to", "result"}, {}};
   for (const ChangedCheck& change : changes_)

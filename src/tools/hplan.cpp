@@ -18,7 +18,6 @@
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 #include "report/check_output.hpp"
-#include "report/pool.hpp"
 #include "tools/hplan_diff.hpp"
 #include "tools/hplan_operators.hpp"
 
@@ -35,9 +34,9 @@ constexpr std::int64_t kMostSteps = 1'000'000'000;
 struct Wishes {
   ganeti::cli::Settings settings;  ///< where the snapshot comes from
   cli::PlanOutput output;
-  std::vector<std::string> operator_words;  ///< options for the planner of an operator
-  int made = 0;                             ///< steps up to this number are said to be made
-  bool is_strict = false;                   ///< resume: all or nothing
+  cli::GivenOptions planner_options;  ///< options for the planner of an operator
+  int made = 0;                       ///< steps up to this number are said to be made
+  bool is_strict = false;             ///< resume: all or nothing
 };
 
 const cli::Usage& usage() {
@@ -74,7 +73,7 @@ std::vector<cli::Option> options_of(Wishes& wishes) {
   }));
   // clang-format on
   cli::append(options, cli::plan_output_options(wishes.output));
-  add_operator_options(options, wishes.operator_words);
+  add_operator_options(options, wishes.planner_options);
   return options;
 }
 
@@ -226,9 +225,9 @@ class Run {
            "continue one, run its script with --resume",
            {}});
     }
-    const auto today = roll_today(plan, wishes_.operator_words);
+    const auto today = roll_today(plan, wishes_.planner_options);
     if (!today) return failure(today.error());
-    return print_check(plan, report::check_waves(plan, *today), *today);
+    return print_check(plan, today->check.value(), today->plan.value());
   }
 
   int against_operator(const std::string& command, const plan::Plan& plan) {
@@ -245,12 +244,14 @@ class Run {
            {}});
     }
     const bool is_way_back = command == "undo";
-    auto today = plan_today(plan, wishes_.operator_words, is_way_back);
+    cli::ExitPolicy policy = cli::policy_of(wishes_.output);
+    policy.fails_on_block = true;
+    auto today = plan_today(plan, wishes_.planner_options, is_way_back, policy);
     if (!today) return failure(today.error());
-    if (const Status same = check_same_cluster(plan, *today); !same)
+    if (const Status same = check_same_cluster(plan, today->plan); !same)
       return failure({same.error().message, {file_}});
-    if (today->result == plan::Outcome::NoChange &&
-        may_lack_desired(plan, wishes_.operator_words)) {
+
+    if (today->may_lack_desired) {
       if (is_way_back) {
         return failure(
             {"with these inputs, there is no change to undo. Give the inputs that the "
@@ -262,14 +263,9 @@ class Run {
           "state.\nIf the change has not been applied yet, give the plan's --desired file "
           "again.\n");
     }
-    report::PlanCheck found = report::check_against(plan, *today);
-    plan::Plan printed = std::move(*today);
-    if (!is_way_back)
-      printed = report::with_past_harm(plan, found.made, plan::rest_of(plan, std::move(printed)));
-    if (command == "check") return print_check(plan, std::move(found), printed);
-    const bool is_blocked = report::review_of(printed).level == report::Level::Blocked;
-    const int status = cli::print_plan(std::move(printed), wishes_.output, "hplan", streams_);
-    return is_blocked && status != cli::kFailed ? cli::kBlocked : status;
+
+    if (command == "check") return print_check(plan, std::move(today->check), today->plan);
+    return cli::print_plan_under(policy, std::move(today->plan), wishes_.output, "hplan", streams_);
   }
 
   [[nodiscard]] bool has_snapshot() const {
@@ -282,9 +278,12 @@ class Run {
     found.seal_holds = seal_holds_;
     const report::Recheck recheck(plan, found, rest);
     const int status = cli::write_output(text_of(plan, recheck), wishes_.output, "hplan", streams_);
-    const bool fails =
-        !found.holds() || recheck.has_new_danger() || cli::fails(rest, wishes_.output.fail_on);
-    return status == cli::kDone && fails ? cli::kBlocked : status;
+    if (status != cli::kDone) return status;
+
+    // A check asks whether the plan still holds, so its steps and its known blocks do not count.
+    cli::Standing standing = cli::standing_of(rest);
+    standing.is_invalid = !found.holds() || recheck.has_new_danger();
+    return cli::exit_status(standing, {.fail_on = wishes_.output.fail_on, .fails_on_block = false});
   }
 
   [[nodiscard]] std::string text_of(const plan::Plan& plan, const report::Recheck& recheck) const {
@@ -349,6 +348,8 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
                                    cli::word_of(wishes.output.format), words[0]),
                        streams);
   }
+  if (contains(wishes.planner_options, "write-state", &cli::GivenOption::name))
+    streams.err("hplan: warning: --write-state has no effect; give it to hfdb or htidb\n");
   wishes.settings.output.format = wishes.output.format;
   wishes.settings.load.counts_once = true;  // as when the plan was saved
   if (words[0] == "diff") {

@@ -8,6 +8,7 @@
 #include "ballast/report/document_page.hpp"
 #include "ballast/report/formats.hpp"
 
+#include "cli/exit_policy.hpp"
 #include "core/terminal_layout.hpp"
 #include "tools/hplan_states.hpp"
 
@@ -54,8 +55,8 @@ class Differ {
     compare_conditions(*first, *second, diff);
     const int status =
         cli::write_output(text_of(diff, first->plan, second->plan), wish_, "hplan", streams_);
-    const bool is_told = wish_.detailed_exit_code && !diff.is_empty();
-    return status == cli::kDone && is_told ? cli::kHasChanges : status;
+    if (status != cli::kDone) return status;
+    return cli::exit_status({.has_work = !diff.is_empty()}, cli::policy_of(wish_));
   }
 
  private:

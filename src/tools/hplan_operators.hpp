@@ -4,29 +4,40 @@
 
 #include "ballast/cli/options.hpp"
 #include "ballast/plan/plan.hpp"
+#include "operators/cli/frontend.hpp"
 
 #include <string>
 #include <vector>
 
 namespace ballast::tools {
 
-/// Adds the input options of hfdb and htidb; what is given is collected in `words`, which must
+/// Adds the input options of hfdb and htidb. Their uses are collected in `given`, which must
 /// outlive the table.
-void add_operator_options(std::vector<cli::Option>& options, std::vector<std::string>& words);
+void add_operator_options(std::vector<cli::Option>& options, cli::GivenOptions& given);
 
-/// The plan that the planner of `plan` makes today, with the plan's own options and `words`; with
-/// `is_way_back` the one that leads back from its end, and what that does not bring back as notes.
-Result<plan::Plan> plan_today(const plan::Plan& plan, const std::vector<std::string>& words,
-                              bool is_way_back);
+/// The planner of a database with these options, and with its defaults for all others.
+Result<std::unique_ptr<operators::Frontend>> planner_with(bool is_fdb,
+                                                          const cli::GivenOptions& given);
 
-/// A plan records --set but not --desired. Without that file, the planner finds nothing to do even
-/// if the change was never applied.
-bool may_lack_desired(const plan::Plan& plan, const std::vector<std::string>& words);
+/// The errors of a planner as one of hplan.
+Error joined_errors(const std::vector<operators::Diagnostic>& errors);
+
+struct PlanToday {
+  plan::Plan plan;
+  report::PlanCheck check;
+  /// A plan records --set but not --desired. Without that file, the planner finds nothing to do
+  /// even if the change was never applied.
+  bool may_lack_desired = false;
+};
+
+/// What is left of a saved plan, or its undo, with the plan's own options and the `given` ones.
+Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& given, bool is_undo,
+                             const cli::ExitPolicy& policy);
+
+/// The waves of a saved roll, as they are judged on the given inputs.
+Result<engine::Response> roll_today(const plan::Plan& saved, const cli::GivenOptions& given);
 
 /// Fails if a name or an ID that both plans state differs.
 Status check_same_cluster(const plan::Plan& saved, const plan::Plan& today);
-
-/// The waves of a saved roll, as they are judged on the inputs that `words` name.
-Result<plan::Plan> roll_today(const plan::Plan& plan, const std::vector<std::string>& words);
 
 }  // namespace ballast::tools

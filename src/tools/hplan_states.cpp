@@ -3,21 +3,17 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/doc/tree.hpp"
-#include "ballast/fdb/cli/run.hpp"
 #include "ballast/kube/objects.hpp"
-#include "ballast/tidb/cli/run.hpp"
-#include "operators/input/saved_input.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
-#include "fdb/cli/settings.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "operators/cli/saved_pool.hpp"
 #include "report/verdict.hpp"
-#include "tidb/cli/settings.hpp"
+#include "tools/hplan_operators.hpp"
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -45,6 +41,46 @@ std::optional<plan::System> system_in(Result<std::vector<Tree>> documents) {
       return plan::System::Tidb;
   }
   return std::nullopt;
+}
+
+struct RunningCluster {
+  plan::System system;
+  operators::InputSet inputs;
+};
+
+/// Leaves out the edit that a directory may have, which need not even be valid.
+Result<RunningCluster> read_running_cluster(const std::string& path) {
+  operators::InputReader reader;
+  operators::InputFiles files{.current = {path}};
+  std::vector<std::string> manifests = files.current;
+  if (operators::is_saved_input(path)) {
+    std::error_code ignored;
+    for (const auto& entry : std::filesystem::directory_iterator(path, ignored)) {
+      if (entry.path().filename().string().starts_with("desired"))
+        files.desired.push_back(entry.path());
+    }
+    const auto found = reader.list(path, files.desired);
+    if (!found) return fail(found.error());
+    manifests = found->current;
+  }
+
+  const auto system =
+      manifests.empty() ? std::nullopt : system_in(reader.source(manifests.front()).documents());
+  if (!system) {
+    return fail(
+        fmt::format("{}: no cluster found: expected a FoundationDBCluster, a TidbCluster, a "
+                    "Cluster or a values file",
+                    path));
+  }
+
+  files.is_fdb = system == plan::System::Fdb;
+  files.takes_desired = false;
+  auto inputs = reader.read(files);
+  if (!inputs) return fail(inputs.error());
+  inputs->desired.clear();
+  if (inputs->capture) inputs->capture->sets.clear();
+  inputs->is_accepted = inputs->capture.has_value();
+  return RunningCluster{*system, std::move(*inputs)};
 }
 
 void add_health(const operators::HealthReport& health, ComparedState& state) {
@@ -112,51 +148,26 @@ Result<ComparedState> operator_state(const std::string& path) {
     return fail(
         "roll --save has written this directory; compare its subdirectory for each database",
         {path});
-  operators::SavedInput files;
-  files.current = {path};
-  if (operators::is_saved_input(path)) {
-    std::error_code ignored;
-    std::vector<std::string> desired;
-    for (const auto& entry : std::filesystem::directory_iterator(path, ignored)) {
-      if (entry.path().filename().string().starts_with("desired")) desired.push_back(entry.path());
-    }
-    auto found = operators::read_directory(path, desired);
-    if (!found) return fail(found.error());
-    files = std::move(*found);
-  }
-  const auto system =
-      files.current.empty() ? std::nullopt : system_in(kube::load_documents(files.current.front()));
-  if (!system) {
-    return fail(
-        fmt::format("{}: no cluster found: expected a FoundationDBCluster, a TidbCluster, a "
-                    "Cluster or a values file",
-                    path));
-  }
-  std::vector<std::string> words;
-  for (const auto& [option, list] : {std::pair{"current", files.current},
-                                     {"kube", files.kube},
-                                     {"kube", files.nodes},
-                                     {"kube", files.volumes},
-                                     {"status", files.status},
-                                     {"pd", files.pd}}) {
-    for (const std::string& file : list) words.push_back(fmt::format("--{}={}", option, file));
-  }
-  auto planned = *system == plan::System::Fdb ? fdb::plan_from_words(words, false)
-                                              : tidb::plan_from_words(words, false);
-  if (!planned) return fail(fmt::format("{}", fmt::join(planned.error(), "\nhplan: ")));
+  const auto running = read_running_cluster(path);
+  if (!running) return fail(running.error());
+  const auto planner = planner_with(running->system == plan::System::Fdb, {});
+  if (!planner) return fail(planner.error());
+
+  engine::Request request = (*planner)->repeated_request(false);
+  request.question = engine::Edit();
+  engine::Answer work = (*planner)->answer(running->inputs, request);
+  if (!work) return fail(joined_errors(work.error()));
+  request.question = engine::Health();
+  const engine::Answer health = (*planner)->answer(running->inputs, request);
+  if (!health) return fail(joined_errors(health.error()));
+
+  plan::Plan& planned = work->plan.value();
   ComparedState state;
-  state.has_work = planned->result != plan::Outcome::NoChange;
-  state.plan.system = *system;
-  state.plan.before = std::move(planned->before);
-  state.plan.objects = std::move(planned->objects);
-  const auto health_of =
-      *system == plan::System::Fdb ? fdb::health_from_words : tidb::health_from_words;
-  // Only the directory as a whole has the time and the gaps of its capture, but its edit may be
-  // invalid.
-  const auto health =
-      health_of({"--current=" + path}).or_else([&](const auto&) { return health_of(words); });
-  if (!health) return fail(join(health.error(), "\nhplan: "));
-  add_health(*health, state);
+  state.has_work = planned.result != plan::Outcome::NoChange;
+  state.plan.system = running->system;
+  state.plan.before = std::move(planned.before);
+  state.plan.objects = std::move(planned.objects);
+  add_health(health->health.value(), state);
   return state;
 }
 

@@ -41,6 +41,11 @@ NO_STREAMS = {"cstdio", "iostream", "fstream", "ostream", "print"}
 SEARCHES = {f"ganeti/{name}" for name in ("balance", "allocate", "capacity", "planning", "optimizer", "maintenance")} | {
     f"{system}/{name}" for system in ("fdb", "tidb") for name in ("simulation", "checks")}
 
+# An engine reads no file, clock or variable.
+ENGINES = {f"{system}/{name}" for system in ("operators", "fdb", "tidb") for name in ("engine", "state")}
+OUTSIDE_WORLD = NO_STREAMS | {"filesystem", "chrono", "ctime", "cstdlib", "unistd.h", "sys/stat.h", "ballast/core/file.hpp", "core/file.hpp",
+                              "ballast/core/input.hpp", "operators/input/files.hpp"}
+
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 
 
@@ -73,6 +78,8 @@ def problems_of(path, folder):
             yield f"{where}: {folder} may not include <{target}>"
         if folder in SEARCHES and target in NO_STREAMS:
             yield f"{where}: a search may not include <{target}>"
+        if folder in ENGINES and target in OUTSIDE_WORLD:
+            yield f"{where}: an engine may not include {target}"
 
 
 def told_folders():

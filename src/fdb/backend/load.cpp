@@ -9,7 +9,6 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/core/input.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/edit.hpp"
@@ -20,19 +19,20 @@
 #include "ballast/fdb/model/spec.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/objects.hpp"
-#include "ballast/operators/input/saved_input.hpp"
 #include "ballast/operators/input/schema.hpp"
-#include "ballast/operators/input/stored_values.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/spec.hpp"
 #include "operators/input/evidence.hpp"
+#include "operators/input/files.hpp"
 #include "operators/input/schema.hpp"
 
 namespace ballast::fdb {
 namespace {
 
 using doc::Tree;
+using operators::InputSet;
+using operators::Source;
 
 /// Every operator of a database enforces these fields on the whole database or its coordinators,
 /// or uses them to cooperate with the others. They must therefore agree across the objects.
@@ -63,25 +63,14 @@ Tree database_wide_part(const Tree& spec) {
 constexpr std::string_view kGroup = "apps.foundationdb.org/";
 constexpr std::size_t kLongestCommand = 10'000;
 
-/// Fills the request from a directory that kubectl-ballast saved. Explicit options win.
-LoadRequest with_saved_input(LoadRequest request, const operators::SavedInput& saved) {
-  // A cluster that does not exist yet is planned from its manifest alone.
-  const bool exists = !saved.current.empty();
-  request.current = exists ? saved.current.back() : request.desired.value_or(saved.desired.back());
-  if (!request.desired) {
-    request.is_accepted = true;
-    if (!saved.desired.empty()) request.desired = saved.desired.back();
-    request.sets.insert(request.sets.begin(), saved.sets.begin(), saved.sets.end());
-  }
-  if (!exists) request.desired.reset();
-  request.pod_files = request.pod_files.value_or(request.kube.size()) + saved.kube.size();
-  request.kube.insert(request.kube.begin(), saved.kube.begin(), saved.kube.end());
-  for (const auto* files : {&saved.nodes, &saved.volumes}) append_all(request.kube, *files);
-  if (!request.status && !saved.status.empty()) request.status = saved.status.back();
-  if (request.name.empty()) request.name = saved.name;
-  if (request.name_space.empty()) request.name_space = saved.name_space;
-  if (!request.now) request.now = saved.now;
-  append_all(request.assumptions, saved.assumptions);
+/// Adds what the index of a capture says. Explicit options win.
+LoadRequest with_capture(LoadRequest request, const InputSet& inputs) {
+  if (!inputs.capture) return request;
+  const operators::SavedInput& capture = *inputs.capture;
+  request.sets.insert(request.sets.begin(), capture.sets.begin(), capture.sets.end());
+  if (request.name.empty()) request.name = capture.name;
+  if (request.name_space.empty()) request.name_space = capture.name_space;
+  if (!request.now) request.now = capture.now;
   return request;
 }
 
@@ -118,37 +107,31 @@ ClusterSpec spec_in_release(const Tree& spec, const Cluster& cluster, bool is_se
 
 class Loader {
  public:
-  /// `was_looked_up` says that the request comes from kubectl-ballast, which asked the API server.
-  /// `is_one_capture` says that the user has added no input to those of the plugin.
-  explicit Loader(const LoadRequest& request, bool was_looked_up = false,
-                  bool is_one_capture = false)
-      : request_(request),
-        was_looked_up_(was_looked_up),
-        stored_(request.current),
-        evidence_("status-disagrees", is_one_capture) {
+  /// The inputs must have a current manifest.
+  Loader(const InputSet& inputs, const LoadRequest& request)
+      : inputs_(inputs),
+        request_(with_capture(request, inputs)),
+        was_looked_up_(inputs.capture.has_value()),
+        given_now_(request.now),
+        stored_(inputs, inputs.current.back().name()),
+        evidence_("status-disagrees", inputs.is_one_capture) {
     context_ = {&errors_, &result_.snapshot.notes, nullptr, kReadCodes};
-  }
-
-  /// The time of a saved directory replaces an absent --now, but comes from another clock.
-  Loader& with_times(const operators::SavedInput& saved, std::optional<Time> given_now) {
-    if (!saved.kube.empty()) evidence_.saved_at(saved.now);
-    given_now_ = given_now;
-    return *this;
+    // The time of a capture replaces an absent --now, but comes from another clock.
+    if (inputs.capture && !inputs.capture->kube.empty()) evidence_.saved_at(inputs.capture->now);
   }
 
   tl::expected<Loaded, std::vector<Diagnostic>> run() {
     auto object = read_current();
     std::vector<Tree> objects;
     bool expects_pods = false;
-    for (std::size_t i = 0; i < request_.kube.size(); ++i) {
-      std::vector<Tree> listed = kube_objects(documents(request_.kube[i]));
-      if (i < request_.pod_files.value_or(request_.kube.size()))
-        expects_pods = expects_pods || listed.empty();
+    for (const Source& source : object_sources()) {
+      std::vector<Tree> listed = kube_objects(documents(source));
+      expects_pods = expects_pods || (listed.empty() && contains(inputs_.kube, source));
       std::ranges::move(listed, std::back_inserter(objects));
     }
     std::optional<Tree> status;
-    if (request_.status) {
-      auto list = documents(*request_.status);
+    if (!inputs_.responses.empty()) {
+      auto list = documents(inputs_.responses.back());
       if (list.size() == 1) status = std::move(list.front());
       if (list.size() > 1) errors_.add("F001", "", "expected one document", list[1].place());
     }
@@ -169,7 +152,7 @@ class Loader {
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     read_desired(*object);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
-    const bool is_new = is_bare_manifest(*object) && !request_.desired;
+    const bool is_new = is_bare_manifest(*object) && !has_desired();
     sort_unknown_fields(is_new ? Tree() : *object, result_.desired_spec, crd(), accepts_any_field(),
                         cluster);
     if (is_bare_manifest(*object)) settle_bare_manifest();
@@ -186,7 +169,7 @@ class Loader {
                           cluster);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     append_all(cluster.assumptions, stored_.assumptions());
-    append_all(cluster.assumptions, request_.assumptions);
+    append_all(cluster.assumptions, inputs_.assumptions);
     result_.objects = std::move(objects);
     if (status) result_.status_document = std::move(*status);
     // The current and the desired spec often give the same note.
@@ -204,7 +187,7 @@ class Loader {
         {{&inputs.resource, 1}, inputs.objects, inputs.objects, inputs.objects}, evidence_);
     const auto newest = evidence_.find_outdated();
     result_.collected = evidence_.check_age(given_now_);
-    return request_.now.value_or(taken ? newest.value_or(*taken) : request_.clock);
+    return request_.now.value_or(taken ? newest.value_or(*taken) : inputs_.clock);
   }
 
   std::vector<Tree> kube_objects(std::vector<Tree> documents) {
@@ -216,22 +199,27 @@ class Loader {
     return objects;
   }
 
-  std::vector<Tree> documents(const std::string& file) {
-    return documents_from(kube::load_documents(file), file);
+  [[nodiscard]] operators::Sources object_sources() const {
+    operators::Sources sources = inputs_.kube;
+    for (const auto* more : {&inputs_.nodes, &inputs_.volumes}) {
+      for (const Source& source : *more) {
+        if (!contains(inputs_.kube, source.name(), &Source::name)) append_once(sources, source);
+      }
+    }
+    return sources;
   }
 
-  Result<std::vector<Tree>> read_desired_file(const std::string& file) {
-    auto text = read_input(file);
-    if (!text) return tl::unexpected(text.error());
-    const std::string name = file == "-" ? "standard input" : file;
-    return kube::parse_documents(*text, name, &result_.snapshot.assumptions);
+  std::vector<Tree> documents(const Source& source) {
+    return documents_from(source.documents(), source.name());
   }
 
-  /// The file is read only once, because it may be a pipe.
+  [[nodiscard]] bool has_desired() const { return !inputs_.desired.empty(); }
+
   const std::vector<Tree>& desired_objects() {
     if (!desired_objects_) {
-      const std::string& file = request_.desired.value();
-      desired_objects_ = kube::flatten_lists(documents_from(read_desired_file(file), file));
+      const Source& source = inputs_.desired.back();
+      desired_objects_ = kube::flatten_lists(
+          documents_from(source.manifests(result_.snapshot.assumptions), source.name()));
       add_crds(*desired_objects_);
     }
     return *desired_objects_;
@@ -239,7 +227,7 @@ class Loader {
 
   /// Null unless --desired has a manifest of the planned cluster.
   const Tree* desired_manifest() {
-    if (!request_.desired) return nullptr;
+    if (!has_desired()) return nullptr;
     return find_where(desired_objects(), [&](const Tree& object) {
       return text_at(object, {"kind"}) == "FoundationDBCluster" && is_own(object);
     });
@@ -302,11 +290,11 @@ class Loader {
   }
 
   std::optional<Tree> read_current() {
-    auto all = documents(request_.current);
+    auto all = documents(inputs_.current.back());
     if (!errors_.empty()) return std::nullopt;
     all = kube::flatten_lists(std::move(all));
     add_crds(all);
-    return select(std::move(all), request_.current);
+    return select(std::move(all), inputs_.current.back().name());
   }
 
   std::optional<Tree> select(std::vector<Tree> objects, const std::string& file) {
@@ -424,7 +412,7 @@ class Loader {
 
   [[nodiscard]] operators::Crd crd() const { return crds_.of(type_); }
   const operators::Schema& schema() { return crds_.extended(spec_schema(), type_); }
-  [[nodiscard]] bool accepts_any_field() const { return request_.is_accepted || request_.is_seed; }
+  [[nodiscard]] bool accepts_any_field() const { return inputs_.is_accepted || request_.is_seed; }
 
   [[nodiscard]] bool is_bare_manifest(const Tree& object) const {
     const Cluster& cluster = result_.snapshot;
@@ -436,7 +424,7 @@ class Loader {
   /// One manifest describes a new cluster, which never runs with the spec before --set.
   void settle_bare_manifest() {
     Cluster& cluster = result_.snapshot;
-    if (request_.desired || operators_.planned != operators_.running)
+    if (has_desired() || operators_.planned != operators_.running)
       return assume_running(cluster, result_.desired);
     if (request_.sets.empty()) return;
     cluster.spec = result_.desired;
@@ -513,15 +501,15 @@ class Loader {
   void read_desired(const Tree& object) {
     Cluster& cluster = result_.snapshot;
     result_.desired = cluster.spec;
-    if (!request_.desired && request_.sets.empty() && operators_.planned == operators_.running) {
+    if (!has_desired() && request_.sets.empty() && operators_.planned == operators_.running) {
       const bool is_stored = cluster.given.status || !cluster.uid.empty();
       check_limits(result_.current_spec, is_stored ? &result_.current_spec : nullptr, context_);
       return;
     }
     result_.has_wish = true;
     Tree spec = *object.find("spec");
-    if (request_.desired) {
-      auto wish = read_wish(spec, *request_.desired);
+    if (has_desired()) {
+      auto wish = read_wish(spec, inputs_.desired.back().name());
       if (!wish) return;
       spec = std::move(*wish);
     }
@@ -575,7 +563,7 @@ class Loader {
   void check_id_label(Diagnostics& errors) const {
     const Cluster& cluster = result_.snapshot;
     const std::string& label = result_.desired.id_labels.front();
-    if ((cluster.groups.empty() && !request_.desired) || contains(cluster.spec.id_labels, label))
+    if ((cluster.groups.empty() && !has_desired()) || contains(cluster.spec.id_labels, label))
       return;
     const auto has_label = [&](const ProcessGroup& group) {
       return !group.pod || contains(group.pod->labels, label, &Pairs::value_type::first);
@@ -739,10 +727,11 @@ class Loader {
     }
   }
 
-  const LoadRequest& request_;
-  bool was_looked_up_;
-  std::optional<Time> given_now_ = request_.now;
-  operators::StoredValues stored_;
+  const InputSet& inputs_;
+  const LoadRequest request_;
+  bool was_looked_up_;  ///< the kubectl plugin has asked the API server
+  std::optional<Time> given_now_;
+  operators::StoredInputs stored_;
   operators::InputEvidence evidence_;
   Diagnostics errors_;
   ReadContext context_;
@@ -767,21 +756,48 @@ std::string name_space_of(const Tree& object, const LoadRequest& request) {
   return own.empty() ? request.name_space : own;
 }
 
-tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
-  if (!operators::is_saved_input(request.current)) return Loader(request).run();
-  const auto saved = operators::read_saved_input(request.current);
-  if (!saved)
-    return tl::unexpected(
-        std::vector<Diagnostic>{{"F001", "", saved.error().message, saved.error().place}});
-  if (saved->kind != "FoundationDBCluster" || (saved->current.empty() && saved->desired.empty())) {
-    return tl::unexpected(std::vector<Diagnostic>{
-        {"F003", "kind", quoted(saved->kind) + ": expected a saved FoundationDBCluster",
-         Place{request.current, 0, 0}}});
+LoadResult load_inputs(InputSet inputs, const LoadRequest& request) {
+  const auto reject = [](Diagnostic error) {
+    return tl::unexpected(std::vector{std::move(error)});
+  };
+  if (inputs.capture) {
+    // A cluster that does not exist yet is planned from its manifest alone.
+    if (inputs.current.empty()) std::swap(inputs.current, inputs.desired);
+    if (inputs.capture->kind != "FoundationDBCluster" || inputs.current.empty()) {
+      return reject({"F003", "kind",
+                     quoted(inputs.capture->kind) + ": expected a saved FoundationDBCluster",
+                     Place{inputs.directory, 0, 0}});
+    }
   }
-  const LoadRequest expanded = with_saved_input(request, *saved);
-  return Loader(expanded, true, request.kube.empty() && !request.status)
-      .with_times(*saved, request.now)
-      .run();
+
+  if (inputs.current.empty()) {
+    return reject({"F017",
+                   "--current",
+                   "this option is required; give the file with the FoundationDBCluster",
+                   {},
+                   Fault::Usage});
+  }
+  return Loader(inputs, request).run();
+}
+
+LoadResult load(const LoadRequest& request) {
+  operators::InputFiles files{.current = {request.current}, .is_fdb = true};
+  if (request.desired) files.desired = {*request.desired};
+  if (request.status) files.responses = {*request.status};
+  for (const std::string& file : request.kube)
+    (files.kube.size() < request.pod_files.value_or(SIZE_MAX) ? files.kube : files.nodes)
+        .push_back(file);
+
+  auto inputs = operators::InputReader().read(files);
+  if (!inputs) {
+    return tl::unexpected(
+        std::vector<Diagnostic>{{"F001", "", inputs.error().message, inputs.error().place}});
+  }
+  inputs->clock = request.clock;
+  inputs->is_accepted = inputs->is_accepted || request.is_accepted;
+  inputs->assumptions.insert(inputs->assumptions.begin(), request.assumptions.begin(),
+                             request.assumptions.end());
+  return load_inputs(std::move(*inputs), request);
 }
 
 std::optional<ClusterSpec> assign_fields(const Loaded& loaded, bool is_seed,

@@ -14,6 +14,7 @@
 #include "ballast/fdb/model/cluster.hpp"
 #include "ballast/kube/object.hpp"
 #include "operators/input/evidence.hpp"
+#include "operators/input/sources.hpp"
 
 namespace ballast::fdb {
 
@@ -125,5 +126,14 @@ Pod pod_of(const MapReader& object, const kube::ObjectMeta& metadata, ProcessCla
 /// result. None if they are not valid.
 std::optional<ClusterSpec> assign_fields(const Loaded& loaded, bool is_seed,
                                          const std::vector<std::string>& sets, doc::Tree& spec);
+
+using LoadResult = tl::expected<Loaded, std::vector<Diagnostic>>;
+
+/// Like load(), but it ignores what the request says about files and the clock.
+LoadResult load_inputs(operators::InputSet inputs, const LoadRequest& request);
+
+/// Like load_together(), for objects that have been loaded one by one from the `manifests`.
+tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
+    std::vector<LoadResult> loaded, const std::vector<std::string>& manifests);
 
 }  // namespace ballast::fdb

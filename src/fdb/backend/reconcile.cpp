@@ -279,16 +279,20 @@ void refuse_clashes(const std::vector<Loaded>& objects, Diagnostics& errors) {
 
 tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> load_together(
     const std::vector<LoadRequest>& requests) {
+  return join_objects(mapped(requests, load), mapped(requests, &LoadRequest::current));
+}
+
+tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
+    std::vector<LoadResult> loaded, const std::vector<std::string>& manifests) {
   std::vector<Loaded> objects;
   Diagnostics errors;
-  for (const LoadRequest& request : requests) {
-    errors.rank(request.current);
-    auto loaded = load(request);
-    if (loaded) {
-      objects.push_back(std::move(*loaded));
+  for (const std::string& manifest : manifests) errors.rank(manifest);
+  for (LoadResult& object : loaded) {
+    if (object) {
+      objects.push_back(std::move(*object));
       continue;
     }
-    for (const Diagnostic& error : loaded.error())
+    for (const Diagnostic& error : object.error())
       errors.add(error.code, error.path, error.message, error.place);
   }
   if (errors.empty()) refuse_clashes(objects, errors);

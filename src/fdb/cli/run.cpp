@@ -1,385 +1,145 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The subcommands, and the plans that they make.
+// The program hfdb and the library, which both ask fdb/engine.
 #include "ballast/fdb/cli/run.hpp"
-
-#include <fmt/format.h>
-
-#include <algorithm>
-#include <array>
-#include <filesystem>
-#include <utility>
-
 #include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/version.hpp"
 #include "ballast/fdb.hpp"
-#include "ballast/fdb/checks/drain.hpp"
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/checks/replay.hpp"
-#include "ballast/fdb/cli/settings.hpp"
-#include "ballast/fdb/simulation/simulate.hpp"
-#include "ballast/operators/cli/planner.hpp"
 #include "fdb/cli/present.hpp"
 #include "fdb/cli/settings.hpp"
-#include "operators/cli/planner.hpp"
-#include "operators/cli/settings.hpp"
-#include "report/checks.hpp"
 #include "report/consequences.hpp"
 
 namespace ballast::fdb {
 namespace {
 
-using Presenter = Answer (*)(const Loaded&, const Settings&, cli::Streams&);
+class FdbFrontend final : public operators::Frontend {
+ public:
+  explicit FdbFrontend(Settings settings = {}) : settings_(std::move(settings)) {}
 
-/// The verdict that the same --set would get if a cluster ran the manifest.
-plan::CodedText verdict_if_running(const Settings& settings) {
-  LoadRequest request = settings.load;
-  request.desired = request.current;
-  std::string verdict = "was not checked";
-  std::error_code ignored;
-  // A pipe cannot be read again.
-  if (std::filesystem::is_regular_file(request.current, ignored)) {
-    if (const auto running = load(request)) {
-      const auto planned = checked_plan(running->snapshot, running->desired, settings.plan,
-                                        running->desired_generation);
-      if (planned) verdict = "gets the verdict " + report::short_verdict(planned->plan);
+  [[nodiscard]] operators::Program program() const override { return kProgram; }
+  [[nodiscard]] cli::Usage usage() const override { return fdb::usage(); }
+  cli::OptionTable rows() override { return option_rows(settings_); }
+  Settings& settings() override { return settings_; }
+
+  [[nodiscard]] engine::Answer answer(const engine::InputSet& inputs,
+                                      const engine::Request& request) const override {
+    return fdb::answer(inputs, request, options());
+  }
+
+  [[nodiscard]] PlannerOptions options() const {
+    PlannerOptions options{settings_.load, settings_.plan, settings_.drain, settings_.peer_sets};
+    options.plan.spreads_by_class = settings_.by_class;
+    return options;
+  }
+
+  [[nodiscard]] operators::InputFiles files() const override {
+    operators::InputFiles files{.kube = settings_.kube,
+                                .nodes = settings_.nodes,
+                                .volumes = settings_.volumes,
+                                .peers = settings_.peers,
+                                .is_fdb = true};
+    if (!settings_.current.empty()) files.current = {settings_.current.back()};
+    if (!settings_.desired.empty()) files.desired = {settings_.desired.back()};
+    if (settings_.load.status) files.responses = {*settings_.load.status};
+    return files;
+  }
+
+  [[nodiscard]] operators::Directories directories() const override {
+    return {.state = settings_.write_state, .error_code = kProgram.file_code};
+  }
+
+  [[nodiscard]] std::optional<engine::Drain> drain() const override {
+    if (settings_.drain.is_empty()) return std::nullopt;
+    return engine::Drain{settings_.drain.nodes, settings_.drain.zones, settings_.is_temporary};
+  }
+
+  [[nodiscard]] Result<std::unique_ptr<Frontend>> for_cluster(
+      const operators::ClusterOptions& cluster) const override {
+    Settings own = settings_;
+    std::erase_if(own.drain.nodes,
+                  [&](const auto& node) { return contains(cluster.foreign_nodes, node); });
+    std::erase_if(own.drain.zones,
+                  [&](const auto& zone) { return contains(cluster.foreign_zones, zone); });
+    if (!cluster.operator_version.empty()) {
+      if (Status set = set_operator_version(own.load, cluster.operator_version); !set)
+        return fail(set.error());
     }
+    return std::make_unique<FdbFrontend>(std::move(own));
   }
-  return {"if-running", fmt::format("This plans a new cluster. On a running one, the edit {}. For "
-                                    "that plan, also give the manifest as --desired.",
-                                    verdict)};
-}
 
-Answer plan_as_wished(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
-  if (!settings.goals.empty()) return present_goal(loaded, settings, streams);
-  Opening opening;
-  if (contains(loaded.snapshot.assumptions, "cluster-new", &Remark::code))
-    opening.notes.push_back(verdict_if_running(settings));
-  return present_plan(
-      loaded, loaded.desired, settings, [&](const Simulation&, bool) { return opening; }, streams);
-}
-
-Answer present_roll(const Loaded& loaded, const Settings& settings, cli::Streams& streams) {
-  auto pool = pool_of(loaded, settings);
-  if (!pool) return tl::unexpected(pool.error());
-  return operators::present_roll(kProgram, std::move(*pool), settings.drain.nodes, settings,
-                                 shaping_options(settings), streams);
-}
-
-/// Like settle(), but --current may be a directory without an index.
-tl::expected<void, std::vector<Diagnostic>> settle_files(Settings& settings, bool is_roll = false) {
-  std::vector<std::string> status;
-  if (settings.load.status) status.push_back(*settings.load.status);
-  const auto found = operators::expand_directory(settings, settings.drain.is_empty() && !is_roll,
-                                                 status, &operators::SavedInput::status);
-  if (!found) return operators::refusal({"F001", "", found.error().message, found.error().place});
-  for (const auto* files : {&found->current, &found->desired, &found->status}) {
-    if (files->size() > 1)
-      return operators::refusal(
-          {"F001", "--current",
-           fmt::format(
-               "{} are inputs of the same kind; {}", ballast::listed(*files),
-               files == &found->current
-                   ? "give one file as --current, and the other inputs with --status and --kube"
-                   : "keep one in the directory")});
+ private:
+  [[nodiscard]] engine::OrErrors<void> check_usage(std::string_view command) const override {
+    if (command == "spread" && !settings_.domains)
+      return operators::wrong_usage(
+          {"F017", "--domains", "this option is required; give the number of fault domains"});
+    if (command == "drain" && settings_.drain.is_empty())
+      return operators::wrong_usage(
+          {"F018", "-", "expected --node, --zone, --class, --condition or --node-label"});
+    if (command == "roll" && !(settings_.desired.empty() && settings_.sets.empty()))
+      return operators::wrong_usage(
+          {"F018", "-", "roll checks the running cluster, so it takes no --desired or --set"});
+    if (!settings_.peers.empty() && !settings_.write_state.empty())
+      return operators::wrong_usage(
+          {"F018", "--write-state",
+           "cannot be used with --peer, because a state describes one cluster"});
+    return {};
   }
-  if (!status.empty()) settings.load.status = status.front();
-  settings.load.assumptions = found->assumptions;
-  settle(settings);
-  return {};
-}
 
-/// Whether the output already shows the notes about the input.
-bool prints_notes(std::string_view command, const Settings& settings) {
-  return (command == "plan" || command == "drain") && settings.format == Format::Text &&
-         settings.output.empty() && !settings.files.quiet_if_nothing;
-}
-
-constexpr std::array<std::pair<std::string_view, Presenter>, 8> kAnswers{
-    {{"plan", plan_as_wished},
-     {"status", present_status},
-     {"groups", present_groups},
-     {"analyze", present_analysis},
-     {"spread", present_spread},
-     {"drain", present_drain},
-     {"roll", present_roll},
-     {"fix-addresses", present_fixed_addresses}}};
-
-void note_old_input(std::string_view command, const Settings& settings, Loaded& loaded) {
-  if (operators::is_health_command(command)) {
-    if (const auto warning =
-            operators::old_input_warning(settings, loaded.collected, loaded.snapshot.given.status))
-      loaded.snapshot.disagreements.push_back(*warning);
-  } else if (operators::is_plan_command(command)) {
-    if (const auto assumption = operators::old_input_assumption(settings, loaded.collected))
-      loaded.snapshot.assumptions.push_back(*assumption);
+  [[nodiscard]] Value recorded_options() const override {
+    return cli::with_recorded(Value::map(), option_rows, settings_, cli::KeyStyle::Underscores);
   }
-}
 
-/// Several objects of one database.
-Answer plan_objects(const Settings& settings, cli::Streams& streams) {
-  auto objects = load_together(requests_of(settings));
-  if (!objects) return tl::unexpected(objects.error());
-  note_old_input("plan", settings, objects->front());
-  Answer answer = present_plan_together(*objects, settings, streams);
-  for (const Loaded& loaded : *objects) {
-    if (answer && !prints_notes("plan", settings))
-      streams.err(input_remarks(loaded.snapshot, false));
+  [[nodiscard]] std::optional<std::int64_t> stop_after() const override {
+    return settings_.stop_after;
   }
-  return answer;
-}
 
-Answer answer_to(const std::string& command, Settings& settings, cli::Streams& streams) {
-  if (const auto settled = settle_files(settings, command == "roll"); !settled)
-    return tl::unexpected(settled.error());
-  if (settings.load.current.empty())
-    return operators::wrong_usage(
-        {"F017", "--current",
-         "this option is required; give the file with the FoundationDBCluster"});
-  if (command == "spread" && !settings.domains)
-    return operators::wrong_usage(
-        {"F017", "--domains", "this option is required; give the number of fault domains"});
-  if (command == "drain" && settings.drain.is_empty())
-    return operators::wrong_usage(
-        {"F018", "-", "expected --node, --zone, --class, --condition or --node-label"});
-  if (command == "roll" && !(settings.desired.empty() && settings.sets.empty()))
-    return operators::wrong_usage(
-        {"F018", "-", "roll checks the running cluster, so it takes no --desired or --set"});
-  if (!settings.peers.empty() && !settings.write_state.empty())
-    return operators::wrong_usage(
-        {"F018", "--write-state",
-         "cannot be used with --peer, because a state describes one cluster"});
-  if (!settings.peers.empty() && !settings.goals.empty())
-    return operators::wrong_usage(
-        {"F018", "--goal", "cannot be used with --peer, because it edits one cluster"});
-  if (!settings.peers.empty()) return plan_objects(settings, streams);
-  auto loaded = load(settings.load);
-  if (!loaded) return tl::unexpected(loaded.error());
-  note_old_input(command, settings, *loaded);
-  const auto* const found =
-      std::ranges::find(kAnswers, command, &std::pair<std::string_view, Presenter>::first);
-  Answer answer = found->second(*loaded, settings, streams);
-  // A plan lists its assumptions itself, and a health report may have to stay quiet.
-  if (answer && !operators::is_health_command(command) && !prints_notes(command, settings))
-    streams.err(input_remarks(loaded->snapshot, !operators::is_plan_command(command)));
-  return answer;
-}
+  Settings settings_;
+};
 
-constexpr operators::System<Settings> kSystem{kProgram, usage, option_table, answer_to,
-                                              plan_for_caller};
+operators::Answer answer_to(const std::string& command, Settings& settings, cli::Streams& streams) {
+  FdbFrontend frontend(settings);
+  if (command != "spread" && command != "groups" && command != "fix-addresses")
+    return run_command(frontend, command, streams);
+
+  const auto request = frontend.request(command);
+  const auto inputs = request.and_then([&](const auto& asked) { return frontend.read(asked); });
+  if (!inputs) return tl::unexpected(inputs.error());
+  const operators::Output output = frontend.output(streams);
+
+  if (command == "spread") {
+    const auto result =
+        answer_spread(*inputs, *request, frontend.options(), static_cast<int>(*settings.domains));
+    if (!result) return tl::unexpected(result.error());
+    return output.deliver(result->response, spread_report(*result, settings));
+  }
+
+  const auto cluster = load_cluster(*inputs, *request, frontend.options());
+  if (!cluster) return tl::unexpected(cluster.error());
+  const auto own = (command == "groups" ? groups_report : addresses_report)(*cluster, settings);
+  if (!own) return tl::unexpected(own.error());
+  const Cluster& snapshot = cluster->loaded.snapshot;
+  return output.deliver({.notes = input_notes(snapshot), .assumptions = snapshot.assumptions},
+                        *own);
+}
 
 }  // namespace
+
+std::unique_ptr<operators::Frontend> make_frontend() { return std::make_unique<FdbFrontend>(); }
 
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
-  return operators::run(kSystem, invocation, streams);
+  return operators::run(operators::System<Settings>{kProgram, usage, option_table, answer_to},
+                        invocation, streams);
 }
 
-operators::Results run_for_results(const cli::Invocation& invocation, cli::Streams& streams) {
-  return operators::run_for_results(kSystem, invocation, streams);
-}
-
-OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words, bool is_way_back) {
-  return operators::plan_from_words(kSystem, words, is_way_back);
-}
-
-OrLines<operators::Pool> pool_from_words(const std::vector<std::string>& words, bool is_plugin) {
-  Settings settings;
-  settings.is_plugin = is_plugin;
-  const auto read =
-      operators::read_words({kProgram, usage(), option_table(settings), &settings, {}}, words);
-  if (!read) return tl::unexpected(read.error());
-  return settle_files(settings, true)
-      .and_then([&] { return load(settings.load); })
-      .and_then([&](const Loaded& loaded) { return pool_of(loaded, settings); })
-      .map_error(operators::lines_of);
-}
-
-OrLines<operators::HealthReport> health_from_words(const std::vector<std::string>& words) {
-  Settings settings;
-  const auto read =
-      operators::read_words({kProgram, usage(), option_table(settings), &settings, {}}, words);
-  if (!read) return tl::unexpected(read.error());
-  auto loaded = settle_files(settings, true).and_then([&] { return load(settings.load); });
-  if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
-  loaded->desired = loaded->snapshot.spec;
-  return health_report(*loaded, settings, false);
-}
-
-Result<plan::Plan> plan_change(const ChangeRequest& request) {
-  return operators::plan_request(request, plan_from_words);
-}
-
-namespace {
-
-using Lines = std::vector<std::string>;
-
-/// The way back from a plan that does nothing, blocked or not.
-plan::Plan nothing_to_take_back(plan::Plan plan) {
-  plan::Plan back;
-  back.system = plan.system;
-  back.tool = std::move(plan.tool);
-  back.tool_version = std::move(plan.tool_version);
-  back.cluster = std::move(plan.cluster);
-  back.profile = std::move(plan.profile);
-  back.now = std::move(plan.now);
-  back.fingerprint = std::move(plan.fingerprint);
-  back.result = plan::Outcome::NoChange;
-  back.headline = "Nothing to do: the saved plan has no steps to undo.";
-  return back;
-}
-
-tl::expected<plan::Plan, Lines> plan_of_several(const Settings& settings, bool is_way_back) {
-  if (is_way_back)
-    return tl::unexpected(Lines{
-        "undo cannot plan several clusters together; run it for each cluster, without --peer"});
-  const auto objects = load_together(requests_of(settings));
-  if (!objects) return tl::unexpected(operators::lines_of(objects.error()));
-  auto joint = checked_plan(*objects, settings.plan);
-  if (!joint) return tl::unexpected(operators::broken_lines(joint.error()));
-  return std::move(joint->plan);
-}
-
-}  // namespace
-
-OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
-  if (const auto settled = settle_files(settings); !settled)
-    return tl::unexpected(operators::lines_of(settled.error()));
-  if (settings.load.current.empty())
-    return tl::unexpected(
-        Lines{"--current is required: give the file with the FoundationDBCluster"});
-  if (!settings.peers.empty()) return plan_of_several(settings, is_rollback);
-  const auto loaded = load(settings.load);
-  if (!loaded) return tl::unexpected(operators::lines_of(loaded.error()));
-  if (settings.is_temporary) {
-    if (is_rollback)
-      return tl::unexpected(
-          Lines{"a temporary drain changes no spec; uncordon the nodes to end it"});
-    return temporary_drain(*loaded, settings).map_error(operators::lines_of);
-  }
-  const auto drained = groups_of(select_groups(loaded->snapshot, settings.drain, settings.plan));
-  auto planned = checked_plan(loaded->snapshot, with_removals(loaded->desired, drained),
-                              settings.plan, loaded->desired_generation);
-  if (planned && is_rollback) {
-    if (planned->plan.steps.empty()) return nothing_to_take_back(std::move(planned->plan));
-    Cluster end = end_of(loaded->snapshot, planned->simulation.world);
-    end.rejected_fields.clear();
-    // The status is simulated too, so it is not stale.
-    if (end.database.timestamp) end.database.timestamp = end.now;
-    planned = checked_plan(end, loaded->snapshot.spec, settings.plan, loaded->desired_generation);
-  }
-  if (!planned) return tl::unexpected(operators::broken_lines(planned.error()));
-  return std::move(planned->plan);
+operators::OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words,
+                                               bool is_way_back) {
+  return operators::library_plan(*make_frontend(), words, {}, is_way_back);
 }
 
 std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
   return report::undo_notes(plan);
 }
 
-namespace {
-
-/// Writes the three files of the state after the wished step.
-tl::expected<void, std::vector<Diagnostic>> write_state(const Loaded& loaded,
-                                                        const ClusterSpec& desired,
-                                                        const Settings& settings,
-                                                        const Simulation& simulation) {
-  const auto is_step = [](const TraceStep& step) { return step.action != Action::Blocked; };
-  const std::vector<int> serials = filtered(simulation.steps, is_step, &TraceStep::serial);
-  if (settings.stop_after > std::ssize(serials)) {
-    return operators::refusal({"F018", "--stop-after",
-                               fmt::format("{}: the plan has {}", *settings.stop_after,
-                                           counted(serials.size(), "step"))});
-  }
-  World state = simulation.world;
-  settle_restarts(state);
-  if (settings.stop_after) {
-    const int serial = serials.at(static_cast<std::size_t>(*settings.stop_after) - 1);
-    state = *simulate(loaded.snapshot, desired, settings.plan, {serial})
-                 .world.captures.taken.at(serial);
-  }
-  const StateFiles files = state_files(loaded, state);
-  const Status written =
-      operators::write_folder(settings.write_state, {{"cluster.yaml", files.cluster},
-                                                     {"kube.json", files.objects},
-                                                     {"status.json", files.database}});
-  if (written) return {};
-  return operators::refusal(
-      {"F001", "--write-state", written.error().message, written.error().place});
-}
-
-Answer present(plan::Plan& plan, const std::vector<TraceStep>* trace, const std::string& opening,
-               const Settings& settings, cli::Streams& streams) {
-  plan.tool_version = kVersion;
-  plan.options = shaping_options(settings);
-  operators::OwnForms own;
-  own.below_headline = opening.empty() ? "" : "\n" + opening;
-  if (trace != nullptr) own.brief = [trace] { return to_brief(*trace); };
-  own.tells_dangers = true;
-  return operators::present(kProgram, settings, plan, own, streams);
-}
-
-}  // namespace
-
-OrLines<Planned> checked_plan(const Cluster& snapshot, const ClusterSpec& desired,
-                              const PlanOptions& options, std::int64_t generation) {
-  Planned planned = make_plan(snapshot, desired, options, generation);
-  auto problems = find_broken_rules({snapshot, desired, options, planned.simulation.steps});
-  if (!problems.empty()) return tl::unexpected(std::move(problems));
-  return planned;
-}
-
-OrLines<JointPlan> checked_plan(const std::vector<Loaded>& objects, const PlanOptions& options) {
-  const auto wishes = mapped(objects, [](const Loaded& loaded) {
-    return ObjectWish{&loaded.snapshot, loaded.desired, loaded.desired_generation};
-  });
-  JointPlan joint = plan_together(wishes, options);
-  if (!joint.problems.empty()) return tl::unexpected(std::move(joint.problems));
-  return joint;
-}
-
-Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Settings& settings,
-                    const Preface& preface, cli::Streams& streams) {
-  auto checked = checked_plan(loaded.snapshot, desired, settings.plan, loaded.desired_generation);
-  if (!checked) return operators::refuse_broken(kProgram, settings, checked.error(), streams);
-  Planned& planned = *checked;
-  if (!settings.write_state.empty()) {
-    if (auto written = write_state(loaded, desired, settings, planned.simulation); !written)
-      return tl::unexpected(written.error());
-  }
-  const Opening opening =
-      preface ? preface(planned.simulation, !planned.plan.blocked.empty()) : Opening{};
-  if (!opening.goal.empty())
-    set_headline(loaded.snapshot, desired, planned.simulation, opening.goal, planned.plan);
-  append_all(planned.plan.notes, opening.notes);
-  planned.plan.start_commands = opening.commands;
-  if (opening.answer != nullptr) opening.answer->add_to(planned.plan);
-  return present(planned.plan, &planned.simulation.steps, opening.text, settings, streams);
-}
-
-Answer present_without_trace(plan::Plan& plan, const Settings& settings, cli::Streams& streams) {
-  return present(plan, nullptr, "", settings, streams);
-}
-
-std::vector<LoadRequest> requests_of(const Settings& settings) {
-  LoadRequest request = settings.load;
-  request.has_peers = true;
-  std::vector<LoadRequest> requests = {request};
-  request.sets = settings.peer_sets;
-  request.is_peer = true;
-  request.name.clear();
-  request.name_space.clear();
-  for (const std::string& peer : settings.peers) {
-    request.current = peer;
-    requests.push_back(request);
-  }
-  return requests;
-}
-
-Answer present_plan_together(const std::vector<Loaded>& objects, const Settings& settings,
-                             cli::Streams& streams) {
-  auto joint = checked_plan(objects, settings.plan);
-  if (!joint) return operators::refuse_broken(kProgram, settings, joint.error(), streams);
-  return present(joint->plan, &joint->trace, "", settings, streams);
+Result<plan::Plan> plan_change(const ChangeRequest& request) {
+  return operators::plan_change_with(*make_frontend(), request);
 }
 
 }  // namespace ballast::fdb

@@ -26,23 +26,6 @@ constexpr std::int64_t kMany = 1'000'000;
 constexpr std::string_view kRareHeading = "Proposed designs and tests";
 constexpr std::string_view kSubcommandHeading = "Options of single subcommands";
 
-/// [RUNNING:]RELEASE, each as 1.55, 1.55.0 or v1.55.0.
-Status set_operator_version(LoadRequest& load, std::string_view given) {
-  const auto release = [](std::string_view text) {
-    if (text.starts_with('v')) text.remove_prefix(1);
-    return parse_version(text).value_or(
-        parse_version(std::string(text) + ".0").value_or(Version{}));
-  };
-  const std::size_t colon = given.find(':');
-  const bool has_both = colon != std::string_view::npos;
-  load.running_operator = has_both ? release(given.substr(0, colon)) : Version{};
-  load.operator_version = release(has_both ? given.substr(colon + 1) : given);
-  if (load.operator_version.is_known() && has_both == load.running_operator.is_known()) return {};
-  return fail(fmt::format("{0}: expected a release such as {1}, or two such as {1}:{2}",
-                          quoted(given), release_name(since::kLastOfFirstMajor),
-                          release_name(since::kNewest)));
-}
-
 Value operator_version_of(const LoadRequest& load) {
   if (!load.operator_version.is_known()) return {};
   const bool has_both = load.running_operator.is_known();
@@ -162,6 +145,22 @@ cli::OptionTable subcommand_rows(Settings& s) {
 // clang-format on
 
 }  // namespace
+
+Status set_operator_version(LoadRequest& load, std::string_view given) {
+  const auto release = [](std::string_view text) {
+    if (text.starts_with('v')) text.remove_prefix(1);
+    return parse_version(text).value_or(
+        parse_version(std::string(text) + ".0").value_or(Version{}));
+  };
+  const std::size_t colon = given.find(':');
+  const bool has_both = colon != std::string_view::npos;
+  load.running_operator = has_both ? release(given.substr(0, colon)) : Version{};
+  load.operator_version = release(has_both ? given.substr(colon + 1) : given);
+  if (load.operator_version.is_known() && has_both == load.running_operator.is_known()) return {};
+  return fail(fmt::format("{0}: expected a release such as {1}, or two such as {1}:{2}",
+                          quoted(given), release_name(since::kLastOfFirstMajor),
+                          release_name(since::kNewest)));
+}
 
 void settle(Settings& s) {
   if (!s.current.empty()) s.load.current = s.current.back();

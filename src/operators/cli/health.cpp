@@ -2,7 +2,6 @@
 #include "operators/cli/health.hpp"
 
 #include <fmt/format.h>
-#include <sys/stat.h>
 
 #include <map>
 
@@ -13,9 +12,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
 #include "operators/cli/metrics_file.hpp"
-#include "operators/cli/planner.hpp"
-#include "operators/cli/progress.hpp"
-#include "operators/input/evidence.hpp"
+#include "operators/engine/progress.hpp"
 #include "report/system_table.hpp"
 
 namespace ballast::operators {
@@ -26,40 +23,12 @@ using judge::Grade;
 /// More lines of one kind would push the others off the screen.
 constexpr std::size_t kMostOfKind = 8;
 
-/// This leaves time for a collector that runs hourly, and for the slow heartbeats of nodes.
-constexpr std::int64_t kOldInputHours = 2;
-
-bool is_old_by_clock(const CommonSettings& settings, std::optional<std::int64_t> collected) {
-  if (settings.now || settings.is_plugin || !collected) return false;
-  // A time in the future comes from a wrong clock, which would hide the age of the inputs.
-  const std::int64_t now = system_clock();
-  return *collected < now - kOldInputHours * 3600 || *collected > now + kOldInputHours * 3600;
-}
-
-/// When the last of the Kubernetes exports was written. None if one of them is not a file.
-std::optional<std::int64_t> time_of_files(const CommonSettings& settings) {
-  std::optional<std::int64_t> newest;
-  for (const auto* files : {&settings.current, &settings.kube}) {
-    for (const std::string& file : *files) {
-      struct stat info {};
-      if (::stat(file.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) return std::nullopt;
-      if (info.st_mtime > newest) newest = info.st_mtime;
-    }
-  }
-  return newest;
-}
-
 /// The verdict, with what it means if the word alone does not say that.
 std::string verdict_text(const judge::HealthVerdict& verdict) {
   const std::string word(report::health_word(verdict.health()));
   if (verdict.grade() == Grade::Progress) return word + " (work in progress)";
   if (verdict.health() == report::Health::Caution) return word + " (needs attention)";
   return verdict.health() == report::Health::Unchecked ? word + " (no problem found)" : word;
-}
-
-/// Cron mails standard error, so these are named in the report instead of the remarks.
-const Finding* skipped_finding(const HealthReport& health) {
-  return find_by(health.document.findings, "A-SKIPPED-FILES", &Finding::code);
 }
 
 std::string resilience_lines(const Resilience& resilience) {
@@ -71,7 +40,8 @@ std::string resilience_lines(const Resilience& resilience) {
          (growth.empty() ? "" : status_line("growth", growth));
 }
 
-std::string report_text(const HealthReport& health, const judge::HealthVerdict& verdict) {
+std::string report_text(const HealthReport& health, bool is_verbose) {
+  const judge::HealthVerdict verdict = health.verdict();
   std::string text =
       fmt::format("{}{}{} at {}: {}\n{}", health.name_space, health.name_space.empty() ? "" : "/",
                   health.name, kube::format_time(health.now), verdict_text(verdict), health.facts);
@@ -96,16 +66,20 @@ std::string report_text(const HealthReport& health, const judge::HealthVerdict& 
       text += status_line("", fmt::format("and {} more of the kind {} (--json has all)",
                                           count - kMostOfKind, name_of(kind)));
   }
-  text += health.progress + health.tables;
-  if (const Finding* skipped = skipped_finding(health))
+  text += health.progress;
+  if (is_verbose || !health.has_progress) text += health.tables();
+  if (const Finding* skipped = find_by(health.document.findings, kSkippedFiles, &Finding::code))
     text += "Assumed: " + visible(skipped->text) + "\n";
   if (!assumed.empty())
     text += fmt::format("Not checked, but assumed: {}.\n", visible(joined(assumed, "; ")));
   return text;
 }
 
-/// The gravest conditions and the notes, for one row of a table.
-std::string short_report(const judge::Conditions& conditions, const judge::HealthVerdict& verdict) {
+}  // namespace
+
+std::string short_report(const HealthReport& health) {
+  const judge::Conditions& conditions = health.conditions;
+  const judge::HealthVerdict verdict = health.verdict();
   const auto with_grade = [&](Grade least, Grade most) {
     const auto has_it = [&](const judge::Condition& one) {
       return grade_of(one.kind) >= least && grade_of(one.kind) <= most;
@@ -133,34 +107,12 @@ std::string short_report(const judge::Conditions& conditions, const judge::Healt
   return text;
 }
 
-}  // namespace
-
 std::string budget_commands(const std::vector<Finding>& findings) {
   std::string lines;
   for (const Finding& finding : findings) {
     for (const std::string& command : finding.commands) lines += "  " + visible(command) + "\n";
   }
   return lines.empty() ? "" : "For suitable PodDisruptionBudgets, run:\n" + lines;
-}
-
-std::optional<Remark> old_input_assumption(const CommonSettings& settings,
-                                           std::optional<std::int64_t> collected) {
-  if (!is_old_by_clock(settings, collected)) return std::nullopt;
-  return Remark{"A-INPUT-TIME",
-                fmt::format("the inputs from {} are still current", kube::format_time(*collected))};
-}
-
-std::optional<Remark> old_input_warning(const CommonSettings& settings,
-                                        std::optional<std::int64_t> collected, bool has_status) {
-  const bool is_unattended = settings.files.quiet_if_nothing || !settings.files.metrics.empty() ||
-                             settings.fail_on != cli::FailOn::Nothing ||
-                             settings.detailed_exit_code;
-  if (!collected && (has_status || !settings.kube.empty())) collected = time_of_files(settings);
-  if (!is_unattended || !is_old_by_clock(settings, collected)) return std::nullopt;
-  return Remark{std::string(InputEvidence::kOutdated),
-                fmt::format("the inputs are from {}, not from the last {} hours; check the job "
-                            "that collects them, or give --now",
-                            kube::format_time(*collected), kOldInputHours)};
 }
 
 void add_health_metric(report::Labels cluster, std::string verdict, report::Metrics& metrics) {
@@ -187,59 +139,20 @@ void write_error_metric(const std::string& file, report::Labels cluster) {
   static_cast<void>(replace_metrics(file, MetricSet::Health, metrics));
 }
 
-Answer present_health(const Program& program, const CommonSettings& settings, HealthReport health,
-                      cli::Streams& streams) {
-  const judge::HealthVerdict verdict(health.conditions);
-  const std::string_view word = report::health_word(verdict.health());
-  report::Document& document = health.document;
-  const Value figures = figures_of(health.resilience);
-  for (const report::ClusterFigure& figure : report::kClusterFigures) {
-    if (const Value* value = figures.find(figure.key)) document.summary.set(figure.key, *value);
-  }
-  document.summary.set("verdict", word);
-  const std::vector<Finding> notes = std::exchange(document.findings, {});
-  for (const judge::Condition& one : health.conditions)
-    (grade_of(one.kind) == Grade::Assumed ? document.assumptions : document.findings)
-        .push_back(finding_of(one));
-  for (const Finding& note : notes) {
-    if (!contains(health.conditions, note.text, &judge::Condition::text))
-      document.findings.push_back(note);
-  }
-  if (!settings.files.metrics.empty()) {
-    report::Metrics metrics;
-    const report::Labels cluster{{"namespace", health.name_space}, {"cluster", health.name}};
-    add_health_metric(cluster, std::string(word), metrics);
-    add_cluster_metrics(cluster, document, metrics);
-    report::add_document(document, metrics);
-    if (const Status written = replace_metrics(settings.files.metrics, MetricSet::Health, metrics);
-        !written) {
-      return refusal({std::string(program.file_code), "--metrics", written.error().message,
-                      written.error().place});
-    }
-  }
-  if (settings.results != nullptr)
-    settings.results->health = {document, verdict, short_report(health.conditions, verdict)};
-  if (const Finding* skipped = skipped_finding(health)) {
-    const std::string remark =
-        fmt::format("{}: assumed: {}\n", program.tool, visible(skipped->text));
-    if (const auto at = health.remarks.find(remark); at != std::string::npos)
-      health.remarks.erase(at, remark.size());
-  }
-  const bool fails =
-      settings.fail_on != cli::FailOn::Nothing &&
-      verdict.health() >= (settings.fail_on == cli::FailOn::Danger ? report::Health::Unhealthy
-                                                                   : report::Health::Unchecked);
-  // A file sends no mail, and would otherwise keep the report of an earlier run.
-  if (!settings.files.quiet_if_nothing || !settings.output.empty() || fails ||
-      verdict.needs_attention()) {
-    streams.out(render_answer(settings, document, report_text(health, verdict)));
-    if (settings.format == cli::PlanFormat::Text) streams.out(budget_commands(document.findings));
-    streams.err(health.remarks);
-  }
-  if (fails) return cli::kBlocked;
-  return settings.detailed_exit_code && verdict.health() >= report::Health::Caution
-             ? cli::kHasChanges
-             : cli::kDone;
+report::Metrics health_metrics(const HealthReport& health) {
+  report::Metrics metrics;
+  const report::Labels cluster{{"namespace", health.name_space}, {"cluster", health.name}};
+  add_health_metric(cluster, std::string(report::health_word(health.verdict().health())), metrics);
+  add_cluster_metrics(cluster, health.document, metrics);
+  report::add_document(health.document, metrics);
+  return metrics;
+}
+
+std::string present_health(const CommonSettings& settings, const HealthReport& health) {
+  std::string text =
+      render_answer(settings, health.document, report_text(health, settings.verbosity > 0));
+  if (settings.format == cli::PlanFormat::Text) text += budget_commands(health.document.findings);
+  return text;
 }
 
 }  // namespace ballast::operators

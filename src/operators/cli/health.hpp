@@ -10,47 +10,23 @@
 
 #include "ballast/operators/cli/planner.hpp"
 #include "ballast/report/formats.hpp"
-#include "operators/judge/judge.hpp"
-#include "operators/judge/resilience.hpp"
+#include "operators/engine/health.hpp"
 
 namespace ballast::operators {
 
-/// A database fills it, and only the conditions decide the verdict.
-struct HealthReport {
-  std::string name_space;
-  std::string name;
-  std::int64_t now = 0;
-  judge::Conditions conditions;
-  report::Document document;  ///< its findings are notes, which follow those of the conditions
-  std::string facts{};        ///< lines of status_line()
-  std::string progress{};     ///< likewise
-  std::string tables{};
-  std::string remarks{};  ///< lines for standard error, which a quiet report leaves out too
-  Resilience resilience{};
-};
+/// Cron mails standard error, so the report itself names the files that were skipped.
+inline constexpr std::string_view kSkippedFiles = "A-SKIPPED-FILES";
 
-/// A health report as the kubectl plugin gets it.
-struct HealthResult {
-  report::Document document;
-  judge::HealthVerdict verdict;
-  std::string summary;
-};
+/// The report in the format of the settings.
+std::string present_health(const CommonSettings& settings, const HealthReport& health);
 
-Answer present_health(const Program& program, const CommonSettings& settings, HealthReport health,
-                      cli::Streams& streams);
+/// The gravest conditions and the notes, for one row of a table.
+std::string short_report(const HealthReport& health);
+
+report::Metrics health_metrics(const HealthReport& health);
 
 /// The commands of the findings of health reports. They must not be wrapped.
 std::string budget_commands(const std::vector<Finding>& findings);
-
-// Without --now, these two compare the time at which the inputs were collected with the clock.
-
-/// The assumption with which a plan states the time of old inputs.
-std::optional<Remark> old_input_assumption(const CommonSettings& settings,
-                                           std::optional<std::int64_t> collected);
-/// The doubt with which an unattended health report says that its inputs are no longer collected.
-/// If they show no time, that of their files counts, unless they are only manifests.
-std::optional<Remark> old_input_warning(const CommonSettings& settings,
-                                        std::optional<std::int64_t> collected, bool has_status);
 
 /// Replaces the metrics of an earlier run, which would otherwise keep saying "healthy". The caller
 /// already reports an error, so a second one is dropped.

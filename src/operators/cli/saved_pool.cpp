@@ -6,6 +6,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/operators/input/saved_input.hpp"
 #include "ballast/plan/gate.hpp"
@@ -64,7 +65,7 @@ Result<Pool> read_saved_pool(const std::string& directory, const PoolLoader& loa
     const auto saved = read_saved_input(path);
     if (!saved) return fail(saved.error());
     auto one = load(path, saved->kind == "FoundationDBCluster");
-    if (!one) return fail(join(one.error(), " "));
+    if (!one) return fail(one.error());
     pool.databases.push_back(std::move(one->databases.front()));
   }
   for (const doc::Tree& one : doc::items_of(index.find("unread"))) {

@@ -6,14 +6,15 @@
 #include <string>
 #include <vector>
 
-#include "operators/cli/roll.hpp"
+#include "ballast/core/result.hpp"
+#include "operators/judge/waves.hpp"
 
 namespace ballast::operators {
 
 inline constexpr const char* kPoolFile = "/pool.json";
 
 /// Loads the database of a saved input with the planner for its kind.
-using PoolLoader = std::function<OrLines<Pool>(const std::string& directory, bool is_fdb)>;
+using PoolLoader = std::function<Result<Pool>(const std::string& directory, bool is_fdb)>;
 
 /// The subdirectory for the database with this label.
 std::string saved_name(std::string label);

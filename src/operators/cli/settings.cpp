@@ -19,7 +19,7 @@
 #include "ballast/operators/cli/settings.hpp"
 #include "ballast/operators/plan/journal.hpp"
 #include "kube/evictions.hpp"
-#include "operators/cli/goal.hpp"
+#include "operators/engine/goal.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -115,8 +115,8 @@ cli::OptionTable rule_rows(CommonSettings& s, const SubcommandRoles& roles) {
 
 cli::OptionTable goal_rows(CommonSettings& s) {
   return {
-    // A plan records the assignments that were found, so that hplan checks the same edit.
-    TableRow{"goal", "plan kubectl", cli::common(kStateHeading), InPlan::No, cli::field::parsed(s.goals, "GOAL", "none", read_goal).as_list(cli::ListKind::Repeated),
+    // A plan also records the assignments that were found, so hplan only confirms the goal.
+    TableRow{"goal", "plan kubectl", cli::common(kStateHeading), InPlan::Reapplied, cli::field::parsed(s.goals, "GOAL", "none", read_goal).as_list(cli::ListKind::Repeated),
      "find the edit for zone, hosts=N or data=FACTOR; repeatable"}.for_one_cluster(),
   };
 }
@@ -196,34 +196,6 @@ std::vector<Option> common_options(CommonSettings& s, const InputHelp& help,
   return cli::subcommand_options(
       cli::joined_tables({input_rows(s, help, roles), selection_rows(s), rule_rows(s, roles),
                           time_rows(s, roles), output_rows(s, roles)}));
-}
-
-Result<SavedInput> expand_directory(CommonSettings& settings, bool takes_desired,
-                                    std::vector<std::string>& responses, FileList kind) {
-  // The plugin's temporary directory also has files of other clusters.
-  if (settings.current.size() != 1 || !is_saved_input(settings.current.front()) ||
-      settings.is_plugin)
-    return SavedInput{};
-  const std::string directory = settings.current.front();
-  const bool has_index = !is_plain_directory(directory);
-  auto found = read_directory(directory, settings.desired);
-  if (!found) return found;
-  if (!has_index) settings.current.clear();
-  if (!has_index && !takes_desired) found->desired.clear();
-  std::vector<std::string> used;
-  for (auto [own, list] : {std::pair{&settings.current, &SavedInput::current},
-                           {&settings.desired, &SavedInput::desired},
-                           {&settings.kube, &SavedInput::kube},
-                           {&settings.nodes, &SavedInput::nodes},
-                           {&settings.volumes, &SavedInput::volumes},
-                           {&responses, kind}}) {
-    // Each planner reads an index itself, because that has more than files.
-    if (has_index) append_all(used, (*found).*list);
-    if (!has_index && own->empty()) *own = (*found).*list;
-    append_all(used, *own);
-  }
-  found->assumptions = skipped_files(directory, used);
-  return found;
 }
 
 std::int64_t system_clock() {

@@ -7,7 +7,6 @@
 
 #include "ballast/operators/cli/settings.hpp"
 #include "cli/option_table.hpp"
-#include "operators/input/saved_input.hpp"
 
 namespace ballast::operators {
 
@@ -20,13 +19,6 @@ struct SubcommandRoles {
   std::string planning = "all";  ///< They print a plan.
   std::string health{};          ///< They report the health of the cluster.
 };
-
-/// If --current is a directory without an index, replaces it by its files, except where an option
-/// names others. `responses` is the option for the database's own output, and `kind` selects those
-/// files. Returns all that it found, and for any directory an assumption that names the unused
-/// files.
-Result<SavedInput> expand_directory(CommonSettings& settings, bool takes_desired,
-                                    std::vector<std::string>& responses, FileList kind);
 
 /// --goal.
 cli::OptionTable goal_rows(CommonSettings& settings);

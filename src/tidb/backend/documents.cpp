@@ -51,36 +51,19 @@ bool looks_like_values(const Tree& document) {
                              [&](Component c) { return document.find(name_of(c)) != nullptr; });
 }
 
-std::optional<std::vector<Tree>> parse_text(const SourceText& source, std::string_view expected,
-                                            Diagnostics& errors,
-                                            std::vector<ballast::Remark>* repeats) {
-  auto documents = kube::parse_documents(source.text, source.file, repeats);
-  if (!documents) {
-    const Error& error = documents.error();
-    errors.add("E015", "-",
-               (error.code == kube::kFailedQuery ? "" : "file cannot be parsed: ") + error.message,
-               error.place);
-    return std::nullopt;
-  }
-  if (documents->empty()) {
-    errors.add("E015", "-", fmt::format("file is empty: {}", expected), Place{source.file, 1, 1});
-    return std::nullopt;
-  }
-  return std::move(*documents);
-}
-
 class Reader {
  public:
   explicit Reader(Diagnostics& errors) : errors_(errors) {}
 
-  void read(const SourceText& source, bool allows_repeats) {
+  void read(const operators::Source& source, bool allows_repeats) {
     constexpr std::string_view kExpected = "expected a TidbCluster, groups or a values file";
-    auto documents =
-        parse_text(source, kExpected, errors_, allows_repeats ? &result_.repeated_keys : nullptr);
-    if (!documents) return;
-    const std::vector<Tree> flat = kube::flatten_lists(std::move(*documents));
-    if (flat.empty()) unknown(Tree(), source.file, fmt::format("the list is empty: {}", kExpected));
-    for (const Tree& document : flat) add(document, source.file);
+    const auto* documents =
+        documents_in(source, kExpected, errors_, allows_repeats ? &result_.repeated_keys : nullptr);
+    if (documents == nullptr) return;
+    const std::vector<Tree> flat = kube::flatten_lists(*documents);
+    if (flat.empty())
+      unknown(Tree(), source.name(), fmt::format("the list is empty: {}", kExpected));
+    for (const Tree& document : flat) add(document, source.name());
   }
 
   Documents take() {
@@ -195,21 +178,49 @@ class Reader {
 
 }  // namespace
 
+const std::vector<Tree>* documents_in(const operators::Source& source, std::string_view expected,
+                                      Diagnostics& errors,
+                                      std::vector<ballast::Remark>* repeated_keys) {
+  const auto& documents =
+      repeated_keys != nullptr ? source.manifests(*repeated_keys) : source.documents();
+  if (!documents) {
+    const Error& error = documents.error();
+    errors.add("E015", "-",
+               (error.code == kube::kFailedQuery ? "" : "file cannot be parsed: ") + error.message,
+               error.place);
+    return nullptr;
+  }
+  if (documents->empty()) {
+    errors.add("E015", "-", fmt::format("file is empty: {}", expected), Place{source.name(), 1, 1});
+    return nullptr;
+  }
+  return &*documents;
+}
+
+Documents read_side(const operators::Sources& sources, bool is_desired, Diagnostics& errors) {
+  Reader reader(errors);
+  for (const operators::Source& source : sources) reader.read(source, is_desired);
+  return reader.take();
+}
+
+operators::Sources sources_of(const std::vector<SourceText>& texts) {
+  return mapped(texts,
+                [](const SourceText& text) { return operators::Source(text.file, text.text); });
+}
+
 std::optional<std::vector<Tree>> parse_source(const SourceText& source, std::string_view expected,
                                               Diagnostics& errors) {
-  return parse_text(source, expected, errors, nullptr);
+  const operators::Sources sources = sources_of({source});
+  const auto* documents = documents_in(sources.front(), expected, errors);
+  return documents != nullptr ? std::optional(*documents) : std::nullopt;
 }
 
 Documents read_documents(const std::vector<SourceText>& sources, Diagnostics& errors) {
-  Reader reader(errors);
-  for (const SourceText& source : sources) reader.read(source, false);
-  return reader.take();
+  return read_side(sources_of(sources), false, errors);
 }
 
 Documents read_desired_documents(const std::vector<SourceText>& sources, Diagnostics& errors) {
-  Reader reader(errors);
-  for (const SourceText& source : sources) reader.read(source, true);
-  return reader.take();
+  return read_side(sources_of(sources), true, errors);
 }
 
 Documents with_patch(const Documents& current, const Documents& desired, Diagnostics& errors) {

@@ -162,14 +162,14 @@ void add_kube_object(const Tree& object, KubeData& data, Diagnostics& errors) {
 
 }  // namespace
 
-KubeData read_kube(const std::vector<SourceText>& sources, operators::InputEvidence& evidence,
+KubeData read_kube(const operators::Sources& sources, operators::InputEvidence& evidence,
                    Diagnostics& errors) {
   const std::string expected = "expected StatefulSets, Pods or PersistentVolumeClaims";
   std::vector<Tree> all;
-  for (const SourceText& source : sources) {
+  for (const operators::Source& source : sources) {
     std::vector<Tree> objects = parse_objects(source, expected, errors);
     if (!objects.empty() && std::ranges::all_of(objects, &std::string::empty, kind_of_object))
-      reject_document(objects.front(), source.file, "unknown content: " + expected, errors);
+      reject_document(objects.front(), source.name(), "unknown content: " + expected, errors);
     std::ranges::move(objects, std::back_inserter(all));
   }
   KubeData data;
@@ -249,16 +249,15 @@ void add_short_node(const Tree& item, Live& live, Diagnostics& errors) {
   }
 }
 
-std::vector<Tree> distinct_objects(const std::vector<SourceText>& sources,
-                                   const std::string& expected, operators::InputEvidence& evidence,
-                                   Diagnostics& errors) {
+std::vector<Tree> distinct_objects(const operators::Sources& sources, const std::string& expected,
+                                   operators::InputEvidence& evidence, Diagnostics& errors) {
   std::vector<Tree> all;
-  for (const SourceText& source : sources)
+  for (const operators::Source& source : sources)
     std::ranges::move(parse_objects(source, expected, errors), std::back_inserter(all));
   return operators::newest_copies(std::move(all), evidence);
 }
 
-std::vector<Tree> add_live_nodes(const std::vector<SourceText>& sources, Live& live,
+std::vector<Tree> add_live_nodes(const operators::Sources& sources, Live& live,
                                  operators::InputEvidence& evidence, Diagnostics& errors) {
   const std::string expected =
       "expected nodes (the output of kubectl get nodes, or the short form)";
@@ -282,7 +281,7 @@ std::vector<Tree> add_live_nodes(const std::vector<SourceText>& sources, Live& l
       FieldReader(&document, "", errors)
           .missing("E015", {"nodes"}, "unknown content", ": " + expected);
     } else {
-      reject_document(document, sources.front().file, "unknown content: " + expected, errors);
+      reject_document(document, sources.front().name(), "unknown content: " + expected, errors);
     }
   }
   return documents;
@@ -314,27 +313,28 @@ Volume read_volume(const Tree& object, Diagnostics& errors) {
 
 }  // namespace
 
-InfraObjects read_infra(const LoadRequest& request, Live& live, operators::InputEvidence& evidence,
-                        Diagnostics& errors) {
+InfraObjects read_infra(const operators::InputSet& inputs, Live& live,
+                        operators::InputEvidence& evidence, Diagnostics& errors) {
   InfraObjects objects;
-  objects.nodes = add_live_nodes(request.nodes, live, evidence, errors);
+  objects.nodes = add_live_nodes(inputs.nodes, live, evidence, errors);
   for (Machine& node : live.nodes) node.labels.try_emplace("kubernetes.io/hostname", node.name);
   std::ranges::stable_sort(live.nodes, {}, &Machine::name);
   const std::string expected = "expected PersistentVolumes";
   auto scheduling = std::make_shared<kube::SchedulingState>();
-  objects.volumes = distinct_objects(request.volumes, expected, evidence, errors);
+  objects.volumes = distinct_objects(inputs.volumes, expected, evidence, errors);
   for (const Tree& object : objects.volumes) {
     scheduling->add(object);
     if (kind_of_object(object) == "PersistentVolume") {
       live.volumes.push_back(read_volume(object, errors));
     } else if (kind_of_object(object) != "StorageClass") {
-      reject_document(object, request.volumes.front().file, "unknown content: " + expected, errors);
+      reject_document(object, inputs.volumes.front().name(), "unknown content: " + expected,
+                      errors);
     } else if (!is_true(object.find("allowVolumeExpansion"))) {
       live.fixed_size_classes.push_back(object_name_of(object));
       if (scheduling->classes.back().is_default) live.fixed_size_classes.emplace_back();
     }
   }
-  if (!request.volumes.empty()) {
+  if (!inputs.volumes.empty()) {
     live.volumes_known = true;
     std::ranges::stable_sort(live.volumes, {}, &Volume::name);
   }

@@ -105,7 +105,7 @@ struct KubeData {
   std::vector<doc::Tree> services{};
   std::vector<doc::Tree> objects{};  ///< of all kinds
 };
-KubeData read_kube(const std::vector<SourceText>& sources, operators::InputEvidence& evidence,
+KubeData read_kube(const operators::Sources& sources, operators::InputEvidence& evidence,
                    Diagnostics& errors);
 
 struct InfraObjects {
@@ -115,8 +115,8 @@ struct InfraObjects {
 /// --nodes: `kubectl get nodes` or the short form; its local volumes become volumes. Errors: E009,
 /// E015.
 /// --pvs: `kubectl get pv`. Both are written to `live`.
-InfraObjects read_infra(const LoadRequest& request, Live& live, operators::InputEvidence& evidence,
-                        Diagnostics& errors);
+InfraObjects read_infra(const operators::InputSet& inputs, Live& live,
+                        operators::InputEvidence& evidence, Diagnostics& errors);
 
 /// Everything that says something about what runs; which source wins is the builder's matter.
 struct LiveSources {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/backend/load.hpp"
+#include "tidb/backend/load.hpp"
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/operators/input/stored_values.hpp"
 #include "ballast/tidb/backend/readers.hpp"
 #include "operators/input/crds.hpp"
+#include "operators/input/files.hpp"
 #include "operators/input/object_health.hpp"
 #include "operators/input/schema.hpp"
 #include "tidb/backend/edits.hpp"
@@ -27,8 +27,10 @@ namespace {
 class Loader {
  public:
   /// `invalid` are the errors of an earlier attempt, which the desired side may correct.
-  Loader(const LoadRequest& request, bool is_way_back, std::vector<Diagnostic> invalid = {})
-      : request_(request),
+  Loader(const operators::InputSet& inputs, const LoadRequest& request, bool is_way_back,
+         std::vector<Diagnostic> invalid = {})
+      : inputs_(inputs),
+        request_(request),
         invalid_(std::move(invalid)),
         is_way_back_(is_way_back),
         evidence_("W-INPUTS-DISAGREE", request.is_one_capture) {}
@@ -37,10 +39,10 @@ class Loader {
     rank();
     specifications();
     sources_.status = read_status(result_.current_documents, sources_.base, errors_);
-    sources_.pd = read_pd_output(request_.pd, evidence_, errors_);
+    sources_.pd = read_pd_output(inputs_.responses, evidence_, errors_);
     for (const std::string& text : request_.orders) add_order(text);
     if (is_way_back_) turn_round();
-    sources_.infra = read_infra(request_, sources_.base, evidence_, errors_);
+    sources_.infra = read_infra(inputs_, sources_.base, evidence_, errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
 
     if (result_.current) relate_sides(*result_.current, result_.desired);
@@ -97,7 +99,7 @@ class Loader {
     evidence_.reject_foreign(spec.ns.empty() ? spec.name : spec.ns + "/" + spec.name, "E014",
                              errors_);
     const auto now = evidence_.find_outdated();
-    if (!request_.kube.empty()) evidence_.saved_at(request_.saved_at);
+    if (!inputs_.kube.empty()) evidence_.saved_at(request_.saved_at);
     result_.collected = evidence_.check_age(request_.now);
     Live& live = result_.live = build_live(sources_, evidence_);
     using operators::OperatorProduct;
@@ -175,23 +177,23 @@ class Loader {
   }
 
   void rank() {
-    for (const auto* group : {&request_.current, &request_.desired, &request_.kube, &request_.pd,
-                              &request_.nodes, &request_.volumes}) {
-      for (const SourceText& source : *group) errors_.rank(source.file);
+    for (const auto* group : {&inputs_.current, &inputs_.desired, &inputs_.kube, &inputs_.responses,
+                              &inputs_.nodes, &inputs_.volumes}) {
+      for (const operators::Source& source : *group) errors_.rank(source.name());
     }
   }
 
   void specifications() {
-    Documents current = read_documents(request_.current, errors_);
-    Documents desired = read_desired_documents(request_.desired, errors_);
+    Documents current = read_side(inputs_.current, false, errors_);
+    Documents desired = read_side(inputs_.desired, true, errors_);
     select_cluster(current, desired, request_.object_name, request_.ns);
     const bool readable = errors_.empty();
-    sources_.kube = read_kube(request_.kube, evidence_, errors_);
+    sources_.kube = read_kube(inputs_.kube, evidence_, errors_);
     const auto is_crd = [](const doc::Tree& one) {
       return kind_of_object(one) == "CustomResourceDefinition";
     };
     sources_.has_kube_files =
-        !request_.kube.empty() &&
+        !inputs_.kube.empty() &&
         (sources_.kube.objects.empty() || !std::ranges::all_of(sources_.kube.objects, is_crd));
     if (!readable) return;
     read_crds(current, desired);
@@ -293,7 +295,7 @@ class Loader {
     Diagnostics found;
     check(result_.current_documents, found);
     check(result_.desired_documents, found);
-    operators::StoredValues stored(result_.desired_documents.file);
+    operators::StoredInputs stored(inputs_, result_.desired_documents.file);
     Diagnostics rejected;
     for (const Diagnostic& error : found.sorted()) {
       const bool is_from_set = error.place.line == 0 && !request_.sets.empty();
@@ -539,6 +541,7 @@ class Loader {
     result_.max_replicas = number.value_or(3);
   }
 
+  const operators::InputSet& inputs_;
   const LoadRequest& request_;
   std::vector<Diagnostic> invalid_;
   bool is_way_back_;
@@ -555,22 +558,42 @@ class Loader {
   Documents desired_;
 };
 
+operators::InputSet inputs_in(const LoadRequest& request) {
+  operators::InputSet inputs{.current = sources_of(request.current),
+                             .desired = sources_of(request.desired),
+                             .kube = sources_of(request.kube),
+                             .nodes = sources_of(request.nodes),
+                             .volumes = sources_of(request.volumes),
+                             .responses = sources_of(request.pd)};
+  for (operators::Sources* manifests : {&inputs.current, &inputs.desired}) {
+    for (operators::Source& manifest : *manifests)
+      manifest.provenance = operators::provenance_of(manifest.name());
+  }
+  return inputs;
+}
+
 }  // namespace
 
 SpecOptions selection_of(const LoadRequest& request) {
   return {request.cluster, request.object_name, request.ns, {}, false};
 }
 
-tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
-  auto loaded = Loader(request, false).load();
-  if (loaded || request.current.empty() || request.desired.empty()) return loaded;
+tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::InputSet& inputs,
+                                                          const LoadRequest& request,
+                                                          bool is_way_back) {
+  auto loaded = Loader(inputs, request, is_way_back).load();
+  if (loaded || is_way_back || inputs.current.empty() || inputs.desired.empty()) return loaded;
   // An invalid current spec must not keep the edit that corrects it from being planned.
-  auto corrected = Loader(request, false, loaded.error()).load();
+  auto corrected = Loader(inputs, request, false, loaded.error()).load();
   return corrected ? std::move(corrected) : std::move(loaded);
 }
 
+tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
+  return load_inputs(inputs_in(request), request);
+}
+
 tl::expected<Loaded, std::vector<Diagnostic>> load_way_back(const LoadRequest& request) {
-  return Loader(request, true).load();
+  return load_inputs(inputs_in(request), request, true);
 }
 
 }  // namespace ballast::tidb

@@ -74,15 +74,15 @@ class PdReader {
   PdReader(operators::InputEvidence& evidence, Diagnostics& errors)
       : evidence_(evidence), errors_(errors) {}
 
-  void read(const SourceText& source) {
-    if (kube::is_feature_off(source.text)) {
-      data_.are_rules_off |= source.text.find(kube::kRulesAreOff) != std::string::npos;
+  void read(const operators::Source& source) {
+    if (kube::is_feature_off(*source.text())) {
+      data_.are_rules_off |= source.text()->find(kube::kRulesAreOff) != std::string::npos;
       // A session has further responses.
-      if (source.text.find('{') == std::string::npos) return;
+      if (source.text()->find('{') == std::string::npos) return;
     }
-    const auto documents = parse_source(source, kExpected, errors_);
-    if (!documents) return;
-    for (const Tree& document : *documents) read_document(document, source.file);
+    const auto* documents = documents_in(source, kExpected, errors_);
+    if (documents == nullptr) return;
+    for (const Tree& document : *documents) read_document(document, source.name());
   }
 
   PdOutput take() {
@@ -367,16 +367,16 @@ Statement statement_of(const Member& member, Place place) {
   return {std::move(place), member.healthy ? "healthy" : "unhealthy", member.healthy ? 0 : 2};
 }
 
-PdOutput read_pd_output(const std::vector<SourceText>& sources, operators::InputEvidence& evidence,
+PdOutput read_pd_output(const operators::Sources& sources, operators::InputEvidence& evidence,
                         Diagnostics& errors) {
   PdReader reader(evidence, errors);
-  for (const SourceText& source : sources) reader.read(source);
+  for (const operators::Source& source : sources) reader.read(source);
   return reader.take();
 }
 
 PdData read_pd(const std::vector<SourceText>& sources, Diagnostics& errors) {
   operators::InputEvidence evidence("", false);
-  const PdOutput output = read_pd_output(sources, evidence, errors);
+  const PdOutput output = read_pd_output(sources_of(sources), evidence, errors);
   // This interface has no other way to report that two outputs disagree.
   for (const ballast::Remark& doubt : evidence.doubts()) errors.add("E015", "-", doubt.text);
   return static_cast<const PdData&>(output);

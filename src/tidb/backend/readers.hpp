@@ -15,6 +15,7 @@
 #include "ballast/tidb/backend/readers.hpp"
 #include "ballast/tidb/model/spec.hpp"
 #include "operators/input/evidence.hpp"
+#include "tidb/backend/documents.hpp"
 #include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
@@ -39,7 +40,7 @@ struct PdOutput : PdData {
 };
 
 /// read_pd, which also reports its times. If two outputs disagree, `evidence` chooses.
-PdOutput read_pd_output(const std::vector<SourceText>& sources, operators::InputEvidence& evidence,
+PdOutput read_pd_output(const operators::Sources& sources, operators::InputEvidence& evidence,
                         Diagnostics& errors);
 
 /// Reads the output of `store limit`, `scheduler show`, `scheduler config evict-leader-scheduler`,
@@ -131,10 +132,10 @@ inline std::string name_in_use(const std::string& name, const std::string& path)
 }
 
 /// The objects of a file, with each List replaced by its items. Empty after an error.
-inline std::vector<doc::Tree> parse_objects(const SourceText& source, std::string_view expected,
-                                            Diagnostics& errors) {
-  return kube::flatten_lists(
-      parse_source(source, expected, errors).value_or(std::vector<doc::Tree>()));
+inline std::vector<doc::Tree> parse_objects(const operators::Source& source,
+                                            std::string_view expected, Diagnostics& errors) {
+  const auto* documents = documents_in(source, expected, errors);
+  return documents != nullptr ? kube::flatten_lists(*documents) : std::vector<doc::Tree>();
 }
 
 /// Reports a document that is none of the expected ones. `file` is the place of an empty document.

@@ -493,7 +493,8 @@ std::optional<std::size_t> stuck_line(const Input& input, std::span<const Line> 
   return std::nullopt;
 }
 
-void move_data(const Input& input, std::span<const Line> lines, std::size_t count, Live& after) {
+void move_data(const Input& input, std::span<const Line> lines, std::size_t count, Live& after,
+               bool may_settle) {
   if (!input.live.store_labels_known) return;
   const bool has_region_sizes =
       std::ranges::any_of(input.live.stores, [](auto& one) { return one.region_mib > 0; });
@@ -502,9 +503,9 @@ void move_data(const Input& input, std::span<const Line> lines, std::size_t coun
     if (!all.has_changes()) continue;
     const StoreChanges done = store_changes(input, lines.first(count), component);
     const auto stores = stores_after(done, input.live, component == Component::Tiflash, after);
-    const auto moves = expected_moves(
-        done, layout_of(done),
-        done.stores.size() == all.stores.size() && done.line_of.size() == all.line_of.size());
+    const auto moves = expected_moves(done, layout_of(done),
+                                      may_settle && done.stores.size() == all.stores.size() &&
+                                          done.line_of.size() == all.line_of.size());
     for (std::size_t i = 0; i < stores.size(); ++i) {
       Store& store = *stores[i];
       store.labels = done.stores[i].labels;

@@ -86,6 +86,8 @@ std::optional<std::size_t> stuck_line(const Input& input, std::span<const Line> 
 
 /// Gives the stores of `after` the labels and the sizes that they have after the first `count`
 /// lines. PD has settled if no later line changes the stores. A stuck store stays Offline.
-void move_data(const Input& input, std::span<const Line> lines, std::size_t count, Live& after);
+/// Without `may_settle`, PD does not balance the stores at the end, which is most of the work.
+void move_data(const Input& input, std::span<const Line> lines, std::size_t count, Live& after,
+               bool may_settle = true);
 
 }  // namespace ballast::tidb

@@ -107,8 +107,6 @@ std::vector<std::string> broken_lines(std::vector<std::string> problems);
 using Files = std::vector<std::pair<std::string, std::string>>;
 Status write_folder(const std::string& folder, const Files& files);
 
-// What ballast/fdb.hpp and ballast/tidb.hpp share: they run the planner's own command line.
-
 /// Plans a ChangeRequest. The error message has one line for each problem.
 template <class Request, class PlanFromWords>
 Result<plan::Plan> plan_request(const Request& request, PlanFromWords plan_from_words) {

@@ -44,18 +44,19 @@ struct CommonSettings {
   int verbosity = 0;
   bool detailed_exit_code = false;
   bool summary = false;    ///< Markdown: short enough for a pull-request comment
-  bool is_plugin = false;  ///< the kubectl plugin wrote the files, so its user cannot give others
+  bool is_plugin = false;  ///< errors name the kubectl plugin as the program
   cli::FailOn fail_on = cli::FailOn::Nothing;
-  /// The --set assignments with which the directory in `current` was saved. It supplies them
-  /// itself, but a plan must record them, because it outlives the directory.
+  /// Assignments that the inputs supply themselves. A plan records them before `sets`.
   std::vector<std::string> saved_sets{};
   /// The brief format prints its verdict and warnings even if standard error is not a terminal.
   bool brief_verdict = false;
-  Results* results = nullptr;               ///< set by a program that needs the results as values
-  std::string selector{};                   ///< roll: the labels of the nodes
-  std::optional<std::int64_t> max_nodes{};  ///< roll: in one wave
+  Results* results = nullptr;                  ///< has no effect
+  std::string selector{};                      ///< roll: the labels of the nodes
+  std::optional<std::int64_t> max_nodes{};     ///< roll: in one wave
   std::optional<std::int64_t> node_minutes{};  ///< roll: how long each node is away
   std::vector<std::string> goals{};            ///< plan: the values of --goal
+  /// The long names of the options that a default has set for all subcommands at once.
+  std::vector<std::string> inherited{};
 
   [[nodiscard]] bool is_json() const { return format == cli::PlanFormat::Json; }
 };

@@ -28,10 +28,7 @@ class StoredValues {
   [[nodiscard]] const std::vector<Remark>& assumptions() const { return assumptions_; }
 
  private:
-  bool is_stored(const std::string& file);
-
   std::string manifest_;
-  std::map<std::string, bool> stored_files_;
   std::vector<Remark> assumptions_;
 };
 

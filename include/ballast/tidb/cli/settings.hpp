@@ -14,17 +14,17 @@ namespace ballast::tidb {
 /// The command line of htidb, read.
 struct Settings : operators::CommonSettings {
   std::vector<std::string> pd;  ///< files
-  LoadRequest load;             ///< what is not common, and no texts; read_files() adds the rest
+  LoadRequest load;             ///< what is not common, and no texts
   PlanOptions plan;  ///< what is not common, without profile, order and names, which load() settles
   bool convert_to_list = false;
   std::string stages;
   std::string write_state;
   std::optional<std::int64_t> stop_after;    ///< steps; nothing: all
   std::string convert_to;                    ///< "list", "clusters" or "groups"
-  std::vector<plan::CodedText> assumptions;  ///< from a directory that kubectl ballast saved
+  std::vector<plan::CodedText> assumptions;  ///< has no effect
   std::vector<std::string> drained_nodes{};
   std::vector<std::string> drained_zones{};
-  bool is_roll = false;
+  bool is_roll = false;  ///< has no effect
 };
 
 inline constexpr operators::Program kProgram{"htidb", "E020", "E015"};

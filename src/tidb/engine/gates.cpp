@@ -17,7 +17,7 @@
 #include "ballast/plan/gate.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "plan/query.hpp"
-#include "tidb/cli/parts.hpp"
+#include "tidb/engine/to_plan.hpp"
 
 namespace ballast::tidb {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The edits that `htidb plan --goal` tries. operators/cli/goal.hpp explains the search.
-#include "operators/cli/goal.hpp"
+// The edits that `htidb plan --goal` tries. operators/engine/goal.hpp explains the search.
+#include "operators/engine/goal.hpp"
 
 #include <algorithm>
 
@@ -9,11 +9,12 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
 #include "ballast/tidb/checks/replay.hpp"
-#include "ballast/tidb/cli/run.hpp"
 #include "ballast/tidb/simulation/engine.hpp"
+#include "tidb/backend/load.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/checks/resilience.hpp"
-#include "tidb/cli/parts.hpp"
+#include "tidb/engine/questions.hpp"
+#include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
@@ -31,6 +32,19 @@ bool decides_zones(const SetSpec& set) {
          (std::ranges::any_of(pod->spread,
                               [&](const auto& one) { return is_zone(one.term.topology_key); }) ||
           std::ranges::any_of(pod->anti_affinity, is_zone, &kube::PodTerm::topology_key));
+}
+
+/// Whether every store can take any data. How far that can grow then does not depend on where it
+/// is.
+bool is_one_pool(const Input& input, const StoreChanges& tikv) {
+  const auto& rules = tikv.rules.sets;
+  if (!tikv.has_sizes || has_unseen_peers(input, Component::Tikv) || rules.size() != 1 ||
+      rules[0].size() != 1)
+    return false;
+
+  const auto is_up = [](const StoreLoad& store) { return store.state == StoreState::Up; };
+  return rules[0][0].constraints.empty() && std::ssize(tikv.stores) >= rules[0][0].count &&
+         std::ranges::all_of(tikv.stores, is_up);
 }
 
 /// The edits of one component. The ladders keep copies of it, and the input must outlive them.
@@ -201,6 +215,21 @@ class ComponentEdits {
     return choice;
   }
 
+  /// A lower bound on the disk space that the goal needs in addition, in volumes. It assumes that
+  /// the data spreads evenly, and that no host fails. It is 0 unless all stores share the data.
+  [[nodiscard]] double least_volumes(std::int64_t volume_bytes) const {
+    const StoreChanges tikv = tikv_stores(input_, input_.live);
+    if (component_ != Component::Tikv || !is_one_pool(input_, tikv)) return 0;
+
+    // A grown volume is rounded up to whole GiB, and a store on a shared disk reports all of that.
+    const auto largest = static_cast<double>(volume_bytes + (std::int64_t{1} << 30));
+    const auto is_larger = [&](const StoreLoad& store) { return store.capacity_bytes > largest; };
+    if (std::ranges::any_of(tikv.stores, is_larger)) return 0;
+
+    const double bytes = goal_.growth * sum_of(tikv.stores, &StoreLoad::data_bytes);
+    return bytes / tikv.low_space_ratio / largest - static_cast<double>(pods());
+  }
+
   [[nodiscard]] std::vector<Ladder> store_ladders() const {
     const auto volume = std::ranges::max(
         mapped(sets_, [](const SetSpec* one) { return one->storage_bytes.value_or(0); }));
@@ -218,6 +247,9 @@ class ComponentEdits {
         append_all(all, storage_ladders(goal_, pods(), volume, choice));
       }
     }
+
+    const double least = least_volumes(volume);
+    for (Ladder& ladder : all) ladder.least_volumes = least;
     return all;
   }
 
@@ -230,7 +262,9 @@ class ComponentEdits {
 
 /// The stores once PD has placed the replicas as its new settings demand.
 void apply_replication(const std::map<std::string, std::string>& settings, StoreChanges& stores) {
-  if (settings.empty() || stores.stores.empty()) return;
+  if (settings.empty() || stores.stores.empty() || stores.rules.sets.empty() ||
+      stores.rules.sets[0].empty())
+    return;
   RangedRule& rule = stores.rules.sets.at(0).at(0);
   if (settings.contains("location-labels")) rule.location_labels = stores.labels;
   const std::int64_t before = rule.count;
@@ -245,36 +279,13 @@ void apply_replication(const std::map<std::string, std::string>& settings, Store
   }
 }
 
-operators::GoalTrial tidb_trial(const Settings& settings, const GoalChoice& choice,
-                                const kube::SchedulingState& added) {
-  const auto loaded = load_with(settings.load, choice.set, added);
-  if (!loaded) return {};
-  const auto input = std::make_shared<Input>(input_of(*loaded, settings));
-  input->options.allow_unsafe = false;
-  operators::GoalTrial trial;
-  trial.plan = [input] {
-    const Outcome outcome = plan_cluster(*input);
-    return to_plan(*input, outcome, replay(*input, outcome).weakest, Value::map());
-  };
-  const Outcome outcome = plan_steps(*input);
-  if (const Line* block = outcome.first_block()) {
-    trial.lacks_nodes = block->code == "U-CAPACITY";
-    return trial;
-  }
-  const Input after = settled_state(*input, outcome.steps);
-  StoreChanges stores = tikv_stores(after, after.live);
-  apply_replication(choice.settings, stores);
-  trial.components = component_resilience(after, stores);
-  return trial;
-}
-
-}  // namespace
-
-tl::expected<Loaded, std::vector<Diagnostic>> load_with(LoadRequest request,
-                                                        const std::vector<std::string>& sets,
-                                                        const kube::SchedulingState& added) {
+/// Loads the cluster with further assignments, nodes and volumes.
+engine::OrErrors<Loaded> load_with(const LoadedCluster& cluster,
+                                   const std::vector<std::string>& sets,
+                                   const kube::SchedulingState& added) {
+  LoadRequest request = cluster.options.load;
   append_all(request.sets, sets);
-  auto loaded = load(request);
+  auto loaded = load_inputs(cluster.inputs, request);
   if (!loaded) return loaded;
   append_all(loaded->live.nodes, added.nodes);
   for (const kube::PersistentVolume& volume : added.volumes) {
@@ -287,9 +298,47 @@ tl::expected<Loaded, std::vector<Diagnostic>> load_with(LoadRequest request,
   return loaded;
 }
 
-Result<operators::GoalAnswer> find_goal_edit(const Settings& settings, const Loaded& loaded) {
-  const operators::Goal goal = operators::parse_goal(settings.goals).value();
-  const Input input = input_of(loaded, settings);
+operators::GoalTrial tidb_trial(const LoadedCluster& cluster, const operators::Goal& goal,
+                                const GoalChoice& choice, const kube::SchedulingState& added) {
+  const auto loaded = load_with(cluster, choice.set, added);
+  if (!loaded) return {};
+  const auto input = std::make_shared<Input>(cluster.input_of(*loaded));
+  input->options.allow_unsafe = false;
+  operators::GoalTrial trial;
+  trial.plan = [input] {
+    const Outcome outcome = plan_cluster(*input);
+    return plan_of(*input, outcome, replay(*input, outcome).weakest, Value::map());
+  };
+  const Outcome outcome = plan_steps(*input);
+  if (const Line* block = outcome.first_block()) {
+    trial.lacks_nodes = block->code == "U-CAPACITY";
+    return trial;
+  }
+
+  const auto resilience_after = [&](bool may_settle) {
+    Outcome steps;
+    steps.steps = outcome.steps;
+    Input after = after_steps(*input, steps, outcome.steps.size());
+    move_data(*input, outcome.steps, outcome.steps.size(), after.live, may_settle);
+    StoreChanges stores = tikv_stores(after, after.live);
+    apply_replication(choice.settings, stores);
+    return component_resilience(after, stores);
+  };
+  // Balancing is expensive, and cannot help a pool that is too small.
+  if (choice.pods > 0 && choice.volumes > 0 &&
+      is_one_pool(*input, tikv_stores(*input, input->live))) {
+    trial.components = resilience_after(false);
+    if (weakest_of(trial.components).growth_factor().value_or(goal.growth) < goal.growth)
+      return trial;
+  }
+  trial.components = resilience_after(true);
+  return trial;
+}
+
+}  // namespace
+
+engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
+  const Input input = cluster.input();
   operators::GoalSpace space{resilience_of(input), scheduling_objects(input.live),
                              mapped(all_pods(input.live, Component::Tikv), &LivePod::node)};
   space.ladders = [&](const std::vector<std::string>& zones) {
@@ -297,11 +346,24 @@ Result<operators::GoalAnswer> find_goal_edit(const Settings& settings, const Loa
                   [&](Component one) { return ComponentEdits(input, goal, one, zones).ladders(); });
   };
   space.simulate = [&](const GoalChoice& choice, const kube::SchedulingState& added) {
-    return tidb_trial(settings, choice, added);
+    return tidb_trial(cluster, goal, choice, added);
   };
   space.setting_command = pdctl(input, "config set");
   space.limits = "the search changes no placement rule, and no node selector of a running set";
-  return operators::search_goal(goal, space);
+
+  const plan::Plan* saved = cluster.request.saved;
+  const auto found =
+      saved != nullptr ? confirm_goal(goal, space, *saved) : search_goal(goal, space);
+  if (!found) return engine::rejection({"E015", "--goal", found.error().message});
+
+  // The request of a saved plan has these assignments already.
+  if (saved == nullptr) append_all(cluster.options.load.sets, found->edit.set);
+  auto edited = load_with(cluster, {}, found->added);
+  if (!edited) return tl::unexpected(edited.error());
+  cluster.loaded = std::move(*edited);
+  engine::Answer response = respond(cluster, engine::Edit());
+  if (response) found->add_to(response->plan.value());
+  return response;
 }
 
 }  // namespace ballast::tidb

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The parts from which run.cpp and to_plan.cpp put the answers of htidb together.
+// From the outcome of a simulation to a plan.
 #pragma once
 
 #include <cstdint>
@@ -10,20 +10,18 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/error.hpp"
-#include "ballast/core/result.hpp"
 #include "ballast/core/value.hpp"
 #include "ballast/plan/plan.hpp"
-#include "ballast/report/document.hpp"
-#include "ballast/tidb/backend/load.hpp"
-#include "ballast/tidb/cli/settings.hpp"
 #include "ballast/tidb/simulation/input.hpp"
-#include "operators/cli/goal.hpp"
-#include "operators/cli/health.hpp"
-#include "operators/cli/progress.hpp"
+#include "operators/judge/judge.hpp"
 #include "tidb/checks/rules.hpp"
 
 namespace ballast::tidb {
+
+// The released to_plan() and fingerprint() describe these two.
+plan::Plan plan_of(const Input& input, const Outcome& outcome, std::vector<plan::Weakest> weakest,
+                   Value options);
+std::string fingerprint_of(const Input& input);
 
 /// A plan with the fields that depend only on the input.
 plan::Plan plan_head(const Input& input, Value options);
@@ -71,41 +69,6 @@ std::vector<plan::Gate> edit_gates(const Input& input);
 std::vector<plan::Gate> gates_of(const Input& input, std::span<const Line> earlier,
                                  const Line& step);
 
-/// Reads the files that the settings name into settings.load; the first that cannot be read.
-std::optional<Error> read_files(Settings& settings);
-
-/// Loads what read_files() has read. As in kubectl, a repeated key of a desired file overrides the
-/// earlier one; that adds an assumption to the settings.
-tl::expected<Loaded, std::vector<Diagnostic>> load_files(Settings& settings, bool is_rollback);
-
-/// What is planned on. Without --now: the newest time that the input tells, else the clock.
-Input input_of(const Loaded& loaded, const Settings& settings);
-
-/// Writes DIR/01-COMPONENT-SET.yaml and so on: one file per set that changes, in plan order, each
-/// with the changes of all sets so far. The last one means the same as the desired file.
-tl::expected<void, std::vector<Diagnostic>> write_stages(const std::string& directory,
-                                                         const Outcome& outcome,
-                                                         const Documents& current,
-                                                         const Documents& desired,
-                                                         const LoadRequest& request);
-
-/// `htidb convert`: prints the desired state in the format that --to names. Settings that this
-/// format cannot express are listed on standard error.
-operators::Answer convert(const Settings& settings, const Loaded& loaded, cli::Streams& streams);
-
-/// The report of `show`, or with `has_progress` that of `status`. `rest` is the plan of the
-/// outcome, from the present state.
-operators::HealthReport health_report(const Input& input, const Outcome& outcome,
-                                      const plan::Plan& rest, const Settings& settings,
-                                      bool has_progress);
 std::string namespace_of_cluster(const Input& input);
-
-/// Searches the edit for the goals of the settings.
-Result<operators::GoalAnswer> find_goal_edit(const Settings& settings, const Loaded& loaded);
-
-/// Loads the request with further assignments, nodes and volumes.
-tl::expected<Loaded, std::vector<Diagnostic>> load_with(LoadRequest request,
-                                                        const std::vector<std::string>& sets,
-                                                        const kube::SchedulingState& added);
 
 }  // namespace ballast::tidb

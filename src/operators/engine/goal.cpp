@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "operators/cli/goal.hpp"
+#include "operators/engine/goal.hpp"
 
 #include <algorithm>
 #include <cassert>
@@ -14,6 +14,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/plan/changes.hpp"
+#include "ballast/report/words.hpp"
 #include "operators/plan/wave.hpp"
 #include "report/checks.hpp"
 #include "report/verdict.hpp"
@@ -21,16 +22,20 @@
 namespace ballast::operators {
 namespace {
 
+constexpr const char* kGoalUnreached = "B-GOAL-UNREACHED";
+constexpr const char* kGoalNodes = "B-GOAL-NODES";
+constexpr const char* kGoalPlacement = "W-GOAL-PLACEMENT";
+
 constexpr std::int64_t kMostHosts = 3;
+constexpr std::int64_t kMostNewPods = 1000;
 constexpr double kMostGrowth = 100;
 /// A quorum needs three zones to survive the loss of one.
 constexpr std::size_t kQuorumZones = 3;
 
 /// More pods than any goal needs, even if the disks are full now.
 std::int64_t ample_pods(const Goal& goal, std::int64_t pods) {
-  constexpr double kMostPods = 1000;
-  return std::lround(
-      std::min(kMostPods, 6 + 2 * static_cast<double>(pods) * std::max(1.0, goal.growth)));
+  return std::lround(std::min<double>(
+      kMostNewPods, 6 + 2 * static_cast<double>(pods) * std::max(1.0, goal.growth)));
 }
 
 /// The lowest number up to `top` for which `holds` is true; `top + 1` if there is none. Where pods
@@ -75,7 +80,9 @@ plan::Blocked goal_block(const char* code, std::string text, std::string fix) {
 class GoalSearch {
  public:
   GoalSearch(const Goal& goal, const GoalSpace& space, const kube::Machine& model)
-      : goal_(goal), space_(space), model_(model), start_(space.simulate({}, {}).components) {}
+      : goal_(goal), space_(space), model_(model), start_(space.simulate({}, {}).components) {
+    if (!start_.empty()) passed_.push_back({{}, {}, start_, 0});
+  }
 
   GoalAnswer run() {
     if (space_.now.is_degraded && (goal_.survives_zone || goal_.hosts > 0))
@@ -97,10 +104,25 @@ class GoalSearch {
         "try edits of your own with --set; " + space_.limits);
   }
 
+  /// Whether the desired state reaches the goal with no further assignment.
+  bool is_reached(const GoalChoice& settings, const kube::SchedulingState& added) {
+    assert(settings.set.empty());
+    return rate(settings, added, SIZE_MAX).cost.has_value();
+  }
+
  private:
   struct Rating {
     std::optional<double> cost{};  ///< none unless the edit reaches the goal without a danger
     bool lacks_nodes = false;
+    bool lacks_space = false;
+  };
+
+  /// An edit that has passed, and on which the searches for the later components build.
+  struct Passed {
+    GoalChoice choice;
+    std::vector<std::string> new_nodes;
+    std::vector<Resilience> components;
+    double cost = 0;
   };
 
   [[nodiscard]] kube::SchedulingState new_nodes(const kube::NodesByZone& nodes) const {
@@ -119,41 +141,96 @@ class GoalSearch {
   }
 
   /// Only the first `count` components must reach the goal.
-  Rating rate(const GoalChoice& choice, const kube::SchedulingState& added, std::size_t count) {
-    const GoalTrial trial = space_.simulate(choice, added);
-    if (trial.components.empty()) {
-      if (!rejected_ && !trial.lacks_nodes) rejected_ = trial.plan;
-      return {std::nullopt, trial.lacks_nodes};
+  [[nodiscard]] bool reaches_goal(const std::vector<Resilience>& components,
+                                  std::size_t count) const {
+    if (goal_.growth > 0 && !weakest_of(components).headroom) return false;
+    for (std::size_t i = 0; i < std::min(count, components.size()); ++i) {
+      if (!is_enough(components[i], i < start_.size() ? start_[i] : Resilience())) return false;
     }
-    if (goal_.growth > 0 && !weakest_of(trial.components).headroom) return {};
-    for (std::size_t i = 0; i < std::min(count, trial.components.size()); ++i) {
-      if (!is_enough(trial.components[i], i < start_.size() ? start_[i] : Resilience())) return {};
-    }
+    return true;
+  }
+
+  [[nodiscard]] const Passed* find_passed(const GoalChoice& choice,
+                                          const kube::SchedulingState& added) const {
+    const auto names = mapped(added.nodes, &kube::Machine::name);
+    return find_where(passed_, [&](const Passed& known) {
+      return known.choice.set == choice.set && known.choice.settings == choice.settings &&
+             known.new_nodes == names;
+    });
+  }
+
+  /// None if the plan has a danger.
+  std::optional<double> cost_of(const GoalChoice& choice, const GoalTrial& trial) {
     // Without an edit, a danger is none of the search's making, and a later component may end it.
-    if (choice.set.empty()) return {edit_cost(choice, 0, 0)};
+    if (choice.set.empty()) return edit_cost(choice, 0, 0);
+
     const plan::Plan plan = trial.plan();
     if (report::review_of(plan).level >= report::Level::Unsafe) {
       if (!rejected_) rejected_ = trial.plan;
-      return {};
+      return std::nullopt;
     }
     const plan::Totals& totals = plan.totals;
-    return {edit_cost(choice, totals.added.value_or(0),
-                      std::max(totals.restarted, totals.recreated).value_or(0))};
+    return edit_cost(choice, totals.added.value_or(0),
+                     std::max(totals.restarted, totals.recreated).value_or(0));
+  }
+
+  Rating rate(const GoalChoice& choice, const kube::SchedulingState& added, std::size_t count) {
+    if (const Passed* passed = find_passed(choice, added))
+      return reaches_goal(passed->components, count) ? Rating{passed->cost} : Rating();
+
+    const GoalTrial trial = space_.simulate(choice, added);
+    if (trial.components.empty()) {
+      if (!rejected_ && !trial.lacks_nodes) rejected_ = trial.plan;
+      return {.lacks_nodes = trial.lacks_nodes};
+    }
+    if (!reaches_goal(trial.components, count))
+      return {.lacks_space = weakest_of(trial.components).growth_factor().value_or(goal_.growth) <
+                             goal_.growth};
+
+    const std::optional<double> cost = cost_of(choice, trial);
+    if (cost)
+      passed_.push_back(
+          {choice, mapped(added.nodes, &kube::Machine::name), trial.components, *cost});
+    return {cost};
   }
 
   std::optional<GoalChoice> cheapest(const std::vector<Ladder>& ladders, const GoalChoice& earlier,
                                      const kube::SchedulingState& added, std::size_t count) {
     if (rate(earlier, added, count).cost) return earlier;
+
     std::optional<GoalChoice> best;
     double least = std::numeric_limits<double>::infinity();
     for (const Ladder& ladder : ladders) {
-      lowest_that(ladder.top, [&](std::int64_t rung) {
+      const auto choice_at = [&](std::int64_t rung) {
         GoalChoice choice = earlier;
         choice.add(ladder.rung(rung));
-        if (edit_cost(choice, choice.pods, 0) >= least) return true;
-        const Rating rating = rate(choice, added, count);
+        return choice;
+      };
+      const auto is_too_costly = [&](std::int64_t rung) {
+        const GoalChoice choice = choice_at(rung);
+        return edit_cost(choice, choice.pods, 0) >= least;
+      };
+
+      // One trial at either end of the useful rungs can rule out all of them.
+      const std::int64_t first = lowest_that(ladder.top, [&](std::int64_t rung) {
+        return ladder.rung(rung).volumes >= ladder.least_volumes;
+      });
+      const std::int64_t last = lowest_that(ladder.top, is_too_costly) - 1;
+      if (first > last) continue;
+      if (ladder.only_grows_volumes) {
+        if (best && rate(choice_at(last), added, count).lacks_space) continue;
+      } else if (first > 0 && rate(choice_at(first), added, count).lacks_nodes) {
+        continue;
+      }
+
+      const std::int64_t offset = ladder.only_grows_volumes ? first : 0;
+      lowest_that(ladder.top - offset, [&](std::int64_t step) {
+        const std::int64_t rung = offset + step;
+        if (rung < first) return false;
+        if (is_too_costly(rung)) return true;
+        const Rating rating = rate(choice_at(rung), added, count);
         if (rating.cost && *rating.cost < least)
-          std::tie(least, best) = std::pair(*rating.cost, choice);
+          std::tie(least, best) = std::pair(*rating.cost, choice_at(rung));
         return rating.cost || rating.lacks_nodes;
       });
     }
@@ -200,7 +277,7 @@ class GoalSearch {
   [[nodiscard]] GoalAnswer unreached(std::string cause, std::string fix) const {
     return {{goal_words(goal_) + "."},
             {},
-            goal_block("B-GOAL-UNREACHED", std::move(cause), std::move(fix))};
+            goal_block(kGoalUnreached, std::move(cause), std::move(fix))};
   }
 
   [[nodiscard]] GoalAnswer answer(const GoalChoice& choice, const kube::NodesByZone& nodes) const {
@@ -208,7 +285,9 @@ class GoalSearch {
     for (const auto& [name, value] : choice.settings)
       found.edit.commands.push_back(
           fmt::format("{} {} {}", space_.setting_command, name, shell_word(value)));
-    const Resilience end = weakest_of(space_.simulate(choice, found.added).components);
+    const Passed* passed = find_passed(choice, found.added);
+    const Resilience end = weakest_of(
+        passed != nullptr ? passed->components : space_.simulate(choice, found.added).components);
     const std::string result =
         goal_.growth > 0 ? growth_text(end) : "the database survives " + survival_text(end);
     found.edit.text =
@@ -219,7 +298,7 @@ class GoalSearch {
     found.edit.nodes = ValueMap(nodes.begin(), nodes.end());
     found.edit.model_node = model_.name;
     found.block =
-        goal_block("B-GOAL-NODES",
+        goal_block(kGoalNodes,
                    "the goal needs more nodes, so first add " + kube::new_nodes_text(model_, nodes),
                    "add them, and plan again. The steps below assume that they are there");
     return found;
@@ -230,7 +309,46 @@ class GoalSearch {
   const kube::Machine& model_;
   const std::vector<Resilience> start_;  ///< without an edit; empty if the operator is blocked then
   std::function<plan::Plan()> rejected_;
+  std::vector<Passed> passed_;
 };
+
+/// The node that new ones copy. Fails if the inputs do not show whether the goal is reached.
+Result<const kube::Machine*> model_node(const Goal& goal, const GoalSpace& space) {
+  const kube::Machine* model = find_where(space.objects.nodes, [&](const kube::Machine& node) {
+    return contains(space.data_nodes, node.name);
+  });
+  const Resilience& now = space.now;
+  if (model == nullptr || !now.hosts || !now.headroom) {
+    return fail(
+        "a goal needs the pods, their nodes and the status of the database with its sizes, and for "
+        "TiDB also PD's configuration and placement rules; give all of them, or run kubectl "
+        "ballast with the permission to exec");
+  }
+  if (goal.survives_zone && !now.zone_loss)
+    return fail(fmt::format("the zones of some pods are not known; give each node the label {}",
+                            kube::kZoneLabel));
+  return model;
+}
+
+/// Each command ends with the name and the value of its setting.
+GoalChoice saved_settings(const plan::GoalEdit& edit) {
+  GoalChoice choice;
+  for (const std::string& command : edit.commands) {
+    const auto words = split(command, ' ');
+    if (words.size() >= 2) choice.settings.emplace(words[words.size() - 2], words.back());
+  }
+  return choice;
+}
+
+/// Anyone can edit a plan file, so the numbers are limited to those that a search can give.
+kube::NodesByZone saved_nodes(const plan::GoalEdit& edit) {
+  kube::NodesByZone nodes;
+  if (const auto* zones = edit.nodes.get<ValueMap>()) {
+    for (const auto& [zone, count] : *zones)
+      nodes[zone] = std::clamp<std::int64_t>(report::number_in(count), 0, kMostNewPods);
+  }
+  return nodes;
+}
 
 }  // namespace
 
@@ -281,7 +399,9 @@ std::vector<Ladder> storage_ladders(
   // With few pods, the loss of one takes much of the space, so a few more pay for themselves.
   constexpr std::int64_t kFewPods = 6;
   for (std::int64_t more = 0; top >= 0 && more <= kFewPods; ++more)
-    ladders.push_back({top, [=](std::int64_t rung) { return priced(more, rung + 1); }});
+    ladders.push_back({.top = top,
+                       .rung = [=](std::int64_t rung) { return priced(more, rung + 1); },
+                       .only_grows_volumes = true});
   return ladders;
 }
 
@@ -292,9 +412,15 @@ std::string grown_volume(std::int64_t bytes, std::int64_t tenths) {
 
 void GoalAnswer::add_to(plan::Plan& plan) const {
   plan.goal = edit;
-  if (trusts_scheduler)
+  if (is_missed)
+    plan.warnings.push_back({"W-GOAL-MISSED",
+                             plan::Severity::Warning,
+                             "the saved edit no longer reaches its goal; plan again with --goal",
+                             {},
+                             {}});
+  if (trusts_scheduler && plan.totals.added > 0)
     plan.warnings.push_back(
-        {"W-GOAL-PLACEMENT",
+        {kGoalPlacement,
          plan::Severity::Warning,
          "no scheduling rule keeps the new pods apart; confirm the goal with status afterwards",
          {},
@@ -311,27 +437,54 @@ void GoalAnswer::add_to(plan::Plan& plan) const {
          {},
          {}});
   if (block) plan.blocked.insert(plan.blocked.begin(), *block);
-  if (!block && edit.commands.empty()) return;
+  if (!block && edit.commands.empty() && !is_missed) return;
   if (plan.result == plan::Outcome::NoChange)
     plan.headline = fmt::format("{} does not meet the goal yet.", plan::cluster_label(plan));
   plan.result = plan.blocked.empty() ? plan::Outcome::Changes : plan::Outcome::Blocked;
 }
 
 Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space) {
-  const kube::Machine* model = find_where(space.objects.nodes, [&](const kube::Machine& node) {
-    return contains(space.data_nodes, node.name);
+  return model_node(goal, space).map([&](const kube::Machine* model) {
+    return GoalSearch(goal, space, *model).run();
   });
-  const Resilience& now = space.now;
-  if (model == nullptr || !now.hosts || !now.headroom) {
-    return fail(
-        "a goal needs the pods, their nodes and the status of the database with its sizes, and for "
-        "TiDB also PD's configuration and placement rules; give all of them, or run kubectl "
-        "ballast with the permission to exec");
+}
+
+GoalAnswer confirm_goal(const Goal& goal, const GoalSpace& space, const plan::Plan& saved) {
+  GoalAnswer answer{
+      .edit = saved.goal.value_or(plan::GoalEdit()),
+      .trusts_scheduler = contains(saved.warnings, kGoalPlacement, &plan::Warning::code)};
+  for (const plan::Blocked& block : saved.blocked) {
+    if (block.code == kGoalNodes || block.code == kGoalUnreached) answer.block = block;
   }
-  if (goal.survives_zone && !now.zone_loss)
-    return fail(fmt::format("the zones of some pods are not known; give each node the label {}",
-                            kube::kZoneLabel));
-  return GoalSearch(goal, space, *model).run();
+  const auto model = model_node(goal, space);
+  if (!model) return answer;
+
+  GoalSearch search(goal, space, **model);
+  const GoalChoice settings = saved_settings(answer.edit);
+  if (const kube::NodesByZone nodes = saved_nodes(answer.edit); !nodes.empty()) {
+    const bool has_nodes =
+        search.is_reached(settings, {}) &&
+        report::review_of(space.simulate(settings, {}).plan()).level < report::Level::Unsafe;
+    if (has_nodes) {
+      answer.block.reset();
+      answer.edit.nodes = {};
+      answer.edit.model_node.clear();
+    } else {
+      answer.added = kube::nodes_like(**model, space.objects, nodes);
+    }
+  }
+
+  // A failure, or a pod that the change restarts, hides what the database survives.
+  const bool is_known = goal.survives_zone || goal.hosts > 0 || goal.growth > 0;
+  if (!is_known || space.now.is_degraded) return answer;
+  if (search.is_reached({}, answer.added)) {
+    answer.edit.commands.clear();
+    if (answer.added.nodes.empty()) answer.block.reset();
+  } else if (!answer.block && !search.is_reached(settings, answer.added)) {
+    answer.is_missed = true;
+    answer.edit = {goal_words(goal) + "."};
+  }
+  return answer;
 }
 
 }  // namespace ballast::operators

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // How far a change has come.
-#include "operators/cli/progress.hpp"
+#include "operators/engine/progress.hpp"
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"

@@ -7,6 +7,10 @@
 // that reaches the goal, and keeps the cheapest of those. An edit counts only if its ordinary plan
 // has no danger and no block, and if the database keeps the fault tolerance that it has.
 //
+// A trial is expensive, so two bounds spare most of them. Rungs that add less disk space than the
+// data needs are not simulated. And a ladder of volume sizes is skipped if the largest size that
+// would still be cheaper than the best edit is too small.
+//
 // The components of a database fail independently, so they are searched one after the other, each
 // on top of the edits for the earlier ones.
 //
@@ -51,6 +55,8 @@ struct GoalChoice {
 struct Ladder {
   std::int64_t top = 0;
   std::function<GoalChoice(std::int64_t)> rung;
+  double least_volumes = 0;         ///< no rung that adds less disk space can reach the goal
+  bool only_grows_volumes = false;  ///< all rungs have the same pods
 };
 
 /// The ladders for the pods that hold the data: more pods, or a few more with larger volumes.
@@ -88,6 +94,7 @@ struct GoalAnswer {
   kube::SchedulingState added{};  ///< the plan must be made with these nodes
   std::optional<plan::Blocked> block{};
   bool trusts_scheduler = false;
+  bool is_missed = false;  ///< a saved edit no longer reaches the goal
 
   /// `plan` is the ordinary plan of the edit.
   void add_to(plan::Plan& plan) const;
@@ -95,5 +102,10 @@ struct GoalAnswer {
 
 /// Fails if the inputs do not show whether a goal is reached.
 Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space);
+
+/// What the edit of a saved plan still needs to reach the goal. The space must start from that
+/// edit. A finding stays unless the inputs show that it is settled. Earlier releases did not record
+/// the goal, so it may be empty.
+GoalAnswer confirm_goal(const Goal& goal, const GoalSpace& space, const plan::Plan& saved);
 
 }  // namespace ballast::operators

@@ -11,10 +11,9 @@
 #include "ballast/operators/plan/journal.hpp"
 #include "ballast/plan/changes.hpp"
 #include "ballast/plan/estimate.hpp"
-#include "ballast/tidb/cli/run.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/drain.hpp"
-#include "tidb/cli/parts.hpp"
+#include "tidb/engine/to_plan.hpp"
 #include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
@@ -236,13 +235,13 @@ plan::Plan plan_head(const Input& input, Value options) {
   if (!input.live.cluster_id.empty()) plan.cluster.set("cluster_id", input.live.cluster_id);
   plan.profile = name_of(input.options.profile);
   plan.now = kube::format_time(input.options.now);
-  plan.fingerprint = fingerprint(input);
+  plan.fingerprint = fingerprint_of(input);
   for (const Remark& one : input.live.assumptions) plan.assumptions.push_back({one.code, one.text});
   if (input.live.exists) plan.objects = objects_value(input.live);
   return plan;
 }
 
-plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan::Weakest> weakest,
+plan::Plan plan_of(const Input& input, const Outcome& outcome, std::vector<plan::Weakest> weakest,
                    Value options) {
   plan::Plan plan = plan_head(input, std::move(options));
   plan.assumptions.insert(plan.assumptions.begin(), outcome.assumptions.begin(),
@@ -355,7 +354,7 @@ void put_live(Fingerprint& print, const Live& live) {
 
 }  // namespace
 
-std::string fingerprint(const Input& input) {
+std::string fingerprint_of(const Input& input) {
   Fingerprint print;
   print.put("max-replicas", input.max_replicas);
   if (input.current) put_spec(print, *input.current);

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The edits that `hfdb plan --goal` tries. operators/cli/goal.hpp explains the search.
-#include "operators/cli/goal.hpp"
+// The edits that `hfdb plan --goal` tries. operators/engine/goal.hpp explains the search.
+#include "operators/engine/goal.hpp"
 
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "core/strings.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/resilience.hpp"
-#include "fdb/cli/present.hpp"
+#include "fdb/engine/questions.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::fdb {
@@ -111,7 +112,7 @@ std::vector<operators::Ladder> fdb_ladders(const Loaded& loaded, const operators
   return storage_ladders(goal, pods, spec.of(ProcessClass::Storage).volume.bytes, choice);
 }
 
-operators::GoalTrial fdb_trial(const Loaded& loaded, const Settings& settings,
+operators::GoalTrial fdb_trial(const Loaded& loaded, const PlannerOptions& settings,
                                const GoalChoice& choice, const kube::SchedulingState& added) {
   // The simulation points to its snapshot, so they must live equally long.
   struct Tried {
@@ -139,8 +140,16 @@ operators::GoalTrial fdb_trial(const Loaded& loaded, const Settings& settings,
 
 }  // namespace
 
-Answer present_goal(Loaded loaded, Settings settings, cli::Streams& streams) {
-  const operators::Goal goal = operators::parse_goal(settings.goals).value();
+engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
+  if (!cluster.peers.empty())
+    return engine::rejection({"F018",
+                              "--goal",
+                              "cannot be used with --peer, because it edits one cluster",
+                              {},
+                              Fault::Usage});
+
+  Loaded& loaded = cluster.loaded;
+  const PlannerOptions& settings = cluster.options;
   const Cluster& snapshot = loaded.snapshot;
   const World now = make_world(snapshot, snapshot.spec, settings.plan);
   operators::GoalSpace space{
@@ -158,18 +167,21 @@ Answer present_goal(Loaded loaded, Settings settings, cli::Streams& streams) {
   space.limits =
       "no redundancy mode tolerates more than 2 failures, and the search does not try "
       "three_data_hall, regions or other scheduling rules";
-  const auto answer = operators::search_goal(goal, space);
-  if (!answer) return operators::refusal({"F017", "--goal", answer.error().message});
-  append_all(settings.sets, answer->edit.set);
-  loaded.desired =
-      assign_fields(loaded, settings.load.is_seed, answer->edit.set, loaded.desired_spec).value();
-  add_new_nodes(answer->added, loaded.snapshot);
-  const auto preface = [&](const Simulation&, bool) {
-    Opening opening;
-    opening.answer = &*answer;
-    return opening;
-  };
-  return present_plan(loaded, loaded.desired, settings, preface, streams);
+
+  const plan::Plan* saved = cluster.request.saved;
+  const auto found =
+      saved != nullptr ? confirm_goal(goal, space, *saved) : search_goal(goal, space);
+  if (!found) return engine::rejection({"F017", "--goal", found.error().message});
+
+  // The request of a saved plan has these assignments already.
+  if (saved == nullptr)
+    loaded.desired =
+        assign_fields(loaded, settings.load.is_seed, found->edit.set, loaded.desired_spec).value();
+  add_new_nodes(found->added, loaded.snapshot);
+  auto planned = checked_plan(cluster, loaded.desired);
+  if (!planned) return tl::unexpected(planned.error());
+  found->add_to(planned->plan);
+  return response_for(cluster, loaded.desired, std::move(*planned));
 }
 
 }  // namespace ballast::fdb

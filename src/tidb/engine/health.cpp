@@ -11,12 +11,12 @@
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/report/words.hpp"
-#include "ballast/tidb/cli/run.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "core/terminal_layout.hpp"
+#include "operators/engine/progress.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/resilience.hpp"
-#include "tidb/cli/parts.hpp"
+#include "tidb/engine/questions.hpp"
 #include "tidb/simulation/assessment.hpp"
 
 namespace ballast::tidb {
@@ -354,14 +354,24 @@ std::string namespace_of_cluster(const Input& input) {
   return input.desired.ns.empty() ? input.live.ns : input.desired.ns;
 }
 
-operators::HealthReport health_report(const Input& input, const Outcome& outcome,
-                                      const plan::Plan& rest, const Settings& settings,
-                                      bool has_progress) {
-  std::vector<plan::CodedText> assumptions = settings.assumptions;
+engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked) {
+  Input input = cluster.input();
+  // The operator does not stop at the planner's own checks.
+  input.options.allow_unsafe = true;
+  const auto planned = checked_plan(cluster, input);
+  if (!planned) return tl::unexpected(planned.error());
+  const auto& [outcome, rest] = *planned;
+
+  if (const auto old =
+          engine::old_input_warning(cluster.inputs, cluster.request, cluster.loaded.collected,
+                                    input.live.stores_known || !input.live.uid.empty()))
+    input.live.doubts.push_back({old->code, "", old->text});
+  std::vector<plan::CodedText> assumptions = cluster.plan_assumptions();
   // The plugin says itself why it has no output of pd-ctl.
-  if (settings.pd.empty() && !settings.is_plugin && input.live.stores_known)
+  if (cluster.inputs.responses.empty() && !cluster.inputs.is_live && input.live.stores_known)
     assumptions.push_back(
         {"A-NO-DATABASE-STATUS", "PD is as the operator last reported (give --pd)"});
+
   // A manifest alone describes no running cluster, so its creation is not work that is left.
   const judge::Question question{judge::Purpose::Health, {}, input.live.exists ? &rest : nullptr};
   operators::HealthReport health{
@@ -370,10 +380,11 @@ operators::HealthReport health_report(const Input& input, const Outcome& outcome
       input.options.now,
       diagnose(input, question, !outcome.steps.empty(), assumptions).conditions,
       {}};
+
   report::Document& document = health.document;
   document.tool = "htidb";
   document.options.set("profile", name_of(input.options.profile));
-  document.fingerprint = fingerprint(input);
+  document.fingerprint = fingerprint_of(input);
   const Capacity capacity(input);
   const ZoneFinder zones(input, capacity);
   document.tables = {sets_table(input),          services_table(input), pods_table(input, zones),
@@ -382,6 +393,7 @@ operators::HealthReport health_report(const Input& input, const Outcome& outcome
   if (!health.name_space.empty()) document.summary.set("namespace", health.name_space);
   for (const DataTable& table : document.tables)
     document.summary.set(table.name, table.rows.size());
+
   for (const auto* remarks :
        {&input.live.assumptions, &input.desired.remarks, &input.live.remarks}) {
     for (const Remark& one : *remarks) assumptions.push_back({one.code, one.text});
@@ -392,14 +404,16 @@ operators::HealthReport health_report(const Input& input, const Outcome& outcome
   }
   for (const plan::CodedText& one : assumptions)
     document.findings.push_back({ballast::Severity::Note, one.code, one.text});
+
   health.resilience = resilience_of(input);
-  if (!has_progress || settings.verbosity > 0) health.tables = tables_text(document);
-  if (has_progress) {
+  health.tables = [document] { return tables_text(document); };
+  health.has_progress = asked.has_progress;
+  if (asked.has_progress) {
     operators::Activity activity = activity_of(input);
     activity.change = goal_text(input, outcome, rest);
     health.progress = operators::add_progress(rest, activity, document);
   }
-  return health;
+  return engine::Response{.health = std::move(health), .assumptions = cluster.assumptions};
 }
 
 }  // namespace ballast::tidb

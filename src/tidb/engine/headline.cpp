@@ -13,7 +13,7 @@
 #include "ballast/tidb/simulation/input.hpp"
 #include "core/notations.hpp"
 #include "report/system_table.hpp"
-#include "tidb/cli/parts.hpp"
+#include "tidb/engine/to_plan.hpp"
 
 namespace ballast::tidb {
 

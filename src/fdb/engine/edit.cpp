@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The plans of an edit, of its undo, and of a spread over logical fault domains.
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/fdb/checks/replay.hpp"
+#include "ballast/fdb/cli/run.hpp"
+#include "ballast/fdb/simulation/simulate.hpp"
+#include "fdb/engine/questions.hpp"
+#include "report/checks.hpp"
+#include <fmt/format.h>
+
+namespace ballast::fdb {
+namespace {
+
+engine::OrErrors<Planned> replayed_plan(const Cluster& snapshot, const ClusterSpec& desired,
+                                        const PlanOptions& options, std::int64_t generation) {
+  Planned planned = make_plan(snapshot, desired, options, generation);
+  const auto problems = find_broken_rules({snapshot, desired, options, planned.simulation.steps});
+  if (!problems.empty()) return engine::broken_plan(problems);
+  return planned;
+}
+
+/// The verdict that the same --set would get if a cluster ran the manifest.
+plan::CodedText verdict_if_running(const LoadedCluster& cluster) {
+  engine::InputSet inputs = cluster.inputs;
+  inputs.desired = inputs.current;
+  std::string verdict = "was not checked";
+  if (const auto running = load_cluster(inputs, cluster.request, cluster.options)) {
+    if (const auto planned = checked_plan(*running, running->loaded.desired))
+      verdict = "gets the verdict " + report::short_verdict(planned->plan);
+  }
+  return {"if-running", fmt::format("This plans a new cluster. On a running one, the edit {}. For "
+                                    "that plan, also give the manifest as --desired.",
+                                    verdict)};
+}
+
+engine::Answer plan_with_peers(const LoadedCluster& cluster) {
+  const auto desired_of = [](const Loaded& object) {
+    return ObjectWish{&object.snapshot, object.desired, object.desired_generation};
+  };
+  std::vector<ObjectWish> objects{desired_of(cluster.loaded)};
+  append_all(objects, mapped(cluster.peers, desired_of));
+
+  JointPlan joint = plan_together(objects, cluster.options.plan);
+  if (!joint.problems.empty()) return engine::broken_plan(joint.problems);
+  return engine::Response{.plan = std::move(joint.plan), .details = {to_brief(joint.trace)}};
+}
+
+/// The way back from a plan that does nothing, blocked or not.
+plan::Plan nothing_to_take_back(plan::Plan plan) {
+  plan::Plan back;
+  back.system = plan.system;
+  back.tool = std::move(plan.tool);
+  back.tool_version = std::move(plan.tool_version);
+  back.cluster = std::move(plan.cluster);
+  back.profile = std::move(plan.profile);
+  back.now = std::move(plan.now);
+  back.fingerprint = std::move(plan.fingerprint);
+  back.result = plan::Outcome::NoChange;
+  back.headline = "Nothing to do: the saved plan has no steps to undo.";
+  return back;
+}
+
+}  // namespace
+
+engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const ClusterSpec& desired) {
+  return replayed_plan(cluster.loaded.snapshot, desired, cluster.options.plan,
+                       cluster.loaded.desired_generation);
+}
+
+engine::Answer response_for(const LoadedCluster& cluster, const ClusterSpec& desired,
+                            Planned planned) {
+  engine::Response response{.plan = std::move(planned.plan),
+                            .details = {to_brief(planned.simulation.steps)}};
+  if (!cluster.request.wants_state) return response;
+
+  const Simulation& simulation = planned.simulation;
+  const auto is_step = [](const TraceStep& step) { return step.action != Action::Blocked; };
+  const std::vector<int> serials = filtered(simulation.steps, is_step, &TraceStep::serial);
+  if (cluster.request.stop_after > std::ssize(serials)) {
+    return engine::rejection({"F018", "--stop-after",
+                              fmt::format("{}: the plan has {}", *cluster.request.stop_after,
+                                          counted(serials.size(), "step"))});
+  }
+  World state = simulation.world;
+  settle_restarts(state);
+  if (cluster.request.stop_after) {
+    const int serial = serials.at(static_cast<std::size_t>(*cluster.request.stop_after) - 1);
+    state = *simulate(cluster.loaded.snapshot, desired, cluster.options.plan, {serial})
+                 .world.captures.taken.at(serial);
+  }
+  const StateFiles files = state_files(cluster.loaded, state);
+  response.state = {{"cluster.yaml", files.cluster},
+                    {"kube.json", files.objects},
+                    {"status.json", files.database}};
+  return response;
+}
+
+engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*/) {
+  if (!cluster.peers.empty()) return plan_with_peers(cluster);
+
+  auto planned = checked_plan(cluster, cluster.loaded.desired);
+  if (!planned) return tl::unexpected(planned.error());
+  if (contains(cluster.loaded.snapshot.assumptions, "cluster-new", &Remark::code))
+    planned->plan.notes.push_back(verdict_if_running(cluster));
+  return response_for(cluster, cluster.loaded.desired, std::move(*planned));
+}
+
+engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
+  if (!cluster.peers.empty())
+    return engine::rejection(
+        {"", "-",
+         "undo cannot plan several clusters together; run it for each cluster, without --peer"});
+  if (undo.drain && undo.drain->is_temporary)
+    return engine::rejection(
+        {"", "-", "a temporary drain changes no spec; uncordon the nodes to end it"});
+
+  const Loaded& loaded = cluster.loaded;
+  const PlanOptions& options = cluster.options.plan;
+  const auto drained = groups_of(select_groups(loaded.snapshot, cluster.options.drain, options));
+  auto forward = checked_plan(cluster, with_removals(loaded.desired, drained));
+  if (!forward) return tl::unexpected(forward.error());
+  if (forward->plan.steps.empty())
+    return engine::Response{.plan = nothing_to_take_back(std::move(forward->plan))};
+
+  Cluster end = end_of(loaded.snapshot, forward->simulation.world);
+  end.rejected_fields.clear();
+  // The status is simulated too, so it is not stale.
+  if (end.database.timestamp) end.database.timestamp = end.now;
+  auto back = replayed_plan(end, loaded.snapshot.spec, options, loaded.desired_generation);
+  if (!back) return tl::unexpected(back.error());
+  return engine::Response{.plan = std::move(back->plan)};
+}
+
+engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,
+                                               const engine::Request& request,
+                                               const PlannerOptions& options, int domains) {
+  SpreadResponse result;
+  const auto simulate_spread = [&](const engine::InputSet& given,
+                                   const engine::Request& asked) -> engine::Answer {
+    const auto cluster = load_cluster(given, asked, options);
+    if (!cluster) return tl::unexpected(cluster.error());
+    ClusterSpec desired = cluster->loaded.desired;
+    if (std::string problem = spread_refusal(desired, domains); !problem.empty())
+      return engine::rejection({"F014", "--domains", std::move(problem)});
+    if (cluster->loaded.snapshot.groups.empty()) return engine::rejection(no_groups_error(given));
+
+    Distribution& distribution = desired.fault_domain.distribution;
+    distribution.enabled = true;
+    distribution.domains = domains;
+    auto planned = checked_plan(*cluster, desired);
+    if (!planned) return tl::unexpected(planned.error());
+
+    result.snapshot = cluster->loaded.snapshot;
+    result.spread = plan_spread(result.snapshot, desired,
+                                {domains, distribution.is_required, options.plan.spreads_by_class});
+    result.steps = planned->simulation.steps;
+    result.reconciles = planned->simulation.passes;
+    return response_for(*cluster, desired, std::move(*planned));
+  };
+
+  auto response = engine::judged_answer(inputs, request, "F018", simulate_spread);
+  if (!response) return tl::unexpected(response.error());
+  result.response = std::move(*response);
+  result.response.notes = input_notes(result.snapshot);
+  result.response.assumptions = result.snapshot.assumptions;
+  return result;
+}
+
+}  // namespace ballast::fdb

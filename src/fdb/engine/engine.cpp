@@ -1,0 +1,147 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "fdb/engine/engine.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/engine/questions.hpp"
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace ballast::fdb {
+namespace {
+
+/// hfdb used to assume a recovery after each of these steps. That changes the waits and the order,
+/// so such a plan can only be compared with one that assumes the same.
+bool has_assumed_recovery(const plan::Step& step) {
+  return (step.action == "exclude" || step.action == "include") &&
+         step.system.find("timing_model") == nullptr;
+}
+
+void apply_request(const engine::Request& request, PlannerOptions& options) {
+  options.load.sets = request.sets;
+  options.load.name = request.name;
+  options.load.name_space = request.name_space;
+  options.load.now = request.now;
+
+  const auto* undo = std::get_if<engine::Undo>(&request.question);
+  const auto* drain = undo != nullptr && undo->drain
+                          ? &*undo->drain
+                          : std::get_if<engine::Drain>(&request.question);
+  if (drain != nullptr) {
+    options.plan.drained_nodes = options.drain.nodes = drain->nodes;
+    options.plan.drained_zones = options.drain.zones = drain->zones;
+    options.plan.drained_node_labels = options.drain.node_labels;
+  } else {
+    options.drain = {};
+  }
+
+  options.plan.assume_healthy = request.assume_healthy;
+  options.plan.allow_unsafe = request.allow_unsafe;
+  options.plan.rate_mib = request.rate_mib;
+  options.plan.parallel = static_cast<int>(request.parallel);
+  if (request.saved != nullptr && undo == nullptr &&
+      std::ranges::any_of(request.saved->steps, has_assumed_recovery))
+    options.plan.assumes_recoveries = true;
+}
+
+/// The object of the inputs and then its peers, each with its own desired state.
+engine::OrErrors<std::vector<Loaded>> load_with_peers(const engine::InputSet& inputs,
+                                                      const PlannerOptions& options) {
+  LoadRequest request = options.load;
+  request.has_peers = true;
+  std::vector<LoadResult> objects;
+  objects.push_back(load_inputs(inputs, request));
+  std::vector<std::string> manifests = mapped(inputs.current, &operators::Source::name);
+
+  request.sets = options.peer_sets;
+  request.is_peer = true;
+  request.name.clear();
+  request.name_space.clear();
+  for (const engine::InputSet& peer : inputs.peers) {
+    objects.push_back(load_inputs(peer, request));
+    append_all(manifests, mapped(peer.current, &operators::Source::name));
+  }
+  return join_objects(std::move(objects), manifests);
+}
+
+engine::Answer simulate_question(const engine::InputSet& inputs, const engine::Request& request,
+                                 const PlannerOptions& options) {
+  auto cluster = load_cluster(inputs, request, options);
+  if (!cluster) return tl::unexpected(cluster.error());
+
+  Cluster& snapshot = cluster->loaded.snapshot;
+  const std::optional<Time> collected = cluster->loaded.collected;
+  if (const auto doubt =
+          engine::old_input_warning(inputs, request, collected, snapshot.given.status))
+    snapshot.disagreements.push_back(*doubt);
+  if (const auto assumption = engine::old_input_assumption(inputs, request, collected))
+    snapshot.assumptions.push_back(*assumption);
+
+  engine::Answer response = std::visit(
+      [&](const auto& question) { return respond(*cluster, question); }, request.question);
+  if (!response) return response;
+  response->notes = input_notes(snapshot);
+  for (const Loaded& peer : cluster->peers) append_all(response->notes, input_notes(peer.snapshot));
+  return response;
+}
+
+}  // namespace
+
+engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
+                                             const engine::Request& request,
+                                             PlannerOptions options) {
+  apply_request(request, options);
+  if (inputs.peers.empty()) {
+    auto loaded = load_inputs(inputs, options.load);
+    if (!loaded) return tl::unexpected(loaded.error());
+    return LoadedCluster{inputs, request, std::move(options), std::move(*loaded)};
+  }
+
+  auto objects = load_with_peers(inputs, options);
+  if (!objects) return tl::unexpected(objects.error());
+  Loaded own = std::move(objects->front());
+  objects->erase(objects->begin());
+  return LoadedCluster{inputs, request, std::move(options), std::move(own), std::move(*objects)};
+}
+
+engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,
+                      const PlannerOptions& options) {
+  return engine::judged_answer(inputs, request, "F018", [&](const auto& given, const auto& asked) {
+    return simulate_question(given, asked, options);
+  });
+}
+
+std::vector<Remark> input_notes(const Cluster& snapshot) {
+  return filtered(snapshot.notes, [](const Remark& note) { return note.code != "not-in-crd"; });
+}
+
+report::Document with_remarks(report::Document document, const Cluster& snapshot) {
+  const auto add = [&](Severity severity, const Remark& remark) {
+    if (!contains(document.findings, remark.text, &Finding::text))
+      document.findings.push_back({severity, remark.code, remark.text});
+  };
+  for (const Remark& remark : snapshot.disagreements) add(Severity::Warning, remark);
+  for (const Remark& remark : snapshot.notes) {
+    if (remark.code != "not-in-crd" || !snapshot.is_v1beta1) add(Severity::Note, remark);
+  }
+  for (const Remark& remark : snapshot.assumptions) add(Severity::Note, remark);
+  return document;
+}
+
+Diagnostic no_groups_error(const engine::InputSet& inputs) {
+  return {"F017", inputs.is_live ? "-" : "--current",
+          fmt::format("no process groups were found; {}",
+                      inputs.is_live
+                          ? "check that the operator has created the cluster"
+                          : "give a FoundationDBCluster with a status, or its pods with --kube")};
+}
+
+Diagnostic no_pods_error(const engine::InputSet& inputs, std::string option,
+                         std::string_view missing) {
+  return {
+      "F017", std::move(option),
+      fmt::format("the {} of the pods are unknown; {}", missing,
+                  inputs.is_live ? "check that you may list pods" : "give the pods with --kube")};
+}
+
+}  // namespace ballast::fdb

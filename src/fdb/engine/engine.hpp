@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The planner of FoundationDB. operators/engine/engine.hpp explains the design.
+#pragma once
+
+#include "ballast/fdb/backend/load.hpp"
+#include "ballast/fdb/checks/drain.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
+#include "ballast/fdb/simulation/trace_step.hpp"
+#include "operators/engine/engine.hpp"
+#include <string>
+#include <vector>
+
+namespace ballast::fdb {
+
+/// The options that only this database has. The request replaces the fields that it has too.
+struct PlannerOptions {
+  LoadRequest load{};
+  PlanOptions plan{};
+  DrainSelection drain{};
+  std::vector<std::string> peer_sets{};
+};
+
+engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,
+                      const PlannerOptions& options = {});
+
+/// The plan of an operator with logical fault domains, and where it puts the process groups.
+struct SpreadResponse {
+  engine::Response response{};
+  Cluster snapshot{};
+  Spread spread{};
+  std::vector<TraceStep> steps{};
+  std::int64_t reconciles = 0;
+};
+
+engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,
+                                               const engine::Request& request,
+                                               const PlannerOptions& options, int domains);
+
+}  // namespace ballast::fdb

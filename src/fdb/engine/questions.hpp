@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The answer to each kind of question, for a cluster that has been loaded.
+#pragma once
+
+#include "ballast/fdb/checks/planner.hpp"
+#include "fdb/engine/engine.hpp"
+#include <string>
+#include <vector>
+
+namespace ballast::fdb {
+
+/// The inputs and the request must outlive it.
+struct LoadedCluster {
+  const engine::InputSet& inputs;
+  const engine::Request& request;
+  PlannerOptions options;  ///< with the fields of the request
+  Loaded loaded;
+  std::vector<Loaded> peers{};
+};
+
+engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
+                                             const engine::Request& request,
+                                             PlannerOptions options);
+
+/// Simulates, converts and replays. The result points to the cluster's snapshot.
+engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const ClusterSpec& desired);
+
+/// Adds the next state if the request asks for it.
+engine::Answer response_for(const LoadedCluster& cluster, const ClusterSpec& desired,
+                            Planned planned);
+
+engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& edit);
+engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal);
+engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo);
+engine::Answer respond(const LoadedCluster& cluster, const engine::Drain& drain);
+engine::Answer respond(const LoadedCluster& cluster, const engine::Roll& roll);
+engine::Answer respond(const LoadedCluster& cluster, const engine::JoinPool& join);
+engine::Answer respond(const LoadedCluster& cluster, const engine::Health& question);
+
+/// What was read under another name, or kept without being understood.
+std::vector<Remark> input_notes(const Cluster& snapshot);
+
+/// Adds the remarks about the input, which the text format leaves to standard error.
+report::Document with_remarks(report::Document document, const Cluster& snapshot);
+
+Diagnostic no_groups_error(const engine::InputSet& inputs);
+Diagnostic no_pods_error(const engine::InputSet& inputs, std::string option,
+                         std::string_view missing);
+
+// The released drain_to_text() and drain_notes() describe these two.
+std::string drained_groups_table(const Drain& drain);
+std::vector<plan::CodedText> tolerance_notes(const Drain& drain);
+
+}  // namespace ballast::fdb

@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "kubectl/cluster_result.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "kubectl/comparison.hpp"
+#include "kubectl/origins.hpp"
+#include "operators/cli/planner.hpp"
+#include "repository/secrets.hpp"
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace ballast::kubectl {
+namespace {
+
+using operators::Diagnostic;
+
+engine::Comparison comparison_of(const Options& options, const Capture& capture) {
+  engine::Comparison comparison{.findings = capture.findings,
+                                .looks_past_blocks = !options.accepted.empty()};
+  if (options.compares() && capture.is_touched) comparison.edits = edited_fields(capture);
+  if (const auto& [from, to] = capture.operator_versions; from != to)
+    comparison.edits.push_back(fmt::format("the operator ({} -> {})", from, to));
+
+  // With cluster access, --fail-on unchecked asks for each check that a premise would stand for.
+  if (options.is_offline) {
+    comparison.premise = engine::Premise::WholeCluster;
+  } else if (options.compares() &&
+             !options.planners.policy(capture.kind).rejects(report::Level::Unchecked)) {
+    comparison.premise = engine::Premise::WhatIsDenied;
+  }
+  return comparison;
+}
+
+void conceal_secrets(Capture& capture) {
+  capture.secrets.conceal_files(capture.files);
+  for (Remark& assumption : capture.index.assumptions)
+    assumption.text = capture.secrets.concealed(assumption.text);
+  for (plan::Warning& finding : capture.findings)
+    finding.text = capture.secrets.concealed(finding.text);
+}
+
+/// A planner that reads the directory later cannot see the causes of the findings.
+Status save_capture(Capture capture, const std::string& directory) {
+  for (const plan::Warning& finding : capture.findings)
+    capture.assume(finding.code, "this does no harm: " + finding.text);
+  return write_capture(capture, directory);
+}
+
+/// Whether an answer that was made on a sample of the nodes could be better on all of them.
+bool may_lack_nodes(const engine::Answer& answer) {
+  if (!answer) return true;
+  if (answer->health) return answer->health->verdict().health() == report::Health::Unhealthy;
+
+  const plan::Plan& plan = answer->plan.value();
+  const auto is_doubt = [](const plan::CodedText& one) { return one.code == "A-SCHEDULER-CHOICE"; };
+  return std::ranges::any_of(plan.assumptions, is_doubt) ||
+         contains(plan.warnings, "zones-unchecked", &plan::Warning::code) ||
+         std::ranges::any_of(report::checks_of(plan), [](const report::Check& check) {
+           return check.result == report::CheckResult::Failed && !check.is_preexisting &&
+                  check.code != "settings";
+         });
+}
+
+std::vector<Diagnostic> errors_on(const Planners::Call& call, const operators::InputSet& inputs) {
+  const engine::Answer answer = call.frontend->answer(inputs, call.request);
+  return answer ? std::vector<Diagnostic>() : answer.error();
+}
+
+/// Whether each error is about an unknown value, or is also one of the base revision.
+bool are_errors_inherited(const Planners::Call& call, const Capture& capture,
+                          const std::vector<Diagnostic>& errors) {
+  const auto errors_of = [&](const std::vector<Manifest>& manifests) {
+    Capture alone;
+    alone.kind = capture.kind;
+    alone.index.kind = capture.index.kind;
+    alone.index.name = capture.index.name;
+    alone.desired = mapped(manifests, [](const Manifest& one) { return as_written(one.object); });
+    add_cluster_files(alone);
+    const auto inputs = planner_inputs(std::move(alone), call.frontend->files(), "");
+    return inputs && !manifests.empty() ? errors_on(call, *inputs) : std::vector<Diagnostic>();
+  };
+
+  // A planner can stop at the errors of the base revision, before it reads the new one.
+  std::vector<Diagnostic> found = errors_of(capture.manifests);
+  append_all(found, errors);
+  const auto key_of = [](const Diagnostic& error) { return error.path + error.message; };
+  const Words earlier = mapped(errors_of(capture.base), key_of);
+  return std::ranges::all_of(found, [&](const Diagnostic& error) {
+    return !error.place.file.empty() &&
+           (repo::has_placeholder(error.message) || contains(earlier, key_of(error)));
+  });
+}
+
+/// Gives the errors the user's places. Returns the row's result if the change is not to blame.
+std::optional<Unplanned> trace_errors(const Options& options, const Capture& capture,
+                                      const Planners::Call& call, operators::InputSet inputs,
+                                      std::vector<Diagnostic>& errors) {
+  const bool are_in_current = std::ranges::all_of(errors, [&](const Diagnostic& error) {
+    return contains(inputs.current, error.place.file, &operators::Source::name);
+  });
+  for (Diagnostic& error : errors) {
+    error.message = with_user_places(options, capture, inputs, std::move(error.message));
+    error.place = user_place(options, capture, inputs, error.place).value_or(error.place);
+  }
+  if (!options.compares() || !capture.is_touched) return std::nullopt;
+
+  // The change that repairs an invalid manifest must be able to pass, if it is valid as a new
+  // cluster.
+  inputs.current.clear();
+  if (options.is_offline && are_in_current && errors_on(call, inputs).empty()) {
+    return Unplanned{Rank::Unchecked, "Not compared: the base revision is invalid at " +
+                                          join(operators::error_lines(errors), " ")};
+  }
+
+  if (!are_errors_inherited(call, capture, errors)) return std::nullopt;
+  return Unplanned{
+      Rank::Unchecked,
+      "Not planned, because a value is not known or is also invalid in the base revision: " +
+          to_string(errors.back())};
+}
+
+}  // namespace
+
+Result<ClusterResult> ask_planner(const Options& options, const Capture& capture,
+                                  const operators::ClusterOptions& cluster,
+                                  const Surroundings& surroundings, Surroundings::Extent extent) {
+  // The surroundings are large, so they are added only to a copy that is not kept.
+  Capture whole = capture;
+  surroundings.add_files(whole, extent);
+  conceal_secrets(whole);
+  if (Status saved = options.save.empty() ? Status() : save_capture(whole, options.save); !saved)
+    return fail(saved.error());
+
+  auto call = options.planners.call(capture.kind->owner, cluster);
+  if (!call) return ClusterResult{tl::unexpected(call.error())};
+  engine::Request request = call->request;
+  request.comparison = comparison_of(options, whole);
+  const auto inputs = planner_inputs(std::move(whole), call->frontend->files(), options.save);
+  if (!inputs) return fail(inputs.error());
+
+  ClusterResult result{call->frontend->answer(*inputs, request)};
+  if (extent == Surroundings::Extent::Sample && may_lack_nodes(result.answer))
+    return ask_planner(options, capture, cluster, surroundings, Surroundings::Extent::Merged);
+
+  if (!result.answer) {
+    result.unplanned = trace_errors(options, capture, *call, *inputs, result.answer.error());
+  } else if (result.answer->plan) {
+    for (plan::Warning& warning : result.answer->plan->warnings)
+      warning.text = with_user_places(options, capture, *inputs, std::move(warning.text));
+  }
+  result.call = std::move(*call);
+  return result;
+}
+
+void add_cluster_files(Capture& capture) {
+  const auto add = [&](const Objects& objects, Words& role, const char* name) {
+    ListText list;
+    for (doc::Tree object : objects) {
+      doc::map_at(object, "metadata").erase("managedFields");
+      list.add(object);
+    }
+    if (!list.empty()) capture.add_file(role, name, list.text());
+  };
+  add(capture.current, capture.index.current, "current.json");
+  add(capture.desired, capture.index.desired, "desired.json");
+  // A TidbCluster may join a cluster that is not in this namespace.
+  const Objects& objects = capture.desired.empty() ? capture.current : capture.desired;
+  if (capture.kind->owner == Operator::TidbV1 && objects.size() == 1)
+    capture.index.name = object_name(objects.front());
+}
+
+}  // namespace ballast::kubectl

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "kubectl/planners.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "cli/scan.hpp"
+#include "fdb/cli/settings.hpp"
+#include "tidb/cli/settings.hpp"
+#include <fmt/format.h>
+
+namespace ballast::kubectl {
+
+Planners::Planners()
+    : planners_{{{fdb::make_frontend(), "analyze"}, {tidb::make_frontend(), "show"}}} {
+  for (Planner& planner : planners_) {
+    planner.options = cli::subcommand_options(planner.frontend->rows());
+    planner.frontend->settings().is_plugin = true;
+  }
+}
+
+cli::OptionTable Planners::rows() const {
+  return cli::joined_tables(
+      mapped(planners_, [](const Planner& planner) { return planner.frontend->rows(); }));
+}
+
+bool Planners::takes(Operator owner, const std::string& option) const {
+  return contains(planner(owner).options, option, &cli::Option::name);
+}
+
+Result<cli::GivenOptions> Planners::scan(const std::vector<std::string>& words) const {
+  const auto scan_with = [&](const std::vector<cli::Option>& options) -> Result<cli::GivenOptions> {
+    std::vector<std::string> arguments;
+    auto given = cli::scan_options({}, options, words, arguments);
+    if (!given) return fail(cli::complaint_of(given.error().message, ""));
+    if (!arguments.empty()) return fail("unexpected argument " + quoted(arguments.front()));
+    return given;
+  };
+
+  std::vector<cli::Option> both = planners_.front().options;
+  append_all(both, filtered(planners_.back().options, [&](const cli::Option& option) {
+               return !takes(Operator::Fdb, option.name);
+             }));
+  auto given = scan_with(both);
+  if (given) return given;
+
+  // An abbreviation may be unique only among the options of one planner.
+  for (const Planner& planner : planners_) {
+    if (auto own = scan_with(planner.options)) return own;
+  }
+  return given;
+}
+
+std::string Planners::help(const std::string& command) const {
+  return joined(planners_, "\n", [&](const Planner& planner) {
+    return cli::help_text(planner.frontend->usage(), planner.options, planner.own_command(command));
+  });
+}
+
+void Planners::configure(const std::string& command, const cli::GivenOptions& given,
+                         const cli::ExitPolicy& flags) {
+  for (Planner& planner : planners_) {
+    const auto is_own = [&](const cli::GivenOption& option) {
+      return cli::is_generic(option.name) ||
+             contains(planner.options, option.name, &cli::Option::name);
+    };
+    planner.parsed =
+        planner.frontend->configure(planner.own_command(command), filtered(given, is_own));
+    // An error can have kept the flags from being applied.
+    planner.policy =
+        cli::stricter_policy(flags, operators::policy_of(planner.frontend->settings()));
+
+    // Only a roll has both kinds of database in one plan.
+    const cli::GivenOption* foreign = find_where(given, std::not_fn(is_own));
+    if (!planner.parsed || foreign == nullptr || command == "roll") continue;
+    const operators::Program program = planner.frontend->program();
+    planner.parsed =
+        operators::wrong_usage({std::string(program.usage_code), "-",
+                                fmt::format("{} has no option --{}", program.tool, foreign->name)});
+  }
+}
+
+cli::ExitPolicy Planners::policy(const ClusterKind* kind) const {
+  if (kind != nullptr) return planner(kind->owner).policy;
+  return cli::stricter_policy(planners_.front().policy, planners_.back().policy);
+}
+
+std::string Planners::defaults_error(const ClusterKind* kind) const {
+  const auto error_of = [](const Planner& planner) {
+    const bool is_valid = planner.parsed || planner.parsed.error().front().fault == Fault::Usage;
+    return is_valid ? std::string() : planner.parsed.error().front().message;
+  };
+  if (kind != nullptr) return error_of(planner(kind->owner));
+  const std::string first = error_of(planners_.front());
+  return first.empty() ? error_of(planners_.back()) : first;
+}
+
+const operators::CommonSettings& Planners::settings(Operator owner) const {
+  return planner(owner).frontend->settings();
+}
+
+operators::Program Planners::program(Operator owner) const {
+  return planner(owner).frontend->program();
+}
+
+engine::OrErrors<Planners::Call> Planners::call(Operator owner,
+                                                const operators::ClusterOptions& cluster) const {
+  const Planner& own = planner(owner);
+  if (!own.parsed) return tl::unexpected(own.parsed.error());
+
+  auto frontend = own.frontend->for_cluster(cluster);
+  if (!frontend)
+    return operators::refusal(
+        {std::string(program(owner).usage_code), "-", frontend.error().message});
+  auto request = (*frontend)->request(own.parsed->command);
+  if (!request) return tl::unexpected(request.error());
+  return Call{std::move(*frontend), std::move(*request), *own.parsed};
+}
+
+}  // namespace ballast::kubectl

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/cli/frontend.hpp"
+#include "ballast/core/collect.hpp"
+#include "operators/cli/planner.hpp"
+#include <fmt/format.h>
+
+namespace ballast::operators {
+namespace {
+
+/// Cron, monitoring and scripts give one of these options.
+bool is_unattended(const CommonSettings& settings) {
+  return settings.files.quiet_if_nothing || !settings.files.metrics.empty() ||
+         settings.fail_on != cli::FailOn::Nothing || settings.detailed_exit_code;
+}
+
+}  // namespace
+
+engine::OrErrors<cli::ParsedLine> Frontend::configure(const std::string& command,
+                                                      const cli::GivenOptions& given) {
+  auto parsed = cli::apply_options(usage(), cli::subcommand_options(rows()), command, given,
+                                   settings().inherited);
+  if (parsed) return std::move(*parsed);
+  return refusal({std::string(program().usage_code),
+                  "-",
+                  cli::complaint_of(parsed.error().message, program().tool),
+                  {},
+                  parsed.error().fault});
+}
+
+engine::Request Frontend::edit_request() {
+  const CommonSettings& common = settings();
+  engine::Request request{.sets = common.sets,
+                          .name = common.name,
+                          .name_space = common.name_space,
+                          .now = common.now,
+                          .assume_healthy = common.assume_healthy,
+                          .allow_unsafe = common.allow_unsafe,
+                          .rate_mib = common.rate_mib,
+                          .parallel = common.parallel,
+                          .tool = std::string(program().tool)};
+  if (!common.goals.empty()) request.question = parse_goal(common.goals).value();
+  return request;
+}
+
+engine::OrErrors<engine::Request> Frontend::request(std::string_view command) {
+  if (const auto valid = check_usage(command); !valid) return tl::unexpected(valid.error());
+  const CommonSettings& common = settings();
+  if (is_health_command(command) && common.format == cli::PlanFormat::Shell)
+    return no_shell_form(program(), command);
+
+  engine::Request request = edit_request();
+  request.wants_state = !directories().state.empty();
+  request.stop_after = stop_after();
+  request.options = recorded_options();
+
+  const engine::Drain selected = drain().value_or(engine::Drain());
+  if (command == "drain") request.question = selected;
+  if (command == "roll") request.question = roll_of(common, selected.nodes);
+  if (is_health_command(command))
+    request.question = engine::Health{.has_progress = command == "status",
+                                      .needs_fresh_inputs = is_unattended(common)};
+  return request;
+}
+
+engine::Request Frontend::repeated_request(bool is_undo) {
+  engine::Request request = edit_request();
+  request.may_have_begun = true;
+  if (const auto selected = drain()) request.question = *selected;
+  if (is_undo) request.question = engine::Undo{drain()};
+  return request;
+}
+
+engine::OrErrors<InputSet> Frontend::read(const engine::Request& request) const {
+  InputFiles given = files();
+  given.takes_desired = !drain() && !request.asks<engine::Roll, engine::JoinPool>();
+  auto inputs = InputReader().read(given);
+  if (inputs) return std::move(*inputs);
+
+  const Error& error = inputs.error();
+  return refusal({std::string(program().file_code), error.place.file.empty() ? "--current" : "-",
+                  error.message, error.place});
+}
+
+engine::Answer Frontend::ask(const engine::Request& request) const {
+  return read(request).and_then([&](const InputSet& inputs) { return answer(inputs, request); });
+}
+
+engine::Roll roll_of(const CommonSettings& settings, std::vector<std::string> nodes) {
+  return {.nodes = std::move(nodes),
+          .selector = settings.selector,
+          .max_nodes = settings.max_nodes,
+          .node_minutes = settings.node_minutes};
+}
+
+Answer run_command(Frontend& frontend, std::string_view command, cli::Streams& streams) {
+  return frontend.request(command)
+      .and_then([&](const engine::Request& request) { return frontend.ask(request); })
+      .and_then([&](const engine::Response& response) {
+        return frontend.output(streams).deliver(response);
+      });
+}
+
+OrLines<plan::Plan> library_plan(Frontend& frontend, const std::vector<std::string>& words,
+                                 const cli::GivenOptions& values, bool is_undo) {
+  const std::string_view tool = frontend.program().tool;
+  const auto reject = [&](const std::string& message) {
+    return tl::unexpected(std::vector{fmt::format("{}: {}", tool, message)});
+  };
+
+  std::vector<std::string> arguments;
+  auto given = cli::scan_options(frontend.usage(), cli::subcommand_options(frontend.rows()), words,
+                                 arguments);
+  if (!given) return reject(cli::complaint_of(given.error().message, tool));
+  append_all(*given, values);
+  if (const auto applied = frontend.configure(arguments.empty() ? "" : arguments.front(), *given);
+      !applied)
+    return reject(applied.error().front().message);
+
+  engine::Answer answer = frontend.ask(frontend.repeated_request(is_undo));
+  if (!answer) return tl::unexpected(error_lines(answer.error()));
+  return std::move(answer->plan).value();
+}
+
+void add_values(const std::string& name, const std::vector<std::string>& values,
+                cli::GivenOptions& options) {
+  for (const std::string& value : values) options.push_back({name, value});
+}
+
+}  // namespace ballast::operators

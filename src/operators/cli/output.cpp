@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/cli/output.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/file.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/report/formats.hpp"
+#include "ballast/report/words.hpp"
+#include "core/terminal_layout.hpp"
+#include "operators/cli/health.hpp"
+#include "operators/cli/metrics_file.hpp"
+#include "report/checks.hpp"
+#include "report/text.hpp"
+#include "report/verdict.hpp"
+#include <array>
+#include <fmt/format.h>
+
+namespace ballast::operators {
+namespace {
+
+using cli::PlanFormat;
+
+/// How much the brief format writes to standard error.
+enum class BriefDetail : std::uint8_t { Dangers, Warnings, Everything };
+
+/// Cron mails standard error, so a job gets the warnings only if it asks for them.
+BriefDetail brief_detail(const CommonSettings& settings, bool needs_reason,
+                         const cli::Streams& streams) {
+  if (settings.verbosity > 0) return BriefDetail::Everything;
+  return settings.brief_verdict || needs_reason || streams.is_err_a_terminal()
+             ? BriefDetail::Warnings
+             : BriefDetail::Dangers;
+}
+
+void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& plan,
+                  cli::Streams& streams) {
+  const bool is_verbose = detail == BriefDetail::Everything;
+  const bool only_dangers = detail == BriefDetail::Dangers;
+  // An empty list of steps would otherwise read as "no changes".
+  if (const report::Review review = report::review_of(plan);
+      review.level >= (only_dangers ? report::Level::Unsafe : report::Level::Safe)) {
+    streams.err(
+        fmt::format("{}: verdict: {}: {}\n", tool, report::verdict_word(review.level),
+                    report::one_line(report::assessment_text(report::verdict_from(plan, review)))));
+  }
+  for (const plan::Blocked& blocked : plan.blocked) {
+    streams.err(fmt::format("{}: blocked: {}: {}\n", tool, blocked.code, blocked.text));
+    for (const plan::Remedy& remedy : blocked.remedies) {
+      std::string line = fmt::format("{}: remedy: {}", tool, remedy.text);
+      for (const std::string& set : remedy.set) line += " (--set '" + set + "')";
+      for (const std::string& command : remedy.commands) line += " (" + command + ")";
+      streams.err_verbatim(line + "\n");  // It can hold commands.
+    }
+  }
+  for (const plan::Warning& warning : plan.warnings) {
+    if (warning.severity == plan::Severity::Note && !is_verbose) continue;
+    if (warning.severity != plan::Severity::Danger && only_dangers) continue;
+    streams.err(fmt::format("{}: {}: {}: {}\n", tool, to_string(warning.severity), warning.code,
+                            warning.text));
+  }
+  if (!is_verbose) return;
+  for (const plan::Step& step : plan.steps) {
+    for (const plan::Change& change : step.changes)
+      streams.err(
+          fmt::format("{}: step {}: {}\n", tool, step.n, visible(report::change_text(change))));
+  }
+}
+
+std::string rendered(const CommonSettings& settings, const plan::Plan& plan, const OwnForms& own) {
+  if (settings.format == PlanFormat::Brief && own.brief) return own.brief();
+  const bool is_file = !settings.output.empty();
+  const cli::PlanStyle style{settings.colour.value_or(!is_file && cli::is_colour_wanted()),
+                             settings.verbosity > 0, settings.summary};
+  if (settings.format != PlanFormat::Text) return cli::display_plan(plan, settings.format, style);
+  const std::string opening = own.opening.empty() ? "" : "\n" + fitted(own.opening);
+  return (style.verbose
+              ? report::full_text_with(plan, {style.colour}, fitted(own.below_headline) + opening)
+              : report::summary_with(plan, style.colour, opening)) +
+         own.ending;
+}
+
+OwnForms forms_of(const engine::PlanDetails& details, plan::System system, bool is_verbose) {
+  OwnForms own;
+  if (details.brief) own.brief = [&details] { return *details.brief; };
+  // The brief format of a TiDB drain is its summary, which has the verdict.
+  own.tells_dangers = system != plan::System::Tidb;
+  if (is_verbose && details.below_headline) own.below_headline = details.below_headline();
+
+  if (!details.workaround.empty())
+    own.ending += "\nThe workaround as Helm values:\n" + details.workaround;
+  if (is_verbose && !details.free_capacity.empty()) {
+    own.ending += "\nFree capacity of the nodes at the end:\n";
+    for (const std::string& line : details.free_capacity) own.ending += fitted("  " + line + "\n");
+  }
+  return own;
+}
+
+Status write_response_metrics(const std::string& file, const engine::Response& response) {
+  if (response.health)
+    return replace_metrics(file, MetricSet::Health, health_metrics(*response.health));
+  report::Metrics metrics;
+  report::add_plan(response.plan.value(), metrics);
+  return replace_metrics(file, MetricSet::Plan, metrics);
+}
+
+Status write_html_report(const std::string& file, const engine::Response& response) {
+  return write_file(file, report::plan_to_html(response.plan.value()));
+}
+
+Status write_saved_plan(const std::string& file, const engine::Response& response) {
+  return write_file(file, report::plan_to_json(response.plan.value()));
+}
+
+struct OutputFile {
+  std::string option;
+  const std::string& path;
+  bool has_content;
+  Status (*write)(const std::string&, const engine::Response&);
+};
+
+}  // namespace
+
+cli::ExitPolicy policy_of(const CommonSettings& settings) {
+  return {.fail_on = settings.fail_on, .reports_work = settings.detailed_exit_code};
+}
+
+bool is_news(const plan::Plan& plan, const report::Review& review, const cli::ExitPolicy& policy) {
+  return report::needs_attention(plan, review) || policy.rejects(review.level);
+}
+
+engine::OrErrors<void> Output::write_directories(const engine::Response& response) const {
+  for (const std::string& warning : response.file_warnings)
+    streams_.err(fmt::format("{}: warning: {}\n", program_.tool, warning));
+  const auto reject = [&](const char* option, const Error& error) {
+    return refusal({std::string(directories_.error_code), option, error.message, error.place});
+  };
+
+  if (response.stages) {
+    if (const Status written = write_folder(directories_.stages, *response.stages); !written)
+      return reject("--stages", written.error());
+  }
+  if (response.state) {
+    if (const Status written = write_folder(directories_.state, *response.state); !written)
+      return reject("--write-state", written.error());
+  }
+  return {};
+}
+
+engine::OrErrors<void> Output::write_files(const engine::Response& response) const {
+  if (auto written = write_directories(response); !written) return written;
+
+  const bool has_plan = response.plan.has_value();
+  const std::array<OutputFile, 3> files{{
+      {"report", settings_.report, has_plan, write_html_report},
+      {"save-plan", settings_.files.plan, has_plan, write_saved_plan},
+      {"metrics", settings_.files.metrics, has_plan || response.health, write_response_metrics},
+  }};
+  for (const OutputFile& file : files) {
+    if (file.path.empty()) continue;
+    if (!file.has_content) {
+      // A default for all subcommands is meant for those that can use it.
+      if (!contains(settings_.inherited, file.option))
+        streams_.err(
+            fmt::format("{}: warning: --{} has no effect, because this subcommand makes no plan\n",
+                        program_.tool, file.option));
+    } else if (const Status written = file.write(file.path, response); !written) {
+      return refusal({std::string(program_.file_code), "--" + file.option, written.error().message,
+                      written.error().place});
+    }
+  }
+  return {};
+}
+
+void Output::print_plan(const plan::Plan& plan, const OwnForms& own) const {
+  const report::Review review = report::review_of(plan);
+  const cli::ExitPolicy policy = policy_of(settings_);
+  const bool expects_silence = settings_.files.quiet_if_nothing && cli::is_nothing(plan);
+  if (expects_silence && !own.needs_attention && !is_news(plan, review, policy)) return;
+
+  streams_.out(rendered(settings_, plan, own));
+  // These two formats have only the steps.
+  if (plan.goal &&
+      (settings_.format == PlanFormat::Brief || settings_.format == PlanFormat::Shell)) {
+    streams_.err(fmt::format("{}: goal: {}\n", program_.tool, visible(plan.goal->text)));
+    for (const report::RemarkLine& line : report::goal_lines(*plan.goal))
+      streams_.err_verbatim("  " + visible(line.text) + "\n");
+  }
+  if (settings_.format == PlanFormat::Brief && (own.brief || own.tells_dangers)) {
+    // No step shows why --fail-on failed, or why --quiet-if-nothing must not be silent.
+    tell_dangers(program_.tool,
+                 brief_detail(settings_, policy.rejects(review.level) || expects_silence, streams_),
+                 plan, streams_);
+  }
+}
+
+void Output::print_remarks(const engine::Response& response) const {
+  for (const Remark& note : response.notes)
+    streams_.err(fmt::format("{}: note: {}: {}\n", program_.tool, note.code, note.text));
+  for (const Remark& assumption : response.assumptions) {
+    if (!response.health || assumption.code != kSkippedFiles)
+      streams_.err(fmt::format("{}: assumed: {}\n", program_.tool, visible(assumption.text)));
+  }
+}
+
+void Output::print(const engine::Response& response) const {
+  const bool may_be_silent = settings_.files.quiet_if_nothing;
+  if (const auto& plan = response.plan) {
+    print_plan(*plan, forms_of(response.details, plan->system, settings_.verbosity > 0));
+    const bool shows_notes = settings_.format == PlanFormat::Text && settings_.output.empty() &&
+                             !may_be_silent && plan->system != plan::System::Pool;
+    if (!shows_notes) print_remarks(response);
+    return;
+  }
+
+  // A file sends no mail, and would otherwise keep the report of an earlier run.
+  const judge::HealthVerdict verdict = response.health.value().verdict();
+  if (may_be_silent && settings_.output.empty() && !verdict.needs_attention() &&
+      !policy_of(settings_).rejects(cli::standing_of(verdict.health()).level))
+    return;
+  streams_.out(present_health(settings_, *response.health));
+  print_remarks(response);
+}
+
+Answer Output::deliver(const engine::Response& response,
+                       const std::optional<OwnReport>& own) const {
+  if (const auto written = write_files(response); !written) return tl::unexpected(written.error());
+
+  cli::Standing standing;
+  if (own) {
+    streams_.out(own->text);
+    print_remarks(response);
+    standing = own->standing;
+  } else {
+    print(response);
+  }
+
+  if (response.plan) standing = cli::standing_of(*response.plan);
+  if (response.health) standing = cli::standing_of(response.health->verdict().health());
+  return cli::exit_status(standing, policy_of(settings_));
+}
+
+Answer present(const Program& program, const CommonSettings& settings, const plan::Plan& plan,
+               const OwnForms& own, cli::Streams& streams) {
+  const Output output(program, settings, streams);
+  if (const auto written = output.write_files({.plan = plan}); !written)
+    return tl::unexpected(written.error());
+  output.print_plan(plan, own);
+
+  cli::Standing standing = cli::standing_of(plan);
+  if (own.is_blocked) standing.level = report::Level::Blocked;
+  return cli::exit_status(standing, policy_of(settings));
+}
+
+}  // namespace ballast::operators

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Delivers the Response of a planner: its files, its text and its exit status.
+#pragma once
+
+#include "ballast/operators/cli/planner.hpp"
+#include "cli/exit_policy.hpp"
+#include "operators/engine/engine.hpp"
+#include <optional>
+#include <string>
+
+namespace ballast::operators {
+
+cli::ExitPolicy policy_of(const CommonSettings& settings);
+
+/// Whether --quiet-if-nothing prints the plan.
+bool is_news(const plan::Plan& plan, const report::Review& review, const cli::ExitPolicy& policy);
+
+/// Where the directories of a Response go. An empty path stands for none.
+struct Directories {
+  std::string state{};
+  std::string stages{};
+  std::string_view error_code{};
+};
+
+/// The output of a subcommand that has a text of its own.
+struct OwnReport {
+  std::string text;
+  cli::Standing standing{};  ///< unless the Response has a plan
+};
+
+/// The settings and the streams must outlive it.
+class Output {
+ public:
+  Output(const Program& program, const CommonSettings& settings, cli::Streams& streams,
+         Directories directories = {})
+      : program_(program),
+        settings_(settings),
+        streams_(streams),
+        directories_(std::move(directories)) {}
+
+  /// Writes the files, prints the response or else `own`, and returns the exit status.
+  [[nodiscard]] Answer deliver(const engine::Response& response,
+                               const std::optional<OwnReport>& own = {}) const;
+
+  /// Writes all that the options ask for, and warns about an option that has nothing to write.
+  [[nodiscard]] engine::OrErrors<void> write_files(const engine::Response& response) const;
+
+  void print(const engine::Response& response) const;
+  void print_plan(const plan::Plan& plan, const OwnForms& own) const;
+
+ private:
+  [[nodiscard]] engine::OrErrors<void> write_directories(const engine::Response& response) const;
+  void print_remarks(const engine::Response& response) const;
+
+  Program program_;
+  const CommonSettings& settings_;
+  cli::Streams& streams_;
+  Directories directories_;
+};
+
+}  // namespace ballast::operators

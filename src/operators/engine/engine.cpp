@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/engine/engine.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/version.hpp"
+#include "ballast/kube/object.hpp"
+#include "operators/engine/comparison.hpp"
+#include "operators/engine/recheck.hpp"
+#include "operators/input/evidence.hpp"
+#include <algorithm>
+#include <cassert>
+#include <fmt/format.h>
+
+namespace ballast::engine {
+namespace {
+
+/// This leaves time for a collector that runs hourly, and for the slow heartbeats of nodes.
+constexpr std::int64_t kOldInputHours = 2;
+
+bool is_old(const InputSet& inputs, const Request& request, std::optional<std::int64_t> collected) {
+  if (request.now || inputs.is_live || !collected) return false;
+  // A time in the future comes from a wrong clock, which would hide the age of the inputs.
+  return *collected < inputs.clock - kOldInputHours * 3600 ||
+         *collected > inputs.clock + kOldInputHours * 3600;
+}
+
+/// A plan outlives the capture that it was made from, so it records that capture's assignments too.
+std::vector<std::string> captured_assignments(const InputSet& inputs) {
+  if (!inputs.capture) return {};
+  std::vector<std::string> assignments = inputs.capture->applied_sets;
+  append_all(assignments, inputs.capture->sets);
+  return assignments;
+}
+
+/// Records how the plan was asked for, so that hplan can ask again.
+void record_request(const Request& request, std::vector<std::string> assignments,
+                    plan::Plan& plan) {
+  if (!request.tool.empty()) plan.tool = request.tool;
+  plan.tool_version = kVersion;
+  if (request.saved != nullptr) {
+    plan.options = request.saved->options;
+    return;
+  }
+  const auto* options = request.options.get<ValueMap>();
+  if (options == nullptr) return;
+
+  append_all(assignments, request.sets);
+  if (plan.goal) append_all(assignments, plan.goal->set);
+  plan.options = Value::map();
+  if (!assignments.empty()) plan.options.set("set", text_list(assignments));
+  for (const auto& [name, value] : *options) {
+    if (name != "set") plan.options.set(name, value);
+  }
+}
+
+}  // namespace
+
+tl::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::string>& problems) {
+  assert(!problems.empty());
+  return tl::unexpected(mapped(problems, [](const std::string& problem) {
+    return Diagnostic{"", "-", problem, {}, Fault::Internal};
+  }));
+}
+
+Answer judged_answer(InputSet inputs, Request request, std::string_view usage_code,
+                     const Simulator& simulate) {
+  // A plan that is checked against its own capture repeats these, but they must apply once.
+  const std::vector<std::string> captured = captured_assignments(inputs);
+  if (const auto [own, rest] = std::ranges::mismatch(request.sets, captured);
+      rest == captured.end())
+    request.sets.erase(request.sets.begin(), own);
+  add_premise(request.comparison.premise, inputs);
+
+  Answer answer = request.saved != nullptr ? simulate_again(inputs, request, simulate)
+                                           : simulate(inputs, request);
+  if (!answer) return answer;
+  assert(answer->health.has_value() == request.asks<Health>());
+  assert((answer->pool.has_value() == request.asks<Roll, JoinPool>()));
+  assert(answer->plan.has_value() == (!answer->health && !answer->pool));
+
+  if (answer->health) conclude(*answer->health);
+  if (answer->pool && request.asks<Roll>()) {
+    auto roll = answer_roll(std::move(*answer->pool), request);
+    if (!roll) return rejection({std::string(usage_code), "-", roll.error().message});
+    roll->notes = std::move(answer->notes);
+    return std::move(*roll);
+  }
+  if (!answer->plan) return answer;
+
+  plan::Plan& plan = *answer->plan;
+  record_request(request, captured, plan);
+  add_comparison(request, plan);
+  if (request.comparison.looks_past_blocks) look_past_blocks(inputs, request, simulate, plan);
+  if (request.saved != nullptr) answer->check = compare_with_saved(request, plan);
+  return answer;
+}
+
+Result<Response> answer_roll(operators::Pool pool, const Request& request) {
+  if (request.saved != nullptr) return recheck_waves(std::move(pool), *request.saved);
+
+  const auto& roll = std::get<Roll>(request.question);
+  const auto nodes = selected_nodes(pool, roll.nodes, roll.selector);
+  if (!nodes) return fail(nodes.error());
+
+  const auto most = static_cast<std::size_t>(roll.max_nodes.value_or(std::ssize(*nodes)));
+  plan::Plan plan =
+      plan_waves(std::move(pool), *nodes, most, {request.allow_unsafe, roll.node_minutes});
+  record_request(request, {}, plan);
+  return Response{.plan = std::move(plan)};
+}
+
+std::optional<Remark> old_input_assumption(const InputSet& inputs, const Request& request,
+                                           std::optional<std::int64_t> collected) {
+  if (request.asks<Health>() || !is_old(inputs, request, collected)) return std::nullopt;
+  return Remark{"A-INPUT-TIME",
+                fmt::format("the inputs from {} are still current", kube::format_time(*collected))};
+}
+
+std::optional<Remark> old_input_warning(const InputSet& inputs, const Request& request,
+                                        std::optional<std::int64_t> collected, bool has_status) {
+  const auto* health = std::get_if<Health>(&request.question);
+  if (health == nullptr || !health->needs_fresh_inputs) return std::nullopt;
+
+  if (!collected && (has_status || !inputs.kube.empty())) collected = inputs.written_at;
+  if (!is_old(inputs, request, collected)) return std::nullopt;
+  return Remark{std::string(operators::InputEvidence::kOutdated),
+                fmt::format("the inputs are from {}, not from the last {} hours; check the job "
+                            "that collects them, or give --now",
+                            kube::format_time(*collected), kOldInputHours)};
+}
+
+}  // namespace ballast::engine

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// A database planner is one function:
+//
+//     answer(inputs, request, options) -> a judged Response, or what is wrong with the question
+//
+// fdb/engine and tidb/engine each define it. It reads no file, clock or variable, and prints
+// nothing. The programs, the kubectl plugin, hplan and the library only collect its arguments and
+// render its result, so they cannot disagree.
+//
+// A caller never amends a plan. Whatever it knows besides the inputs goes into the Request: the
+// saved plan that it checks, or the rest of a pull request. A database only simulates a question,
+// and judged_answer() adds these facts in the same way for both.
+//
+// Questions compose. A Response can hold the files of the next state, which are a complete input
+// for another question, and copies of an InputSet share their parsed documents.
+//
+// Two results concern several databases, and start from their Responses: answer_roll() and
+// share_capacity().
+#pragma once
+
+#include "ballast/plan/plan.hpp"
+#include "ballast/report/formats.hpp"
+#include "operators/engine/goal.hpp"
+#include "operators/engine/health.hpp"
+#include "operators/input/sources.hpp"
+#include "operators/judge/waves.hpp"
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace ballast::engine {
+
+using operators::Diagnostic;
+using operators::Goal;
+using operators::InputSet;
+
+/// Asks for the way to the desired state.
+struct Edit {};
+
+struct Drain {
+  std::vector<std::string> nodes{};
+  std::vector<std::string> zones{};
+  bool is_temporary = false;  ///< a drain of TiDB always is
+};
+
+/// Asks for the way back from the end of an edit or a drain.
+struct Undo {
+  std::optional<Drain> drain{};
+};
+
+struct Roll {
+  std::vector<std::string> nodes{};  ///< empty for all that the selector leaves
+  std::string selector{};
+  std::optional<std::int64_t> max_nodes{};
+  std::optional<std::int64_t> node_minutes{};
+};
+
+/// Asks for the database as a member of a pool, for a roll of several.
+struct JoinPool {};
+
+struct Health {
+  bool has_progress = false;
+  bool needs_fresh_inputs =
+      false;  ///< old inputs are a problem, because nobody watches their collector
+};
+
+using Question = std::variant<Edit, Goal, Undo, Drain, Roll, JoinPool, Health>;
+
+/// What a plan may take for healthy without having seen it.
+enum class Premise : std::uint8_t { Nothing, WhatIsDenied, WholeCluster };
+inline constexpr const char* kPremise = "A-HEALTHY";
+inline constexpr const char* kNoDryRun = "A-NO-DRY-RUN";
+
+/// What a comparison of two revisions knows, and the inputs do not show.
+struct Comparison {
+  std::vector<std::string> edits{};       ///< the fields that differ, even if they cause no step
+  std::vector<plan::Warning> findings{};  ///< about the objects on which the cluster depends
+  Premise premise = Premise::Nothing;
+  /// A block may be accepted, so the plan must also have the dangers behind it.
+  bool looks_past_blocks = false;
+};
+
+struct Request {
+  Question question{};
+  std::vector<std::string> sets{};  ///< PATH=VALUE, on top of the desired state of the inputs
+  std::string name{};
+  std::string name_space{};
+  std::optional<std::int64_t> now{};
+  bool assume_healthy = false;
+  bool allow_unsafe = false;
+  std::optional<double> rate_mib{};
+  std::int64_t parallel = 1;
+
+  bool wants_state = false;
+  std::optional<std::int64_t> stop_after{};  ///< the step after which that state is taken
+  Comparison comparison{};
+  /// The question was asked before, so an added object may exist and a drained node may be empty.
+  bool may_have_begun = false;
+  /// The earlier answer. The Response then has what is left of it, and a goal is only confirmed.
+  const plan::Plan* saved = nullptr;
+
+  std::string tool{};  ///< if not empty, the plan names this program
+  Value options{};     ///< what the plan records besides its assignments; null for nothing at all
+
+  template <class... Kinds>
+  [[nodiscard]] bool asks() const {
+    return (std::holds_alternative<Kinds>(question) || ...);
+  }
+};
+
+/// What a database shows besides the common formats of its plan.
+struct PlanDetails {
+  std::optional<std::string> brief{};
+  /// Tables are laid out only when they are printed, because that depends on the terminal.
+  std::function<std::string()> below_headline{};
+  std::string workaround{};                  ///< as Helm values
+  std::vector<std::string> free_capacity{};  ///< of the nodes at the end
+};
+
+using Files = std::vector<std::pair<std::string, std::string>>;
+
+/// answer() sets exactly one of `plan`, `health` and `pool`.
+struct Response {
+  std::optional<plan::Plan> plan{};
+  std::optional<operators::HealthReport> health{};
+  std::optional<operators::Pool> pool{};
+
+  PlanDetails details{};
+  std::optional<report::PlanCheck> check{};  ///< how Request::saved compares with today's plan
+  std::optional<Files> state{};
+  std::optional<Files> stages{};
+  std::vector<std::string> file_warnings{};  ///< about the state and the stages
+  std::vector<Remark> notes{};               ///< about how the inputs were read
+  std::vector<Remark> assumptions{};         ///< empty for a plan, which lists its own
+};
+
+template <class T>
+using OrErrors = tl::expected<T, std::vector<Diagnostic>>;
+using Answer = OrErrors<Response>;
+
+inline tl::unexpected<std::vector<Diagnostic>> rejection(Diagnostic error) {
+  return tl::unexpected(std::vector{std::move(error)});
+}
+
+/// A plan that fails its replay is never returned. Each problem becomes an internal error.
+tl::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::string>& problems);
+
+/// Loads one database and simulates the question. For a Roll, it returns the pool.
+using Simulator = std::function<Answer(const InputSet&, const Request&)>;
+
+/// The part of answer() that is the same for all databases. `usage_code` is the database's own.
+Answer judged_answer(InputSet inputs, Request request, std::string_view usage_code,
+                     const Simulator& simulate);
+
+/// The request must ask for a Roll.
+Result<Response> answer_roll(operators::Pool pool, const Request& request);
+
+struct SharingPlan {
+  plan::Plan* plan;
+  bool is_reviewed;  ///< false for work that would go on without the change
+};
+
+/// Each cluster is planned alone, so two of them may count on the same free capacity. This adds
+/// that open check to the plans of one Kubernetes cluster.
+void share_capacity(std::span<const SharingPlan> plans, bool are_drains);
+
+// Without Request::now, these two compare the time at which the inputs were collected with the
+// clock.
+
+/// The assumption with which a plan states the time of old inputs.
+std::optional<Remark> old_input_assumption(const InputSet& inputs, const Request& request,
+                                           std::optional<std::int64_t> collected);
+
+/// The doubt with which a health report says that its inputs are no longer collected. If they show
+/// no time, that of their files counts, unless they are only manifests.
+std::optional<Remark> old_input_warning(const InputSet& inputs, const Request& request,
+                                        std::optional<std::int64_t> collected, bool has_status);
+
+}  // namespace ballast::engine

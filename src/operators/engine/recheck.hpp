@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Asks the question of a saved plan again. Each request must have such a plan.
+#pragma once
+
+#include "operators/engine/engine.hpp"
+
+namespace ballast::engine {
+
+/// Adapts the recorded assignments to a cluster that may have some of them already.
+Answer simulate_again(const InputSet& inputs, Request request, const Simulator& simulate);
+
+/// Turns today's plan into the rest of the saved one, or into its undo.
+report::PlanCheck compare_with_saved(const Request& request, plan::Plan& today);
+
+/// Judges the waves of a saved roll on the pool as it is now.
+Result<Response> recheck_waves(operators::Pool pool, const plan::Plan& saved);
+
+}  // namespace ballast::engine

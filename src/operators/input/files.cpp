@@ -1,0 +1,419 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/input/files.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/input.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/kube/objects.hpp"
+#include "ballast/operators/input/stored_values.hpp"
+#include "core/file.hpp"
+#include "core/strings.hpp"
+#include "kube/objects.hpp"
+#include "operators/input/evidence.hpp"
+#include <algorithm>
+#include <array>
+#include <ctime>
+#include <filesystem>
+#include <fmt/format.h>
+#include <sys/stat.h>
+
+namespace ballast::operators {
+namespace {
+
+bool is_cluster_object(const doc::Tree& object) {
+  const std::string kind = text_at(object, {"kind"});
+  return kind == "FoundationDBCluster" || kind == "TidbCluster" ||
+         (text_at(object, {"apiVersion"}).starts_with("core.pingcap.com/") &&
+          (kind == "Cluster" || kind.ends_with("Group")));
+}
+
+/// The list for a document that is not a cluster object. Null if it is not recognized.
+FileList list_for(const doc::Tree& document) {
+  using Row = std::pair<std::string_view, FileList>;
+  constexpr auto kByKind = std::to_array<Row>({{"Node", &SavedInput::nodes},
+                                               {"PersistentVolume", &SavedInput::volumes},
+                                               {"StorageClass", &SavedInput::volumes}});
+  constexpr auto kByKey = std::to_array<Row>({
+      {"apiVersion", &SavedInput::kube},
+      {"kind", &SavedInput::kube},
+      {"client", &SavedInput::status},
+      {"cluster", &SavedInput::status},
+      {"nodes", &SavedInput::nodes},
+      {"stores", &SavedInput::pd},
+      {"members", &SavedInput::pd},
+      {"replication", &SavedInput::pd},
+      {"schedule", &SavedInput::pd},
+      {"max-replicas", &SavedInput::pd},
+      {"group_id", &SavedInput::pd},
+      {"store-id-ranges", &SavedInput::pd},
+      {"pd", &SavedInput::current},
+      {"tikv", &SavedInput::current},
+  });
+  for (const auto& [kind, list] : kByKind) {
+    if (text_at(document, {"kind"}) == kind) return list;
+  }
+  for (const auto& [key, list] : kByKey) {
+    if (document.find(key) != nullptr) return list;
+  }
+  const bool has_store_limits = std::ranges::any_of(document.entries(), [](const auto& entry) {
+    const auto& [store, limits] = entry;
+    return limits.find("add-peer") != nullptr;
+  });
+  return document.is_list() || has_store_limits ? &SavedInput::pd : nullptr;
+}
+
+/// Whether a file with an ending such as .txt holds a response or a manifest.
+bool looks_like_input(const std::string& text) {
+  const std::string rest = kube::without_notices(text, false).value_or(text);
+  const auto starts_line = [&](std::string_view start) {
+    return trimmed(rest).starts_with(start) ||
+           rest.find(fmt::format("\n{}", start)) != std::string::npos;
+  };
+  return trimmed(rest).starts_with('[') ||
+         std::ranges::any_of(std::array{"{", "apiVersion:", "kind:"}, starts_line);
+}
+
+class FileSorter {
+ public:
+  explicit FileSorter(InputReader& reader) : reader_(reader) {}
+
+  Status add(const std::filesystem::path& path) {
+    // Notes, scripts, reports, archives and the backups of editors may lie beside the inputs.
+    constexpr auto kOtherEndings = std::to_array<std::string_view>(
+        {"~", ".md", ".html", ".sh", ".py", ".toml", ".bak", ".orig", ".old", ".diff", ".patch",
+         ".zip", ".7z", ".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz", ".tar.zst"});
+    constexpr auto kDataEndings =
+        std::to_array<std::string_view>({".json", ".yaml", ".yml", ".gz"});
+    const std::string file = path.string();
+    const auto is_ending = [name = lower_case(file)](auto ending) {
+      return name.ends_with(ending);
+    };
+    if (std::ranges::any_of(kOtherEndings, is_ending)) return {};
+    const Source& source = reader_.source(file);
+    const auto& text = source.text();
+    if (!text) return fail(text.error());
+    // The shell has already created the file to which this run prints.
+    if (text->empty()) return {};
+    if (kube::is_feature_off(*text) && text->find('{') == std::string::npos) {
+      found_.pd.push_back(file);
+      return {};
+    }
+    if (std::ranges::none_of(kDataEndings, is_ending) && !looks_like_input(*text)) return {};
+    auto documents = source.documents();
+    if (!documents) return fail(documents.error());
+    std::erase_if(*documents, [](const doc::Tree& one) {
+      return text_at(one, {"format"}).starts_with("ballast-");
+    });
+    return add_objects(path, kube::flatten_lists(std::move(*documents)));
+  }
+
+  /// Without a live object, the manifest describes the cluster, as it does for --current FILE.
+  SavedInput take() {
+    if (found_.current.empty() && !is_new_cluster_) std::swap(found_.current, found_.desired);
+    return std::move(found_);
+  }
+
+ private:
+  Status add_objects(const std::filesystem::path& path, const std::vector<doc::Tree>& objects) {
+    const std::string file = path.string();
+    const auto is_live = [](const doc::Tree& one) {
+      return is_cluster_object(one) && (!doc::entries_of(one.find("status")).empty() ||
+                                        one.at({"metadata", "uid"}) != nullptr);
+    };
+    // Only their names tell two revisions of a manifest apart.
+    const bool is_desired = path.stem() == "desired";
+    const bool is_manifest = is_desired || (path.stem() != "current" &&
+                                            std::ranges::any_of(objects, is_cluster_object) &&
+                                            std::ranges::none_of(objects, is_live));
+    is_new_cluster_ = is_new_cluster_ || is_desired;
+    for (const doc::Tree& object : objects) {
+      const bool is_cluster = is_cluster_object(object);
+      const FileList list = is_manifest  ? &SavedInput::desired
+                            : is_cluster ? &SavedInput::current
+                                         : list_for(object);
+      if (list == nullptr)
+        return fail(
+            "this is not an input that Ballast knows; move the file, or give it with its option",
+            object.place());
+      append_once(found_.*list, file);
+      if (list == &SavedInput::current && !is_cluster) {
+        // Helm merges values files in the order of its command line, which a directory lacks.
+        for (const doc::Tree& other : values_) {
+          if (const doc::Tree* value = conflicting_value(other, object))
+            return fail(undecided("the Helm values", other.place(), value->place()));
+        }
+        values_.push_back(object);
+      }
+      if (!is_cluster) continue;
+      const std::string name =
+          text_at(object, {"kind"}) + "/" + text_at(object, {"metadata", "name"});
+      const std::string& other = defined_in_.try_emplace({is_manifest, name}, file).first->second;
+      if (other != file)
+        return fail(
+            fmt::format("{} is also in {}; give the new one with --desired, or move one away", name,
+                        other),
+            object.place());
+    }
+    return {};
+  }
+
+  InputReader& reader_;
+  SavedInput found_;
+  std::map<std::pair<bool, std::string>, std::string> defined_in_;
+  std::vector<doc::Tree> values_;
+  bool is_new_cluster_ = false;  ///< if no file has the current state
+};
+
+/// The entries of the directory by name, without those that are one of the `known` files.
+Result<std::vector<std::filesystem::path>> other_entries(const std::string& directory,
+                                                         const std::vector<std::string>& known) {
+  std::error_code error;
+  std::vector<std::filesystem::path> paths(std::filesystem::directory_iterator(directory, error),
+                                           {});
+  if (error) return fail(error.message(), Place{directory});
+  std::ranges::sort(paths);
+  std::erase_if(paths, [&](const std::filesystem::path& path) {
+    return path.filename() == kSavedIndex || std::ranges::any_of(known, [&](const auto& file) {
+             return path == file || std::filesystem::equivalent(path, file, error);
+           });
+  });
+  return paths;
+}
+
+bool has_index(const std::string& directory) {
+  std::error_code ignored;
+  return std::filesystem::exists(std::filesystem::path(directory) / kSavedIndex, ignored);
+}
+
+/// The assumption that names all other entries of the directory, if it has any.
+std::vector<Remark> skipped_files(const std::string& directory,
+                                  const std::vector<std::string>& used) {
+  const auto paths = other_entries(directory, used);
+  if (!paths || paths->empty()) return {};
+  const auto name_of = [](const auto& path) { return visible(path.filename().string()); };
+  return {{"A-SKIPPED-FILES", "the skipped files of the directory hold no further input: " +
+                                  joined(*paths, ", ", name_of)}};
+}
+
+/// One kind of input, as an option, a directory and an InputSet have it.
+struct InputRole {
+  std::vector<std::string> InputFiles::*given;
+  FileList found;
+  Sources InputSet::*read;
+};
+
+std::array<InputRole, 6> input_roles(const InputFiles& files) {
+  return {{{&InputFiles::current, &SavedInput::current, &InputSet::current},
+           {&InputFiles::desired, &SavedInput::desired, &InputSet::desired},
+           {&InputFiles::kube, &SavedInput::kube, &InputSet::kube},
+           {&InputFiles::nodes, &SavedInput::nodes, &InputSet::nodes},
+           {&InputFiles::volumes, &SavedInput::volumes, &InputSet::volumes},
+           {&InputFiles::responses, files.is_fdb ? &SavedInput::status : &SavedInput::pd,
+            &InputSet::responses}}};
+}
+
+void fill_absent_options(const SavedInput& found, InputFiles& files) {
+  for (const InputRole& role : input_roles(files)) {
+    if ((files.*role.given).empty()) files.*role.given = found.*role.found;
+  }
+}
+
+Status check_single_files(const SavedInput& found) {
+  for (const auto* files : {&found.current, &found.desired, &found.status}) {
+    if (files->size() < 2) continue;
+    return fail(fmt::format(
+        "{} are inputs of the same kind; {}", ballast::listed(*files),
+        files == &found.current
+            ? "give one file as --current, and the other inputs with --status and --kube"
+            : "keep one in the directory"));
+  }
+  return {};
+}
+
+/// One file of a directory can have objects of all kinds, but these two roles take only theirs.
+void split_mixed_files(const SavedInput& found, InputSet& inputs) {
+  const auto is_mixed = [&](const std::string& file) {
+    return contains(found.kube, file) || contains(found.current, file) ||
+           (contains(found.nodes, file) && contains(found.volumes, file));
+  };
+  for (Source& source : inputs.nodes) {
+    if (is_mixed(source.name())) source = source.with_only({"Node"});
+  }
+  for (Source& source : inputs.volumes) {
+    if (is_mixed(source.name())) source = source.with_only({"PersistentVolume", "StorageClass"});
+  }
+}
+
+std::optional<std::int64_t> time_of_exports(const InputFiles& files) {
+  std::optional<std::int64_t> newest;
+  for (const auto* paths : {&files.current, &files.kube}) {
+    for (const std::string& path : *paths) {
+      struct stat info {};
+      if (::stat(path.c_str(), &info) != 0 || !S_ISREG(info.st_mode)) return std::nullopt;
+      if (info.st_mtime > newest) newest = info.st_mtime;
+    }
+  }
+  return newest;
+}
+
+}  // namespace
+
+Provenance provenance_of(const std::string& manifest) {
+  const std::filesystem::path file(manifest);
+  const std::string name = file.filename().string();
+  const auto text_beside = [&](std::string_view other) {
+    return read_earlier_output((file.parent_path() / other).string());
+  };
+  std::error_code ignored;
+  Provenance provenance{.is_regular_file = std::filesystem::is_regular_file(file, ignored)};
+
+  // kubectl indents its JSON and sorts the keys, so only htidb writes a kube.json with this start.
+  provenance.is_in_tidb_state =
+      (name == "current.yaml" || name == "desired.yaml") &&
+      text_beside("kube.json").starts_with(R"({"apiVersion":"v1","kind":"List","items":[)");
+
+  const auto documents = doc::parse_json(text_beside(kSavedIndex), "");
+  if (!documents || documents->size() != 1 || documents->front().find("sha256") != nullptr)
+    return provenance;
+  const auto texts_at = [&](std::initializer_list<std::string_view> path) {
+    return mapped(doc::items_of(documents->front().at(path)),
+                  [](const doc::Tree& item) { return item.text(); });
+  };
+  provenance.is_in_early_save = contains(texts_at({"files", "current"}), name) ||
+                                contains(texts_at({"files", "desired"}), name);
+  provenance.early_assignments = texts_at({"set"});
+  return provenance;
+}
+
+const Source& InputReader::source(const std::string& path) {
+  if (!sources_.contains(path))
+    sources_.try_emplace(path, path == "-" ? "standard input" : path, read_input(path));
+  return sources_.at(path);
+}
+
+Result<SavedInput> InputReader::list(const std::string& directory,
+                                     const std::vector<std::string>& skipped) {
+  if (has_index(directory)) return read_saved_input(directory);
+  const auto paths = other_entries(directory, skipped);
+  if (!paths) return fail(paths.error());
+
+  FileSorter sorter(*this);
+  for (const std::filesystem::path& path : *paths) {
+    std::error_code ignored;
+    if (!std::filesystem::is_regular_file(path, ignored) ||
+        path.filename().string().starts_with('.'))
+      continue;
+    if (const Status added = sorter.add(path); !added) return fail(added.error());
+  }
+
+  SavedInput found = sorter.take();
+  if (!found.current.empty() || !found.desired.empty()) return found;
+  // One file can be both the current and the desired state.
+  if (!skipped.empty()) return list(directory, {});
+  return fail("no file in this directory describes a cluster; add the output of kubectl get for it",
+              Place{directory});
+}
+
+InputSet InputReader::from_files(const InputFiles& files) {
+  InputSet inputs{.clock = std::time(nullptr), .written_at = time_of_exports(files)};
+  for (const InputRole& role : input_roles(files))
+    inputs.*role.read = mapped(files.*role.given, [&](const auto& path) { return source(path); });
+  for (Sources* manifests : {&inputs.current, &inputs.desired}) {
+    for (Source& manifest : *manifests) manifest.provenance = provenance_of(manifest.name());
+  }
+  return inputs;
+}
+
+InputSet InputReader::from_capture(InputFiles files, SavedInput index,
+                                   const std::string& directory) {
+  const bool is_one_capture =
+      files.kube.empty() && files.nodes.empty() && files.volumes.empty() && files.responses.empty();
+  const bool has_own_edit = files.desired.empty();
+  if (!has_own_edit) index.sets = index.applied_sets = {};
+
+  files.current.clear();
+  if (files.is_fdb) {
+    files.kube.insert(files.kube.begin(), index.kube.begin(), index.kube.end());
+    append_all(files.nodes, index.nodes);
+    append_all(files.volumes, index.volumes);
+  }
+  fill_absent_options(index, files);
+
+  InputSet inputs = from_files(files);
+  inputs.assumptions = index.assumptions;
+  inputs.capture = std::move(index);
+  inputs.directory = directory;
+  inputs.is_one_capture = is_one_capture;
+  inputs.is_accepted = has_own_edit;
+  return inputs;
+}
+
+Result<InputSet> InputReader::from_directory(InputFiles files) {
+  const std::string directory = std::exchange(files.current, {}).front();
+  const bool is_capture = has_index(directory);
+  auto found = list(directory, files.desired);
+  if (!found) return fail(found.error());
+  if (!is_capture && !files.takes_desired) found->desired.clear();
+  if (Status single = files.is_fdb ? check_single_files(*found) : Status(); !single)
+    return fail(single.error());
+
+  if (!is_capture) fill_absent_options(*found, files);
+  InputSet inputs = is_capture ? from_capture(files, *found, directory) : from_files(files);
+  split_mixed_files(*found, inputs);
+
+  std::vector<std::string> used;
+  for (const InputRole& role : input_roles(files)) {
+    append_all(used, files.*role.given);
+    if (is_capture) append_all(used, (*found).*role.found);
+  }
+  const std::vector<Remark> skipped = skipped_files(directory, used);
+  inputs.assumptions.insert(inputs.assumptions.begin(), skipped.begin(), skipped.end());
+  return with_peers(std::move(inputs), std::move(files));
+}
+
+Result<InputSet> InputReader::with_peers(InputSet inputs, InputFiles files) {
+  for (const std::string& path : std::exchange(files.peers, {})) {
+    files.current = {path};
+    auto peer = read(files);
+    if (!peer) return peer;
+    inputs.peers.push_back(std::move(*peer));
+  }
+  return inputs;
+}
+
+Result<InputSet> InputReader::read(const InputFiles& given) {
+  if (given.current.size() == 1 && is_saved_input(given.current.front()))
+    return from_directory(given);
+  return with_peers(from_files(given), given);
+}
+
+Result<InputSet> InputReader::read_capture(const InputFiles& given, SavedInput index,
+                                           std::map<std::string, std::string> texts,
+                                           const std::string& directory) {
+  for (const InputRole& role : input_roles(given)) {
+    for (std::string& name : index.*role.found) {
+      std::string& text = texts.at(name);
+      name = (std::filesystem::path(directory) / name).string();
+      sources_.try_emplace(name, name, std::move(text));
+    }
+  }
+
+  InputSet inputs = from_capture(given, std::move(index), directory);
+  inputs.is_live = true;
+  return with_peers(std::move(inputs), given);
+}
+
+bool StoredValues::accept(const Diagnostic& error, const std::string& assignment) {
+  const std::string& file = assignment.empty() ? error.place.file : manifest_;
+  InputSet inputs;
+  inputs.current.emplace_back(file, read_earlier_output(file)).provenance = provenance_of(file);
+
+  StoredInputs stored(inputs, manifest_);
+  if (!stored.accept(error, assignment)) return false;
+  append_once(assumptions_, stored.assumptions().front());
+  return true;
+}
+
+}  // namespace ballast::operators

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Reads files and directories into an InputSet. The planners read nothing else.
+#pragma once
+
+#include "ballast/operators/input/saved_input.hpp"
+#include "operators/input/sources.hpp"
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace ballast::operators {
+
+using FileList = std::vector<std::string> SavedInput::*;
+
+/// The paths that the options name. A single `current` may be a directory, whose files then stand
+/// in for the options that are not given.
+struct InputFiles {
+  std::vector<std::string> current{};
+  std::vector<std::string> desired{};
+  std::vector<std::string> kube{};
+  std::vector<std::string> nodes{};
+  std::vector<std::string> volumes{};
+  std::vector<std::string> responses{};
+  std::vector<std::string> peers{};
+  /// FoundationDB has a single manifest and a single status. As in earlier releases, the Kubernetes
+  /// objects of the options are added to those of a capture, where for TiDB they replace them.
+  bool is_fdb = false;
+  bool takes_desired = true;  ///< false skips the desired manifests of a directory without an index
+};
+
+/// Parses each file at most once, however often it is asked for.
+class InputReader {
+ public:
+  /// A directory without an index is sorted by the content of its files. A JSON or YAML file that
+  /// is not recognized is an error, because a plan without it could be wrong.
+  Result<InputSet> read(const InputFiles& given);
+
+  /// For a capture that is still in memory. `texts` has its files by name, and `directory` precedes
+  /// these names in messages.
+  Result<InputSet> read_capture(const InputFiles& given, SavedInput index,
+                                std::map<std::string, std::string> texts,
+                                const std::string& directory);
+
+  /// The paths of a directory's inputs, except for those in `skipped`.
+  Result<SavedInput> list(const std::string& directory, const std::vector<std::string>& skipped);
+
+  const Source& source(const std::string& path);
+
+ private:
+  InputSet from_files(const InputFiles& files);
+  InputSet from_capture(InputFiles files, SavedInput index, const std::string& directory);
+  Result<InputSet> from_directory(InputFiles files);
+  Result<InputSet> with_peers(InputSet inputs, InputFiles files);
+
+  std::map<std::string, Source> sources_;
+};
+
+Provenance provenance_of(const std::string& manifest);
+
+}  // namespace ballast::operators

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/input/sources.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/kube/object.hpp"
+#include "ballast/kube/objects.hpp"
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace ballast::operators {
+
+struct Source::Content {
+  std::string name;
+  Result<std::string> text;
+  std::optional<Documents> manifests{};
+  std::vector<Remark> repeated_keys{};
+  std::optional<Documents> rejection{};  ///< of a repeated key
+};
+
+Source::Source(std::string name, Result<std::string> text)
+    : content_(std::make_shared<Content>(Content{std::move(name), std::move(text)})) {}
+
+const std::string& Source::name() const { return content_->name; }
+
+const Result<std::string>& Source::text() const { return content_->text; }
+
+const Source::Documents& Source::manifests(std::vector<Remark>& repeated_keys) const {
+  if (!content_->manifests) {
+    content_->manifests = text().and_then([&](const std::string& read) {
+      return kube::parse_documents(read, name(), &content_->repeated_keys);
+    });
+  }
+  append_all(repeated_keys, content_->repeated_keys);
+  return *content_->manifests;
+}
+
+const Source::Documents& Source::documents() const {
+  std::vector<Remark> repeated_keys;
+  const Documents& parsed = manifests(repeated_keys);
+  if (repeated_keys.empty()) return parsed;
+
+  if (!content_->rejection) content_->rejection = kube::parse_documents(*text(), name());
+  return *content_->rejection;
+}
+
+Source Source::with_only(std::initializer_list<std::string_view> kinds) const {
+  if (!documents()) return *this;
+
+  std::vector<doc::Tree> objects = kube::flatten_lists(*documents());
+  std::erase_if(objects, [&](const doc::Tree& object) {
+    return !contains(kinds, text_at(object, {"kind"}));
+  });
+  Source part(name(), std::string());
+  part.content_->manifests.emplace()->push_back(kube::list_of(std::move(objects)));
+  return part;
+}
+
+namespace {
+
+/// The documents of a file if its layout is exactly the one that Ballast writes; else none.
+std::vector<doc::Tree> emitted_documents(const Source& source) {
+  if (!source.provenance.is_regular_file || !source.text()) return {};
+  auto documents = doc::parse_yaml(*source.text(), "");
+  if (!documents || joined(*documents, "---\n", doc::emit_yaml) != *source.text()) return {};
+  return std::move(*documents);
+}
+
+/// --write-status writes a single file under any name. An object from the API server would have a
+/// resourceVersion, and one from version control would have no status.
+bool is_fdb_state(const Source& source) {
+  return std::ranges::any_of(emitted_documents(source), [](const doc::Tree& object) {
+    return text_at(object, {"kind"}) == "FoundationDBCluster" && object.find("status") != nullptr &&
+           object.at({"metadata", "resourceVersion"}) == nullptr;
+  });
+}
+
+}  // namespace
+
+const Source* StoredInputs::source_named(const std::string& name) const {
+  const Source* current = find_by(inputs_.current, name, &Source::name);
+  return current != nullptr ? current : find_by(inputs_.desired, name, &Source::name);
+}
+
+bool StoredInputs::is_stored(const Source& source) {
+  const auto [known, is_new] = stored_.try_emplace(source.name());
+  if (is_new) {
+    known->second = source.provenance.is_in_early_save ||
+                    (source.provenance.is_in_tidb_state && !emitted_documents(source).empty()) ||
+                    (source.name() == manifest_ && is_fdb_state(source));
+  }
+  return known->second;
+}
+
+bool StoredInputs::accept(const Diagnostic& error, const std::string& assignment) {
+  const Source* source = source_named(assignment.empty() ? error.place.file : manifest_);
+  if (source == nullptr || !is_stored(*source)) return false;
+  if (!assignment.empty() && !contains(source->provenance.early_assignments, assignment))
+    return false;
+
+  append_once(assumptions_,
+              {"A-STORED-VALUE",
+               fmt::format("the stored {} is read as Ballast 0.2.0 read it, but the API server "
+                           "would reject it ({})",
+                           error.path, error.message)});
+  return true;
+}
+
+}  // namespace ballast::operators

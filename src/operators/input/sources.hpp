@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// All that a planner knows about a cluster, as a value.
+//
+// Files, directories and the kubectl plugin each produce an InputSet; see files.hpp. It also
+// holds the clock, and what the file system says about each input, so a planner needs neither.
+#pragma once
+
+#include "ballast/core/remark.hpp"
+#include "ballast/core/result.hpp"
+#include "ballast/doc/tree.hpp"
+#include "ballast/operators/input/map_reader.hpp"
+#include "ballast/operators/input/saved_input.hpp"
+#include <cstdint>
+#include <initializer_list>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace ballast::operators {
+
+/// What the files beside a manifest say about its origin. See stored_values.hpp.
+struct Provenance {
+  bool is_regular_file = false;
+  bool is_in_early_save = false;  ///< an index without checksums lists it
+  bool is_in_tidb_state = false;  ///< it has the name and the neighbour of such a manifest
+  std::vector<std::string> early_assignments{};  ///< those of that index
+};
+
+/// One named text. Its copies share the text and its documents, so it is parsed once however many
+/// questions are asked. They must stay on one thread.
+class Source {
+ public:
+  using Documents = Result<std::vector<doc::Tree>>;
+
+  /// A text that could not be read is reported together with the errors of the other inputs.
+  Source(std::string name, Result<std::string> text);
+
+  [[nodiscard]] const std::string& name() const;
+  [[nodiscard]] const Result<std::string>& text() const;
+  [[nodiscard]] const Documents& documents() const;
+  /// As in kubectl, the last of two equal keys wins. Each such pair is added to `repeated_keys`.
+  [[nodiscard]] const Documents& manifests(std::vector<Remark>& repeated_keys) const;
+  /// A source of the same name whose only document is a List of the objects of these kinds.
+  [[nodiscard]] Source with_only(std::initializer_list<std::string_view> kinds) const;
+
+  friend bool operator==(const Source& a, const Source& b) { return a.content_ == b.content_; }
+
+  Provenance provenance;
+
+ private:
+  struct Content;
+  std::shared_ptr<Content> content_;
+};
+
+using Sources = std::vector<Source>;
+
+struct InputSet {
+  Sources current{};
+  Sources desired{};
+  Sources kube{};
+  Sources nodes{};
+  Sources volumes{};
+  Sources responses{};  ///< of the database itself: `status json`, or the output of pd-ctl
+  std::vector<InputSet> peers{};  ///< the other cluster objects of the same database
+  std::vector<Remark> assumptions{};
+
+  /// The index, if the kubectl plugin has collected the inputs. It has no assignments if the user
+  /// has given another desired state.
+  std::optional<SavedInput> capture{};
+  std::string directory{};      ///< of the capture, for messages
+  bool is_one_capture = false;  ///< the user has added no input about the running cluster
+  bool is_accepted = false;     ///< the plugin has checked the desired manifests with the CRD
+  bool is_live = false;  ///< the plugin has just read them, so its user cannot give other files
+
+  std::int64_t clock = 0;  ///< when the inputs were read, in seconds since the epoch
+  /// When the last Kubernetes export was written. None if one of them is not a file.
+  std::optional<std::int64_t> written_at{};
+
+  [[nodiscard]] bool has_edit() const {
+    return !desired.empty() || (capture && !capture->sets.empty());
+  }
+};
+
+/// Like StoredValues, but it reads no file. The inputs must outlive it.
+class StoredInputs {
+ public:
+  StoredInputs(const InputSet& inputs, std::string manifest)
+      : inputs_(inputs), manifest_(std::move(manifest)) {}
+
+  bool accept(const Diagnostic& error, const std::string& assignment);
+  [[nodiscard]] const std::vector<Remark>& assumptions() const { return assumptions_; }
+
+ private:
+  [[nodiscard]] const Source* source_named(const std::string& name) const;
+  bool is_stored(const Source& source);
+
+  const InputSet& inputs_;
+  std::string manifest_;
+  std::map<std::string, bool> stored_;
+  std::vector<Remark> assumptions_;
+};
+
+}  // namespace ballast::operators

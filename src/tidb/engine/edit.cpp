@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The plans of an edit and of its undo, and the files that go with them.
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/tidb/backend/writers.hpp"
+#include "ballast/tidb/checks/remedies.hpp"
+#include "ballast/tidb/checks/replay.hpp"
+#include "ballast/tidb/cli/run.hpp"
+#include "tidb/backend/manifests.hpp"
+#include "tidb/engine/questions.hpp"
+#include "tidb/simulation/store_changes.hpp"
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace ballast::tidb {
+namespace {
+
+/// Sets that change, in plan order. Labels and services of TiDB sets are no change of the set
+/// itself.
+std::vector<std::pair<Component, std::string>> order_of(const Outcome& outcome) {
+  std::vector<std::pair<Component, std::string>> order;
+  for (const Line& step : outcome.steps) {
+    const bool aside = step.action == Action::LabelPods || step.action == Action::CreateService ||
+                       step.action == Action::DeleteService ||
+                       step.action == Action::FailoverMark ||
+                       step.action == Action::FailoverReplace;
+    if (step.component && !step.set.empty() && !aside)
+      append_once(order, {*step.component, step.set});
+  }
+  // Groups of a component proceed together, so the plan may list a shrinking one first.
+  const auto shrinks = [&](const std::pair<Component, std::string>& key) {
+    return std::ranges::any_of(outcome.steps, [&](const Line& step) {
+      return step.phase > 0 && step.action == Action::ScaleIn && step.component == key.first &&
+             step.set == key.second;
+    });
+  };
+  std::stable_partition(order.begin(), order.end(), std::not_fn(shrinks));
+  return order;
+}
+
+/// 01-COMPONENT-SET.yaml and so on: one file for each set that changes, with the changes of all
+/// sets so far. The last one means the same as the desired file.
+engine::OrErrors<engine::Files> stage_files(const LoadedCluster& cluster, const Outcome& outcome) {
+  const Documents& current = cluster.loaded.current_documents;
+  Diagnostics errors;
+  const auto stages = make_stages(current, cluster.loaded.desired_documents,
+                                  selection_of(cluster.options.load), order_of(outcome), errors);
+  const Documents stored = stored_objects(current);
+  for (const Stage& stage : stages) check_output(stage.document, stored, errors);
+  if (!errors.empty()) return tl::unexpected(errors.told());
+
+  engine::Files files;
+  for (const Stage& stage : stages) {
+    const std::string comment =
+        stage.command.empty()
+            ? ""
+            : "# kubectl apply deletes nothing. When the pods are gone, run: " + stage.command +
+                  "\n";
+    files.emplace_back(stage.name + ".yaml", comment + doc::emit_yaml(stage.document));
+  }
+  return files;
+}
+
+/// How many lines of the outcome hold the steps to stop after.
+std::size_t line_of_step(const Outcome& outcome, std::optional<std::int64_t> stop_after) {
+  if (!stop_after) return outcome.steps.size();
+  std::int64_t steps = 0;
+  for (std::size_t i = 0; i < outcome.steps.size(); ++i) {
+    if (is_step(outcome.steps[i]) && steps++ == *stop_after) return i;
+  }
+  return outcome.steps.size();
+}
+
+engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& input,
+                                 const Outcome& outcome, engine::Response& response) {
+  if (cluster.options.wants_stages &&
+      contains(input.desired.edits, Edit::Kind::Rejected, &Edit::kind)) {
+    response.file_warnings.emplace_back("no stages were written, because the edit is rejected");
+  } else if (cluster.options.wants_stages) {
+    auto stages = stage_files(cluster, outcome);
+    if (!stages) return tl::unexpected(stages.error());
+    response.stages = std::move(*stages);
+  }
+
+  if (!cluster.request.wants_state) return {};
+  const std::size_t count = line_of_step(outcome, cluster.request.stop_after);
+  const std::size_t done = std::min(count, stuck_line(input, outcome.steps).value_or(count));
+  if (done < count) {
+    response.file_warnings.push_back(
+        fmt::format("the removal of {} does not finish, so the written state ends there",
+                    visible(outcome.steps[done].object)));
+  }
+  Input after = after_steps(input, outcome, done);
+  move_data(input, outcome.steps, std::min(count, done + 1), after.live);
+  const auto files = state_files(after, cluster.loaded.current_documents,
+                                 cluster.loaded.desired_documents, cluster.options.load);
+  if (!files) return tl::unexpected(files.error());
+  response.state = *files;
+  return {};
+}
+
+}  // namespace
+
+engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input& input) {
+  Outcome outcome = plan_cluster(input);
+  append_all(outcome.assumptions, cluster.plan_assumptions());
+  plan::ReplayReport report = replay(input, outcome);
+  if (!report.problems.empty()) return engine::broken_plan(lines_of(report));
+
+  plan::Plan plan = plan_of(input, outcome, std::move(report.weakest), Value::map());
+  return Planned{std::move(outcome), std::move(plan)};
+}
+
+bool is_creation(const plan::Plan& plan) {
+  return std::ranges::any_of(
+      plan.steps, [](const plan::Step& step) { return step.reason.code == "NEW_CLUSTER"; });
+}
+
+engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*/) {
+  const Input input = cluster.input();
+  auto planned = checked_plan(cluster, input);
+  if (!planned) return tl::unexpected(planned.error());
+
+  const Outcome& outcome = planned->outcome;
+  engine::Response response{
+      .details = {
+          .brief = brief(outcome),
+          .below_headline = [text = text_head(outcome.summary, planned->plan)] { return text; },
+          .workaround = outcome.snippet,
+          .free_capacity = outcome.leftovers}};
+  response.plan = std::move(planned->plan);
+  if (const auto added = add_files(cluster, input, outcome, response); !added)
+    return tl::unexpected(added.error());
+  return response;
+}
+
+engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
+  if (undo.drain)
+    return engine::rejection(
+        {"", "-", "to end a drain, uncordon the nodes and remove the evict-leader schedulers"});
+  // The loader has exchanged the two sides.
+  return respond(cluster, engine::Edit());
+}
+
+}  // namespace ballast::tidb

@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "tidb/engine/engine.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/strings.hpp"
+#include "tidb/backend/load.hpp"
+#include "tidb/backend/manifests.hpp"
+#include "tidb/engine/questions.hpp"
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace ballast::tidb {
+namespace {
+
+Status check_readable(const engine::InputSet& inputs) {
+  if (inputs.capture && inputs.capture->kind != "TidbCluster" &&
+      inputs.capture->kind != "Cluster") {
+    return fail(
+        fmt::format("this directory holds a {}; use hfdb for it", quoted(inputs.capture->kind)),
+        {inputs.directory, 0, 0});
+  }
+  for (const auto* sources : {&inputs.current, &inputs.desired, &inputs.kube, &inputs.responses,
+                              &inputs.nodes, &inputs.volumes}) {
+    for (const operators::Source& source : *sources) {
+      if (!source.text()) return fail(source.text().error());
+    }
+  }
+  return {};
+}
+
+void apply_request(const engine::InputSet& inputs, const engine::Request& request,
+                   PlannerOptions& options) {
+  options.plan.assume_healthy = request.assume_healthy;
+  options.plan.allow_unsafe = request.allow_unsafe;
+  options.plan.rate_mib = request.rate_mib;
+  options.plan.parallel = request.parallel;
+
+  const operators::SavedInput capture = inputs.capture.value_or(operators::SavedInput());
+  LoadRequest& load = options.load;
+  load.sets = capture.sets;
+  append_all(load.sets, request.sets);
+  load.object_name = request.name.empty() ? capture.name : request.name;
+  load.ns = request.name_space.empty() ? capture.name_space : request.name_space;
+  load.now = request.now;
+  load.saved_at = capture.now;
+  load.is_one_capture = inputs.is_one_capture;
+  load.is_accepted = inputs.is_accepted;
+}
+
+/// A saved plan is also checked while it runs, when the objects that it adds exist already.
+void edit_added_objects(const engine::InputSet& inputs, LoadRequest& request) {
+  if (std::ranges::none_of(request.sets, [](const auto& one) { return one.starts_with('+'); }))
+    return;
+  LoadRequest unedited = request;
+  unedited.sets.clear();
+  const auto loaded = load_inputs(inputs, unedited);
+  if (!loaded) return;
+  for (const doc::Tree& object : loaded->desired_documents.objects) {
+    const std::string name = object_name_of(object) + ".";
+    for (std::string& assignment : request.sets) {
+      if (assignment.starts_with("+" + name) ||
+          assignment.starts_with(fmt::format("+{}/{}", kind_of_object(object), name)))
+        assignment.erase(0, 1);
+    }
+  }
+}
+
+engine::Answer simulate_question(const engine::InputSet& inputs, const engine::Request& request,
+                                 const PlannerOptions& options) {
+  if (request.asks<engine::Undo>() && request.saved != nullptr && is_creation(*request.saved)) {
+    return engine::rejection(
+        {"", "-",
+         "the plan creates the cluster, so there is no earlier state to restore. To remove the "
+         "cluster, delete its custom resource; pvReclaimPolicy decides whether its volumes are "
+         "kept"});
+  }
+
+  auto cluster = load_cluster(inputs, request, options);
+  if (!cluster) return tl::unexpected(cluster.error());
+  if (const auto assumption =
+          engine::old_input_assumption(inputs, request, cluster->loaded.collected))
+    cluster->assumptions.push_back(*assumption);
+  return std::visit([&](const auto& question) { return respond(*cluster, question); },
+                    request.question);
+}
+
+}  // namespace
+
+engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
+                                             const engine::Request& request,
+                                             PlannerOptions options) {
+  if (const Status readable = check_readable(inputs); !readable)
+    return engine::rejection({"E015", "-", readable.error().message, readable.error().place});
+  if (inputs.current.empty() && inputs.desired.empty())
+    return engine::rejection({"E020", "-", "--current or --desired is required", {}, Fault::Usage});
+
+  apply_request(inputs, request, options);
+  if (request.may_have_begun) edit_added_objects(inputs, options.load);
+  const bool is_undo = request.asks<engine::Undo>();
+  auto loaded = load_inputs(inputs, options.load, is_undo);
+  if (!loaded) return tl::unexpected(loaded.error());
+
+  std::vector<ballast::Remark> assumptions = inputs.assumptions;
+  append_all(assumptions,
+             (is_undo ? loaded->current_documents : loaded->desired_documents).repeated_keys);
+  append_all(assumptions, loaded->assumptions);
+  return LoadedCluster{inputs, request, std::move(options), std::move(*loaded),
+                       std::move(assumptions)};
+}
+
+Input LoadedCluster::input_of(const Loaded& state) const {
+  Input input;
+  input.current = state.current;
+  input.desired = state.desired;
+  input.live = state.live;
+  input.options = options.plan;
+  input.options.profile = state.profile;
+  input.options.names = state.style;
+  for (const Component c : kComponents) {
+    if (!state.order[index_of(c)].empty()) input.options.order[c] = state.order[index_of(c)];
+  }
+  input.max_replicas = state.max_replicas;
+
+  const auto now = request.now ? request.now : options.load.saved_at;
+  input.options.now = now.value_or(input.live.newest);
+  if (!now && input.options.now == 0) input.options.now = inputs.clock;
+  return input;
+}
+
+std::vector<plan::CodedText> LoadedCluster::plan_assumptions() const {
+  return mapped(assumptions, [](const ballast::Remark& remark) {
+    return plan::CodedText{remark.code, remark.text};
+  });
+}
+
+engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,
+                      const PlannerOptions& options) {
+  return engine::judged_answer(inputs, request, "E020", [&](const auto& given, const auto& asked) {
+    return simulate_question(given, asked, options);
+  });
+}
+
+}  // namespace ballast::tidb

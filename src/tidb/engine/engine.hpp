@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The planner of TiDB. operators/engine/engine.hpp explains the design.
+#pragma once
+
+#include "ballast/tidb/backend/load.hpp"
+#include "ballast/tidb/simulation/input.hpp"
+#include "operators/engine/engine.hpp"
+
+namespace ballast::tidb {
+
+/// The options that only this database has. The request replaces the fields that it has too.
+struct PlannerOptions {
+  LoadRequest load{};
+  PlanOptions plan{};
+  bool wants_stages = false;
+};
+
+engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,
+                      const PlannerOptions& options = {});
+
+}  // namespace ballast::tidb

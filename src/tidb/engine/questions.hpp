@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The answer to each kind of question, for a cluster that has been loaded.
+#pragma once
+
+#include "tidb/engine/engine.hpp"
+#include "tidb/engine/to_plan.hpp"
+#include <vector>
+
+namespace ballast::tidb {
+
+/// The inputs and the request must outlive it.
+struct LoadedCluster {
+  const engine::InputSet& inputs;
+  const engine::Request& request;
+  PlannerOptions options;  ///< with the fields of the request and of the capture
+  Loaded loaded;
+  std::vector<ballast::Remark> assumptions{};  ///< about the inputs
+
+  /// What the simulation starts from. Without a given time, the newest one in the inputs counts.
+  [[nodiscard]] Input input_of(const Loaded& state) const;
+  [[nodiscard]] Input input() const { return input_of(loaded); }
+  [[nodiscard]] std::vector<plan::CodedText> plan_assumptions() const;
+};
+
+engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
+                                             const engine::Request& request,
+                                             PlannerOptions options);
+
+struct Planned {
+  Outcome outcome;
+  plan::Plan plan;
+};
+
+/// Simulates, replays and converts.
+engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input& input);
+
+/// Whether the plan creates the cluster.
+bool is_creation(const plan::Plan& plan);
+
+engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& edit);
+engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal);
+engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo);
+engine::Answer respond(const LoadedCluster& cluster, const engine::Drain& drain);
+engine::Answer respond(const LoadedCluster& cluster, const engine::Roll& roll);
+engine::Answer respond(const LoadedCluster& cluster, const engine::JoinPool& join);
+engine::Answer respond(const LoadedCluster& cluster, const engine::Health& question);
+
+}  // namespace ballast::tidb

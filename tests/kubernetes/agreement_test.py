@@ -1,0 +1,224 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""One question has one verdict and one exit status, however it is asked and printed.
+
+The clusters are generated, and a script stands in for kubectl. FrozenExceptions lists the differences that released scripts rely on.
+"""
+import copy
+import json
+import os
+import pathlib
+import random
+import sys
+import tempfile
+import unittest
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import harness
+import roll_pools
+from databases import write_program
+from server import as_list
+
+DATA = pathlib.Path(__file__).resolve().parents[2] / "data"
+BILLING, ORDERS = f"--current={DATA}/tidb/billing", f"--current={DATA}/fdb/orders"
+PLUGIN = "kubectl-ballast"
+TABLE_FORMATS = [["--format=text"], ["--format=brief"], ["--json"], ["--format=markdown"]]
+PLAN_FORMATS = [*TABLE_FORMATS, ["--format=markdown", "--summary"], ["--format=shell"], ["--format=html"]]
+# Each policy has its option, its value, and the verdicts that fail it.
+DANGERS = {"blocked", "unsafe", "deleted", "unhealthy"}
+DANGER = ("fail-on", "danger", DANGERS)
+UNCHECKED = ("fail-on", "unchecked", DANGERS | {"caution", "unchecked"})
+DETAILED = ("detailed-exit-code", "true", {"blocked"})
+DENY_DRY_RUN = 'case "$*" in *--dry-run*) echo "Error from server (Forbidden): the account is read-only" >&2; exit 1 ;; esac\n'
+ZONES = {f"n{i}": f"z{i % 3}" for i in range(6)}
+
+
+def verdict_in(text):
+    document = json.loads(text)
+    if "clusters" in document.get("tables", {}):
+        return document["tables"]["clusters"][0]["verdict"]
+    return document.get("verdict") or document["summary"]["verdict"]
+
+
+def flag_of(policy):
+    option, value, _ = policy
+    return f"--{option}" if value == "true" else f"--{option}={value}"
+
+
+def status_for(verdict, policy):
+    if verdict in policy[2]:
+        return 3
+    return 2 if policy is DETAILED and verdict not in ("unchanged", "healthy") else 0
+
+
+class Questions(unittest.TestCase):
+    def setUp(self):
+        self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.plan = self.directory / "plan.json"
+        self.environment = {}
+
+    def ask(self, *words, status=(0, 2, 3), env=None):
+        return harness.run(*words, status=status, env=self.environment | (env or {}), cwd=self.directory)
+
+    def verdict(self, *words, **options):
+        return verdict_in(self.ask(*words, "--json", **options).stdout)
+
+    def defaults(self, tool, option, value):
+        """The same option as a variable, and in a configuration file."""
+        file = self.directory / "ballast.toml"
+        file.write_text(f"[{tool}]\n{option} = {value}\n")
+        return [{f"BALLAST_{option.upper().replace('-', '_')}": value}, {"BALLAST_CONFIG": str(file)}]
+
+    def assert_agreement(self, tool, words, formats, policy):
+        """Returns the verdict."""
+        verdict = self.verdict(*words, flag_of(policy))
+        status = status_for(verdict, policy)
+        for output in formats:
+            self.ask(*words, flag_of(policy), *output, status=status)
+        for env in self.defaults(tool, *policy[:2]):
+            self.assertEqual(self.verdict(*words, status=status, env=env), verdict, (words, env))
+        return verdict
+
+    def serve(self, tool):
+        """Makes a cluster with one database and its budget. Returns the manifests of both."""
+        nodes = list(ZONES)
+        database = roll_pools.Tidb("db", ZONES, {"pd": nodes[:3], "tikv": nodes, "tidb": nodes[3:]}, 3, ["zone", "host"])
+        if tool == "hfdb":
+            database = roll_pools.make_fdb(random.Random(1), "db", ZONES, {"storage": nodes, "log": nodes[:4]}, "double")
+        budget = database.budget("maxUnavailable", 2)
+        files = self.directory / tool
+        roll_pools.Pool(ZONES, [database], [], [budget], set(ZONES)).write(files)
+        write_program(files / "kubectl", DENY_DRY_RUN + roll_pools.KUBECTL)
+        self.environment = {"FILES": str(files), "PATH": f"{files}:{os.environ['PATH']}"}
+        return [{key: value for key, value in next(iter(part.objects())).items() if key != "status"} for part in (database, budget)]
+
+    def comparison(self, base, head):
+        (self.directory / "base.json").write_text(as_list(base))
+        (self.directory / "head.json").write_text(as_list(head))
+        return [PLUGIN, "plan", "--previous=base.json", "-f", "head.json", "--no-exec"]
+
+
+class Planners(Questions):
+    def test_plans_and_their_checks(self):
+        for verdict, policy, tool, command, inputs, question in [
+            ("safe", UNCHECKED, "hfdb", "plan", ORDERS, "--set=storageServersPerPod=2"),
+            ("blocked", DANGER, "hfdb", "plan", ORDERS, "--goal=hosts=3"),
+            ("safe", DETAILED, "hfdb", "roll", ORDERS, "--max-nodes=1"),
+            ("unsafe", DANGER, "htidb", "plan", BILLING, "--set=version=v8.1.0"),
+            ("caution", UNCHECKED, "htidb", "plan", BILLING, "--goal=hosts=2"),
+            ("blocked", DETAILED, "htidb", "plan", BILLING, "--set=tikv.replicas=2"),
+        ]:
+            with self.subTest(question):
+                words = [tool, command, inputs, question, f"--save-plan={self.plan}"]
+                self.assertEqual(self.assert_agreement(tool, words, PLAN_FORMATS, policy), verdict)
+                check = ["hplan", "check", inputs, self.plan]
+                self.assertEqual(self.assert_agreement("hplan", check, TABLE_FORMATS, UNCHECKED), verdict)
+
+    def test_resume_says_what_the_planner_says(self):
+        for tool, inputs, question in [("htidb", BILLING, "--set=pvReclaimPolicy=Delete"), ("htidb", BILLING, "--goal=hosts=2"),
+                                       ("hfdb", ORDERS, "--goal=data=40"), ("hfdb", ORDERS, "--goal=zone")]:
+            planned = self.ask(tool, "plan", inputs, question, "--detailed-exit-code", f"--save-plan={self.plan}")
+            rest = self.ask("hplan", "resume", inputs, self.plan, "--detailed-exit-code", "--json", status=planned.returncode)
+            saved, today = json.loads(self.plan.read_text()), json.loads(rest.stdout)
+            for key in ("verdict", "goal", "blocked", "warnings", "assumptions", "steps"):
+                self.assertEqual(today.get(key), saved.get(key), (question, key))
+
+    def test_check_states_the_age_of_the_inputs(self):
+        planned = self.ask("htidb", "plan", BILLING, "--set=tidb.replicas=3", f"--save-plan={self.plan}", "--json")
+        (age,) = (entry["text"] for entry in json.loads(planned.stdout)["assumptions"] if entry["code"] == "A-INPUT-TIME")
+        for output in TABLE_FORMATS:
+            self.assertIn(age, self.ask("hplan", "check", BILLING, self.plan, *output).stdout)
+
+    def test_check_notices_a_missed_goal(self):
+        self.ask("htidb", "plan", BILLING, "--goal=data=4", f"--save-plan={self.plan}")
+        self.assertNotIn("W-GOAL-MISSED", self.ask("hplan", "check", BILLING, self.plan, "--json").stdout)
+        self.assertIn("W-GOAL-MISSED", self.ask("hplan", "check", BILLING, self.plan, "--json", "--set=tidb.replicas=3").stdout)
+
+    def test_a_file_option_writes_or_warns(self):
+        commands = [["hfdb", ORDERS, *words.split()] for words in ("plan", "status", "groups", "spread --domains=3", "roll", "fix-addresses")]
+        for words in [*commands, ["htidb", BILLING, "show"], ["htidb", BILLING, "convert", "--to=list"]]:
+            for option in ("--save-plan", "--metrics", "--report"):
+                self.plan.unlink(missing_ok=True)
+                errors = self.ask(*words, f"{option}={self.plan}").stderr
+                self.assertNotEqual(self.plan.exists(), option in errors, (words, option))
+        for env in self.defaults("hfdb", "save-plan", "plan.json"):
+            self.assertNotIn("--save-plan", self.ask("hfdb", "status", ORDERS, env=env).stderr)
+
+
+class Plugin(Questions):
+    def assert_same_for_all(self, tool, words, formats, policy):
+        verdict = self.assert_agreement(tool, [*words, "-n", "db"], formats, policy)
+        self.assertEqual(self.assert_agreement(tool, [*words, "-A"], TABLE_FORMATS, policy), verdict)
+        return verdict
+
+    def test_comparisons(self):
+        for tool, policy, index, edit in [
+            ("htidb", DANGER, 0, lambda spec: spec["tikv"].update(replicas=5)),
+            ("htidb", DANGER, 0, lambda spec: spec["tikv"].update(replicas=9)),
+            ("hfdb", UNCHECKED, 0, lambda spec: spec.update(storageServersPerPod=2)),
+            ("hfdb", DETAILED, 1, lambda spec: spec.update(maxUnavailable=4)),
+        ]:
+            with self.subTest(tool=tool, policy=flag_of(policy)):
+                base = self.serve(tool)
+                head = copy.deepcopy(base)
+                edit(head[index]["spec"])
+                words = self.comparison(base, head)
+                verdict = self.assert_same_for_all(tool, words, [*PLAN_FORMATS, [f"--save-plan={self.plan}", "--save=saved"]], policy)
+                self.assertNotEqual(verdict, "unchanged")
+                self.assertEqual(verdict_in(self.plan.read_text()), verdict)
+                self.assertEqual(self.verdict("hplan", "check", "--current=saved", self.plan), verdict)
+
+    def test_deletion(self):
+        for tool in ("hfdb", "htidb"):
+            words = [*self.comparison(self.serve(tool), []), "--offline"]
+            self.assertEqual(self.assert_agreement(tool, words, TABLE_FORMATS, DANGER), "deleted")
+            for env in self.defaults(tool, "fail-on", "dagner"):
+                self.assertIn("dagner", self.ask(*words, env=env, status=1).stderr)
+
+    def test_health_and_drain(self):
+        self.serve("htidb")
+        self.assertEqual(self.assert_same_for_all("htidb", [PLUGIN, "status", "--no-exec"], TABLE_FORMATS, UNCHECKED), "unchecked")
+        self.assertEqual(self.assert_same_for_all("htidb", [PLUGIN, "drain", "--node=n0", "--node=n1"], PLAN_FORMATS, DETAILED), "blocked")
+
+    def test_roll_obeys_the_defaults(self):
+        self.serve("htidb")
+        self.assert_agreement("htidb", [PLUGIN, "roll", "-A"], PLAN_FORMATS, DETAILED)
+        waves = [len(roll_pools.waves(json.loads(self.ask(PLUGIN, "roll", "-A", "--json", env=env).stdout)))
+                 for env in [{}, *self.defaults("htidb", "max-nodes", "1")]]
+        self.assertEqual(waves, [3, 6, 6])
+
+    def test_order_of_options(self):
+        self.serve("htidb")
+        options = ["--goal=hosts=1", f"--save-plan={self.plan}"]
+        self.assertEqual(*(self.ask(PLUGIN, "plan", *order, status=(0, 1, 3)).returncode for order in (options, options[::-1])))
+
+
+class FrozenExceptions(Questions):
+    """docs/automation.md has the same list."""
+
+    def test_hplan_passes_a_known_block(self):
+        self.ask("htidb", "plan", BILLING, "--set=tikv.replicas=2", f"--save-plan={self.plan}", status=3)
+        self.ask("hplan", "show", self.plan, status=0)
+        self.ask("hplan", "check", BILLING, self.plan, status=0)
+
+    def test_a_check_reports_no_work(self):
+        self.ask("htidb", "plan", BILLING, "--set=tidb.replicas=3", f"--save-plan={self.plan}", "--detailed-exit-code", status=2)
+        self.ask("hplan", "check", BILLING, self.plan, "--detailed-exit-code", status=0)
+
+    def test_only_an_unattended_report_doubts_old_inputs(self):
+        self.assertEqual(self.verdict("hfdb", "status", ORDERS), "healthy")
+        self.assertNotEqual(self.verdict("hfdb", "status", ORDERS, "--metrics=out.prom"), "healthy")
+
+    def test_a_script_needs_a_plan(self):
+        words = [*self.comparison(self.serve("htidb"), []), "-n", "db", "--fail-on=danger"]
+        self.ask(*words, status=3)
+        self.ask(*words, "--format=shell", status=1)
+
+    def test_a_table_has_no_usage_errors(self):
+        self.serve("htidb")
+        self.ask(PLUGIN, "plan", "-n", "db", "--", "--max-passes=9", status=2)
+        self.ask(PLUGIN, "plan", "-A", "--", "--max-passes=9", status=1)
+
+
+if __name__ == "__main__":
+    harness.main()
