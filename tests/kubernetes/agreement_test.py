@@ -9,6 +9,7 @@ import json
 import os
 import pathlib
 import random
+import shlex
 import sys
 import tempfile
 import unittest
@@ -16,6 +17,7 @@ import unittest
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 import roll_pools
+from clusters_test import DENIED
 from databases import write_program
 from server import as_list
 
@@ -29,7 +31,7 @@ DANGERS = {"blocked", "unsafe", "deleted", "unhealthy"}
 DANGER = ("fail-on", "danger", DANGERS)
 UNCHECKED = ("fail-on", "unchecked", DANGERS | {"caution", "unchecked"})
 DETAILED = ("detailed-exit-code", "true", {"blocked"})
-DENY_DRY_RUN = 'case "$*" in *--dry-run*) echo "Error from server (Forbidden): the account is read-only" >&2; exit 1 ;; esac\n'
+DENY_DRY_RUN = f'case "$*" in *--dry-run*) printf %s {shlex.quote(DENIED)} >&2; exit 1 ;; esac\n'
 ZONES = {f"n{i}": f"z{i % 3}" for i in range(6)}
 
 
