@@ -84,6 +84,7 @@ struct PlannerBindings {
   cli::OptionTable rows = options.planners.rows();
   cli::OptionTable shared = shared_rows(options.shared);
   cli::GivenOptions given{};
+  bool has_format = false;  ///< -o text overrides a default too
 
   /// Throws, as the validators of CLI11 do.
   void apply(const cli::GivenOption& option) {
@@ -100,6 +101,9 @@ struct PlannerBindings {
     const auto scanned = options.planners.scan(words);
     if (!scanned) throw CLI::ValidationError(scanned.error().message);
     if (contains(*scanned, "version", &cli::GivenOption::name)) throw CLI::CallForVersion();
+    if (contains(*scanned, "current", &cli::GivenOption::name))
+      throw CLI::ValidationError(
+          "--current", "the plugin reads the cluster itself; give files to hfdb or htidb");
     for (const cli::GivenOption& option : *scanned) apply(option);
   }
 
@@ -123,13 +127,18 @@ struct PlannerBindings {
   /// Adds the options that the plugin declares itself, and resolves the defaults for all others.
   void configure_planners(const std::string& command) const {
     cli::GivenOptions all;
-    if (options.format != cli::PlanFormat::Text)
+    if (has_format || options.format != cli::PlanFormat::Text)
       all.push_back({"format", std::string(cli::word_of(options.format))});
     if (options.is_temporary) all.push_back({"temporary"});
-    if (!options.is_roll()) operators::add_values("node", options.nodes, all);
+    operators::add_values("node", options.nodes, all);
     operators::add_values("zone", options.zones, all);
     append_all(all, given);
-    options.planners.configure(command, all, operators::policy_of(options.shared));
+    options.planners.configure(command, all, options.shared);
+
+    // The plugin selects the nodes of a roll itself, also if they follow "--".
+    for (const auto& [name, value] : given) {
+      if (options.is_roll() && name == "node") options.nodes.push_back(value.value_or(""));
+    }
   }
 };
 
@@ -210,7 +219,10 @@ void add_output_options(CLI::App& app, PlannerBindings& bindings, bool makes_pla
   app.option_defaults()->group("Output");
   app.add_option_function<std::string>(
          "-o,--output,--format",
-         [&options](const std::string& word) { options.format = cli::format_of(word); },
+         [&bindings](const std::string& word) {
+           bindings.options.format = cli::format_of(word);
+           bindings.has_format = true;
+         },
          "The output format: text (default), brief, json, shell, markdown or html")
       ->type_name("FORMAT")
       ->group(kCommonGroup)

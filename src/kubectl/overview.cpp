@@ -100,9 +100,11 @@ cli::Standing standing_of(const Options& options, const Row& row, bool is_accept
   return standing;
 }
 
-Status write_metrics(const std::string& file, const std::vector<Row>& rows) {
+Status write_metrics(const Options& options, const std::string& file,
+                     const std::vector<Row>& rows) {
   report::Metrics metrics;
   for (const Row& row : rows) {
+    if (!options.planners.metrics_files(row.kind).contains(file)) continue;
     const report::Labels cluster{{"namespace", row.name_space},
                                  {"cluster", row.cluster.substr(row.cluster.find('/') + 1)},
                                  {"kind", row.cluster.substr(0, row.cluster.find('/'))}};
@@ -316,8 +318,11 @@ Status present_overview(const Options& options, std::vector<Row> rows, cli::Stre
   if (!options.shared.files.quiet_if_nothing || std::ranges::any_of(rows, is_news))
     streams.out(overview_text(options, rows));
 
-  const std::string& metrics = options.shared.files.metrics;
-  return options.command == "analyze" && !metrics.empty() ? write_metrics(metrics, rows) : Status();
+  if (options.command != "analyze") return {};
+  for (const std::string& file : options.planners.metrics_files(nullptr)) {
+    if (Status written = write_metrics(options, file, rows); !written) return written;
+  }
+  return {};
 }
 
 }  // namespace ballast::kubectl

@@ -58,7 +58,7 @@ std::string Planners::help(const std::string& command) const {
 }
 
 void Planners::configure(const std::string& command, const cli::GivenOptions& given,
-                         const cli::ExitPolicy& flags) {
+                         const operators::CommonSettings& flags) {
   for (Planner& planner : planners_) {
     const auto is_own = [&](const cli::GivenOption& option) {
       return cli::is_generic(option.name) ||
@@ -67,8 +67,10 @@ void Planners::configure(const std::string& command, const cli::GivenOptions& gi
     planner.parsed =
         planner.frontend->configure(planner.own_command(command), filtered(given, is_own));
     // An error can have kept the flags from being applied.
-    planner.policy =
-        cli::stricter_policy(flags, operators::policy_of(planner.frontend->settings()));
+    if (!flags.files.metrics.empty())
+      planner.frontend->settings().files.metrics = flags.files.metrics;
+    planner.policy = cli::stricter_policy(operators::policy_of(flags),
+                                          operators::policy_of(planner.frontend->settings()));
 
     // Only a roll has both kinds of database in one plan.
     const cli::GivenOption* foreign = find_where(given, std::not_fn(is_own));
@@ -95,6 +97,16 @@ std::string Planners::defaults_error(const ClusterKind* kind) const {
   return first.empty() ? error_of(planners_.back()) : first;
 }
 
+std::set<std::string> Planners::metrics_files(const ClusterKind* kind) const {
+  std::set<std::string> files;
+  for (const Planner& candidate : planners_) {
+    if (kind == nullptr || &candidate == &planner(kind->owner))
+      files.insert(candidate.frontend->settings().files.metrics);
+  }
+  files.erase("");
+  return files;
+}
+
 const operators::CommonSettings& Planners::settings(Operator owner) const {
   return planner(owner).frontend->settings();
 }
@@ -112,8 +124,12 @@ engine::OrErrors<Planners::Call> Planners::call(Operator owner,
   if (!frontend)
     return operators::refusal(
         {std::string(program(owner).usage_code), "-", frontend.error().message});
-  auto request = (*frontend)->request(own.parsed->command);
+
+  // A roll asks each database only to join the pool.
+  const bool is_roll = own.parsed->command == "roll";
+  auto request = (*frontend)->request(is_roll ? "" : own.parsed->command);
   if (!request) return tl::unexpected(request.error());
+  if (is_roll) request->question = engine::JoinPool();
   return Call{std::move(*frontend), std::move(*request), *own.parsed};
 }
 

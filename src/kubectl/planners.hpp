@@ -6,6 +6,7 @@
 #include "operators/cli/frontend.hpp"
 #include <array>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -24,15 +25,17 @@ class Planners {
   [[nodiscard]] std::string help(const std::string& command) const;
 
   /// Resolves flags, variables and the configuration file, once for each planner. What is wrong for
-  /// one of them is an error only for its clusters. `flags` is the policy of the command line
+  /// one of them is an error only for its clusters. `flags` has the settings of the command line
   /// alone.
   void configure(const std::string& command, const cli::GivenOptions& given,
-                 const cli::ExitPolicy& flags);
+                 const operators::CommonSettings& flags);
 
   /// A result without a kind may concern either database, so it gets the stricter policy.
   [[nodiscard]] cli::ExitPolicy policy(const ClusterKind* kind) const;
   /// Empty unless invalid defaults leave that policy unknown.
   [[nodiscard]] std::string defaults_error(const ClusterKind* kind) const;
+  /// The files of --metrics to which a result of this kind belongs.
+  [[nodiscard]] std::set<std::string> metrics_files(const ClusterKind* kind) const;
   [[nodiscard]] const operators::CommonSettings& settings(Operator owner) const;
   [[nodiscard]] operators::Program program(Operator owner) const;
 

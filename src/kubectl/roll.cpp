@@ -25,12 +25,11 @@ constexpr operators::Program kRollProgram{kTool, "E020", "E015"};
 
 Result<operators::Pool> pool_of_capture(const Options& options, const Capture& capture,
                                         const std::string& saved_in) {
-  auto call = options.planners.call(capture.kind->owner);
+  const auto call = options.planners.call(capture.kind->owner);
   if (!call) return fail(join(operators::error_lines(call.error()), " "));
   const auto inputs = planner_inputs(capture, call->frontend->files(), saved_in);
   if (!inputs) return fail(inputs.error());
 
-  call->request.question = engine::JoinPool();
   engine::Answer answer = call->frontend->answer(*inputs, call->request);
   if (answer) return std::move(answer->pool).value();
   return fail(with_user_places(options, capture, *inputs,
@@ -41,7 +40,7 @@ Result<operators::Pool> pool_of_capture(const Options& options, const Capture& c
 /// allow an unsafe wave.
 operators::CommonSettings roll_settings(const Options& options) {
   operators::CommonSettings settings = options.shared;
-  settings.format = options.format;
+  if (options.format != cli::PlanFormat::Text) settings.format = options.format;
   const cli::ExitPolicy policy = options.planners.policy(nullptr);
   settings.fail_on = policy.fail_on;
   settings.detailed_exit_code = policy.reports_work;
@@ -180,6 +179,8 @@ Result<int> run_roll(const Options& options, const std::function<Result<operator
                           .settings = {options.shared.allow_unsafe, options.shared.node_minutes},
                           .nodes = {options.nodes.begin(), options.nodes.end()}});
 
+  if (const std::string error = options.planners.defaults_error(nullptr); !error.empty())
+    return fail(error);
   auto pool = read();
   if (!pool) return fail(pool.error());
 
@@ -190,6 +191,7 @@ Result<int> run_roll(const Options& options, const std::function<Result<operator
                          .tool = kTool,
                          .options = recorded_options(options, settings)});
   if (!response) return fail(response.error());
+  if (!settings.output.empty()) streams.write_to(settings.output);
   const auto answer = operators::Output(kRollProgram, settings, streams).deliver(*response);
   if (!answer) return fail(answer.error().front().message, answer.error().front().place);
   return *answer;

@@ -136,6 +136,7 @@ class PluginRun {
     // A script has no table, and must not look like one without steps.
     if (options_.format == cli::PlanFormat::Shell)
       return fail(rows_.empty() ? "neither revision has a cluster" : rows_.front().summary);
+    warn_of_unwritten_files();
     return report_rows(options_, std::move(rows_), status, streams_);
   }
 
@@ -309,11 +310,31 @@ class PluginRun {
   void write_files(ClusterResult& result, bool is_table) {
     if (!result.answer || !result.call) return;
     operators::Frontend& frontend = *result.call->frontend;
+    operators::CommonSettings& settings = frontend.settings();
     // The table writes the metrics of all clusters to one file.
-    if (is_table && result.answer->health && !options_.shared.files.metrics.empty())
-      frontend.settings().files.metrics.clear();
+    if (is_table && result.answer->health) settings.files.metrics.clear();
+    // Only a default can name one file for several plans.
+    for (const std::string& file :
+         std::set{settings.report, settings.files.plan, settings.files.metrics}) {
+      if (result.answer->plan && !file.empty() && ++writes_[file] == 2)
+        streams_.err(fmt::format("{}: warning: {} gets only the last of several plans\n", kTool,
+                                 visible(file)));
+    }
+
     if (const auto written = frontend.output(streams_).write_files(*result.answer); !written)
       result.answer = tl::unexpected(written.error());
+  }
+
+  /// A deleted cluster has no plan, so the files may still be those of an earlier run.
+  void warn_of_unwritten_files() {
+    const auto has_plan = [](const Row& row) { return row.plan.has_value(); };
+    if (options_.command == "analyze" || std::ranges::any_of(rows_, has_plan)) return;
+
+    static_cast<void>(
+        operators::Output({kTool, "", ""}, options_.shared, streams_).write_files({}));
+    if (!options_.save.empty() && std::ranges::none_of(captures_, &Capture::is_plannable))
+      streams_.err(
+          fmt::format("{}: warning: --save has no effect, because there is no plan\n", kTool));
   }
 
   [[nodiscard]] Row row_of(const Capture& capture, const Result<ClusterResult>& result) const {
@@ -386,6 +407,7 @@ class PluginRun {
   std::vector<Capture> captures_;
   std::vector<Row> rows_;
   std::vector<Row> warned_rows_;  ///< they count, although the output has room for only one cluster
+  std::map<std::string, int> writes_;  ///< by file
   Surroundings surroundings_;
   std::set<std::string> known_zones_;  ///< empty if the user has named the cluster
 };
@@ -399,9 +421,11 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   const Result<int> status = temporary.path().empty()
                                  ? fail("cannot create a temporary directory; check TMPDIR")
                                  : PluginRun(options, temporary.path(), streams).run();
-  if (!status && options.command == "analyze")
-    operators::write_error_metric(options.shared.files.metrics, {{"namespace", options.name_space},
-                                                                 {"cluster", options.cluster}});
+  if (!status && options.command == "analyze") {
+    for (const std::string& file : options.planners.metrics_files(nullptr))
+      operators::write_error_metric(
+          file, {{"namespace", options.name_space}, {"cluster", options.cluster}});
+  }
   // A job that posts the output must not leave an outdated comment, or none.
   if (!status && options.format == cli::PlanFormat::Markdown && options.command == "plan")
     return report_rows(options, {input_row(to_string(status.error()))}, cli::kFailed, streams);

@@ -115,6 +115,9 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
   if (saved.system == plan::System::Kubernetes)
     return fail(fmt::format("hplan cannot recompute a plan of {}; run that program again",
                             quoted(saved.tool)));
+  if (saved.options.find("domains") != nullptr)
+    return fail(
+        "no released operator carries out a plan of hfdb spread, so hplan can only show it");
   const auto planner = planner_of(saved, given);
   if (!planner) return fail(planner.error());
 

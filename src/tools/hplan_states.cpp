@@ -52,7 +52,8 @@ struct RunningCluster {
 Result<RunningCluster> read_running_cluster(const std::string& path) {
   operators::InputReader reader;
   operators::InputFiles files{.current = {path}};
-  std::vector<std::string> manifests = files.current;
+  operators::SavedInput listed;
+  listed.current = files.current;
   if (operators::is_saved_input(path)) {
     std::error_code ignored;
     for (const auto& entry : std::filesystem::directory_iterator(path, ignored)) {
@@ -61,11 +62,12 @@ Result<RunningCluster> read_running_cluster(const std::string& path) {
     }
     const auto found = reader.list(path, files.desired);
     if (!found) return fail(found.error());
-    manifests = found->current;
+    listed = *found;
   }
 
-  const auto system =
-      manifests.empty() ? std::nullopt : system_in(reader.source(manifests.front()).documents());
+  const auto system = listed.current.empty()
+                          ? std::nullopt
+                          : system_in(reader.source(listed.current.front()).documents());
   if (!system) {
     return fail(
         fmt::format("{}: no cluster found: expected a FoundationDBCluster, a TidbCluster, a "
@@ -73,6 +75,13 @@ Result<RunningCluster> read_running_cluster(const std::string& path) {
                     path));
   }
 
+  // Of several FoundationDBClusters, the last one is compared.
+  if (system == plan::System::Fdb && listed.current.size() > 1)
+    files = {.current = listed.current,
+             .kube = listed.kube,
+             .nodes = listed.nodes,
+             .volumes = listed.volumes,
+             .responses = listed.status};
   files.is_fdb = system == plan::System::Fdb;
   files.takes_desired = false;
   auto inputs = reader.read(files);

@@ -136,6 +136,10 @@ class Planners(Questions):
         self.assertNotIn("W-GOAL-MISSED", self.ask("hplan", "check", BILLING, self.plan, "--json").stdout)
         self.assertIn("W-GOAL-MISSED", self.ask("hplan", "check", BILLING, self.plan, "--json", "--set=tidb.replicas=3").stdout)
 
+    def test_check_rejects_a_spread(self):
+        self.ask("hfdb", "spread", ORDERS, "--domains=3", f"--save-plan={self.plan}")
+        self.ask("hplan", "check", ORDERS, self.plan, status=1)
+
     def test_a_file_option_writes_or_warns(self):
         commands = [["hfdb", ORDERS, *words.split()] for words in ("plan", "status", "groups", "spread --domains=3", "roll", "fix-addresses")]
         for words in [*commands, ["htidb", BILLING, "show"], ["htidb", BILLING, "convert", "--to=list"]]:
@@ -188,6 +192,21 @@ class Plugin(Questions):
         waves = [len(roll_pools.waves(json.loads(self.ask(PLUGIN, "roll", "-A", "--json", env=env).stdout)))
                  for env in [{}, *self.defaults("htidb", "max-nodes", "1")]]
         self.assertEqual(waves, [3, 6, 6])
+
+    def test_files_of_a_table(self):
+        deletion = self.comparison(self.serve("htidb"), [])
+        self.assertIn("--save-plan has no effect", self.ask(*deletion, "-n", "db", f"--save-plan={self.plan}").stderr)
+        self.ask(PLUGIN, "status", "-A", "--metrics=flag.prom")
+        self.ask(PLUGIN, "status", "-A", env={"BALLAST_METRICS": "default.prom"})
+        self.assertEqual(*((self.directory / name).read_text() for name in ("flag.prom", "default.prom")))
+
+    def test_options_reach_the_planner(self):
+        self.serve("htidb")
+        self.assertEqual(json.loads(self.ask(PLUGIN, "plan", "-n", "db", "--json").stdout)["options"], {"name": "db", "namespace": "db"})
+        self.assertNotIn("ballast-plan", self.ask(PLUGIN, "plan", "-n", "db", "-o", "text", env={"BALLAST_FORMAT": "json"}).stdout)
+        self.assertEqual(len(roll_pools.waves(json.loads(self.ask(PLUGIN, "roll", "-A", "--", "--node=n0", "--json").stdout))), 1)
+        self.ask(PLUGIN, "plan", "-n", "db", "--", BILLING, status=2)
+        self.ask(PLUGIN, "roll", "-A", env={"BALLAST_FAIL_ON": "dagner"}, status=1)
 
     def test_order_of_options(self):
         self.serve("htidb")

@@ -118,7 +118,7 @@ cli::OptionTable subcommand_rows(Settings& s) {
     return TableRow{name, tools, section, InPlan::Reapplied, binding.unwrapped_if_single(), help}.for_one_cluster();
   };
   return {
-      {"domains", "spread", cli::common(kSubcommandHeading), InPlan::No, cli::field::integer(s.domains, "N", {0, kMany}),
+      {"domains", "spread", cli::common(kSubcommandHeading), InPlan::Recorded, cli::field::integer(s.domains, "N", {0, kMany}),
        "the number of fault domains per class"},
       {"write-status", "groups", kSubcommandHeading, InPlan::No, cli::field::text(s.write_status, "FILE", "file"),
        "write the FoundationDBCluster with a status that lists these process groups"},

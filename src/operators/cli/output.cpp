@@ -159,9 +159,8 @@ engine::OrErrors<void> Output::write_files(const engine::Response& response) con
     if (!file.has_content) {
       // A default for all subcommands is meant for those that can use it.
       if (!contains(settings_.inherited, file.option))
-        streams_.err(
-            fmt::format("{}: warning: --{} has no effect, because this subcommand makes no plan\n",
-                        program_.tool, file.option));
+        streams_.err(fmt::format("{}: warning: --{} has no effect, because there is no plan\n",
+                                 program_.tool, file.option));
     } else if (const Status written = file.write(file.path, response); !written) {
       return refusal({std::string(program_.file_code), "--" + file.option, written.error().message,
                       written.error().place});

@@ -92,22 +92,42 @@ class GoalSearch {
     for (const kube::Machine& node : space_.objects.nodes)
       nodes[kube::availability_zone(node.labels)];
     if (!kube::availability_zone(model_.labels).empty()) nodes.erase("");
-    if (const auto found = search(nodes)) return answer(*found, {});
+    if (const auto found = search(nodes)) return answer(*found, {}, found->set);
 
     for (int number = 1; goal_.survives_zone && nodes.size() < kQuorumZones; ++number)
       nodes[fmt::format("new-zone-{}", number)];
     for (auto& zone : nodes) zone.second = ample_pods(goal_, std::ssize(space_.data_nodes));
-    if (const auto found = search(nodes)) return answer(*found, fewest_nodes(*found, nodes));
+    if (const auto found = search(nodes))
+      return answer(*found, fewest_nodes(*found, nodes), found->set);
     return unreached(
         "no edit was found that reaches the goal without a danger, even with more nodes" +
             obstacle(),
         "try edits of your own with --set; " + space_.limits);
   }
 
-  /// Whether the desired state reaches the goal with no further assignment.
-  bool is_reached(const GoalChoice& settings, const kube::SchedulingState& added) {
+  /// What the desired state lacks of the saved settings and nodes. None if it misses the goal even
+  /// with them.
+  std::optional<GoalAnswer> confirm(GoalChoice settings, const kube::NodesByZone& saved_nodes,
+                                    const std::vector<std::string>& saved_set) {
     assert(settings.set.empty());
-    return rate(settings, added, SIZE_MAX).cost.has_value();
+    // The nodes may have been needed only to avoid a danger.
+    is_edit_given_ = !saved_nodes.empty();
+    if (is_edit_given_) passed_.clear();
+
+    kube::NodesByZone nodes;
+    const auto is_reached = [&](const GoalChoice& choice) {
+      return rate(choice, new_nodes(nodes), SIZE_MAX).cost.has_value();
+    };
+    if (!saved_nodes.empty() && !is_reached(settings)) {
+      nodes = saved_nodes;
+      if (!is_reached(settings)) return std::nullopt;
+      for (auto& zone : nodes) shrink(settings, {&zone.second}, nodes);
+      std::erase_if(nodes, [](const auto& zone) { return zone.second == 0; });
+    }
+
+    if (is_reached({})) settings = {};
+    if (!is_reached(settings)) return std::nullopt;
+    return answer(settings, nodes, saved_set);
   }
 
  private:
@@ -162,7 +182,7 @@ class GoalSearch {
   /// None if the plan has a danger.
   std::optional<double> cost_of(const GoalChoice& choice, const GoalTrial& trial) {
     // Without an edit, a danger is none of the search's making, and a later component may end it.
-    if (choice.set.empty()) return edit_cost(choice, 0, 0);
+    if (choice.set.empty() && !is_edit_given_) return edit_cost(choice, 0, 0);
 
     const plan::Plan plan = trial.plan();
     if (report::review_of(plan).level >= report::Level::Unsafe) {
@@ -249,22 +269,25 @@ class GoalSearch {
     return choice;
   }
 
+  /// Lowers some equal counts of `nodes` together, for as long as the edit works.
+  void shrink(const GoalChoice& choice, const std::vector<std::int64_t*>& counts,
+              const kube::NodesByZone& nodes) {
+    const auto assign = [&](std::int64_t count) {
+      for (std::int64_t* one : counts) *one = count;
+    };
+    const std::int64_t enough = *counts.front();
+    assign(lowest_that(enough, [&](std::int64_t count) {
+      assign(count);
+      return count == enough || rate(choice, new_nodes(nodes), SIZE_MAX).cost;
+    }));
+  }
+
   /// The edit must work with `nodes`. The zones shrink together first, so that they stay even.
   kube::NodesByZone fewest_nodes(const GoalChoice& choice, kube::NodesByZone nodes) {
-    const auto shrink = [&](const std::vector<std::int64_t*>& counts) {
-      const auto assign = [&](std::int64_t count) {
-        for (std::int64_t* one : counts) *one = count;
-      };
-      const std::int64_t enough = *counts.front();
-      assign(lowest_that(enough, [&](std::int64_t count) {
-        assign(count);
-        return count == enough || rate(choice, new_nodes(nodes), SIZE_MAX).cost;
-      }));
-    };
     std::vector<std::int64_t*> all;
     for (auto& zone : nodes) all.push_back(&zone.second);
-    shrink(all);
-    for (std::int64_t* one : all) shrink({one});
+    shrink(choice, all, nodes);
+    for (std::int64_t* one : all) shrink(choice, {one}, nodes);
     std::erase_if(nodes, [](const auto& zone) { return zone.second == 0; });
     return nodes;
   }
@@ -280,8 +303,9 @@ class GoalSearch {
             goal_block(kGoalUnreached, std::move(cause), std::move(fix))};
   }
 
-  [[nodiscard]] GoalAnswer answer(const GoalChoice& choice, const kube::NodesByZone& nodes) const {
-    GoalAnswer found{{"", choice.set}, new_nodes(nodes), {}, choice.trusts_scheduler};
+  [[nodiscard]] GoalAnswer answer(const GoalChoice& choice, const kube::NodesByZone& nodes,
+                                  const std::vector<std::string>& shown_set) const {
+    GoalAnswer found{{"", shown_set}, new_nodes(nodes), {}, choice.trusts_scheduler};
     for (const auto& [name, value] : choice.settings)
       found.edit.commands.push_back(
           fmt::format("{} {} {}", space_.setting_command, name, shell_word(value)));
@@ -291,7 +315,7 @@ class GoalSearch {
     const std::string result =
         goal_.growth > 0 ? growth_text(end) : "the database survives " + survival_text(end);
     found.edit.text =
-        choice.set.empty() && choice.settings.empty()
+        shown_set.empty() && choice.settings.empty()
             ? fmt::format("{}. That needs no further edit: {}.", goal_words(goal_), result)
             : fmt::format("{}. With this change, {}:", goal_words(goal_), result);
     if (nodes.empty()) return found;
@@ -310,6 +334,7 @@ class GoalSearch {
   const std::vector<Resilience> start_;  ///< without an edit; empty if the operator is blocked then
   std::function<plan::Plan()> rejected_;
   std::vector<Passed> passed_;
+  bool is_edit_given_ = false;  ///< a danger of the desired state itself counts too
 };
 
 /// The node that new ones copy. Fails if the inputs do not show whether the goal is reached.
@@ -450,39 +475,40 @@ Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space) {
 }
 
 GoalAnswer confirm_goal(const Goal& goal, const GoalSpace& space, const plan::Plan& saved) {
+  const plan::GoalEdit& edit = saved.goal.value();
   GoalAnswer answer{
-      .edit = saved.goal.value_or(plan::GoalEdit()),
+      .edit = edit,
       .trusts_scheduler = contains(saved.warnings, kGoalPlacement, &plan::Warning::code)};
   for (const plan::Blocked& block : saved.blocked) {
     if (block.code == kGoalNodes || block.code == kGoalUnreached) answer.block = block;
   }
-  const auto model = model_node(goal, space);
-  if (!model) return answer;
 
-  GoalSearch search(goal, space, **model);
-  const GoalChoice settings = saved_settings(answer.edit);
-  if (const kube::NodesByZone nodes = saved_nodes(answer.edit); !nodes.empty()) {
-    const bool has_nodes =
-        search.is_reached(settings, {}) &&
-        report::review_of(space.simulate(settings, {}).plan()).level < report::Level::Unsafe;
-    if (has_nodes) {
-      answer.block.reset();
-      answer.edit.nodes = {};
-      answer.edit.model_node.clear();
-    } else {
-      answer.added = kube::nodes_like(**model, space.objects, nodes);
-    }
+  const auto model = model_node(goal, space);
+  const kube::NodesByZone nodes = saved_nodes(edit);
+  std::optional<GoalAnswer> today;
+  if (model)
+    today = GoalSearch(goal, space, **model).confirm(saved_settings(edit), nodes, edit.set);
+
+  const bool is_known = goal.survives_zone || goal.hosts > 0 || goal.growth > 0;
+  if (is_known && today) {
+    today->trusts_scheduler = answer.trusts_scheduler;
+    return *today;
+  }
+
+  // Even without the goal, the simulation shows whether the pods still need the nodes.
+  if (today && !nodes.empty() && !today->block) {
+    answer.block.reset();
+    answer.edit = {edit.text, edit.set, edit.commands};
+  } else if (model) {
+    answer.added = kube::nodes_like(**model, space.objects, nodes);
   }
 
   // A failure, or a pod that the change restarts, hides what the database survives.
-  const bool is_known = goal.survives_zone || goal.hosts > 0 || goal.growth > 0;
-  if (!is_known || space.now.is_degraded) return answer;
-  if (search.is_reached({}, answer.added)) {
-    answer.edit.commands.clear();
-    if (answer.added.nodes.empty()) answer.block.reset();
-  } else if (!answer.block && !search.is_reached(settings, answer.added)) {
+  if (!is_known || !model || space.now.is_degraded) {
+    answer.edit.text.insert(0, "(from the saved plan, not checked again) ");
+  } else if (!contains(saved.blocked, kGoalUnreached, &plan::Blocked::code)) {
     answer.is_missed = true;
-    answer.edit = {goal_words(goal) + "."};
+    answer.edit.text = goal_words(goal) + ". The saved plan no longer achieves that.";
   }
   return answer;
 }

@@ -43,7 +43,8 @@ std::vector<std::string> copied_values(const plan::Plan& plan,
 Answer simulate_again(const InputSet& inputs, Request request, const Simulator& simulate) {
   const plan::Plan& saved = *request.saved;
   // Earlier releases did not record the goal, and a default must not give one to another plan.
-  if (saved.goal && request.asks<Edit>()) request.question = Goal();
+  if (saved.goal && saved.options.find("goal") == nullptr && request.asks<Edit, Goal>())
+    request.question = Goal();
   if (!saved.goal && request.asks<Goal>()) request.question = Edit();
 
   if (!inputs.has_edit()) {
@@ -66,6 +67,12 @@ report::PlanCheck compare_with_saved(const Request& request, plan::Plan& today) 
   const plan::Plan& saved = *request.saved;
   report::PlanCheck check = report::check_against(saved, today);
   if (!request.asks<Undo>()) {
+    // Only a comparison sees an edit that changes nothing for the operator.
+    if (saved.steps.empty() && saved.result == plan::Outcome::Changes && !saved.goal &&
+        today.result == plan::Outcome::NoChange && plan::is_of_one_snapshot(saved, today)) {
+      today.result = saved.result;
+      today.headline = saved.headline;
+    }
     today = report::with_past_harm(saved, check.made, plan::rest_of(saved, std::move(today)));
     return check;
   }

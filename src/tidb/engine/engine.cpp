@@ -134,7 +134,15 @@ std::vector<plan::CodedText> LoadedCluster::plan_assumptions() const {
 
 engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,
                       const PlannerOptions& options) {
-  return engine::judged_answer(inputs, request, "E020", [&](const auto& given, const auto& asked) {
+  // A later check may get files with several clusters.
+  engine::Request named = request;
+  if (const auto& capture = inputs.capture; capture && !named.options.is_null()) {
+    if (named.name.empty() && !capture->name.empty()) named.options.set("name", capture->name);
+    if (named.name_space.empty() && !capture->name_space.empty())
+      named.options.set("namespace", capture->name_space);
+  }
+
+  return engine::judged_answer(inputs, named, "E020", [&](const auto& given, const auto& asked) {
     return simulate_question(given, asked, options);
   });
 }

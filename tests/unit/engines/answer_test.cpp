@@ -87,10 +87,16 @@ TEST_CASE_TEMPLATE("the findings of a comparison are judged, and survive a check
 TEST_CASE_TEMPLATE("the next state answers the next question", Database, Fdb, Tidb) {
   const engine::Answer first = Database::ask({.sets = {Database::kScaleOut}, .wants_state = true});
   REQUIRE(first.has_value());
-  const auto next = operators::inputs_of_state(first->state.value(), 1'800'000'000);
-  REQUIRE(next.has_value());
 
-  CHECK(plan_in(Database::ask({.sets = {Database::kScaleOut}}, *next)).steps.empty());
+  engine::InputSet next;
+  for (const auto& [name, text] : first->state.value().files) {
+    operators::Sources* role = &next.responses;
+    if (name.ends_with(".yaml")) role = name == "desired.yaml" ? &next.desired : &next.current;
+    if (name == "kube.json") role = &next.kube;
+    role->emplace_back(name, text);
+  }
+
+  CHECK(plan_in(Database::ask({.sets = {Database::kScaleOut}}, next)).steps.empty());
 }
 
 TEST_CASE_TEMPLATE("a manifest alone is not healthy, and allows no goal, drain or roll", Database,
