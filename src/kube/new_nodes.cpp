@@ -47,7 +47,10 @@ SchedulingState nodes_like(const Machine& model, const SchedulingState& state,
   });
   SchedulingState added;
   for (const auto& [zone, count] : counts) {
-    for (std::int64_t number = 1; number <= count; ++number) {
+    // A written state can already have the nodes of an earlier goal.
+    std::int64_t taken = 0;
+    while (contains(state.nodes, empty_copy(model, zone, taken + 1).name, &Machine::name)) ++taken;
+    for (std::int64_t number = taken + 1; number <= taken + count; ++number) {
       const Machine& node = added.nodes.emplace_back(empty_copy(model, zone, number));
       for (PersistentVolume volume : local) {
         volume.name += "-" + node.name;
