@@ -38,6 +38,9 @@ class Applier {
   explicit Applier(Input input) : result_(std::move(input)), live_(result_.live) {
     for (const Store& store : live_.stores) next_store_ = std::max(next_store_, store.id + 1);
     for (const Member& member : live_.members) next_member_ = std::max(next_member_, member.id + 1);
+    for (const LiveSet& set : all_sets(live_)) {
+      for (const LivePod& pod : set.pods) given_pods_.insert(pod.name);
+    }
     for (LiveSet& set : all_sets(live_)) name_instances(set);
   }
 
@@ -73,7 +76,8 @@ class Applier {
   LivePod new_pod(const LiveSet& set, const std::string& name, std::int64_t ordinal) {
     LivePod pod;
     pod.name = name;
-    while (is_v2() && (pod.name.ends_with('?') || contains(set.pods, pod.name, &LivePod::name)))
+    while (is_v2() && (pod.name.ends_with('?') || contains(set.pods, pod.name, &LivePod::name) ||
+                       given_pods_.contains(pod.name)))
       pod.name = fmt::format("{}-n{:05}", set.statefulset, ++names_);
     pod.ordinal = ordinal;
     pod.revision = set.update_revision;
@@ -248,6 +252,10 @@ class Applier {
     set.spec.storage_class = before.storage_class;
     set.partition = step.partition;
     set.update_revision = fmt::format("{}-planned{}", set.statefulset, n_);
+    // A written state can already have this revision from an earlier plan.
+    while (set.update_revision == set.current_revision ||
+           contains(set.pods, set.update_revision, &LivePod::revision))
+      set.update_revision += 'x';
     bool goes_back = false;  // to a revision that some pods have
     for (const LivePod& pod : set.pods) {
       if (!pod.has_wished || pod.revision.empty()) continue;
@@ -358,6 +366,9 @@ class Applier {
           step.object != claim_name(other.name, pod_name(set.statefulset, step.ordinal)))
         continue;
       live_.claim_named(step.object).request_bytes = other.bytes;
+      auto* running = find_by(set.spec.placement.claims, other.name, &kube::ClaimRequest::name);
+      if (running != nullptr && !set.pods.empty() && step.ordinal == set.pods.back().ordinal)
+        running->bytes = other.bytes;
       return;
     }
     live_.claim_named(step.object).request_bytes = wished.storage_bytes;
@@ -372,7 +383,8 @@ class Applier {
   std::uint64_t next_store_ = 1;
   std::uint64_t next_member_ = 1;
   std::size_t names_ = 0;
-  std::set<Component> changed_;  // optional components that have steps
+  std::set<std::string> given_pods_;  // a new instance never gets the name of a removed one
+  std::set<Component> changed_;       // optional components that have steps
   std::size_t n_ = 0;
 };
 
