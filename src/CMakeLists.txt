@@ -23,21 +23,24 @@ ballast_library(ganeti_cli ganeti/cli ballast_ganeti_driver ballast_ganeti_capac
 
 ballast_library(kube kube ballast_doc)
 ballast_library(operators_input operators/input ballast_kube nlohmann_json::nlohmann_json)
+ballast_library(operators_state operators/state ballast_operators_input)
 ballast_library(operators_plan operators/plan ballast_plan)
 ballast_library(operators_judge operators/judge ballast_operators_input ballast_operators_plan ballast_report)
-ballast_library(operators_cli operators/cli ballast_operators_judge ballast_cli)
+ballast_library(operators_cli operators/cli ballast_operators_judge ballast_operators_state ballast_cli)
 
 ballast_library(fdb_model fdb/model ballast_kube)
 ballast_library(fdb_backend fdb/backend ballast_fdb_model ballast_operators_input)
 ballast_library(fdb_simulation fdb/simulation ballast_fdb_model ballast_operators_plan)
 ballast_library(fdb_checks fdb/checks ballast_fdb_simulation ballast_operators_judge)
-ballast_library(fdb_cli fdb/cli ballast_fdb_checks ballast_fdb_backend ballast_operators_cli)
+ballast_library(fdb_state fdb/state ballast_fdb_simulation ballast_fdb_backend ballast_operators_state ballast_report)
+ballast_library(fdb_cli fdb/cli ballast_fdb_state ballast_fdb_checks ballast_fdb_backend ballast_operators_cli)
 
 ballast_library(tidb_model tidb/model ballast_kube)
 ballast_library(tidb_backend tidb/backend ballast_tidb_model ballast_operators_input)
 ballast_library(tidb_simulation tidb/simulation ballast_tidb_model ballast_operators_judge)
 ballast_library(tidb_checks tidb/checks ballast_tidb_simulation ballast_tidb_backend ballast_operators_judge)
-ballast_library(tidb_cli tidb/cli ballast_tidb_checks ballast_operators_cli)
+ballast_library(tidb_state tidb/state ballast_tidb_checks ballast_operators_state)
+ballast_library(tidb_cli tidb/cli ballast_tidb_state ballast_tidb_checks ballast_operators_cli)
 
 ballast_library(repository repository ballast_kube yaml-cpp)
 ballast_library(kubectl kubectl ballast_repository ballast_fdb_cli ballast_tidb_cli CLI11::CLI11)

@@ -171,6 +171,7 @@ class Tidb(Trimming, PluginTest):
     growth = ("plan", "--set", "pd.requests.storage=40Gi")
 
     def complete_objects(self):
+        self.objects = self.of_kind("StatefulSet", "Pod")
         for one in self.of_kind("StatefulSet"):
             owned(one, "TidbCluster", "shop", "pingcap.com/v1alpha1")
         for one in self.of_kind("Pod"):

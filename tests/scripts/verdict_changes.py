@@ -186,6 +186,7 @@ class TiDB(Case):
         super().setUp()
         self.run_tool("htidb", "plan", "--current", ROOT / "data/tidb/shop/cluster.yaml", "--set", "tikv.replicas=5", "--now", NOW, "--write-state", "five")
         self.cluster = yaml.safe_load((self.directory / "five/current.yaml").read_text())
+        del self.cluster["metadata"]["annotations"]["ballast/state"]  # The written pods stand for observed ones.
         self.kube = json.loads((self.directory / "five/kube.json").read_text())
         members = {f"shop-pd-{i}": {"name": f"shop-pd-{i}", "id": str(i + 1), "health": True} for i in range(3)}
         self.cluster["status"]["pd"] = {"synced": True, "members": members, "leader": members["shop-pd-0"]}

@@ -28,6 +28,7 @@
 #include "fdb/model/spec.hpp"
 #include "operators/input/evidence.hpp"
 #include "operators/input/schema.hpp"
+#include "operators/input/state_record.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -154,6 +155,9 @@ class Loader {
     }
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     Cluster& cluster = result_.snapshot;
+    source_.record = operators::take_state_record({&*object, 1}, "F004", errors_);
+    was_looked_up_ = source_.record.is_capture = was_looked_up_ || source_.record.is_capture;
+    source_.resource = *object;
     objects = operators::newest_copies(std::move(objects), evidence_);
     add_crds(objects);
     const InputDocuments inputs{*object, objects, status ? &*status : nullptr};
@@ -187,6 +191,7 @@ class Loader {
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     append_all(cluster.assumptions, stored_.assumptions());
     append_all(cluster.assumptions, request_.assumptions);
+    keep_source();
     result_.objects = std::move(objects);
     if (status) result_.status_document = std::move(*status);
     // The current and the desired spec often give the same note.
@@ -196,6 +201,23 @@ class Loader {
   }
 
  private:
+  void keep_source() {
+    Cluster& cluster = result_.snapshot;
+    for (const Remark& gap :
+         operators::further_remarks(source_.record.assumptions, cluster.assumptions)) {
+      if (gap.code == "pods-assumed") {
+        cluster.given.pods = false;  // The written pods show only the progress of the plan.
+      } else {
+        cluster.assumptions.push_back(gap);
+      }
+    }
+    append_all(cluster.disagreements,
+               operators::further_remarks(source_.record.doubts, cluster.disagreements));
+    if (const Tree* labels = applied_ ? applied_->at({"metadata", "labels"}) : nullptr)
+      map_at(source_.resource, "metadata").set("labels", *labels);
+    result_.source = std::make_shared<const operators::StateSource>(std::move(source_));
+  }
+
   /// The database's clock gives the time, unless another input shows that its status is outdated.
   Time current_time(const InputDocuments& inputs) {
     const auto taken = inputs.status == nullptr ? std::nullopt : database_time(*inputs.status);
@@ -417,6 +439,8 @@ class Loader {
 
   void add_crds(const std::vector<Tree>& objects) {
     for (const Tree& object : objects) {
+      if (text_at(object, {"kind"}) == "CustomResourceDefinition")
+        source_.objects.push_back(object);
       if (const Status read = crds_.add(object); !read)
         errors_.add("F004", "", read.error().message, read.error().place);
     }
@@ -747,6 +771,7 @@ class Loader {
   Diagnostics errors_;
   ReadContext context_;
   Loaded result_;
+  operators::StateSource source_;
   std::string own_name_;
   std::string own_name_space_;   ///< empty if neither the object nor --namespace names one
   std::optional<Tree> applied_;  ///< the object after the manifest of --desired, if there is one

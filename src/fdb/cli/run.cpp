@@ -22,8 +22,11 @@
 #include "ballast/operators/cli/planner.hpp"
 #include "fdb/cli/present.hpp"
 #include "fdb/cli/settings.hpp"
+#include "fdb/state/next_state.hpp"
 #include "operators/cli/planner.hpp"
 #include "operators/cli/settings.hpp"
+#include "operators/cli/state_directory.hpp"
+#include "operators/input/saved_input.hpp"
 #include "report/checks.hpp"
 #include "report/consequences.hpp"
 
@@ -90,6 +93,14 @@ tl::expected<void, std::vector<Diagnostic>> settle_files(Settings& settings, boo
   return {};
 }
 
+/// A written state supplies its peers, unless the user names some.
+void add_state_peers(Settings& settings) {
+  if (settings.current.size() != 1 || !settings.peers.empty()) return;
+  const std::filesystem::path directory = settings.current.front();
+  for (const std::string& name : operators::read_state_listing(directory.string()).peers())
+    settings.peers.push_back((directory / name).string());
+}
+
 /// Whether the output already shows the notes about the input.
 bool prints_notes(std::string_view command, const Settings& settings) {
   return (command == "plan" || command == "drain") && settings.format == Format::Text &&
@@ -131,6 +142,9 @@ Answer plan_objects(const Settings& settings, cli::Streams& streams) {
 }
 
 Answer answer_to(const std::string& command, Settings& settings, cli::Streams& streams) {
+  // A goal edits one cluster, but its state must not lose the others.
+  if (command == "plan" && (settings.goals.empty() || !settings.write_state.empty()))
+    add_state_peers(settings);
   if (const auto settled = settle_files(settings, command == "roll"); !settled)
     return tl::unexpected(settled.error());
   if (settings.load.current.empty())
@@ -146,10 +160,6 @@ Answer answer_to(const std::string& command, Settings& settings, cli::Streams& s
   if (command == "roll" && !(settings.desired.empty() && settings.sets.empty()))
     return operators::wrong_usage(
         {"F018", "-", "roll checks the running cluster, so it takes no --desired or --set"});
-  if (!settings.peers.empty() && !settings.write_state.empty())
-    return operators::wrong_usage(
-        {"F018", "--write-state",
-         "cannot be used with --peer, because a state describes one cluster"});
   if (!settings.peers.empty() && !settings.goals.empty())
     return operators::wrong_usage(
         {"F018", "--goal", "cannot be used with --peer, because it edits one cluster"});
@@ -243,6 +253,7 @@ tl::expected<plan::Plan, Lines> plan_of_several(const Settings& settings, bool i
 }  // namespace
 
 OrLines<plan::Plan> plan_for_caller(Settings& settings, bool is_rollback) {
+  if (!is_rollback && settings.drain.is_empty()) add_state_peers(settings);
   if (const auto settled = settle_files(settings); !settled)
     return tl::unexpected(operators::lines_of(settled.error()));
   if (settings.load.current.empty())
@@ -278,33 +289,25 @@ std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
 
 namespace {
 
-/// Writes the three files of the state after the wished step.
-tl::expected<void, std::vector<Diagnostic>> write_state(const Loaded& loaded,
-                                                        const ClusterSpec& desired,
+tl::expected<void, std::vector<Diagnostic>> write_state(std::span<const Loaded> clusters,
+                                                        std::span<const Simulation> simulations,
                                                         const Settings& settings,
-                                                        const Simulation& simulation) {
-  const auto is_step = [](const TraceStep& step) { return step.action != Action::Blocked; };
-  const std::vector<int> serials = filtered(simulation.steps, is_step, &TraceStep::serial);
-  if (settings.stop_after > std::ssize(serials)) {
-    return operators::refusal({"F018", "--stop-after",
-                               fmt::format("{}: the plan has {}", *settings.stop_after,
-                                           counted(serials.size(), "step"))});
-  }
-  World state = simulation.world;
-  settle_restarts(state);
-  if (settings.stop_after) {
-    const int serial = serials.at(static_cast<std::size_t>(*settings.stop_after) - 1);
-    state = *simulate(loaded.snapshot, desired, settings.plan, {serial})
-                 .world.captures.taken.at(serial);
-  }
-  const StateFiles files = state_files(loaded, state);
-  const Status written =
-      operators::write_folder(settings.write_state, {{"cluster.yaml", files.cluster},
-                                                     {"kube.json", files.objects},
-                                                     {"status.json", files.database}});
-  if (written) return {};
-  return operators::refusal(
-      {"F001", "--write-state", written.error().message, written.error().place});
+                                                        cli::Streams& streams) {
+  const auto state = next_state(clusters, simulations, settings.plan, settings.stop_after);
+  if (!state) return tl::unexpected(state.error());
+
+  std::vector<std::string> inputs = operators::input_paths(settings, settings.peers);
+  if (settings.load.status) inputs.push_back(*settings.load.status);
+  const auto warnings = operators::replace_state(settings.write_state, *state, inputs);
+  if (!warnings)
+    return operators::refusal(
+        {"F001", "--write-state", warnings.error().message, warnings.error().place});
+  for (const std::string& warning : *warnings) streams.err("hfdb: warning: " + warning + "\n");
+  return {};
+}
+
+ObjectWish wish_of(const Loaded& loaded) {
+  return {&loaded.snapshot, loaded.desired, loaded.desired_generation};
 }
 
 Answer present(plan::Plan& plan, const std::vector<TraceStep>* trace, const std::string& opening,
@@ -329,10 +332,7 @@ OrLines<Planned> checked_plan(const Cluster& snapshot, const ClusterSpec& desire
 }
 
 OrLines<JointPlan> checked_plan(const std::vector<Loaded>& objects, const PlanOptions& options) {
-  const auto wishes = mapped(objects, [](const Loaded& loaded) {
-    return ObjectWish{&loaded.snapshot, loaded.desired, loaded.desired_generation};
-  });
-  JointPlan joint = plan_together(wishes, options);
+  JointPlan joint = plan_together(mapped(objects, wish_of), options);
   if (!joint.problems.empty()) return tl::unexpected(std::move(joint.problems));
   return joint;
 }
@@ -343,7 +343,8 @@ Answer present_plan(const Loaded& loaded, const ClusterSpec& desired, const Sett
   if (!checked) return operators::refuse_broken(kProgram, settings, checked.error(), streams);
   Planned& planned = *checked;
   if (!settings.write_state.empty()) {
-    if (auto written = write_state(loaded, desired, settings, planned.simulation); !written)
+    if (auto written = write_state({&loaded, 1}, {&planned.simulation, 1}, settings, streams);
+        !written)
       return tl::unexpected(written.error());
   }
   const Opening opening =
@@ -379,6 +380,11 @@ Answer present_plan_together(const std::vector<Loaded>& objects, const Settings&
                              cli::Streams& streams) {
   auto joint = checked_plan(objects, settings.plan);
   if (!joint) return operators::refuse_broken(kProgram, settings, joint.error(), streams);
+  if (!settings.write_state.empty()) {
+    const JointSimulation simulated = simulate_together(mapped(objects, wish_of), settings.plan);
+    if (auto written = write_state(objects, simulated.objects, settings, streams); !written)
+      return tl::unexpected(written.error());
+  }
   return present(joint->plan, &joint->trace, "", settings, streams);
 }
 

@@ -13,11 +13,11 @@
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/simulation/world.hpp"
 #include "fdb/model/startup.hpp"
+#include "fdb/simulation/pod_scheduling.hpp"
 #include "fdb/simulation/pods.hpp"
 #include "operators/plan/volume_gaps.hpp"
 
 namespace ballast::fdb {
-namespace {
 
 kube::ClaimRequest data_claim(const VolumeTemplate& volume, std::string claim_name,
                               std::vector<std::string>& unchecked) {
@@ -37,6 +37,8 @@ kube::ClaimRequest data_claim(const VolumeTemplate& volume, std::string claim_na
   if (claim.access_modes.empty()) claim.access_modes = {"ReadWriteOnce"};
   return claim;
 }
+
+namespace {
 
 /// The pod that the operator builds for a process group.
 kube::PodRules operator_pod(const World& world, const ClusterSpec& spec,

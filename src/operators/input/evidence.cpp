@@ -19,6 +19,7 @@
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
+#include "operators/input/state_record.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -212,9 +213,6 @@ constexpr auto kPastTimeKeys = std::to_array<std::string_view>(
     {"createdAt", "exclusionTimestamp", "finishedAt", "lastHeartbeatTime", "lastTransitionTime",
      "lastUpdateTime", "removalTimestamp", "startedAt", "timestamp"});
 
-/// By default, a kubelet reports an unchanged status every 5 minutes. Some clusters raise that.
-constexpr std::int64_t kNodeReportSeconds = 3600;
-
 std::optional<std::int64_t> stated_time(const Tree& node) {
   return node.as_int() ? node.as_int() : kube::parse_time(node.text());
 }
@@ -292,6 +290,11 @@ auto object_state(const Tree& object) {
 }
 
 bool prefers_second_copy(const Tree& first, const Tree& second, InputEvidence& evidence) {
+  // No step edits the spec of a budget, so such a difference is the user's.
+  const bool is_edited = has_kind(first, "PodDisruptionBudget") &&
+                         value_at(first, {"spec"}) != value_at(second, {"spec"});
+  if (is_simulated(first) != is_simulated(second) && !is_edited) return is_simulated(second);
+
   // Each of these only grows, but a generation starts again when the object is recreated.
   const auto order_of = [](const Tree& object) {
     return std::array{parse_count<std::int64_t>(metadata_text(object, "resourceVersion")),

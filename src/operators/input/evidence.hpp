@@ -109,6 +109,9 @@ const doc::Tree* conflicting_value(const doc::Tree& first, const doc::Tree& seco
 
 // The identities and times that Kubernetes objects state, for any operator.
 
+/// By default, a kubelet reports an unchanged status every 5 minutes. Some clusters raise that.
+inline constexpr std::int64_t kNodeReportSeconds = 3600;
+
 /// Keeps one copy of each object, in the position of the first. Exports often overlap, such as
 /// those of one namespace and of all.
 std::vector<doc::Tree> newest_copies(std::vector<doc::Tree> objects, InputEvidence& evidence);

@@ -13,6 +13,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/input.hpp"
+#include "ballast/core/sha256.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
@@ -20,6 +21,7 @@
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/objects.hpp"
 #include "ballast/operators/input/stored_values.hpp"
+#include "core/file.hpp"
 #include "core/strings.hpp"
 #include "kube/objects.hpp"
 #include "operators/input/evidence.hpp"
@@ -126,18 +128,15 @@ std::string saved_index(const SavedInput& input) {
   return doc::emit_json(index) + "\n";
 }
 
-namespace {
-
-/// Empty for anything but a regular file, because opening a named pipe would block.
-std::string regular_text(const std::filesystem::path& file) {
-  std::error_code ignored;
-  if (!std::filesystem::is_regular_file(file, ignored)) return "";
-  return read_input(file.string()).value_or("");
+StateListing read_state_listing(const std::string& directory) {
+  return parse_state_listing(read_earlier_output(std::filesystem::path(directory) / kStateListing));
 }
+
+namespace {
 
 /// The index beside `file` if an earlier release saved it, which recorded no checksums; else null.
 doc::Tree earlier_index(const std::filesystem::path& file) {
-  const auto index = doc::parse_json(regular_text(file.parent_path() / kSavedIndex), "");
+  const auto index = doc::parse_json(read_earlier_output(file.parent_path() / kSavedIndex), "");
   const bool is_earlier = index && index->size() == 1 && index->front().find("sha256") == nullptr;
   return is_earlier ? index->front() : doc::Tree();
 }
@@ -156,18 +155,20 @@ bool is_in_earlier_save(const std::filesystem::path& file) {
 
 /// The documents of `file` if its layout is exactly the one that Ballast writes; else none.
 std::vector<doc::Tree> emitted_documents(const std::filesystem::path& file) {
-  const std::string text = regular_text(file);
+  const std::string text = read_earlier_output(file);
   auto documents = doc::parse_yaml(text, "");
   if (!documents || joined(*documents, "---\n", doc::emit_yaml) != text) return {};
   return std::move(*documents);
 }
+
+}  // namespace
 
 /// State directories have no index. kubectl indents its JSON and sorts the keys, so only htidb
 /// writes a kube.json with this start.
 bool is_tidb_state(const std::filesystem::path& file) {
   constexpr std::string_view kStart = R"({"apiVersion":"v1","kind":"List","items":[)";
   return (file.filename() == "current.yaml" || file.filename() == "desired.yaml") &&
-         regular_text(file.parent_path() / "kube.json").starts_with(kStart) &&
+         read_earlier_output(file.parent_path() / "kube.json").starts_with(kStart) &&
          !emitted_documents(file).empty();
 }
 
@@ -179,8 +180,6 @@ bool is_fdb_state(const std::filesystem::path& file) {
            object.at({"metadata", "resourceVersion"}) == nullptr;
   });
 }
-
-}  // namespace
 
 bool StoredValues::is_stored(const std::string& file) {
   const auto [known, is_new] = stored_files_.try_emplace(file);
@@ -205,14 +204,14 @@ bool StoredValues::accept(const Diagnostic& error, const std::string& assignment
   return true;
 }
 
-namespace {
-
 bool is_cluster_object(const doc::Tree& object) {
   const std::string kind = text_at(object, {"kind"});
   return kind == "FoundationDBCluster" || kind == "TidbCluster" ||
          (text_at(object, {"apiVersion"}).starts_with("core.pingcap.com/") &&
           (kind == "Cluster" || kind.ends_with("Group")));
 }
+
+namespace {
 
 /// The list for a document that is not a cluster object. Null if it is not recognized.
 FileList list_for(const doc::Tree& document) {
@@ -348,6 +347,7 @@ class FileSorter {
 };
 
 /// The entries of the directory by name, without those that are one of the `known` files.
+/// The listing of a written state, its peers and the files that it supersedes are also left out.
 Result<std::vector<std::filesystem::path>> other_entries(const std::string& directory,
                                                          const std::vector<std::string>& known) {
   std::error_code error;
@@ -359,6 +359,14 @@ Result<std::vector<std::filesystem::path>> other_entries(const std::string& dire
     return path.filename() == kSavedIndex || std::ranges::any_of(known, [&](const auto& file) {
              return path == file || std::filesystem::equivalent(path, file, error);
            });
+  });
+
+  const StateListing state = read_state_listing(directory);
+  std::erase_if(paths, [&](const std::filesystem::path& path) {
+    const std::string name = path.filename().string();
+    return name == kStateListing || contains(state.peers(), name) ||
+           (state.superseded.contains(name) &&
+            state.superseded.at(name) == sha256_hex(read_earlier_output(path)));
   });
   return paths;
 }

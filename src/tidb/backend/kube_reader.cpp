@@ -12,6 +12,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/readers.hpp"
 #include "operators/input/evidence.hpp"
+#include "operators/input/state_record.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"
@@ -249,20 +250,29 @@ void add_short_node(const Tree& item, Live& live, Diagnostics& errors) {
   }
 }
 
+std::vector<Tree> simulated_objects(const KubeData& kube, std::string_view kind) {
+  return filtered(kube.objects, [&](const Tree& object) {
+    return kind_of_object(object) == kind && operators::is_simulated(object);
+  });
+}
+
 std::vector<Tree> distinct_objects(const std::vector<SourceText>& sources,
-                                   const std::string& expected, operators::InputEvidence& evidence,
-                                   Diagnostics& errors) {
+                                   const std::vector<Tree>& simulated, const std::string& expected,
+                                   operators::InputEvidence& evidence, Diagnostics& errors) {
   std::vector<Tree> all;
   for (const SourceText& source : sources)
     std::ranges::move(parse_objects(source, expected, errors), std::back_inserter(all));
+  if (!sources.empty()) append_all(all, simulated);
   return operators::newest_copies(std::move(all), evidence);
 }
 
-std::vector<Tree> add_live_nodes(const std::vector<SourceText>& sources, Live& live,
-                                 operators::InputEvidence& evidence, Diagnostics& errors) {
+std::vector<Tree> add_live_nodes(const std::vector<SourceText>& sources, const KubeData& kube,
+                                 Live& live, operators::InputEvidence& evidence,
+                                 Diagnostics& errors) {
   const std::string expected =
       "expected nodes (the output of kubectl get nodes, or the short form)";
-  std::vector<Tree> documents = distinct_objects(sources, expected, evidence, errors);
+  std::vector<Tree> documents =
+      distinct_objects(sources, simulated_objects(kube, "Node"), expected, evidence, errors);
   std::map<std::string, const Tree*> short_nodes;
   for (const Tree& document : documents) {
     live.nodes_known = true;
@@ -314,15 +324,16 @@ Volume read_volume(const Tree& object, Diagnostics& errors) {
 
 }  // namespace
 
-InfraObjects read_infra(const LoadRequest& request, Live& live, operators::InputEvidence& evidence,
-                        Diagnostics& errors) {
+InfraObjects read_infra(const LoadRequest& request, const KubeData& kube, Live& live,
+                        operators::InputEvidence& evidence, Diagnostics& errors) {
   InfraObjects objects;
-  objects.nodes = add_live_nodes(request.nodes, live, evidence, errors);
+  objects.nodes = add_live_nodes(request.nodes, kube, live, evidence, errors);
   for (Machine& node : live.nodes) node.labels.try_emplace("kubernetes.io/hostname", node.name);
   std::ranges::stable_sort(live.nodes, {}, &Machine::name);
   const std::string expected = "expected PersistentVolumes";
   auto scheduling = std::make_shared<kube::SchedulingState>();
-  objects.volumes = distinct_objects(request.volumes, expected, evidence, errors);
+  objects.volumes = distinct_objects(request.volumes, simulated_objects(kube, "PersistentVolume"),
+                                     expected, evidence, errors);
   for (const Tree& object : objects.volumes) {
     scheduling->add(object);
     if (kind_of_object(object) == "PersistentVolume") {

@@ -115,8 +115,9 @@ struct InfraObjects {
 /// --nodes: `kubectl get nodes` or the short form; its local volumes become volumes. Errors: E009,
 /// E015.
 /// --pvs: `kubectl get pv`. Both are written to `live`.
-InfraObjects read_infra(const LoadRequest& request, Live& live, operators::InputEvidence& evidence,
-                        Diagnostics& errors);
+/// The simulated nodes and volumes of a written state in `kube` complete the lists that are given.
+InfraObjects read_infra(const LoadRequest& request, const KubeData& kube, Live& live,
+                        operators::InputEvidence& evidence, Diagnostics& errors);
 
 /// Everything that says something about what runs; which source wins is the builder's matter.
 struct LiveSources {

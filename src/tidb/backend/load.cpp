@@ -9,6 +9,7 @@
 #include "operators/input/crds.hpp"
 #include "operators/input/object_health.hpp"
 #include "operators/input/schema.hpp"
+#include "operators/input/state_record.hpp"
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"
@@ -40,7 +41,7 @@ class Loader {
     sources_.pd = read_pd_output(request_.pd, evidence_, errors_);
     for (const std::string& text : request_.orders) add_order(text);
     if (is_way_back_) turn_round();
-    sources_.infra = read_infra(request_, sources_.base, evidence_, errors_);
+    sources_.infra = read_infra(request_, sources_.kube, sources_.base, evidence_, errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
 
     if (result_.current) relate_sides(*result_.current, result_.desired);
@@ -55,6 +56,7 @@ class Loader {
     append_all(result_.desired.edits, pruned_edits_);
     if (result_.profile == Profile::V16) validate();
     max_replicas();
+    keep_source();
     return std::move(result_);
   }
 
@@ -90,6 +92,40 @@ class Loader {
     }
   }
 
+  void read_record(Documents& current, Documents& desired) {
+    operators::take_state_record(desired.objects, "E015", errors_);
+    operators::StateRecord& record = source_.record =
+        operators::take_state_record(current.objects, "E015", errors_);
+    record.is_capture |= request_.is_one_capture;
+    record.time = std::max(record.time, request_.saved_at);
+    evidence_ = operators::InputEvidence("W-INPUTS-DISAGREE", record.is_capture);
+  }
+
+  void keep_source() {
+    operators::StateRecord& record = source_.record;
+    Live& live = result_.live;
+    for (const ballast::Remark& assumption : record.assumptions) {
+      if (assumption.code == "A-PODS") {
+        live.pods_known = false;  // The written pods show only the progress of the plan.
+      } else {
+        result_.assumptions.push_back(assumption);
+      }
+    }
+    for (const ballast::Remark& doubt :
+         operators::further_remarks(record.doubts, evidence_.doubts()))
+      live.doubts.push_back({doubt.code, "", doubt.text});
+    if (!request_.saved_at) live.newest = std::max(live.newest, record.time.value_or(0));
+    record.time = std::max(record.time, request_.now);
+
+    // The CRDs of the manifests come last, so that they replace those of --kube.
+    std::vector<doc::Tree> definitions = std::exchange(source_.objects, {});
+    for (auto* objects :
+         {&sources_.kube.objects, &sources_.infra.nodes, &sources_.infra.volumes, &definitions})
+      std::ranges::move(*objects, std::back_inserter(source_.objects));
+    source_.responses = std::move(sources_.pd.documents);
+    result_.source = std::make_shared<const operators::StateSource>(std::move(source_));
+  }
+
   void reconcile() {
     const Documents& current = result_.current_documents;
     identify_inputs(sources_, current, evidence_);
@@ -97,7 +133,9 @@ class Loader {
     evidence_.reject_foreign(spec.ns.empty() ? spec.name : spec.ns + "/" + spec.name, "E014",
                              errors_);
     const auto now = evidence_.find_outdated();
-    if (!request_.kube.empty()) evidence_.saved_at(request_.saved_at);
+    const operators::StateRecord& record = source_.record;
+    if (!request_.kube.empty())
+      evidence_.saved_at(record.is_capture ? record.time : request_.saved_at);
     result_.collected = evidence_.check_age(request_.now);
     Live& live = result_.live = build_live(sources_, evidence_);
     using operators::OperatorProduct;
@@ -108,7 +146,7 @@ class Loader {
         or_null(resource), live.ns,
         result_.profile == Profile::V2 ? OperatorProduct::TidbV2 : OperatorProduct::TidbV1};
     live.object_health = std::make_shared<const operators::ObjectHealth>(
-        read_object_health(sources_.kube.objects, watched, request_.is_one_capture));
+        read_object_health(sources_.kube.objects, watched, record.is_capture));
     live.newest = std::max(live.newest, now.value_or(0));
     live.replication_known = live.max_replicas || request_.max_replicas;
     for (const ballast::Remark& one : evidence_.doubts())
@@ -185,6 +223,7 @@ class Loader {
     Documents current = read_documents(request_.current, errors_);
     Documents desired = read_desired_documents(request_.desired, errors_);
     select_cluster(current, desired, request_.object_name, request_.ns);
+    read_record(current, desired);
     const bool readable = errors_.empty();
     sources_.kube = read_kube(request_.kube, evidence_, errors_);
     const auto is_crd = [](const doc::Tree& one) {
@@ -258,8 +297,8 @@ class Loader {
       }
     }
     // CRDs are large, and the sides are copied often.
-    current.definitions.clear();
-    desired.definitions.clear();
+    source_.objects = std::exchange(current.definitions, {});
+    append_all(source_.objects, std::exchange(desired.definitions, {}));
   }
 
   /// The readers have seen the unknown keys by now, because a misspelled key explains a missing
@@ -545,6 +584,7 @@ class Loader {
   operators::InputEvidence evidence_;
   Diagnostics errors_;
   Loaded result_;
+  operators::StateSource source_;
   LiveSources sources_;
   SpecOptions options_;
   std::string operator_version_;

@@ -13,6 +13,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/readers.hpp"
 #include "kube/objects.hpp"
+#include "operators/input/state_record.hpp"
 #include "tidb/backend/readers.hpp"
 
 namespace ballast::tidb {
@@ -80,9 +81,13 @@ class PdReader {
       // A session has further responses.
       if (source.text.find('{') == std::string::npos) return;
     }
-    const auto documents = parse_source(source, kExpected, errors_);
+    auto documents = parse_source(source, kExpected, errors_);
     if (!documents) return;
-    for (const Tree& document : *documents) read_document(document, source.file);
+    for (Tree& document : *documents) {
+      if (is_true(document.find(operators::kCopiedFromStatus))) continue;
+      read_document(document, source.file);
+      data_.documents.push_back(std::move(document));
+    }
   }
 
   PdOutput take() {

@@ -36,6 +36,7 @@ struct PdOutput : PdData {
   std::map<std::string, Place> member_places;
   bool are_rules_off = false;
   PdScheduling scheduling;
+  std::vector<doc::Tree> documents;  ///< all responses, as they were given
 };
 
 /// read_pd, which also reports its times. If two outputs disagree, `evidence` chooses.

@@ -7,7 +7,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
-#include "ballast/tidb/backend/writers.hpp"
+#include "tidb/backend/state_writers.hpp"
 #include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
@@ -72,29 +72,6 @@ struct Revisions {
   std::string outdated;
 };
 
-Tree statefulset_tree(const LiveSet& set, const std::string& ns) {
-  Tree object = kube::object("apps/v1", "StatefulSet", set.statefulset, ns);
-  Tree& metadata = *object.find("metadata");
-  metadata.set("generation", whole(2));
-  metadata.set("annotations",
-               Tree::map({{"delete-slots", text("[" + joined(set.spec.slots, ",") + "]")}}));
-
-  Tree& spec = map_at(object, "spec");
-  spec.set("replicas", whole(set.replicas));
-  Tree& strategy = map_at(spec, "updateStrategy");
-  strategy.set("type", text(set.rolling_update ? "RollingUpdate" : "OnDelete"));
-  if (set.rolling_update) put(map_at(strategy, "rollingUpdate"), "partition", set.partition);
-  set_pod_spec(map_at(spec, "template"), "", {dumped_container(set.component, set.spec.image)});
-  if (set.spec.storage_bytes && !set.spec.claim_templates.empty())
-    spec.set("volumeClaimTemplates", Tree::list({claim_template_of(set)}));
-
-  Tree& status = map_at(object, "status");
-  status.set("observedGeneration", whole(set.generation_pending ? 1 : 2));
-  status.set("replicas", whole(set.replicas));
-  Revisions(set).write(set, status);
-  return object;
-}
-
 Tree condition_of(std::string_view type, bool holds, const std::optional<Time>& since) {
   Tree condition = Tree::map({{"type", text(type)}, {"status", text(holds ? "True" : "False")}});
   put_time(condition, "lastTransitionTime", since);
@@ -120,8 +97,39 @@ Tree annotations_of(const LivePod& pod) {
   return notes;
 }
 
-Tree pod_of(const LiveSet& set, const LivePod& pod, const std::string& cluster,
-            const std::string& ns, bool grouped) {
+Tree other_pod_of(const OtherPod& pod) {
+  Tree object = kube::object("v1", "Pod", pod.name, "elsewhere");
+  set_pod_spec(object, pod.node, {requesting_container("main", pod.cpu_milli, pod.memory_bytes)});
+  return object;
+}
+
+}  // namespace
+
+Tree modelled_statefulset(const LiveSet& set, const std::string& ns) {
+  Tree object = kube::object("apps/v1", "StatefulSet", set.statefulset, ns);
+  Tree& metadata = *object.find("metadata");
+  metadata.set("generation", whole(2));
+  metadata.set("annotations",
+               Tree::map({{"delete-slots", text("[" + joined(set.spec.slots, ",") + "]")}}));
+
+  Tree& spec = map_at(object, "spec");
+  spec.set("replicas", whole(set.replicas));
+  Tree& strategy = map_at(spec, "updateStrategy");
+  strategy.set("type", text(set.rolling_update ? "RollingUpdate" : "OnDelete"));
+  if (set.rolling_update) put(map_at(strategy, "rollingUpdate"), "partition", set.partition);
+  set_pod_spec(map_at(spec, "template"), "", {dumped_container(set.component, set.spec.image)});
+  if (set.spec.storage_bytes && !set.spec.claim_templates.empty())
+    spec.set("volumeClaimTemplates", Tree::list({claim_template_of(set)}));
+
+  Tree& status = map_at(object, "status");
+  status.set("observedGeneration", whole(set.generation_pending ? 1 : 2));
+  status.set("replicas", whole(set.replicas));
+  Revisions(set).write(set, status);
+  return object;
+}
+
+Tree modelled_pod(const LiveSet& set, const LivePod& pod, const std::string& cluster,
+                  const std::string& ns, bool grouped) {
   Tree object = kube::object("v1", "Pod", pod.name, ns);
   Tree& metadata = *object.find("metadata");
   put_time(metadata, "creationTimestamp", pod.created);
@@ -157,13 +165,7 @@ Tree pod_of(const LiveSet& set, const LivePod& pod, const std::string& cluster,
   return object;
 }
 
-Tree other_pod_of(const OtherPod& pod) {
-  Tree object = kube::object("v1", "Pod", pod.name, "elsewhere");
-  set_pod_spec(object, pod.node, {requesting_container("main", pod.cpu_milli, pod.memory_bytes)});
-  return object;
-}
-
-Tree claim_of(const Claim& claim, const std::string& ns) {
+Tree modelled_claim(const Claim& claim, const std::string& ns) {
   Tree object = kube::object("v1", "PersistentVolumeClaim", claim.name, ns);
   Tree& metadata = *object.find("metadata");
   put(metadata, "uid", claim.uid);
@@ -174,20 +176,18 @@ Tree claim_of(const Claim& claim, const std::string& ns) {
   return object;
 }
 
-}  // namespace
-
 Tree kube_list_of(const Live& live, const std::string& cluster, Form form) {
   const bool grouped = form == Form::Groups;
   std::vector<Tree> items;
   for (const LiveSet& set : all_sets(live)) {
-    if (!grouped) items.push_back(statefulset_tree(set, live.ns));
+    if (!grouped) items.push_back(modelled_statefulset(set, live.ns));
     for (const LivePod& pod : set.pods)
-      items.push_back(pod_of(set, pod, cluster, live.ns, grouped));
+      items.push_back(modelled_pod(set, pod, cluster, live.ns, grouped));
   }
   for (const OtherPod& pod : live.other_pods) items.push_back(other_pod_of(pod));
   for (const Claim& claim : live.claims) {
     // The PVC of an instance whose name is not known has no valid name either.
-    if (kube::is_object_name(claim.name)) items.push_back(claim_of(claim, live.ns));
+    if (kube::is_object_name(claim.name)) items.push_back(modelled_claim(claim, live.ns));
   }
   return kube::list_of(std::move(items));
 }

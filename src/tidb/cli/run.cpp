@@ -29,12 +29,13 @@
 #include "operators/cli/planner.hpp"
 #include "operators/cli/roll.hpp"
 #include "operators/cli/settings.hpp"
+#include "operators/cli/state_directory.hpp"
 #include "report/consequences.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/cli/parts.hpp"
 #include "tidb/cli/settings.hpp"
-#include "tidb/simulation/store_changes.hpp"
+#include "tidb/state/next_state.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -49,16 +50,6 @@ tl::unexpected<std::vector<Diagnostic>> refuse(const Error& error) {
 
 tl::unexpected<std::vector<Diagnostic>> wrong_usage(std::string message) {
   return operators::wrong_usage({"E020", "-", std::move(message)});
-}
-
-/// How many lines of the outcome hold the steps to stop after.
-std::size_t line_of_step(const Outcome& outcome, std::optional<std::int64_t> stop_after) {
-  if (!stop_after) return outcome.steps.size();
-  std::int64_t steps = 0;
-  for (std::size_t i = 0; i < outcome.steps.size(); ++i) {
-    if (is_step(outcome.steps[i]) && steps++ == *stop_after) return i;
-  }
-  return outcome.steps.size();
 }
 
 operators::OwnForms own_forms(const Outcome& outcome, const plan::Plan& plan, bool is_verbose) {
@@ -89,18 +80,15 @@ tl::expected<void, std::vector<Diagnostic>> write_folders(const Settings& settin
     if (!written) return written;
   }
   if (settings.write_state.empty()) return {};
-  const std::size_t count = line_of_step(outcome, settings.stop_after);
-  const std::size_t done = std::min(count, stuck_line(input, outcome.steps).value_or(count));
-  if (done < count) {
-    streams.err(fmt::format(
-        "htidb: warning: the removal of {} does not finish, so the written state ends there\n",
-        visible(outcome.steps[done].object)));
-  }
-  Input after = after_steps(input, outcome, done);
-  move_data(input, outcome.steps, std::min(count, done + 1), after.live);
-  const auto files = state_files(after, current, desired, settings.load);
-  if (!files) return tl::unexpected(files.error());
-  return write_files("--write-state", settings.write_state, *files);
+  const auto state = next_state(loaded, input, outcome, settings.stop_after);
+  if (!state) return tl::unexpected(state.error());
+  const auto warnings = operators::replace_state(settings.write_state, *state,
+                                                 operators::input_paths(settings, settings.pd));
+  if (!warnings)
+    return operators::refusal(
+        {"E020", "--write-state", warnings.error().message, warnings.error().place});
+  for (const std::string& warning : *warnings) streams.err("htidb: warning: " + warning + "\n");
+  return {};
 }
 
 struct Planned {

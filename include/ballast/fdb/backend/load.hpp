@@ -2,6 +2,7 @@
 // Files to a snapshot and a wish.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,6 +12,10 @@
 #include "ballast/doc/tree.hpp"
 #include "ballast/fdb/model/cluster.hpp"
 #include "ballast/operators/input/map_reader.hpp"
+
+namespace ballast::operators {
+struct StateSource;
+}
 
 namespace ballast::fdb {
 
@@ -51,6 +56,7 @@ struct Loaded {
   bool has_wish = false;  ///< --desired or --set was given
   /// When the inputs were collected. None if no input has a clock or a heartbeat.
   std::optional<Time> collected{};
+  std::shared_ptr<const operators::StateSource> source{};  ///< for writing the next state
 };
 
 /// All errors where there are any: nothing half understood is returned.

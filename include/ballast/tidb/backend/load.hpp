@@ -10,9 +10,14 @@
 #include <tl/expected.hpp>
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
+
+namespace ballast::operators {
+struct StateSource;
+}
 
 namespace ballast::tidb {
 
@@ -58,6 +63,7 @@ struct Loaded {
   std::vector<ballast::Remark> assumptions = {};  ///< about invalid values in stored files
   /// When the inputs were collected. None if no input has a clock or a heartbeat.
   std::optional<Time> collected{};
+  std::shared_ptr<const operators::StateSource> source{};  ///< for writing the next state
 };
 
 /// Reads, merges and validates both sides. The error is everything that is wrong, sorted.

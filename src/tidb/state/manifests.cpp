@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/cli/run.hpp"
+// The specs of the custom resources in a written state.
 
+#include "tidb/backend/manifests.hpp"
 #include "ballast/tidb/backend/fields.hpp"
 #include "ballast/tidb/backend/readers.hpp"
 #include "ballast/tidb/backend/writers.hpp"
-#include "tidb/backend/manifests.hpp"
-#include "tidb/model/live.hpp"
 
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
-#include "ballast/tidb/backend/documents.hpp"
+#include "tidb/state/transition.hpp"
 #include <algorithm>
 
 namespace ballast::tidb {
@@ -149,7 +148,6 @@ std::vector<Tree> running_groups(const Input& input, const Documents& current,
       if (was == nullptr && wish == nullptr) continue;
       Tree copy = manifest_of(was == nullptr || (as_wished && wish != nullptr) ? *wish : *was);
       if (!as_wished) config_as_wished(copy, wish, group, input);
-      copy.set("status", group_status_of(group));
       objects.push_back(std::move(copy));
     }
   }
@@ -170,7 +168,6 @@ Tree running_part(const Input& input, const Tree* was, const Tree* wish) {
     runs = runs || input.live.find(c, set) != nullptr || input.live.suspended_of(c);
     set_running_block(*object.find("spec"), input, c, set, or_null(was), or_null(wish));
   }
-  if (set == kDefaultSet) object.set("status", status_of(input.live));
   return runs || (was != nullptr && wish != nullptr) ? object : Tree();
 }
 
@@ -199,68 +196,46 @@ Tree without_lists(Tree object) {
   return object;
 }
 
-std::string yaml_of(const std::vector<Tree>& objects) {
-  return joined(objects, "---\n", [](const Tree& object) { return doc::emit_yaml(object); });
-}
-
 }  // namespace
 
-tl::expected<StateFiles, std::vector<Diagnostic>> state_files(const Input& input,
-                                                              const Documents& current,
-                                                              const Documents& desired,
-                                                              const LoadRequest& request) {
-  Diagnostics errors;
-  StateFiles files;
+StateManifests state_manifests(const Transition& change, const SpecOptions& selection,
+                               Diagnostics& errors) {
+  const Input& input = change.after;
+  const Documents& current = change.current;
+  const Documents& desired = change.desired;
   const Form form = input.desired.form;
-  const std::string name = input.desired.name;
+  StateManifests manifests;
+
   if (form == Form::Groups || form == Form::Hetero) {
-    if (input.live.exists) {
-      files.emplace_back("current.yaml",
-                         yaml_of(form == Form::Groups ? running_groups(input, current, desired)
-                                                      : running_parts(input, current, desired)));
-    }
-    files.emplace_back("desired.yaml", yaml_of(mapped(desired.objects, manifest_of)));
+    manifests.desired = mapped(desired.objects, manifest_of);
+    if (input.live.exists)
+      manifests.running = form == Form::Groups ? running_groups(input, current, desired)
+                                               : running_parts(input, current, desired);
   } else {
-    const SpecOptions options = selection_of(request);
-    const Tree wish = list_form(desired, options, errors);
+    const Tree wish = list_form(desired, selection, errors);
     const Tree was =
-        current.kind == Documents::Kind::None ? Tree() : list_form(current, options, errors);
-    if (!errors.empty()) return tl::unexpected(errors.sorted());
+        current.kind == Documents::Kind::None ? Tree() : list_form(current, selection, errors);
+    if (!errors.empty()) return {};
     const bool is_released = form == Form::Single && !is_proposal(desired) &&
                              current.kind != Documents::Kind::Values && !is_proposal(current);
     const auto in_own_form = [&](const Tree& list) {
       return manifest_of(is_released ? without_lists(list) : list);
     };
-    if (input.live.exists) {
-      Tree object = in_own_form(running_list(input, was, wish));
-      object.set("status", status_of(input.live));
-      files.emplace_back("current.yaml", doc::emit_yaml(object));
-    }
-    files.emplace_back("desired.yaml", doc::emit_yaml(in_own_form(wish)));
+    manifests.desired = {in_own_form(wish)};
+    if (input.live.exists) manifests.running = {in_own_form(running_list(input, was, wish))};
   }
-  if (!input.live.exists) return files;
-  files.emplace_back("kube.json", doc::emit_json(kube_list_of(input.live, name, form)) + "\n");
-  for (const auto& [file, document] : {std::pair{"pd-store.json", pd_stores_of(input.live)},
-                                       std::pair{"pd-member.json", pd_members_of(input.live)},
-                                       std::pair{"pd-health.json", pd_health_of(input.live)},
-                                       std::pair{"pd-config.json", pd_config_of(input.live)}}) {
-    if (document) files.emplace_back(file, doc::emit_json(*document) + "\n");
-  }
-  if (const auto& documents = pd_scheduling_of(input.live).documents; !documents.empty()) {
-    files.emplace_back("pd-rules.json", joined(documents, "", [](const Tree& one) {
-                         return doc::emit_json(one) + "\n";
-                       }));
-  }
-  return files;
-}
 
-tl::expected<void, std::vector<Diagnostic>> write_files(std::string_view option,
-                                                        const std::string& folder,
-                                                        const operators::Files& files) {
-  const Status written = operators::write_folder(folder, files);
-  if (written) return {};
-  return operators::refusal(
-      {"E020", std::string(option), written.error().message, written.error().place});
+  // An edit that is blocked from the start is still to be made, so the next plan judges it again.
+  if (!change.steps.empty() && std::ranges::none_of(change.steps, is_step) &&
+      !current.objects.empty())
+    manifests.running = mapped(current.objects, manifest_of);
+
+  // In a directory, the objects of operator v2 are recognized by their API group.
+  for (Tree& object : manifests.running) {
+    if (form == Form::Groups && object.find("apiVersion") == nullptr)
+      kube::put(object, "apiVersion", "core.pingcap.com/v1alpha1");
+  }
+  return manifests;
 }
 
 }  // namespace ballast::tidb

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// A simulated state as the files that hfdb reads.
+// What the steps of the operator do to the Kubernetes objects.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,103 +11,25 @@
 #include <string>
 #include <utility>
 
+#include "ballast/core/find.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/cli/reports.hpp"
-#include "ballast/fdb/cli/run.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/names.hpp"
 #include "ballast/fdb/model/server_config.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/quantity.hpp"
-#include "ballast/report/formats.hpp"
 #include "fdb/model/names.hpp"
 #include "fdb/model/spec.hpp"
+#include "fdb/simulation/pod_scheduling.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "fdb/state/documents.hpp"
 
 namespace ballast::fdb {
 namespace {
 
 using doc::Tree;
-
-/// Placeholders of the simulation to names and addresses that could be real: the same ones for the
-/// same placeholder, whatever else there is.
-class Concrete {
- public:
-  Tree of(Tree node) {
-    if (node.kind() == Tree::Kind::String) return Tree::string(text(node.text()));
-    if (node.is_list()) {
-      for (Tree& item : node.items()) item = of(std::move(item));
-    } else if (node.is_map()) {
-      for (Tree::Entry& entry : node.entries()) entry.second = of(std::move(entry.second));
-    }
-    return node;
-  }
-
- private:
-  std::string text(const std::string& given) {
-    std::string result;
-    std::size_t at = 0;
-    for (;;) {
-      const auto open = given.find('<', at);
-      const auto close = open == std::string::npos ? open : given.find('>', open);
-      if (close == std::string::npos) return result + given.substr(at);
-      result += given.substr(at, open - at) + replacement(given.substr(open + 1, close - open - 1));
-      at = close + 1;
-    }
-  }
-
-  std::string replacement(const std::string& name) {
-    constexpr std::string_view kIp = "ip of ";
-    constexpr std::string_view kZone = "zone of ";
-    constexpr std::string_view kHall = "hall of ";
-    if (name.starts_with(kIp)) return address(name);
-    if (name.starts_with(kZone)) return "zone-of-" + name.substr(kZone.size());
-    if (name.starts_with(kHall)) return "hall-of-" + name.substr(kHall.size());
-    if (name == "new" || name == "random" || name == "unknown") return name;
-    return "<" + name + ">";
-  }
-
-  std::string address(const std::string& name) {
-    const auto known = addresses_.find(name);
-    if (known != addresses_.end()) return known->second;
-    constexpr std::uint32_t kAll = 1U << 17;  // 198.18.0.0/15
-    std::uint32_t number = 2166136261U;       // FNV-1a
-    for (const char c : name) number = (number ^ static_cast<unsigned char>(c)) * 16777619U;
-    number = (number ^ (number >> 17)) % kAll;
-    while (!used_.insert(number).second) number = (number + 1) % kAll;
-    return addresses_[name] =
-               fmt::format("198.{}.{}.{}", 18 + (number >> 16), (number >> 8) & 255, number & 255);
-  }
-
-  std::map<std::string, std::string> addresses_;
-  std::set<std::uint32_t> used_;
-};
-
-Tree health_node(const World& world) {
-  const bool is_full = !lacks_fault_tolerance(world);
-  return Tree::map(
-      {{"available", Tree::boolean(world.db.is_available)},
-       {"healthy", Tree::boolean(world.db.is_available && world.db.data_is_healthy)},
-       {"fullReplication", Tree::boolean(world.db.full_replication.value_or(is_full))}});
-}
-
-}  // namespace
-
-StateFiles state_files(const Loaded& loaded, const World& world) {
-  Concrete concrete;
-  Tree cluster = cluster_node(world, loaded.desired_spec, false);
-  if (loaded.desired_generation != 0)
-    cluster.find("metadata")->set("generation", Tree::integer(loaded.desired_generation));
-  cluster.find("status")->set("health", health_node(world));
-  return {doc::emit_yaml(concrete.of(cluster)),
-          report::value_to_json(concrete.of(objects_node(loaded, world)).to_value()),
-          report::value_to_json(concrete.of(database_node(loaded, world)).to_value())};
-}
-
-// Kubernetes objects of a state of the simulation.
-
-namespace {
 
 constexpr std::string_view kFront = "foundationdb.org/";
 constexpr std::string_view kConfigHash = "foundationdb.org/last-applied-config-map";
@@ -120,39 +42,90 @@ void annotate(Tree& object, std::string_view key, std::string_view value) {
   map_at(map_at(object, "metadata"), "annotations").set(key, text(value));
 }
 
+void add_metadata(Tree& object, const Pairs& labels, const Pairs& annotations) {
+  for (const auto& [key, value] : labels)
+    map_at(map_at(object, "metadata"), "labels").set(key, text(value));
+  for (const auto& [key, value] : annotations) annotate(object, key, value);
+}
+
 class Objects {
  public:
-  Objects(const Loaded& loaded, const World& world) : world_(world), cluster_(*world.snapshot) {
-    for (const Tree& given : loaded.objects) {
-      const std::string kind = text_at(given, {"kind"});
-      const Tree* name = given.at({"metadata", "name"});
-      if (given.find("kind") == nullptr || name == nullptr) continue;
-      if (kind == "Pod" || kind == "PersistentVolumeClaim" || kind == "Service" ||
-          kind == "ConfigMap") {
-        given_[{kind, name->text()}] = &given;
-      } else {
-        others_.push_back(&given);
-      }
-    }
+  Objects(const World& world, operators::StateWriter& writer)
+      : world_(world), cluster_(*world.snapshot), writer_(writer) {
     read_map();
+    lists_map_ = world.has_config_map && needs_map();
   }
 
-  Tree list() {
-    std::vector<Tree> items;
+  void write(const std::function<Tree(Tree)>& resolve) {
+    for (const ProcessGroup& old : cluster_.groups) delete_removed(old);
+    if (cluster_.has_headless_service && !world_.has_headless_service)
+      writer_.erase(key_of("Service", cluster_.name));
+
     for (const Member& group : world_.groups) {
-      if (group.pod) items.push_back(pod(group));
-      if (group.volume) items.push_back(claim(group));
-      if (group.has_service) items.push_back(service(group));
+      if (group.pod) writer_.put(resolve(pod(group)));
+      if (group.volume) writer_.put(claim(group));
+      if (group.has_service) writer_.put(resolve(service(group)));
+      if (group.pod && group.volume) mount_volume(group);
     }
+
     if (world_.has_headless_service)
-      items.push_back(service(cluster_.name, texts(world_.spec.match_labels), "None"));
-    if (world_.has_config_map) items.push_back(config_map());
-    for (const Tree* other : others_) items.push_back(*other);
-    return kube::list_of(std::move(items));
+      writer_.put(service(cluster_.name, texts(world_.spec.match_labels), "None"));
+    if (lists_map_) writer_.put(resolve(config_map()));
   }
 
  private:
-  [[nodiscard]] Tree labels(const Member& group) const {
+  [[nodiscard]] operators::ObjectKey key_of(const char* kind, const std::string& name) const {
+    return {.kind = kind, .name = name, .name_space = cluster_.name_space};
+  }
+
+  void delete_removed(const ProcessGroup& old) {
+    if (old.pod && old.pod->is_assumed) {
+      Tree assumed = object("Pod", old.pod->name);
+      map_at(assumed, "metadata").set("labels", labels(old));
+      writer_.count_as_given(assumed);
+    }
+
+    // A new process group can get the ID of one that the plan has removed.
+    const Member* group = world_.find(old.id);
+    const bool is_gone = group == nullptr || group->is_new;
+    if (old.pod && (is_gone || !group->pod || group->pod->name != old.pod->name))
+      writer_.erase(key_of("Pod", old.pod->name));
+    if (old.volume && (is_gone || !group->volume || group->volume->name != old.volume->name ||
+                       (old.volume->is_terminating && !group->volume->is_terminating)))
+      writer_.erase(key_of("PersistentVolumeClaim", old.volume->name));
+    if (is_gone || old.has_service != group->has_service)
+      writer_.erase(key_of("Service", pod_name(cluster_.name, old.process_class, old.number)));
+  }
+
+  [[nodiscard]] kube::ClaimRequest request_of(const Member& group) const {
+    const ClusterSpec& spec = group.volume->is_assumed ? cluster_.spec : world_.spec;
+    std::vector<std::string> unchecked;
+    kube::ClaimRequest request =
+        data_claim(spec.of(group.process_class).volume, group.volume->name, unchecked);
+    request.bytes = group.volume->request_bytes;
+    return request;
+  }
+
+  /// A PVC that a pod has already used has a volume, even if the input does not show it.
+  void mount_volume(const Member& group) {
+    const ProcessGroup* old = group.is_new ? nullptr : cluster_.find(group.id);
+    const bool was_used = old != nullptr && old->volume && !old->volume->is_terminating &&
+                          old->pod && old->pod->phase != Phase::Pending;
+    if (was_used || !group.was_touched || !cluster_.scheduling) return;
+    if (const auto* node =
+            find_by(cluster_.scheduling->nodes, group.pod->node, &kube::Machine::name))
+      writer_.mount(request_of(group), cluster_.name_space, *node);
+  }
+
+  template <class Template>
+  void update_metadata(Tree& node, const Member& group, const Template& desired) const {
+    add_metadata(node, desired.labels, desired.annotations);
+    if (!gains_labels(cluster_.spec, world_.spec, group)) return;
+    Tree& own = map_at(map_at(node, "metadata"), "labels");
+    own = operators::patched(own, {}, labels(group));
+  }
+
+  [[nodiscard]] Tree labels(const ProcessGroup& group) const {
     Tree labels = texts(world_.spec.match_labels);
     for (const auto& [key, value] : all_resource_labels(world_.spec, group))
       labels.set(key, text(value));
@@ -160,7 +133,16 @@ class Objects {
   }
 
   [[nodiscard]] Tree object(std::string_view kind, const std::string& name) const {
-    return kube::object("v1", kind, name, cluster_.name_space);
+    Tree node = kube::object("v1", kind, name, cluster_.name_space);
+    if (cluster_.uid.empty()) return node;
+
+    Tree owner = texts(Pairs{{"apiVersion", "apps.foundationdb.org/v1beta2"},
+                             {"kind", "FoundationDBCluster"},
+                             {"name", cluster_.name},
+                             {"uid", cluster_.uid}});
+    owner.set("controller", Tree::boolean(true));
+    map_at(node, "metadata").set("ownerReferences", Tree::list({std::move(owner)}));
+    return node;
   }
 
   void set_deletion(Tree& object, std::optional<Time> since, bool is_deleted) const {
@@ -172,18 +154,25 @@ class Objects {
     const Pod& pod = *group.pod;
     const Tree* given = group.was_touched || group.pod_created || pod.is_assumed
                             ? nullptr
-                            : lookup(given_, {"Pod", pod.name});
+                            : writer_.find(key_of("Pod", pod.name));
     Tree node = given != nullptr ? *given : new_pod(group);
     set_deletion(node, pod.terminating_since, group.pod_deleted || group.resources_deleted);
     if (given == nullptr) return node;
-    set_sidecar(node, pod);
-    if (has_copied_map(group)) annotate(node, kConfigHash, map_hash(group));
+    set_sidecar(node, group);
+    if (!pod.metadata_differs)
+      update_metadata(node, group, world_.spec.of(group.process_class).pod);
+    if (lists_map_ && has_copied_map(group)) annotate(node, kConfigHash, map_hash(group));
     return node;
   }
 
   /// Upgrades give running pods another image of the sidecar.
-  void set_sidecar(Tree& node, const Pod& pod) const {
-    if (pod.sidecar_version != to_string(world_.spec.version)) return;
+  void set_sidecar(Tree& node, const Member& group) const {
+    const ProcessGroup* old = cluster_.find(group.id);
+    const std::string& version = group.pod->sidecar_version;
+    const bool is_unchanged = old != nullptr && old->pod && old->pod->sidecar_version == version &&
+                              cluster_.spec.sidecar_image == world_.spec.sidecar_image;
+    if (is_unchanged || version != to_string(world_.spec.version)) return;
+
     Tree* containers =
         node.find("spec") == nullptr ? nullptr : node.find("spec")->find("containers");
     if (containers == nullptr || !containers->is_list()) return;
@@ -207,7 +196,7 @@ class Objects {
     }
     metadata.set("labels", std::move(own));
     annotate_pod(node, group);
-    node.set("spec", pod_spec(group));
+    node.set("spec", with_template(pod_spec(group), group));
     node.set("status", pod_status(group));
     return node;
   }
@@ -234,8 +223,13 @@ class Objects {
     };
     const ClusterSpec& spec = pod.spec_differs ? cluster_.spec : world_.spec;
     set("last-applied-spec", sha256_hex(pod_shape(spec, group.process_class) + group.id));
-    annotate(node, kConfigHash,
-             has_copied_map(group) ? map_hash(group) : sha256_hex("outdated " + group.id));
+    // A single hash would make the pods of an abridged list look outdated.
+    const auto has_hash = [](const ProcessGroup& old) {
+      return old.pod && !old.pod->config_hash.empty();
+    };
+    if (lists_map_ || std::ranges::any_of(cluster_.groups, has_hash))
+      annotate(node, kConfigHash,
+               has_copied_map(group) ? map_hash(group) : sha256_hex("outdated " + group.id));
     if (!pod.node.empty()) set("current-node", pod.node);
     const bool by_service = pod.public_ip_source == IpSource::Service;
     set("public-ip-source", to_string(pod.public_ip_source));
@@ -252,6 +246,9 @@ class Objects {
   [[nodiscard]] Tree pod_spec(const Member& group) const {
     const Pod& pod = *group.pod;
     Tree spec = Tree::map();
+    // Without a list of nodes, the simulation keeps a recreated pod in its fault domain.
+    const ProcessGroup* old = group.is_new ? nullptr : cluster_.find(group.id);
+    if (!cluster_.scheduling && old != nullptr && old->pod) put(spec, "nodeName", old->pod->node);
     put(spec, "nodeName", pod.node);
     if (!pod.node_selector.empty()) spec.set("nodeSelector", texts(pod.node_selector));
     const auto convert = [&](const Container& own) { return container(group, own); };
@@ -271,6 +268,26 @@ class Objects {
       spec.set("volumes", Tree::list({std::move(volume)}));
     }
     return spec;
+  }
+
+  /// Adds the scheduling rules and the resources of the template, which the model of a pod lacks.
+  [[nodiscard]] Tree with_template(Tree spec, const Member& group) const {
+    const ClusterSpec& source = group.pod->spec_differs ? cluster_.spec : world_.spec;
+    auto parsed = doc::parse_json(source.of(group.process_class).pod.effective, "");
+    if (!parsed || parsed->empty()) return spec;
+
+    Tree& pod_template = parsed->front();
+    for (const char* list : {"containers", "initContainers"}) {
+      if (!value_at(pod_template, {list}).is_list()) continue;
+      // With the references of its variables, the pod could pass for one that the operator has
+      // built.
+      for (Tree& own : pod_template.find(list)->items()) {
+        if (own.is_map()) own.erase("env");
+        operators::quote_amounts(own);
+      }
+    }
+    // The reader takes the last PVC of a pod for its data volume, and this order keeps it last.
+    return operators::patched(std::move(spec), {}, pod_template);
   }
 
   [[nodiscard]] std::string image_of(const Pod& pod, const Container& own) const {
@@ -321,34 +338,39 @@ class Objects {
         "containerStatuses", doc::to_list(pod.containers, [&](const Container& own) {
           return Tree::map({{"name", text(own.name)}, {"ready", Tree::boolean(pod.is_ready)}});
         }));
+
+    Pairs condition{{"type", "Ready"}, {"status", "False"}};
+    if (!pod.unschedulable.empty())
+      condition = {{"type", "PodScheduled"},
+                   {"status", "False"},
+                   {"reason", "Unschedulable"},
+                   {"message", pod.unschedulable}};
+    if (!pod.is_ready) status.set("conditions", Tree::list({texts(condition)}));
     return status;
   }
 
   [[nodiscard]] Tree claim(const Member& group) const {
     const Volume& volume = *group.volume;
     const Tree* given =
-        volume.is_assumed ? nullptr : lookup(given_, {"PersistentVolumeClaim", volume.name});
+        volume.is_assumed ? nullptr : writer_.find(key_of("PersistentVolumeClaim", volume.name));
     Tree node = given != nullptr ? *given : object("PersistentVolumeClaim", volume.name);
     if (given == nullptr) {
       map_at(node, "metadata").set("labels", labels(group));
       if (!volume.spec_hash.empty())
         annotate(node, std::string(kFront) + "last-applied-spec", volume.spec_hash);
-      const std::string size = kube::format_bytes(volume.request_bytes);
-      node.set("spec", Tree::map({{"resources", kube::requests({{"storage", text(size)}})}}));
+      node.set("spec", operators::claim_spec(request_of(group)));
       if (volume.capacity_bytes > 0)
         put(map_at(map_at(node, "status"), "capacity"), "storage",
             kube::format_bytes(volume.capacity_bytes));
     }
-    if (!volume.metadata_differs) {
-      for (const auto& [key, value] : world_.spec.of(group.process_class).volume.labels)
-        map_at(map_at(node, "metadata"), "labels").set(key, text(value));
-    }
+    if (!volume.metadata_differs)
+      update_metadata(node, group, world_.spec.of(group.process_class).volume);
     set_deletion(node, {}, group.resources_deleted || (volume.is_terminating && given == nullptr));
     return node;
   }
 
   [[nodiscard]] Tree service(const std::string& name, Tree labels, std::string_view ip) const {
-    if (const Tree* given = lookup(given_, {"Service", name})) return *given;
+    if (const Tree* given = writer_.find(key_of("Service", name))) return *given;
     Tree node = object("Service", name);
     node.find("metadata")->set("labels", std::move(labels));
     node.set("spec", Tree::map({{"clusterIP", text(ip)}}));
@@ -365,7 +387,7 @@ class Objects {
 
   [[nodiscard]] Tree config_map() const {
     const std::string name = config_map_name(cluster_.name);
-    const Tree* given = lookup(given_, {"ConfigMap", name});
+    const Tree* given = writer_.find(key_of("ConfigMap", name));
     Tree node = given != nullptr ? *given : object("ConfigMap", name);
     node.set("data", texts(map_data_));
     return node;
@@ -373,7 +395,7 @@ class Objects {
 
   /// What the map holds: entries that are compared through the specs are as they were given.
   void read_map() {
-    const Tree* given = lookup(given_, {"ConfigMap", config_map_name(cluster_.name)});
+    const Tree* given = writer_.find(key_of("ConfigMap", config_map_name(cluster_.name)));
     map_data_ = world_.config_map;
     for (auto& [key, value] : map_data_) {
       const Tree* old = given == nullptr ? nullptr : given->at({"data", key});
@@ -385,131 +407,32 @@ class Objects {
       return found != world_.config_map.end() &&
              (found->second.empty() || found->second == entry.second);
     });
+
+    if (world_.has_peers && map_data_.contains("cluster-file"))
+      map_data_["cluster-file"] = connection_of(world_);
+  }
+
+  /// A ConfigMap that was not given is only needed to show a change and how far that has come.
+  [[nodiscard]] bool needs_map() const {
+    if (cluster_.given.config_maps || !cluster_.given.pods || world_.has_peers) return true;
+    const auto lags = [&](const Member& group) { return group.pod && !has_copied_map(group); };
+    return !map_is_current_ || std::ranges::any_of(world_.groups, lags) ||
+           world_.config_map != make_world(cluster_, world_.spec, world_.options).config_map;
   }
 
   std::map<std::string, std::string> map_data_;
   bool map_is_current_ = false;
-  std::map<std::pair<std::string, std::string>, const Tree*> given_;  ///< by kind and name
-  std::vector<const Tree*> others_;  ///< given objects of kinds that the operator does not manage
+  bool lists_map_ = false;
   const World& world_;
   const Cluster& cluster_;
+  operators::StateWriter& writer_;
 };
 
 }  // namespace
 
-doc::Tree objects_node(const Loaded& loaded, const World& world) {
-  return Objects(loaded, world).list();
-}
-
-namespace {
-
-Tree numbers(const std::vector<int>& list) {
-  return doc::to_list(list, [](int number) { return Tree::integer(number); });
-}
-
-/// The first design spells conditions as its other words: missingPvc.
-std::string designed_name(Condition condition) {
-  std::string text(name(condition));
-  if (const auto at = text.find("PVC"); at != std::string::npos) text.replace(at, 3, "Pvc");
-  text.front() = static_cast<char>(text.front() - 'A' + 'a');
-  return text;
-}
-
-Tree conditions_node(const Conditions& conditions, bool as_designed) {
-  return doc::to_list(conditions.list(), [&](Condition condition) {
-    return Tree::map({{as_designed ? "condition" : "type",
-                       as_designed ? text(designed_name(condition)) : text(name(condition))},
-                      {"timestamp", Tree::integer(conditions.since(condition))}});
-  });
-}
-
-Tree group_node(const Member& group, bool with_id) {
-  Tree node = Tree::map();
-  if (with_id) node.set("processGroupID", text(group.id));
-  node.set("processClass", text(name(group.process_class)));
-  if (!group.addresses.empty()) node.set("addresses", doc::to_list(group.addresses, text));
-  kube::put_time(node, "removalTimestamp", group.marked);
-  kube::put_time(node, "exclusionTimestamp", group.excluded);
-  if (group.exclusion_skipped) node.set("exclusionSkipped", Tree::boolean(true));
-  if (group.conditions.any())
-    node.set("processGroupConditions", conditions_node(group.conditions, !with_id));
-  put(node, "faultDomain", group.fault_domain);
-  return node;
-}
-
-Tree region_node(const Region& region) {
-  Tree centers = Tree::list();
-  for (const DataCenter& center : region.data_centers) {
-    Tree node = Tree::map({{"id", text(center.id)}});
-    if (center.priority != 0) node.set("priority", Tree::integer(center.priority));
-    if (center.is_satellite) node.set("satellite", Tree::integer(1));
-    centers.items().push_back(std::move(node));
-  }
-  Tree node = Tree::map({{"datacenters", std::move(centers)}});
-  if (region.satellite_logs != 0) node.set("satellite_logs", Tree::integer(region.satellite_logs));
-  put(node, "satellite_redundancy_mode", region.satellite_redundancy_mode);
-  return node;
-}
-
-}  // namespace
-
-Tree configuration_node(const DatabaseConfiguration& configuration) {
-  Tree node = Tree::map({{"redundancy_mode", text(configuration.redundancy_mode)},
-                         {"storage_engine", text(configuration.storage_engine)},
-                         {"usable_regions", Tree::integer(configuration.usable_regions)}});
-  if (!configuration.regions.empty())
-    node.set("regions", doc::to_list(configuration.regions, region_node));
-  for (const auto& [key, count] : kRoleCounts) {
-    if (configuration.*count != 0) node.set(key, Tree::integer(configuration.*count));
-  }
-  for (const auto& [key, value] : configuration.knobs) {
-    // The locality is a string even when it is "0". The other numeric settings are numbers.
-    const auto number = key.ends_with("_locality") ? std::nullopt : whole_number(value);
-    node.set(key, number ? Tree::integer(*number) : text(value));
-  }
-  return node;
-}
-
-Tree status_node(const World& world, bool as_map) {
-  const ClusterStatus& status = world.status;
-  Tree node = Tree::map();
-  if (status.running_version.is_known())
-    node.set("runningVersion", Tree::string(to_string(status.running_version)));
-  node.set("configured", Tree::boolean(status.is_configured));
-  put(node, "connectionString", status.connection_string);
-  if (const auto& known = status.configuration ? status.configuration : world.db.configuration)
-    node.set("databaseConfiguration", configuration_node(*known));
-  Tree required = Tree::map();
-  if (status.required.tls) required.set("tls", Tree::boolean(true));
-  if (status.required.non_tls) required.set("nonTLS", Tree::boolean(true));
-  node.set("requiredAddresses", std::move(required));
-  node.set("storageServersPerDisk", numbers(status.storage_densities));
-  node.set("logServersPerDisk", numbers(status.log_densities));
-  const auto image_node = [](ImageType image) { return text(to_string(image)); };
-  node.set("imageTypes", doc::to_list(status.image_types, image_node));
-  Tree groups = as_map ? Tree::map() : Tree::list();
-  for (const Member& group : world.groups) {
-    if (as_map) {
-      groups.set(group.id, group_node(group, false));
-    } else {
-      groups.items().push_back(group_node(group, true));
-    }
-  }
-  node.set("processGroups", std::move(groups));
-  return node;
-}
-
-Tree cluster_node(const World& world, const Tree& spec, bool as_map) {
-  const Cluster& cluster = *world.snapshot;
-  Tree object = kube::object(
-      cluster.is_v1beta1 ? "apps.foundationdb.org/v1beta1" : "apps.foundationdb.org/v1beta2",
-      "FoundationDBCluster", cluster.name, cluster.name_space);
-  Tree& metadata = *object.find("metadata");
-  if (cluster.generation != 0) metadata.set("generation", Tree::integer(cluster.generation));
-  put(metadata, "uid", cluster.uid);
-  object.set("spec", spec);
-  object.set("status", status_node(world, as_map));
-  return object;
+void write_objects(const World& world, const std::function<doc::Tree(doc::Tree)>& resolve,
+                   operators::StateWriter& writer) {
+  Objects(world, writer).write(resolve);
 }
 
 }  // namespace ballast::fdb

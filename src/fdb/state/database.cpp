@@ -9,11 +9,11 @@
 
 #include "ballast/core/sha256.hpp"
 #include "ballast/doc/access.hpp"
-#include "ballast/fdb/cli/run.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/names.hpp"
 #include "ballast/fdb/simulation/pods.hpp"
 #include "ballast/kube/object.hpp"
+#include "fdb/state/documents.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -31,8 +31,8 @@ Tree messages_node(const std::set<std::string>& names) {
 
 class DatabaseStatus {
  public:
-  DatabaseStatus(const Loaded& loaded, const World& world)
-      : given_(loaded.status_document), world_(world), db_(world.db) {}
+  DatabaseStatus(const Tree& given, const World& world)
+      : given_(given), world_(world), db_(world.db) {}
 
   Tree document() {
     Tree document = given_.is_map() ? given_ : Tree::map();
@@ -48,10 +48,27 @@ class DatabaseStatus {
   }
 
  private:
+  [[nodiscard]] bool has_healed() const {
+    return db_.data_is_healthy && !world_.snapshot->database.data_is_healthy;
+  }
+
+  /// `holder` is the section `data`, or one of its team trackers.
+  void end_healing(Tree& holder) const {
+    Tree state = Tree::map({{"healthy", Tree::boolean(true)}, {"name", text("healthy")}});
+    if (db_.replicas_remaining && !db_.replicas_remaining->empty())
+      put(state, "min_replicas_remaining", std::ranges::min(*db_.replicas_remaining));
+    holder.set("state", std::move(state));
+    if (holder.find("unhealthy_servers") != nullptr)
+      holder.set("unhealthy_servers", Tree::integer(0));
+    if (holder.at({"moving_data", "highest_priority"}) != nullptr)
+      map_at(holder, "moving_data").set("highest_priority", Tree::integer(0));
+  }
+
   void set_client(Tree& client) const {
     Tree& state = map_at(client, "database_status");
     state.set("available", Tree::boolean(db_.is_available));
-    if (state.find("healthy") == nullptr) state.set("healthy", Tree::boolean(db_.is_available));
+    if (state.find("healthy") == nullptr || has_healed())
+      state.set("healthy", Tree::boolean(db_.is_available));
     client.set("timestamp", Tree::integer(world_.now));
     if (!db_.quorum_reachable) client.set("messages", messages_node({"quorum_not_reachable"}));
     if (db_.is_available && !db_.client_message.empty() && !db_.lists_processes)
@@ -70,7 +87,7 @@ class DatabaseStatus {
 
   void set_cluster(Tree& cluster) {
     set_configuration(cluster);
-    put(cluster, "connection_string", world_.status.connection_string);
+    if (db_.coordinators_given) put(cluster, "connection_string", connection_of(world_));
     set_data(cluster);
     set_logs(cluster);
     set_recovery(cluster);
@@ -95,7 +112,7 @@ class DatabaseStatus {
     Tree& configuration = map_at(cluster, "configuration");
     // Keys that the plan does not know stay as they were given.
     const Tree reported =
-        configuration_node(as_reported(*db_.configuration, world_.status.running_version));
+        configuration_document(as_reported(*db_.configuration, world_.status.running_version));
     configuration.erase("regions");
     for (const auto& [key, value] : reported.entries()) configuration.set(key, value);
     configuration.set(
@@ -120,6 +137,7 @@ class DatabaseStatus {
     map_at(data, "moving_data").set("in_queue_bytes", Tree::integer(moving));
     map_at(data, "moving_data").set("in_flight_bytes", Tree::integer(db_.moving_bytes));
     map_at(data, "state").set("healthy", Tree::boolean(db_.data_is_healthy));
+    if (has_healed()) end_healing(data);
     if (!db_.replicas_remaining) return;
     const Tree& old = value_at(data, {"team_trackers"});
     Tree trackers = Tree::list();
@@ -128,6 +146,7 @@ class DatabaseStatus {
           i < old.items().size() ? old.items()[i] : Tree::map({{"primary", Tree::boolean(i == 0)}});
       map_at(tracker, "state")
           .set("min_replicas_remaining", Tree::integer((*db_.replicas_remaining)[i]));
+      if (has_healed()) end_healing(tracker);
       trackers.items().push_back(std::move(tracker));
     }
     data.set("team_trackers", std::move(trackers));
@@ -220,12 +239,13 @@ class DatabaseStatus {
     if (const std::string line = reported_command(world_, group, process);
         !line.empty() && !process.is_incomplete)
       node.set("command_line", text(line));
+    update_locality(node, group, process);
     node.set("roles", roles(given.find("roles"), process));
     set_disk(node, process);
     return node;
   }
 
-  [[nodiscard]] Tree new_process(const Member& group, const Process& process) const {
+  static Tree locality_of(const ProcessGroup& group, const Process& process) {
     const bool is_split_single =
         group.pod && group.pod->image_type == ImageType::Split && group.pod->servers <= 1;
     Tree locality = Tree::map({{"instance_id", text(group.id)}});
@@ -236,12 +256,26 @@ class DatabaseStatus {
     put(locality, "dcid", process.data_center);
     put(locality, "data_hall", process.data_hall);
     put(locality, "dns_name", process.dns_name);
+    return locality;
+  }
+
+  /// A restart can give a process other localities.
+  void update_locality(Tree& node, const Member& group, const Process& process) const {
+    const ProcessGroup* given = world_.snapshot->find(group.id);
+    const Process* old =
+        given == nullptr ? nullptr : find_by(given->processes, process.number, &Process::number);
+    node.set("locality", operators::patched(value_at(node, {"locality"}),
+                                            old == nullptr ? Tree() : locality_of(*given, *old),
+                                            locality_of(group, process)));
+  }
+
+  [[nodiscard]] Tree new_process(const Member& group, const Process& process) const {
     Tree node = Tree::map();
     if (!process.addresses.empty()) node.set("address", text(to_string(process.addresses.front())));
     node.set("class_type", text(name(process.process_class)));
     node.set("command_line", text(reported_command(world_, group, process)));
     node.set("excluded", Tree::boolean(process.is_excluded));
-    node.set("locality", std::move(locality));
+    node.set("locality", locality_of(group, process));
     node.set("messages", Tree::list());
     node.set("roles", roles(nullptr, process));
     node.set("uptime_seconds", Tree::integer(uptime(process)));
@@ -296,15 +330,15 @@ class DatabaseStatus {
     return list;
   }
 
-  const Tree given_;
+  const Tree& given_;
   const World& world_;
   const Database& db_;
 };
 
 }  // namespace
 
-doc::Tree database_node(const Loaded& loaded, const World& world) {
-  return DatabaseStatus(loaded, world).document();
+doc::Tree database_document(const doc::Tree& given, const World& world) {
+  return DatabaseStatus(given, world).document();
 }
 
 }  // namespace ballast::fdb

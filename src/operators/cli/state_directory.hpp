@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The directory of --write-state on disk.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "ballast/operators/cli/planner.hpp"
+#include "operators/state/writer.hpp"
+
+namespace ballast::operators {
+
+/// Writes all files of the state or none, and removes those of an older state. Returns the warnings
+/// to print, including those of `state`.
+///
+/// No file of the user is lost. One whose name the state needs is renamed to NAME.orig, and so is
+/// an edited file of an older state. As for every output, replacing an input of this run is an
+/// error. Other `inputs` in the directory stay there, but reading the directory then skips them.
+Result<std::vector<std::string>> replace_state(const std::string& directory, const NextState& state,
+                                               const std::vector<std::string>& inputs);
+
+/// The paths of the common input options, followed by `others`.
+std::vector<std::string> input_paths(const CommonSettings& settings,
+                                     const std::vector<std::string>& others);
+
+}  // namespace ballast::operators

@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/input/state_record.hpp"
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/kube/objects.hpp"
+
+namespace ballast::operators {
+namespace {
+
+constexpr std::string_view kRecordAnnotation = "ballast/state";
+
+void put_remarks(doc::Tree& record, std::string_view key, const std::vector<Remark>& remarks) {
+  const auto entry_of = [](const Remark& remark) {
+    return doc::Tree::map({{"code", kube::text(remark.code)}, {"text", kube::text(remark.text)}});
+  };
+  if (!remarks.empty()) record.set(key, doc::to_list(remarks, entry_of));
+}
+
+std::vector<Remark> remarks_at(const doc::Tree& record, std::string_view key) {
+  return mapped(items_of(record.find(key)), [](const doc::Tree& entry) {
+    return Remark{text_at(entry, {"code"}), text_at(entry, {"text"})};
+  });
+}
+
+}  // namespace
+
+void put_state_record(const StateRecord& record, doc::Tree& resource) {
+  doc::Tree fields = doc::Tree::map();
+  kube::put_time(fields, "time", record.time);
+  if (record.is_capture) fields.set("capture", doc::Tree::boolean(true));
+  put_remarks(fields, "assumptions", record.assumptions);
+  put_remarks(fields, "doubts", record.doubts);
+  if (fields.entries().empty()) return;
+
+  map_at(map_at(resource, "metadata"), "annotations")
+      .set(kRecordAnnotation, kube::text(doc::emit_json(fields)));
+}
+
+StateRecord take_state_record(std::span<doc::Tree> resources, std::string_view code,
+                              Diagnostics& errors) {
+  StateRecord record;
+  for (doc::Tree& resource : resources) {
+    const doc::Tree annotation = value_at(resource, {"metadata", "annotations", kRecordAnnotation});
+    if (annotation.is_null()) continue;
+
+    doc::Tree& metadata = map_at(resource, "metadata");
+    map_at(metadata, "annotations").erase(kRecordAnnotation);
+    if (entries_of(metadata.find("annotations")).empty()) metadata.erase("annotations");
+    if (metadata.find("resourceVersion") != nullptr) continue;
+
+    const auto parsed = doc::parse_json(annotation.text(), "");
+    if (!parsed || parsed->size() != 1 || !parsed->front().is_map()) {
+      errors.add(std::string(code), "metadata.annotations",
+                 "ballast/state is not a JSON object; write the state again", annotation.place());
+      continue;
+    }
+    const doc::Tree& fields = parsed->front();
+    record = {.time = kube::parse_time(text_at(fields, {"time"})),
+              .is_capture = is_true(fields.find("capture")),
+              .assumptions = remarks_at(fields, "assumptions"),
+              .doubts = remarks_at(fields, "doubts")};
+  }
+  return record;
+}
+
+std::vector<Remark> further_remarks(const std::vector<Remark>& recorded,
+                                    const std::vector<Remark>& found) {
+  return filtered(
+      recorded, [&](const Remark& remark) { return !contains(found, remark.code, &Remark::code); });
+}
+
+std::vector<std::string> StateListing::peers() const {
+  std::vector<std::string> names;
+  for (const auto& [name, checksum] : written) {
+    if (name.starts_with(kPeerFilePrefix)) names.push_back(name);
+  }
+  return names;
+}
+
+StateListing parse_state_listing(std::string_view text) {
+  const auto parsed = doc::parse_json(text, "");
+  if (!parsed || parsed->size() != 1) return {};
+
+  const auto files_at = [&](std::string_view key) {
+    auto files = kube::read_texts(parsed->front().find(key));
+    // A listing must never lead to a file outside its directory.
+    std::erase_if(files,
+                  [](const auto& file) { return file.first.find('/') != std::string::npos; });
+    return files;
+  };
+  return {.written = files_at("written"), .superseded = files_at("superseded")};
+}
+
+std::string state_listing_text(const StateListing& listing) {
+  const doc::Tree fields = doc::Tree::map({{"format", kube::text("ballast-state")},
+                                           {"written", kube::texts(listing.written)},
+                                           {"superseded", kube::texts(listing.superseded)}});
+  return doc::emit_json(fields) + "\n";
+}
+
+}  // namespace ballast::operators
