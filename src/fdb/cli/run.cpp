@@ -76,10 +76,6 @@ class FdbFrontend final : public operators::Frontend {
     if (command == "roll" && !(settings_.desired.empty() && settings_.sets.empty()))
       return operators::wrong_usage(
           {"F018", "-", "roll checks the running cluster, so it takes no --desired or --set"});
-    if (!settings_.peers.empty() && !settings_.write_state.empty())
-      return operators::wrong_usage(
-          {"F018", "--write-state",
-           "cannot be used with --peer, because a state describes one cluster"});
     return {};
   }
 

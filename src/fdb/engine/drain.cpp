@@ -216,7 +216,7 @@ engine::Answer permanent_drain(const LoadedCluster& cluster) {
     append_all(planned->plan.notes, tolerance_notes(drain));
   add_instructions(cluster, parts, desired, planned->plan);
 
-  engine::Answer response = response_for(cluster, desired, std::move(*planned));
+  engine::Answer response = response_for(cluster, std::move(*planned));
   if (response) {
     response->details.below_headline = [drain] {
       return "\nProcess groups to replace:\n" + drained_groups_table(drain);

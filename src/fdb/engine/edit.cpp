@@ -3,9 +3,9 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/checks/replay.hpp"
-#include "ballast/fdb/cli/run.hpp"
 #include "ballast/fdb/simulation/simulate.hpp"
 #include "fdb/engine/questions.hpp"
+#include "fdb/state/next_state.hpp"
 #include "report/checks.hpp"
 #include <fmt/format.h>
 
@@ -34,6 +34,17 @@ plan::CodedText verdict_if_running(const LoadedCluster& cluster) {
                                     verdict)};
 }
 
+engine::Answer with_state(engine::Response response, const LoadedCluster& cluster,
+                          std::span<const Loaded> objects,
+                          std::span<const Simulation> simulations) {
+  std::optional<int> stop_after;
+  if (cluster.request.stop_after) stop_after = static_cast<int>(*cluster.request.stop_after);
+  auto state = next_state(objects, simulations, cluster.options.plan, stop_after);
+  if (!state) return tl::unexpected(state.error());
+  response.state = std::move(*state);
+  return response;
+}
+
 engine::Answer plan_with_peers(const LoadedCluster& cluster) {
   const auto desired_of = [](const Loaded& object) {
     return ObjectWish{&object.snapshot, object.desired, object.desired_generation};
@@ -43,7 +54,13 @@ engine::Answer plan_with_peers(const LoadedCluster& cluster) {
 
   JointPlan joint = plan_together(objects, cluster.options.plan);
   if (!joint.problems.empty()) return engine::broken_plan(joint.problems);
-  return engine::Response{.plan = std::move(joint.plan), .details = {to_brief(joint.trace)}};
+  engine::Response response{.plan = std::move(joint.plan), .details = {to_brief(joint.trace)}};
+  if (!cluster.request.wants_state) return response;
+
+  std::vector<Loaded> all{cluster.loaded};
+  append_all(all, cluster.peers);
+  return with_state(std::move(response), cluster, all,
+                    simulate_together(objects, cluster.options.plan).objects);
 }
 
 /// The way back from a plan that does nothing, blocked or not.
@@ -68,32 +85,11 @@ engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Clust
                        cluster.loaded.desired_generation);
 }
 
-engine::Answer response_for(const LoadedCluster& cluster, const ClusterSpec& desired,
-                            Planned planned) {
+engine::Answer response_for(const LoadedCluster& cluster, Planned planned) {
   engine::Response response{.plan = std::move(planned.plan),
                             .details = {to_brief(planned.simulation.steps)}};
   if (!cluster.request.wants_state) return response;
-
-  const Simulation& simulation = planned.simulation;
-  const auto is_step = [](const TraceStep& step) { return step.action != Action::Blocked; };
-  const std::vector<int> serials = filtered(simulation.steps, is_step, &TraceStep::serial);
-  if (cluster.request.stop_after > std::ssize(serials)) {
-    return engine::rejection({"F018", "--stop-after",
-                              fmt::format("{}: the plan has {}", *cluster.request.stop_after,
-                                          counted(serials.size(), "step"))});
-  }
-  World state = simulation.world;
-  settle_restarts(state);
-  if (cluster.request.stop_after) {
-    const int serial = serials.at(static_cast<std::size_t>(*cluster.request.stop_after) - 1);
-    state = *simulate(cluster.loaded.snapshot, desired, cluster.options.plan, {serial})
-                 .world.captures.taken.at(serial);
-  }
-  const StateFiles files = state_files(cluster.loaded, state);
-  response.state = {{"cluster.yaml", files.cluster},
-                    {"kube.json", files.objects},
-                    {"status.json", files.database}};
-  return response;
+  return with_state(std::move(response), cluster, {&cluster.loaded, 1}, {&planned.simulation, 1});
 }
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*/) {
@@ -103,7 +99,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
   if (!planned) return tl::unexpected(planned.error());
   if (contains(cluster.loaded.snapshot.assumptions, "cluster-new", &Remark::code))
     planned->plan.notes.push_back(verdict_if_running(cluster));
-  return response_for(cluster, cluster.loaded.desired, std::move(*planned));
+  return response_for(cluster, std::move(*planned));
 }
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
@@ -156,7 +152,7 @@ engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,
                                 {domains, distribution.is_required, options.plan.spreads_by_class});
     result.steps = planned->simulation.steps;
     result.reconciles = planned->simulation.passes;
-    return response_for(*cluster, desired, std::move(*planned));
+    return response_for(*cluster, std::move(*planned));
   };
 
   auto response = engine::judged_answer(inputs, request, "F018", simulate_spread);

@@ -181,7 +181,7 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
   auto planned = checked_plan(cluster, loaded.desired);
   if (!planned) return tl::unexpected(planned.error());
   found->add_to(planned->plan);
-  return response_for(cluster, loaded.desired, std::move(*planned));
+  return response_for(cluster, std::move(*planned));
 }
 
 }  // namespace ballast::fdb

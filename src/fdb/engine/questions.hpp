@@ -26,8 +26,7 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
 engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const ClusterSpec& desired);
 
 /// Adds the next state if the request asks for it.
-engine::Answer response_for(const LoadedCluster& cluster, const ClusterSpec& desired,
-                            Planned planned);
+engine::Answer response_for(const LoadedCluster& cluster, Planned planned);
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& edit);
 engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal);

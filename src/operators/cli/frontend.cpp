@@ -73,6 +73,9 @@ engine::Request Frontend::repeated_request(bool is_undo) {
 engine::OrErrors<InputSet> Frontend::read(const engine::Request& request) const {
   InputFiles given = files();
   given.takes_desired = !drain() && !request.asks<engine::Roll, engine::JoinPool>();
+  // A goal edits one cluster, but its state must not lose the others.
+  given.takes_peers = request.asks<engine::Edit>() || request.wants_state;
+
   auto inputs = InputReader().read(given);
   if (inputs) return std::move(*inputs);
 

@@ -8,6 +8,7 @@
 #include "core/terminal_layout.hpp"
 #include "operators/cli/health.hpp"
 #include "operators/cli/metrics_file.hpp"
+#include "operators/cli/state_directory.hpp"
 #include "report/checks.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
@@ -128,19 +129,23 @@ bool is_news(const plan::Plan& plan, const report::Review& review, const cli::Ex
 }
 
 engine::OrErrors<void> Output::write_directories(const engine::Response& response) const {
-  for (const std::string& warning : response.file_warnings)
-    streams_.err(fmt::format("{}: warning: {}\n", program_.tool, warning));
+  const auto warn = [&](const std::vector<std::string>& warnings) {
+    for (const std::string& warning : warnings)
+      streams_.err(fmt::format("{}: warning: {}\n", program_.tool, warning));
+  };
   const auto reject = [&](const char* option, const Error& error) {
     return refusal({std::string(directories_.error_code), option, error.message, error.place});
   };
 
+  warn(response.file_warnings);
   if (response.stages) {
     if (const Status written = write_folder(directories_.stages, *response.stages); !written)
       return reject("--stages", written.error());
   }
   if (response.state) {
-    if (const Status written = write_folder(directories_.state, *response.state); !written)
-      return reject("--write-state", written.error());
+    const auto warnings = replace_state(directories_.state, *response.state, response.input_names);
+    if (!warnings) return reject("--write-state", warnings.error());
+    warn(*warnings);
   }
   return {};
 }

@@ -31,6 +31,15 @@ std::vector<std::string> captured_assignments(const InputSet& inputs) {
   return assignments;
 }
 
+std::vector<std::string> source_names(const InputSet& inputs) {
+  std::vector<std::string> names;
+  for (const auto* sources : {&inputs.current, &inputs.desired, &inputs.kube, &inputs.nodes,
+                              &inputs.volumes, &inputs.responses})
+    append_all(names, mapped(*sources, &operators::Source::name));
+  for (const InputSet& peer : inputs.peers) append_all(names, source_names(peer));
+  return names;
+}
+
 /// Records how the plan was asked for, so that hplan can ask again.
 void record_request(const Request& request, std::vector<std::string> assignments,
                     plan::Plan& plan) {
@@ -86,6 +95,7 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
   }
   if (!answer->plan) return answer;
 
+  if (answer->state) answer->input_names = source_names(inputs);
   plan::Plan& plan = *answer->plan;
   record_request(request, captured, plan);
   add_comparison(request, plan);

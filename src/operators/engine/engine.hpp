@@ -24,6 +24,7 @@
 #include "operators/engine/health.hpp"
 #include "operators/input/sources.hpp"
 #include "operators/judge/waves.hpp"
+#include "operators/state/writer.hpp"
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -96,7 +97,7 @@ struct Request {
   std::optional<double> rate_mib{};
   std::int64_t parallel = 1;
 
-  bool wants_state = false;
+  bool wants_state = false;                  ///< only for an edit or a goal
   std::optional<std::int64_t> stop_after{};  ///< the step after which that state is taken
   Comparison comparison{};
   /// The question was asked before, so an added object may exist and a drained node may be empty.
@@ -132,9 +133,10 @@ struct Response {
 
   PlanDetails details{};
   std::optional<report::PlanCheck> check{};  ///< how Request::saved compares with today's plan
-  std::optional<Files> state{};
+  std::optional<operators::NextState> state{};
+  std::vector<std::string> input_names{};  ///< of all that the state supersedes
   std::optional<Files> stages{};
-  std::vector<std::string> file_warnings{};  ///< about the state and the stages
+  std::vector<std::string> file_warnings{};  ///< about what is left out of the output
   std::vector<Remark> notes{};               ///< about how the inputs were read
   std::vector<Remark> assumptions{};         ///< empty for a plan, which lists its own
 };

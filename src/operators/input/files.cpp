@@ -3,6 +3,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/input.hpp"
+#include "ballast/core/sha256.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
@@ -21,13 +22,6 @@
 
 namespace ballast::operators {
 namespace {
-
-bool is_cluster_object(const doc::Tree& object) {
-  const std::string kind = text_at(object, {"kind"});
-  return kind == "FoundationDBCluster" || kind == "TidbCluster" ||
-         (text_at(object, {"apiVersion"}).starts_with("core.pingcap.com/") &&
-          (kind == "Cluster" || kind.ends_with("Group")));
-}
 
 /// The list for a document that is not a cluster object. Null if it is not recognized.
 FileList list_for(const doc::Tree& document) {
@@ -167,6 +161,7 @@ class FileSorter {
 };
 
 /// The entries of the directory by name, without those that are one of the `known` files.
+/// The listing of a written state, its peers and the files that it supersedes are also left out.
 Result<std::vector<std::filesystem::path>> other_entries(const std::string& directory,
                                                          const std::vector<std::string>& known) {
   std::error_code error;
@@ -178,6 +173,14 @@ Result<std::vector<std::filesystem::path>> other_entries(const std::string& dire
     return path.filename() == kSavedIndex || std::ranges::any_of(known, [&](const auto& file) {
              return path == file || std::filesystem::equivalent(path, file, error);
            });
+  });
+
+  const StateListing state = read_state_listing(directory);
+  std::erase_if(paths, [&](const std::filesystem::path& path) {
+    const std::string name = path.filename().string();
+    return name == kStateListing || contains(state.peers(), name) ||
+           (state.superseded.contains(name) &&
+            state.superseded.at(name) == sha256_hex(read_earlier_output(path)));
   });
   return paths;
 }
@@ -287,6 +290,16 @@ Provenance provenance_of(const std::string& manifest) {
   return provenance;
 }
 
+Source stored_manifest(const std::string& path) {
+  Source manifest(path, read_earlier_output(path));
+  manifest.provenance = provenance_of(path);
+  return manifest;
+}
+
+StateListing read_state_listing(const std::string& directory) {
+  return parse_state_listing(read_earlier_output(std::filesystem::path(directory) / kStateListing));
+}
+
 const Source& InputReader::source(const std::string& path) {
   if (!sources_.contains(path))
     sources_.try_emplace(path, path == "-" ? "standard input" : path, read_input(path));
@@ -370,10 +383,16 @@ Result<InputSet> InputReader::from_directory(InputFiles files) {
   }
   const std::vector<Remark> skipped = skipped_files(directory, used);
   inputs.assumptions.insert(inputs.assumptions.begin(), skipped.begin(), skipped.end());
+
+  if (files.takes_peers && files.peers.empty()) {
+    for (const std::string& name : read_state_listing(directory).peers())
+      files.peers.push_back((std::filesystem::path(directory) / name).string());
+  }
   return with_peers(std::move(inputs), std::move(files));
 }
 
 Result<InputSet> InputReader::with_peers(InputSet inputs, InputFiles files) {
+  files.takes_peers = false;
   for (const std::string& path : std::exchange(files.peers, {})) {
     files.current = {path};
     auto peer = read(files);
@@ -407,8 +426,7 @@ Result<InputSet> InputReader::read_capture(const InputFiles& given, SavedInput i
 
 bool StoredValues::accept(const Diagnostic& error, const std::string& assignment) {
   const std::string& file = assignment.empty() ? error.place.file : manifest_;
-  InputSet inputs;
-  inputs.current.emplace_back(file, read_earlier_output(file)).provenance = provenance_of(file);
+  const InputSet inputs{.current = {stored_manifest(file)}};
 
   StoredInputs stored(inputs, manifest_);
   if (!stored.accept(error, assignment)) return false;

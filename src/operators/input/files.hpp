@@ -4,6 +4,7 @@
 
 #include "ballast/operators/input/saved_input.hpp"
 #include "operators/input/sources.hpp"
+#include "operators/input/state_record.hpp"
 #include <cstdint>
 #include <map>
 #include <string>
@@ -26,7 +27,10 @@ struct InputFiles {
   /// FoundationDB has a single manifest and a single status. As in earlier releases, the Kubernetes
   /// objects of the options are added to those of a capture, where for TiDB they replace them.
   bool is_fdb = false;
-  bool takes_desired = true;  ///< false skips the desired manifests of a directory without an index
+  /// False skips the desired manifests of a directory without an index.
+  bool takes_desired = true;
+  /// A written state supplies its peers, unless `peers` names some.
+  bool takes_peers = false;
 };
 
 /// Parses each file at most once, however often it is asked for.
@@ -57,5 +61,11 @@ class InputReader {
 };
 
 Provenance provenance_of(const std::string& manifest);
+
+/// Reads a manifest without making it an input of this run, which could not be replaced.
+Source stored_manifest(const std::string& path);
+
+/// Empty unless `directory` holds a state with a listing.
+StateListing read_state_listing(const std::string& directory);
 
 }  // namespace ballast::operators

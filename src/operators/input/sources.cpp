@@ -67,6 +67,15 @@ std::vector<doc::Tree> emitted_documents(const Source& source) {
   return std::move(*documents);
 }
 
+}  // namespace
+
+bool is_cluster_object(const doc::Tree& object) {
+  const std::string kind = text_at(object, {"kind"});
+  return kind == "FoundationDBCluster" || kind == "TidbCluster" ||
+         (text_at(object, {"apiVersion"}).starts_with("core.pingcap.com/") &&
+          (kind == "Cluster" || kind.ends_with("Group")));
+}
+
 /// --write-status writes a single file under any name. An object from the API server would have a
 /// resourceVersion, and one from version control would have no status.
 bool is_fdb_state(const Source& source) {
@@ -76,7 +85,9 @@ bool is_fdb_state(const Source& source) {
   });
 }
 
-}  // namespace
+bool is_tidb_state(const Source& source) {
+  return source.provenance.is_in_tidb_state && !emitted_documents(source).empty();
+}
 
 const Source* StoredInputs::source_named(const std::string& name) const {
   const Source* current = find_by(inputs_.current, name, &Source::name);
@@ -86,8 +97,7 @@ const Source* StoredInputs::source_named(const std::string& name) const {
 bool StoredInputs::is_stored(const Source& source) {
   const auto [known, is_new] = stored_.try_emplace(source.name());
   if (is_new) {
-    known->second = source.provenance.is_in_early_save ||
-                    (source.provenance.is_in_tidb_state && !emitted_documents(source).empty()) ||
+    known->second = source.provenance.is_in_early_save || is_tidb_state(source) ||
                     (source.name() == manifest_ && is_fdb_state(source));
   }
   return known->second;

@@ -84,6 +84,13 @@ struct InputSet {
   }
 };
 
+/// Whether it is a custom resource that describes a database.
+bool is_cluster_object(const doc::Tree& object);
+
+/// Whether the manifest has the layout in which hfdb or htidb writes a state.
+bool is_fdb_state(const Source& source);
+bool is_tidb_state(const Source& source);
+
 /// Like StoredValues, but it reads no file. The inputs must outlive it.
 class StoredInputs {
  public:

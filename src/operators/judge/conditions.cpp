@@ -166,6 +166,7 @@ class SharedKinds {
       add(Kind::NodeNotListed,
           {fmt::format("the pods on {}, which the list of nodes lacks, keep running",
                        listed(mapped(unlisted, std::identity()), 3))});
+    find_unplaced_pods();
     for (const auto& [node, pods] : unready) {
       add(Kind::NodeNotReady, {fmt::format("node {} of {} is not Ready", node, listed(pods, 3)),
                                pods, "repair or delete the node"});
@@ -289,6 +290,22 @@ class SharedKinds {
              "if that lasts, the provisioner cannot expand it, or the pod must restart"});
       }
     }
+  }
+
+  /// A state that was written without nodes has such pods. The drain of TiDB names them itself.
+  void find_unplaced_pods() {
+    const auto has_node = [](const Pod& pod) { return !pod.node.empty(); };
+    if (question_.purpose != Purpose::Drain || state_.system != plan::System::Fdb ||
+        !state_.has_pods || (nodes_.empty() && std::ranges::none_of(state_.pods, has_node)))
+      return;
+
+    const auto is_unplaced = [&](const Pod& pod) {
+      return !has_node(pod) && pod.failure.empty() && !pod.is_leaving;
+    };
+    if (const auto pods = filtered(state_.pods, is_unplaced, &Pod::id); !pods.empty())
+      add(Kind::NodeNotListed,
+          {fmt::format("the drained nodes do not run {}, whose nodes are not known",
+                       listed(pods, 3))});
   }
 
   void find_in_inputs() {

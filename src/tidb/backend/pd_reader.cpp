@@ -13,6 +13,7 @@
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/readers.hpp"
 #include "kube/objects.hpp"
+#include "operators/input/state_record.hpp"
 #include "tidb/backend/readers.hpp"
 
 namespace ballast::tidb {
@@ -82,7 +83,11 @@ class PdReader {
     }
     const auto* documents = documents_in(source, kExpected, errors_);
     if (documents == nullptr) return;
-    for (const Tree& document : *documents) read_document(document, source.name());
+    for (const Tree& document : *documents) {
+      if (is_true(document.find(operators::kCopiedFromStatus))) continue;
+      read_document(document, source.name());
+      data_.documents.push_back(document);
+    }
   }
 
   PdOutput take() {

@@ -2,16 +2,13 @@
 // The plans of an edit and of its undo, and the files that go with them.
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
-#include "ballast/core/terminal_text.hpp"
 #include "ballast/tidb/backend/writers.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
 #include "ballast/tidb/checks/replay.hpp"
-#include "ballast/tidb/cli/run.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/engine/questions.hpp"
-#include "tidb/simulation/store_changes.hpp"
+#include "tidb/state/next_state.hpp"
 #include <algorithm>
-#include <fmt/format.h>
 
 namespace ballast::tidb {
 namespace {
@@ -62,16 +59,6 @@ engine::OrErrors<engine::Files> stage_files(const LoadedCluster& cluster, const 
   return files;
 }
 
-/// How many lines of the outcome hold the steps to stop after.
-std::size_t line_of_step(const Outcome& outcome, std::optional<std::int64_t> stop_after) {
-  if (!stop_after) return outcome.steps.size();
-  std::int64_t steps = 0;
-  for (std::size_t i = 0; i < outcome.steps.size(); ++i) {
-    if (is_step(outcome.steps[i]) && steps++ == *stop_after) return i;
-  }
-  return outcome.steps.size();
-}
-
 engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& input,
                                  const Outcome& outcome, engine::Response& response) {
   if (cluster.options.wants_stages &&
@@ -84,19 +71,9 @@ engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& inpu
   }
 
   if (!cluster.request.wants_state) return {};
-  const std::size_t count = line_of_step(outcome, cluster.request.stop_after);
-  const std::size_t done = std::min(count, stuck_line(input, outcome.steps).value_or(count));
-  if (done < count) {
-    response.file_warnings.push_back(
-        fmt::format("the removal of {} does not finish, so the written state ends there",
-                    visible(outcome.steps[done].object)));
-  }
-  Input after = after_steps(input, outcome, done);
-  move_data(input, outcome.steps, std::min(count, done + 1), after.live);
-  const auto files = state_files(after, cluster.loaded.current_documents,
-                                 cluster.loaded.desired_documents, cluster.options.load);
-  if (!files) return tl::unexpected(files.error());
-  response.state = *files;
+  auto state = next_state(cluster.loaded, input, outcome, cluster.request.stop_after);
+  if (!state) return tl::unexpected(state.error());
+  response.state = std::move(*state);
   return {};
 }
 
