@@ -194,7 +194,9 @@ class GoalSearch {
                      std::max(totals.restarted, totals.recreated).value_or(0));
   }
 
-  Rating rate(const GoalChoice& choice, const kube::SchedulingState& added, std::size_t count) {
+  /// An estimate makes no plan, so it assumes that the edit has no danger and restarts no pod.
+  Rating rate(const GoalChoice& choice, const kube::SchedulingState& added, std::size_t count,
+              bool is_estimate = false) {
     if (const Passed* passed = find_passed(choice, added))
       return reaches_goal(passed->components, count) ? Rating{passed->cost} : Rating();
 
@@ -207,6 +209,7 @@ class GoalSearch {
       return {.lacks_space = weakest_of(trial.components).growth_factor().value_or(goal_.growth) <
                              goal_.growth};
 
+    if (is_estimate) return {edit_cost(choice, choice.pods, 0)};
     const std::optional<double> cost = cost_of(choice, trial);
     if (cost)
       passed_.push_back(
@@ -218,6 +221,18 @@ class GoalSearch {
                                      const kube::SchedulingState& added, std::size_t count) {
     if (rate(earlier, added, count).cost) return earlier;
 
+    // More space seldom needs a restart. If the lowest estimate proves right, no edit is cheaper.
+    if (!goal_.survives_zone && goal_.hosts == 0) {
+      auto choice = climb(ladders, earlier, added, count, true);
+      if (!choice || rate(*choice, added, count).cost == edit_cost(*choice, choice->pods, 0))
+        return choice;
+    }
+    return climb(ladders, earlier, added, count, false);
+  }
+
+  std::optional<GoalChoice> climb(const std::vector<Ladder>& ladders, const GoalChoice& earlier,
+                                  const kube::SchedulingState& added, std::size_t count,
+                                  bool is_estimate) {
     std::optional<GoalChoice> best;
     double least = std::numeric_limits<double>::infinity();
     for (const Ladder& ladder : ladders) {
@@ -238,8 +253,8 @@ class GoalSearch {
       const std::int64_t last = lowest_that(ladder.top, is_too_costly) - 1;
       if (first > last) continue;
       if (ladder.only_grows_volumes) {
-        if (best && rate(choice_at(last), added, count).lacks_space) continue;
-      } else if (first > 0 && rate(choice_at(first), added, count).lacks_nodes) {
+        if (best && rate(choice_at(last), added, count, true).lacks_space) continue;
+      } else if (first > 0 && rate(choice_at(first), added, count, true).lacks_nodes) {
         continue;
       }
 
@@ -248,7 +263,7 @@ class GoalSearch {
         const std::int64_t rung = offset + step;
         if (rung < first) return false;
         if (is_too_costly(rung)) return true;
-        const Rating rating = rate(choice_at(rung), added, count);
+        const Rating rating = rate(choice_at(rung), added, count, is_estimate);
         if (rating.cost && *rating.cost < least)
           std::tie(least, best) = std::pair(*rating.cost, choice_at(rung));
         return rating.cost || rating.lacks_nodes;

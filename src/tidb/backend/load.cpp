@@ -52,18 +52,34 @@ class Loader {
     sources_.profile = result_.profile;
     reconcile();
     if (!errors_.empty()) return tl::unexpected(errors_.told());
+    compare_sides();
+    keep_source();
+    return std::move(result_);
+  }
+
+  tl::expected<Loaded, std::vector<Diagnostic>> load_on(const Loaded& base) {
+    base_ = &base;
+    specifications();
+    for (const std::string& text : request_.orders) add_order(text);
+    if (!errors_.empty()) return tl::unexpected(errors_.told());
+
+    if (result_.current) relate_sides(*result_.current, result_.desired);
+    result_.live = base.live;
+    compare_sides();
+    return std::move(result_);
+  }
+
+ private:
+  using Check = std::function<void(const Documents&, Diagnostics&)>;
+
+  void compare_sides() {
     result_.live.operator_version = operator_version_;
     if (result_.current) upgrade_operator();
     if (result_.current) find_edits();
     append_all(result_.desired.edits, pruned_edits_);
     if (result_.profile == Profile::V16) validate();
     max_replicas();
-    keep_source();
-    return std::move(result_);
   }
-
- private:
-  using Check = std::function<void(const Documents&, Diagnostics&)>;
 
   // The two parts of --operator-version [RUNNING:]RELEASE. A single release is both.
   [[nodiscard]] std::string earlier_operator() const {
@@ -227,7 +243,7 @@ class Loader {
     select_cluster(current, desired, request_.object_name, request_.ns);
     read_record(current, desired);
     const bool readable = errors_.empty();
-    sources_.kube = read_kube(inputs_.kube, evidence_, errors_);
+    if (base_ == nullptr) sources_.kube = read_kube(inputs_.kube, evidence_, errors_);
     const auto is_crd = [](const doc::Tree& one) {
       return kind_of_object(one) == "CustomResourceDefinition";
     };
@@ -263,6 +279,7 @@ class Loader {
     operator_version_ = request_.operator_version.empty()
                             ? running_operator(sources_.kube, desired_, request_.ns)
                             : planned_operator();
+    if (base_ != nullptr) operator_version_ = base_->live.operator_version;
     desired_.crds->set_release(operator_version_);
     undone_edits_ = undo_group_moves(current_, desired_);
     if (earlier_operator() != planned_operator()) {
@@ -298,6 +315,7 @@ class Loader {
           errors_.add("E015", "-", read.error().message, read.error().place);
       }
     }
+    if (base_ != nullptr) current.crds = desired.crds = base_->desired_documents.crds;
     // CRDs are large, and the sides are copied often.
     source_.objects = std::exchange(current.definitions, {});
     append_all(source_.objects, std::exchange(desired.definitions, {}));
@@ -582,6 +600,7 @@ class Loader {
 
   const operators::InputSet& inputs_;
   const LoadRequest& request_;
+  const Loaded* base_ = nullptr;  ///< if set, it stands in for all inputs but the manifests
   std::vector<Diagnostic> invalid_;
   bool is_way_back_;
   operators::InputEvidence evidence_;
@@ -626,6 +645,14 @@ tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::Input
   // An invalid current spec must not keep the edit that corrects it from being planned.
   auto corrected = Loader(inputs, request, false, loaded.error()).load();
   return corrected ? std::move(corrected) : std::move(loaded);
+}
+
+tl::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSet& inputs,
+                                                        LoadRequest request, const Loaded& base) {
+  request.default_name = base.style.default_name;
+  auto loaded = Loader(inputs, request, false).load_on(base);
+  // Only a whole load lets the desired spec correct an invalid current one.
+  return loaded ? std::move(loaded) : load_inputs(inputs, request);
 }
 
 tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {

@@ -14,4 +14,9 @@ tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::Input
                                                           const LoadRequest& request,
                                                           bool is_way_back = false);
 
+/// Reads only the manifests again, and takes the running state from `base`. The request may differ
+/// from that of `base` in further assignments, which must not adopt any running pod.
+tl::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSet& inputs,
+                                                        LoadRequest request, const Loaded& base);
+
 }  // namespace ballast::tidb

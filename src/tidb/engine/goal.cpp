@@ -279,13 +279,8 @@ void apply_replication(const std::map<std::string, std::string>& settings, Store
   }
 }
 
-/// Loads the cluster with further assignments, nodes and volumes.
-engine::OrErrors<Loaded> load_with(const LoadedCluster& cluster,
-                                   const std::vector<std::string>& sets,
-                                   const kube::SchedulingState& added) {
-  LoadRequest request = cluster.options.load;
-  append_all(request.sets, sets);
-  auto loaded = load_inputs(cluster.inputs, request);
+engine::OrErrors<Loaded> with_new_nodes(engine::OrErrors<Loaded> loaded,
+                                        const kube::SchedulingState& added) {
   if (!loaded) return loaded;
   append_all(loaded->live.nodes, added.nodes);
   for (const kube::PersistentVolume& volume : added.volumes) {
@@ -300,8 +295,11 @@ engine::OrErrors<Loaded> load_with(const LoadedCluster& cluster,
 
 operators::GoalTrial tidb_trial(const LoadedCluster& cluster, const operators::Goal& goal,
                                 const GoalChoice& choice, const kube::SchedulingState& added) {
-  const auto loaded = load_with(cluster, choice.set, added);
+  LoadRequest request = cluster.options.load;
+  append_all(request.sets, choice.set);
+  const auto loaded = with_new_nodes(load_edit(cluster.inputs, request, cluster.loaded), added);
   if (!loaded) return {};
+
   const auto input = std::make_shared<Input>(cluster.input_of(*loaded));
   input->options.allow_unsafe = false;
   operators::GoalTrial trial;
@@ -358,7 +356,7 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
 
   // The request of a saved plan has these assignments already.
   if (saved == nullptr) append_all(cluster.options.load.sets, found->edit.set);
-  auto edited = load_with(cluster, {}, found->added);
+  auto edited = with_new_nodes(load_inputs(cluster.inputs, cluster.options.load), found->added);
   if (!edited) return tl::unexpected(edited.error());
   cluster.loaded = std::move(*edited);
   engine::Answer response = respond(cluster, engine::Edit());

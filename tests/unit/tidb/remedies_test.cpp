@@ -2,6 +2,7 @@
 #include "ballast/tidb/checks/remedies.hpp"
 
 #include "ballast/tidb.hpp"
+#include "support/test_files.hpp"
 #include "support/tidb_cluster.hpp"
 
 #include <doctest/doctest.h>
@@ -214,8 +215,11 @@ TEST_CASE("groups: an older component before keeps a newer version back") {
         std::vector<std::string>{"pd.template.spec.version=v8.5.2"});
 }
 
-TEST_CASE("the library rejects a goal instead of ignoring it") {
-  const auto plan = ballast::tidb::plan_change({.options = {"--goal=zone"}});
-  REQUIRE_FALSE(plan.has_value());
-  CHECK(plan.error().message.starts_with("--goal works only"));
+TEST_CASE("the library finds the edit for a goal") {
+  const auto plan =
+      ballast::tidb::plan_change({.current = {ballast::test::test_file("../data/tidb/billing")},
+                                  .options = {"--goal=data=4"}});
+  REQUIRE(plan.has_value());
+  CHECK_FALSE(plan->goal.value().set.empty());
+  CHECK_FALSE(plan->steps.empty());
 }
