@@ -147,7 +147,7 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
   check.end_drifts = plan::find_drift(planned.after, today.after);
   // The address of a pod that did not exist yet is a placeholder in angle brackets.
   std::erase_if(check.end_drifts, [&](const plan::Drift& one) {
-    return one.name == "coordinators" && contains(value_text(one.planned), '<') &&
+    return one.name.ends_with("coordinators") && contains(value_text(one.planned), '<') &&
            !plan::is_of_one_snapshot(planned, today);
   });
   // Once the pods have stopped, a temporary drain has nothing left to plan, and so no final state.

@@ -65,6 +65,13 @@ class RoundTrip:
                 rule = bound["nodeAffinity"]["required"]["nodeSelectorTerms"][0]["matchExpressions"][0]
                 self.assertIn(objects["Node", pod["spec"]["nodeName"]]["metadata"]["labels"][rule["key"]], rule["values"])
 
+    def test_an_unsafe_edit_leaves_an_open_check(self):
+        self.assertEqual(self.plan(self.live, self.unsafe)["verdict"], "unsafe")
+        state = self.state(self.state(self.live, self.unsafe))
+        self.assertNotEqual(harness.plan(self.tool, "status", "--current", state)["summary"]["verdict"], "healthy")
+        for words in (["plan", self.grow], ["roll"]):
+            self.assertIn("input", open_checks(harness.plan(self.tool, *words, "--current", state)), words)
+
     def test_chains_of_edits_settle(self):
         untouched = objects_in(self.live / "nodes.yaml", self.live / "operator.yaml")
         for seed in SEEDS:
@@ -163,6 +170,7 @@ class RoundTrip:
 class Fdb(RoundTrip, unittest.TestCase):
     tool, sample, response, goal = "hfdb", DATA / "fdb/orders", "status.json", "--goal=data=4"
     grow, restart = "--set=processCounts.storage=6", "--set=version=7.3.70"
+    unsafe = "--set=processes.general.customParameters=[memory=1MiB]"
     other_edits = ("--set=storageServersPerPod=2", "--set=processCounts.log=5", "--set=processes.general.podTemplate.metadata.labels.team=blue")
 
     def named_files(self, state):
@@ -177,10 +185,20 @@ class Fdb(RoundTrip, unittest.TestCase):
         before, after = ([step["action"] for step in self.plan(current, "--set=processCounts.storage=4")["steps"]] for current in (self.live, state))
         self.assertEqual(after, before)
 
+    def test_a_drain_doubts_pods_without_a_node(self):
+        (self.live / "nodes.yaml").unlink()
+        node = next(item for (kind, _), item in objects_in(self.live / "pods.yaml").items() if kind == "Pod")["spec"]["nodeName"]
+        for state, is_doubted in ((self.live, False), (self.state(self.live, self.grow), True)):
+            for words in (["drain", "--temporary", "--node", node], ["roll"]):
+                plan = harness.plan(self.tool, *words, "--current", state)
+                self.assertEqual("A-NODE-NOT-LISTED" in {entry["code"] for entry in plan["assumptions"]}, is_doubted, words)
+                self.assertFalse(is_doubted and plan["verdict"] == "safe")
+
     def test_peers_follow_a_change_of_coordinators(self):
         halls = DATA / "fdb/halls"
         state = self.state(halls / "hall-a.yaml", *(f"--peer={halls}/hall-{hall}.yaml" for hall in "bc"), "--status", halls / "status.json",
-                           "--set=processGroupsToRemove=[a-log-1]", "--peer-set=processCounts.storage=5")
+                           "--set=processGroupsToRemove=[a-log-1]", "--peer-set=processCounts.storage=5", "--save-plan", self.scratch / "plan.json")
+        harness.run("hplan", "check", "--current", state, self.scratch / "plan.json")
         again = self.plan(self.state(state), "--peer-set=processCounts.storage=5")
         self.assertIn("3 FoundationDBClusters", again["headline"])
         self.assertEqual((again["verdict"], again["steps"]), ("unchanged", []))
@@ -189,6 +207,7 @@ class Fdb(RoundTrip, unittest.TestCase):
 class Tidb(RoundTrip, unittest.TestCase):
     tool, sample, response, goal = "htidb", DATA / "tidb/billing", "pd.json", "--goal=data=2"
     grow, restart = "--set=tikv.replicas=9", "--set=version=v8.5.6"
+    unsafe = "--set=tikv.config.storage.block-cache.capacity=900GB"
     other_edits = ("--set=tikv.requests.storage=600Gi", "--set=pd.replicas=5", "--set=tidb.requests.cpu=2", "--set=+big.tikv.replicas=3")
 
     def named_files(self, state):

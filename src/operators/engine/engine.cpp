@@ -6,6 +6,7 @@
 #include "operators/engine/comparison.hpp"
 #include "operators/engine/recheck.hpp"
 #include "operators/input/evidence.hpp"
+#include "report/checks.hpp"
 #include <algorithm>
 #include <cassert>
 #include <fmt/format.h>
@@ -101,6 +102,17 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
   add_comparison(request, plan);
   if (request.comparison.looks_past_blocks) look_past_blocks(inputs, request, simulate, plan);
   if (request.saved != nullptr) answer->check = compare_with_saved(request, plan);
+
+  // The steps do not show all harm, such as a pod that runs out of memory. A state keeps the
+  // assumptions of its inputs, so no later answer can be "Safe" or "healthy".
+  if (answer->state && !request.stop_after &&
+      report::review_of(plan).level == report::Level::Unsafe) {
+    append_once(inputs.assumptions,
+                {"A-UNSAFE-STATE", "the database has survived an earlier edit that was not safe"});
+    Answer doubted = simulate(inputs, request);
+    if (!doubted) return doubted;
+    answer->state = std::move(doubted->state);
+  }
   return answer;
 }
 

@@ -292,20 +292,21 @@ class SharedKinds {
     }
   }
 
-  /// A state that was written without nodes has such pods. The drain of TiDB names them itself.
+  /// A written state has such pods if its plan could not place them. The drain of TiDB names them
+  /// itself.
   void find_unplaced_pods() {
     const auto has_node = [](const Pod& pod) { return !pod.node.empty(); };
-    if (question_.purpose != Purpose::Drain || state_.system != plan::System::Fdb ||
-        !state_.has_pods || (nodes_.empty() && std::ranges::none_of(state_.pods, has_node)))
-      return;
+    const bool is_drain = question_.purpose == Purpose::Drain &&
+                          state_.system == plan::System::Fdb &&
+                          (!nodes_.empty() || std::ranges::any_of(state_.pods, has_node));
+    const bool checks_nodes = question_.purpose == Purpose::Health && !nodes_.empty();
+    if (!state_.has_pods || (!is_drain && !checks_nodes)) return;
 
     const auto is_unplaced = [&](const Pod& pod) {
       return !has_node(pod) && pod.failure.empty() && !pod.is_leaving;
     };
     if (const auto pods = filtered(state_.pods, is_unplaced, &Pod::id); !pods.empty())
-      add(Kind::NodeNotListed,
-          {fmt::format("the drained nodes do not run {}, whose nodes are not known",
-                       listed(pods, 3))});
+      add(Kind::NodeNotListed, {fmt::format("the unknown nodes of {} stay up", listed(pods, 3))});
   }
 
   void find_in_inputs() {

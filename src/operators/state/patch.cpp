@@ -101,16 +101,35 @@ void keep_identity(const doc::Tree& given, doc::Tree& resource) {
 }
 
 std::vector<Remark> lasting_assumptions(const std::vector<Remark>& assumptions) {
-  constexpr auto kGaps = std::to_array<std::string_view>(
-      {"A-MEMBER-HEALTH", "A-PARTIAL-DATABASE-STATUS", "A-PODS", "A-PODS-NOT-LISTED",
-       "A-QUERY-FAILED", "database-assumed", "foreign-assumed", "pods-assumed", "processes-assumed",
-       "seed-assumed", "volumes-assumed"});
+  constexpr auto kGaps = std::to_array<std::string_view>({"A-MEMBER-HEALTH",
+                                                          "A-NO-BUDGETS",
+                                                          "A-NO-CLAIMS",
+                                                          "A-NO-DATABASE-STATUS",
+                                                          "A-NO-NODES",
+                                                          "A-NO-OPERATOR",
+                                                          "A-NO-OTHER-PODS",
+                                                          "A-NO-PLACEMENT-RULES",
+                                                          "A-NO-PODS",
+                                                          "A-NO-SERVICES",
+                                                          "A-NO-STATEFULSETS",
+                                                          "A-NO-STORAGE-CLASSES",
+                                                          "A-NO-TIDB-SERVICES",
+                                                          "A-NO-VOLUMES",
+                                                          "A-PARTIAL-DATABASE-STATUS",
+                                                          "A-PODS",
+                                                          "A-PODS-NOT-LISTED",
+                                                          "A-QUERY-FAILED",
+                                                          "A-UNSAFE-STATE",
+                                                          "database-assumed",
+                                                          "foreign-assumed",
+                                                          "pods-assumed",
+                                                          "processes-assumed",
+                                                          "seed-assumed",
+                                                          "volumes-assumed"});
 
   std::vector<Remark> lasting;
   for (const Remark& assumption : assumptions) {
-    const std::string& code = assumption.code;
-    const bool was_denied = code.starts_with("A-NO-") && code != "A-NO-DRY-RUN";
-    if (was_denied || contains(kGaps, code)) append_once(lasting, assumption);
+    if (contains(kGaps, assumption.code)) append_once(lasting, assumption);
   }
   return lasting;
 }

@@ -155,7 +155,8 @@ void recount_budget(Tree& object, const std::vector<kube::Pod>& old_pods,
   const std::int64_t was_healthy = std::clamp<std::int64_t>(
       value_at(status, {"currentHealthy"}).as_int().value_or(before.healthy), 0, INT32_MAX);
   const auto expected = std::max<std::int64_t>(0, was_expected + after.all - before.all);
-  const auto healthy = std::max<std::int64_t>(0, was_healthy + after.healthy - before.healthy);
+  const auto healthy =
+      std::clamp<std::int64_t>(was_healthy + after.healthy - before.healthy, 0, expected);
   const std::int64_t desired = budget.least_of(expected);
 
   kube::put(status, "expectedPods", expected);
