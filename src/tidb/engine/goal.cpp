@@ -226,8 +226,13 @@ class ComponentEdits {
     const auto is_larger = [&](const StoreLoad& store) { return store.capacity_bytes > largest; };
     if (std::ranges::any_of(tikv.stores, is_larger)) return 0;
 
-    const double bytes = goal_.growth * sum_of(tikv.stores, &StoreLoad::data_bytes);
-    return bytes / tikv.low_space_ratio / largest - static_cast<double>(pods());
+    // This share of a volume is taken for TiKV's placeholder file, so less of a larger one is data.
+    constexpr double kPlaceholderShare = 0.01;
+    const double used = sum_of(tikv.stores, &StoreLoad::data_bytes) +
+                        kPlaceholderShare * sum_of(tikv.stores, &StoreLoad::capacity_bytes);
+    const double capacity =
+        goal_.growth * used / (tikv.low_space_ratio + goal_.growth * kPlaceholderShare);
+    return capacity / largest - static_cast<double>(pods());
   }
 
   [[nodiscard]] std::vector<Ladder> store_ladders() const {
