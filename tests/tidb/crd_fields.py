@@ -265,7 +265,7 @@ def check_mutations(htidb, schemas, count, seed):
             yield f"mutation {number}: status {done.returncode}: {done.stderr}"
             continue
         # Each file is named after the option that reads it.
-        done = htidb.run("plan", *words, *(f"--{path.stem.split('-')[0]}={path}" for path in sorted(state.iterdir())))
+        done = htidb.run("plan", *words, *(f"--{path.stem.split('-')[0]}={path}" for path in sorted(state.glob("[!.]*"))))
         if done.returncode not in (0, 3) or "internal error" in done.stderr:
             yield f"mutation {number}, reading its state: status {done.returncode}: {done.stderr}"
             continue
