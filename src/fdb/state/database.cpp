@@ -87,7 +87,10 @@ class DatabaseStatus {
 
   void set_cluster(Tree& cluster) {
     set_configuration(cluster);
-    if (db_.coordinators_given) put(cluster, "connection_string", connection_of(world_));
+    // A connection string without coordinators would say that there are none.
+    if (const std::string connection = connection_of(world_);
+        db_.coordinators_given || !connection.ends_with('@'))
+      put(cluster, "connection_string", connection);
     set_data(cluster);
     set_logs(cluster);
     set_recovery(cluster);
