@@ -175,6 +175,8 @@ def database_files(program, specs, is_degraded=False):
         site, key = next((site, key) for site in sites for key in site.groups if key.endswith("storage-3"))
         site.stop(key)
     for site in sites:
+        # These files stand for observed ones, and have the status that the written state lacked.
+        site.resource["metadata"].get("annotations", {}).pop("ballast/state", None)
         site.resource["status"]["health"] = {"available": True} | ({} if is_degraded else {"healthy": True, "fullReplication": True})
     cluster["processes"] = {key: process for site in sites for key, process in site.processes.items()}
     coordinators = cluster["connection_string"].split("@")[1].split(",")
