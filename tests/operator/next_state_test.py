@@ -72,6 +72,11 @@ class RoundTrip:
         for words in (["plan", self.grow], ["roll"]):
             self.assertIn("input", open_checks(harness.plan(self.tool, *words, "--current", state)), words)
 
+    def test_a_stop_after_the_last_unsafe_step_leaves_an_open_check(self):
+        steps = len(self.plan(self.live, self.unsafe)["steps"])
+        state = self.state(self.live, self.unsafe, f"--stop-after={steps}")
+        self.assertIn("input", open_checks(self.plan(state, self.grow)))
+
     def test_chains_of_edits_settle(self):
         untouched = objects_in(self.live / "nodes.yaml", self.live / "operator.yaml")
         for seed in SEEDS:

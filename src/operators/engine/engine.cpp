@@ -105,8 +105,8 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
 
   // The steps do not show all harm, such as a pod that runs out of memory. A state keeps the
   // assumptions of its inputs, so no later answer can be "Safe" or "healthy".
-  if (answer->state && !request.stop_after &&
-      report::review_of(plan).level == report::Level::Unsafe) {
+  const bool is_final = !request.stop_after || *request.stop_after >= std::ssize(plan.steps);
+  if (answer->state && is_final && report::review_of(plan).level == report::Level::Unsafe) {
     append_once(inputs.assumptions,
                 {"A-UNSAFE-STATE", "the database has survived an earlier edit that was not safe"});
     Answer doubted = simulate(inputs, request);
