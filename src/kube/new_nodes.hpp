@@ -11,6 +11,7 @@
 namespace ballast::kube {
 
 inline constexpr const char* kZoneLabel = "topology.kubernetes.io/zone";
+inline constexpr const char* kHostLabel = "kubernetes.io/hostname";
 
 /// The availability zone in the labels of a node; empty if it has none.
 std::string availability_zone(const Labels& labels);

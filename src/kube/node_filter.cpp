@@ -34,7 +34,6 @@ NodeFilter::NodeFilter(const SchedulingState& state, const std::vector<NodeLoad>
   for (const SpreadConstraint& constraint : pod.spread) spread_.push_back(count_spread(constraint));
 }
 
-/// Whether `term`, which belongs to `owner`, selects `other`.
 bool NodeFilter::term_matches(const PodTerm& term, const PodRules& owner,
                               const PodRules& other) const {
   // The namespace is tested first, because it rules out most pods of a large cluster cheaply.

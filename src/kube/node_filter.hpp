@@ -25,6 +25,9 @@ class NodeFilter {
   [[nodiscard]] std::vector<std::size_t> feasible_nodes() const;
   /// Why none of the nodes fits. `otherwise` is the reason for nodes that pass this filter.
   [[nodiscard]] std::string explain(const std::string& otherwise) const;
+  /// Whether `term`, which belongs to `owner`, selects `other`.
+  [[nodiscard]] bool term_matches(const PodTerm& term, const PodRules& owner,
+                                  const PodRules& other) const;
 
  private:
   struct SpreadCounts {
@@ -33,8 +36,6 @@ class NodeFilter {
     bool matches_itself = false;
   };
 
-  [[nodiscard]] bool term_matches(const PodTerm& term, const PodRules& owner,
-                                  const PodRules& other) const;
   void count_affinity(const Machine& node, const PodRules& other);
   [[nodiscard]] SpreadCounts count_spread(const SpreadConstraint& constraint) const;
   [[nodiscard]] std::vector<std::string> short_resources(std::size_t node) const;

@@ -8,6 +8,7 @@
 #include <array>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/kube/quantity.hpp"
@@ -42,6 +43,11 @@ Selector read_requirements(const Tree* list) {
 std::int64_t integer_at(const Tree& map, std::string_view key, std::int64_t otherwise) {
   const Tree* value = map.find(key);
   return value == nullptr ? otherwise : value->as_int().value_or(otherwise);
+}
+
+NodeTerm read_node_term(const Tree& term) {
+  return {read_requirements(term.find("matchExpressions")),
+          read_requirements(term.find("matchFields"))};
 }
 
 PodTerm read_pod_term(const Tree& term) {
@@ -126,11 +132,29 @@ void read_topology_rules(const Tree& spec, PodRules& pod) {
   for (const Tree& term : items_of(spec.at({"affinity", "podAntiAffinity", kRequiredRule})))
     pod.anti_affinity.push_back(read_pod_term(term));
   for (const Tree& rule : items_of(spec.find("topologySpreadConstraints"))) {
-    if (text_at(rule, {"whenUnsatisfiable"}) == "ScheduleAnyway") continue;
-    pod.spread.push_back({read_pod_term(rule), integer_at(rule, "maxSkew", 1),
-                          integer_at(rule, "minDomains", 1),
-                          text_at(rule, {"nodeAffinityPolicy"}) != "Ignore",
-                          text_at(rule, {"nodeTaintsPolicy"}) == "Honor"});
+    const bool is_preference = text_at(rule, {"whenUnsatisfiable"}) == "ScheduleAnyway";
+    auto& constraints = is_preference ? pod.preferences.spread : pod.spread;
+    constraints.push_back({read_pod_term(rule), integer_at(rule, "maxSkew", 1),
+                           integer_at(rule, "minDomains", 1),
+                           text_at(rule, {"nodeAffinityPolicy"}) != "Ignore",
+                           text_at(rule, {"nodeTaintsPolicy"}) == "Honor"});
+  }
+}
+
+void read_preferred_affinity(const Tree& spec, Preferences& preferences) {
+  const auto rules_of = [&](std::string_view kind) -> const std::vector<Tree>& {
+    return items_of(spec.at({"affinity", kind, "preferredDuringSchedulingIgnoredDuringExecution"}));
+  };
+  const auto weight_of = [](const Tree& rule) {
+    return std::clamp<std::int64_t>(integer_at(rule, "weight", 1), 1, 100);
+  };
+
+  for (const Tree& rule : rules_of("nodeAffinity"))
+    preferences.nodes.push_back({read_node_term(value_at(rule, {"preference"})), weight_of(rule)});
+  for (const auto& [kind, sign] : {std::pair("podAffinity", 1), std::pair("podAntiAffinity", -1)}) {
+    for (const Tree& rule : rules_of(kind))
+      preferences.pods.push_back(
+          {read_pod_term(value_at(rule, {"podAffinityTerm"})), sign * weight_of(rule)});
   }
 }
 
@@ -156,12 +180,7 @@ std::optional<Selector> read_selector(const Tree* selector) {
 }
 
 std::vector<NodeTerm> read_node_terms(const Tree* terms) {
-  std::vector<NodeTerm> result;
-  for (const Tree& term : items_of(terms)) {
-    result.push_back({read_requirements(term.find("matchExpressions")),
-                      read_requirements(term.find("matchFields"))});
-  }
-  return result;
+  return mapped(items_of(terms), read_node_term);
 }
 
 ClaimRequest read_claim_request(std::string name, const Tree& spec) {
@@ -185,6 +204,7 @@ PodRules read_pod_rules(const Tree& pod_spec) {
   pod.priority_class = text_at(pod_spec, {"priorityClassName"});
   read_requests(pod_spec, pod);
   read_topology_rules(pod_spec, pod);
+  read_preferred_affinity(pod_spec, pod.preferences);
   read_pod_volumes(pod_spec, pod);
   for (const Tree& item : items_of(pod_spec.find("tolerations"))) {
     pod.tolerations.push_back({text_at(item, {"key"}), text_at(item, {"operator"}) == "Exists",
@@ -235,6 +255,12 @@ bool satisfies(const Requirement& requirement, const std::string* value) {
   return false;
 }
 
+bool has_labels(const Machine& node, const Labels& wanted) {
+  return std::ranges::includes(node.labels, wanted);
+}
+
+}  // namespace
+
 bool tolerates(const std::vector<Toleration>& tolerations, const Taint& taint) {
   return std::ranges::any_of(tolerations, [&](const Toleration& t) {
     if (!t.effect.empty() && t.effect != taint.effect) return false;
@@ -242,12 +268,6 @@ bool tolerates(const std::vector<Toleration>& tolerations, const Taint& taint) {
     return t.key == taint.key && (t.exists || t.value == taint.value);
   });
 }
-
-bool has_labels(const Machine& node, const Labels& wanted) {
-  return std::ranges::includes(node.labels, wanted);
-}
-
-}  // namespace
 
 std::int64_t amount_of(const Resources& resources, const std::string& name) {
   const auto found = resources.find(name);

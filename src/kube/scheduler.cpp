@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The model of kube-scheduler.
-#include "kube/scheduler.hpp"
+#include "ballast/kube/scheduler.hpp"
 
 #include <fmt/format.h>
 
@@ -11,8 +11,12 @@
 #include <unordered_map>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/kube/scheduler.hpp"
+#include "kube/new_nodes.hpp"
+#include "kube/node_choice.hpp"
 #include "kube/node_filter.hpp"
 
 namespace ballast::kube {
@@ -60,6 +64,50 @@ std::vector<std::string> unchecked_rules(const SchedulingState& state, const Pod
                                    std::ranges::any_of(state.pods, selects_namespaces)))
     rules.emplace_back("namespaceSelector (no Namespace objects were given)");
   return rules;
+}
+
+/// Small clusters, where single choices matter most, get the most replays.
+constexpr std::size_t kReplayBudget = 50'000;
+
+/// The numbers of pods that decide what a group survives, and where its data must go. The group ""
+/// stands for all pods with volumes.
+using Spreads = std::map<std::string, std::vector<std::int64_t>>;
+
+Spreads spreads_over(const std::string& key, const std::vector<Machine>& nodes,
+                     const std::vector<NodeLoad>& loads, const std::set<std::string>& stateful) {
+  // No quorum has more members, and no database promises to survive more hosts.
+  constexpr std::int64_t kManyDomains = 10;
+  constexpr std::size_t kFailures = 3;
+
+  std::map<std::string, std::map<std::string, std::int64_t>> counts;
+  std::set<std::string> domains;
+  for (std::size_t node = 0; node < nodes.size(); ++node) {
+    const std::string domain =
+        key == kHostLabel ? nodes[node].name : lookup(nodes[node].labels, key);
+    domains.insert(domain);
+    for (const auto& [group, pods] : loads[node].groups) {
+      if (pods == 0) continue;
+      // Several sets of one component, such as "pd/a" and "pd/b", also count together.
+      for (const std::string& name : std::set{group, group.substr(0, group.find('/'))})
+        counts[name][domain] += pods;
+      if (stateful.contains(group)) counts[""][domain] += pods;
+    }
+  }
+
+  Spreads spreads;
+  for (const auto& group : counts) {
+    std::vector<std::int64_t>& spread = spreads[group.first];
+    if (!stateful.contains(group.first)) {
+      spread = {std::min<std::int64_t>(std::ssize(group.second), kManyDomains)};
+      continue;
+    }
+    spread =
+        mapped(domains, [&](const std::string& domain) { return lookup(group.second, domain); });
+    if (key != kHostLabel) continue;
+    std::ranges::sort(spread, std::greater<>());
+    spread.resize(kFailures);
+  }
+  return spreads;
 }
 
 }  // namespace
@@ -125,7 +173,9 @@ void Scheduler::add_running(const PodPointer& pod) {
 }
 
 void Scheduler::remember_start() {
-  if (!start_) start_ = std::make_shared<const Placements>(now_);
+  if (start_) return;
+  start_ = std::make_shared<const Placements>(now_);
+  ranks_ = std::make_shared<const NodeRanks>(state_->nodes, now_.loads);
 }
 
 void Scheduler::assume(Remark assumption) {
@@ -149,25 +199,37 @@ void Scheduler::delete_claim(const std::string& claim) {
   changes_.push_back(std::make_shared<const Change>(Change{{}, {}, "", claim}));
 }
 
+PodTies Scheduler::ties_of(const Placements& placements, const PodRules& pod) const {
+  PodTies ties{.bound = placements.volumes.bound_node(pod),
+               .is_added = !start_->pods.contains(pod.name)};
+  if (const auto node = node_index_->find(pod.node); node != node_index_->end())
+    ties.former = ties.preferred = node->second;
+  if (const auto running = placements.pods.find(pod.name); running != placements.pods.end())
+    ties.former = running->second.second;
+  if (ties.former && !ties.bound) {
+    const VolumeBinder::Claims claims = placements.volumes.claims_of(pod);
+    ties.has_unseen_volume = claims.bound.size() + claims.unbound.size() < pod.claims.size();
+  }
+  return ties;
+}
+
 tl::expected<std::vector<Binding>, Unschedulable> Scheduler::place(Placements& placements,
                                                                    const Change& change,
                                                                    std::uint64_t strategy) const {
   if (change.pods.empty()) return {};
   const std::vector<Machine>& nodes = state_->nodes;
-  NodeChooser chooser(nodes, placements.loads, change.policy, strategy,
+  NodeChooser chooser(nodes, placements.loads, *ranks_, change.policy, strategy,
                       strategy + placements.pods.size() * 1000);
   std::vector<Binding> bindings;
   for (const PodPointer& pod : change.pods) {
+    const PodTies ties = ties_of(placements, *pod);
     if (const auto replaced = placements.pods.find(pod->name); replaced != placements.pods.end()) {
       const std::size_t freed = replaced->second.second;
       placements.remove(pod->name);
       chooser.load_changed(freed);
     }
     const NodeFilter filter(*state_, placements.loads, placements.volumes, *pod);
-    const auto former = node_index_->find(pod->node);
-    const auto chosen =
-        chooser.choose(*pod, filter, placements.volumes.bound_node(*pod),
-                       former == node_index_->end() ? std::nullopt : std::optional(former->second));
+    const auto chosen = chooser.choose(*pod, filter, ties);
     if (!chosen) {
       std::string reason = filter.explain(change.policy.extender_refusal);
       if (!pod->priority_class.empty())
@@ -198,10 +260,11 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::schedule(
   const bool is_atomic = pods.size() == 1 && !now_.pods.contains(pods.front()->name);
   std::shared_ptr<const Placements> before;
   if (!is_atomic) before = is_first ? start_ : std::make_shared<const Placements>(now_);
-  auto bindings = place(now_, *change, kSpreadGroup);
+  auto bindings = place(now_, *change, strategy_);
   if (!bindings) {
     if (!before) return bindings;
     now_ = *before;
+    if (strategy_ != kSpreadGroup) return bindings;
     Placements attempt = now_;
     auto second = place(attempt, *change, kLeastAllocated);
     if (!second) return bindings;
@@ -233,30 +296,79 @@ const PodRules* Scheduler::running(const std::string& pod) const {
   return found == now_.pods.end() ? nullptr : found->second.first.get();
 }
 
+PodPointer Scheduler::replay(Placements& placements, std::uint64_t strategy) const {
+  for (const auto& change : changes_) {
+    placements.remove(change->removed_pod);
+    if (!change->deleted_claim.empty())
+      placements.volumes.release(name_space_, change->deleted_claim);
+    if (const auto placed = place(placements, *change, strategy); !placed)
+      return *find_by(change->pods, placed.error().pod, &PodRules::name);
+  }
+  return nullptr;
+}
+
+std::size_t Scheduler::replay_cost() const {
+  return sum_of(changes_, [](const auto& change) { return change->pods.size(); }) *
+         (state_->nodes.size() + state_->pods.size() / 8);
+}
+
 std::optional<std::string> Scheduler::dependence_on_choice() const {
-  // Small clusters, where single choices matter most, get the most replays.
-  constexpr std::size_t kBudget = 50'000;
   constexpr std::size_t kMostReplays = 64;
-  std::size_t checks = 1;
-  for (const auto& change : changes_)
-    checks += change->pods.size() * (state_->nodes.size() + state_->pods.size() / 8);
-  if (checks > kBudget * 4) return "every pod (the plan is too large to try other choices)";
-  const std::size_t replays = std::clamp<std::size_t>(kBudget / checks, 3, kMostReplays);
+  if (strategy_ != kSpreadGroup) return std::nullopt;
+  const std::size_t cost = replay_cost() + 1;
+  if (cost > kReplayBudget * 4) return "every pod (the plan is too large to try other choices)";
+
+  const std::size_t replays = std::clamp<std::size_t>(kReplayBudget / cost, 3, kMostReplays);
   for (std::uint64_t strategy = 0; strategy < replays; ++strategy) {
     // This replay would repeat the choices that schedule() has made.
     if (strategy == kSpreadGroup && !used_fallback_) continue;
     Placements placements = *start_;
-    for (const auto& change : changes_) {
-      placements.remove(change->removed_pod);
-      if (!change->deleted_claim.empty())
-        placements.volumes.release(name_space_, change->deleted_claim);
-      const auto placed = place(placements, *change, strategy);
-      if (!placed)
-        return placed.error().pod +
-               ", which stays Pending if earlier pods land on other nodes than planned";
-    }
+    if (const PodPointer pod = replay(placements, strategy))
+      return pod->name + ", which stays Pending if earlier pods land on other nodes than planned";
   }
   return std::nullopt;
+}
+
+std::vector<OtherPlacement> Scheduler::other_placements(
+    const std::vector<std::string>& keys) const {
+  // assumptions() reports a plan that is too large.
+  const std::size_t cost = replay_cost();
+  if (cost == 0 || cost >= kReplayBudget * 4) return {};
+
+  std::vector<std::string> levels = keys;
+  append_once(levels, kHostLabel);
+  std::set<std::string> stateful;
+  for (const auto& change : changes_) {
+    for (const PodPointer& pod : change->pods) {
+      if (!pod->claims.empty())
+        stateful.insert({pod->group, pod->group.substr(0, pod->group.find('/'))});
+    }
+  }
+  const auto layout_of = [&](const Placements& placements) {
+    return mapped(levels, [&](const std::string& key) {
+      return spreads_over(key, state_->nodes, placements.loads, stateful);
+    });
+  };
+
+  const std::vector<Spreads> planned = layout_of(now_);
+  std::set<std::vector<Spreads>> seen{planned};
+  std::vector<OtherPlacement> others;
+  const auto replays = std::clamp<std::uint64_t>(kReplayBudget / cost, 2, kPlausibleStrategies);
+  for (std::uint64_t strategy = kFirstPlausible; strategy < kFirstPlausible + replays; ++strategy) {
+    Placements placements = *start_;
+    const PodPointer pending = replay(placements, strategy);
+    const auto [layout, is_new] = seen.insert(layout_of(placements));
+    if (!is_new) continue;
+
+    OtherPlacement& other = others.emplace_back(OtherPlacement{strategy});
+    for (std::size_t level = 0; level < levels.size(); ++level) {
+      for (const auto& [group, spread] : (*layout)[level]) {
+        if (spread != lookup(planned[level], group) && (!pending || pending->group == group))
+          other.keys.try_emplace(group, levels[level]);
+      }
+    }
+  }
+  return others;
 }
 
 std::vector<Remark> Scheduler::assumptions() const {
@@ -280,123 +392,6 @@ std::vector<Remark> Scheduler::assumptions() const {
                   "quotas, LimitRanges, admission webhooks and volume attach limits do not block "
                   "or enlarge the pods"});
   return list;
-}
-
-namespace {
-
-/// Random probes may add this small share to the cost of filtering all nodes.
-constexpr std::size_t kNodesPerProbe = 16;
-
-double free_share(const Machine& node, const NodeLoad& load) {
-  const auto share = [](std::int64_t free, std::int64_t total) {
-    return total > 0 ? static_cast<double>(free) / static_cast<double>(total) : 0.0;
-  };
-  return share(amount_of(load.free, "cpu"), node.cpu_milli) +
-         share(amount_of(load.free, "memory"), node.memory_bytes);
-}
-
-}  // namespace
-
-std::optional<std::size_t> NodeChooser::best(const PodRules& pod, std::optional<std::size_t> former,
-                                             const std::function<bool(std::size_t)>& is_feasible) {
-  if (strategy_ == kSpreadGroup)
-    return former && is_feasible(*former) ? former : order_.best(pod.group, is_feasible);
-  std::optional<std::size_t> chosen;
-  double highest = 0;
-  for (std::size_t node = 0; node < nodes_.size(); ++node) {
-    const double share = free_share(nodes_[node], loads_[node]);
-    const double score = strategy_ == kLeastAllocated ? share : -share;
-    if ((chosen && score <= highest) || !is_feasible(node)) continue;
-    chosen = node;
-    highest = score;
-  }
-  return chosen;
-}
-
-std::optional<std::size_t> NodeChooser::choose(const PodRules& pod, const NodeFilter& filter,
-                                               std::optional<std::size_t> bound,
-                                               std::optional<std::size_t> former) {
-  const bool is_random = strategy_ > kMostAllocated;
-  // An extender compares the feasible nodes with each other, so it needs all of them.
-  if (!bound && !policy_.extender) {
-    if (!is_random) return best(pod, former, [&](std::size_t i) { return filter.accepts(i); });
-    // Rejection sampling gives every feasible node the same chance.
-    for (std::size_t probe = 0; probe < nodes_.size() / kNodesPerProbe; ++probe) {
-      if (const std::size_t node = random_() % nodes_.size(); filter.accepts(node)) return node;
-    }
-  }
-  std::vector<std::size_t> feasible = bound ? std::vector<std::size_t>() : filter.feasible_nodes();
-  if (bound && filter.refusal(*bound).empty()) feasible.push_back(*bound);
-  if (policy_.extender) policy_.extender(nodes_, loads_, feasible);
-  if (feasible.empty()) return std::nullopt;
-  if (is_random) return feasible[random_() % feasible.size()];
-  if (feasible.size() == 1) return feasible.front();
-  std::ranges::sort(feasible);
-  return best(pod, former, [&](std::size_t i) { return std::ranges::binary_search(feasible, i); });
-}
-
-SpreadOrder::Rank SpreadOrder::rank_of(std::size_t node) const {
-  static const std::string kMemory = "memory";
-  static const std::string kCpu = "cpu";
-  const NodeLoad& load = loads_[node];
-  return {amount_of(load.groups, group_), amount_of(load.free, kMemory), amount_of(load.free, kCpu),
-          nodes_[node].name, node};
-}
-
-void SpreadOrder::rank_all() {
-  // Without a key, all nodes are in one domain. A node that lacks the label is its own domain.
-  domain_of_.assign(nodes_.size(), 0);
-  std::unordered_map<std::string_view, std::size_t> domains(nodes_.size());
-  for (std::size_t i = 0; i < nodes_.size() && !spread_key_.empty(); ++i) {
-    const auto label = nodes_[i].labels.find(spread_key_);
-    const std::string& name = label == nodes_[i].labels.end() ? nodes_[i].name : label->second;
-    domain_of_[i] = domains.try_emplace(name, domains.size()).first->second;
-  }
-  pods_by_domain_.assign(std::max<std::size_t>(domains.size(), 1), 0);
-  ranks_.clear();
-  ranks_.reserve(nodes_.size());
-  for (std::size_t i = 0; i < nodes_.size(); ++i)
-    pods_by_domain_[domain_of_[i]] += ranks_.emplace_back(rank_of(i)).pods;
-}
-
-void SpreadOrder::update(std::size_t node) {
-  if (ranks_.empty()) return;
-  const auto before = std::ranges::find(ranks_, node, &Rank::node);
-  assert(before != ranks_.end());
-  const Rank after = rank_of(node);
-  pods_by_domain_[domain_of_[node]] += after.pods - before->pods;
-  if (!is_sorted_) {
-    *before = after;
-    return;
-  }
-  ranks_.erase(before);
-  ranks_.insert(std::lower_bound(ranks_.begin(), ranks_.end(), after), after);
-}
-
-std::optional<std::size_t> SpreadOrder::best(const std::string& group,
-                                             const std::function<bool(std::size_t)>& is_feasible) {
-  if (nodes_.empty()) return std::nullopt;
-  const auto pods_near = [&](std::size_t node) { return pods_by_domain_[domain_of_[node]]; };
-  if (ranks_.empty() || group != group_) {
-    group_ = group;
-    rank_all();
-    is_sorted_ = false;
-    // A run often has one pod, which the best node takes. That needs no order of the others.
-    const auto first = std::ranges::min_element(ranks_, [&](const Rank& a, const Rank& b) {
-      return pods_near(a.node) == pods_near(b.node) ? a < b : pods_near(a.node) < pods_near(b.node);
-    });
-    if (is_feasible(first->node)) return first->node;
-  }
-  if (!is_sorted_) std::stable_sort(ranks_.begin(), ranks_.end());
-  is_sorted_ = true;
-  const std::int64_t fewest = std::ranges::min(pods_by_domain_);
-  std::optional<std::size_t> chosen;
-  for (const Rank& rank : ranks_) {
-    if ((chosen && pods_near(rank.node) >= pods_near(*chosen)) || !is_feasible(rank.node)) continue;
-    chosen = rank.node;
-    if (pods_near(rank.node) == fewest) break;
-  }
-  return chosen;
 }
 
 }  // namespace ballast::kube

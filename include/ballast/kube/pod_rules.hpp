@@ -48,7 +48,7 @@ struct PodTerm {
   std::vector<std::string> mismatch_label_keys{};
 };
 
-/// A topology spread constraint with DoNotSchedule.
+/// A topology spread constraint.
 struct SpreadConstraint {
   PodTerm term;
   std::int64_t max_skew = 1;
@@ -76,6 +76,23 @@ struct ClaimRequest {
   std::string mounted_on{};
 };
 
+/// The rules that only influence the score of a node.
+struct Preferences {
+  template <class Term>
+  struct Weighted {
+    Term term;
+    std::int64_t weight = 1;
+  };
+
+  std::vector<Weighted<NodeTerm>> nodes{};
+  std::vector<Weighted<PodTerm>> pods{};   ///< an anti-affinity has a negative weight
+  std::vector<SpreadConstraint> spread{};  ///< those with ScheduleAnyway
+  /// A pod without any spread constraint is spread by default, among the pods that its Services and
+  /// its StatefulSet select. Either these are its group, or the selector finds them.
+  bool is_spread_by_group = false;
+  std::optional<Selector> service_selector{};
+};
+
 struct PodRules {
   std::string name;
   std::string name_space;
@@ -101,11 +118,12 @@ struct PodRules {
   bool is_pending = false;
   /// The kind of its controller. Empty if it has none, and none if the input does not say.
   std::optional<std::string> controller{};
+  Preferences preferences{};
 };
 using PodPointer = std::shared_ptr<const PodRules>;
 
 /// Reads a PodSpec, of a running pod or of a template. A limit without a request counts as the
-/// request. Preferred affinity and ScheduleAnyway constraints never block a pod and are left out.
+/// request.
 PodRules read_pod_rules(const doc::Tree& pod_spec);
 /// Reads a LabelSelector; none if it is absent.
 std::optional<Selector> read_selector(const doc::Tree* selector);
@@ -119,6 +137,7 @@ std::int64_t amount_of(const Resources& resources, const std::string& name);
 bool selects(const Selector& selector, const Labels& labels);
 /// True if there are no terms.
 bool selects(const std::vector<NodeTerm>& terms, const Machine& node);
+bool tolerates(const std::vector<Toleration>& tolerations, const Taint& taint);
 /// The first NoSchedule or NoExecute taint that is not tolerated, or null.
 const Taint* untolerated_taint(const Machine& node, const std::vector<Toleration>& tolerations);
 /// Whether the node matches both nodeSelector and the required node affinity.

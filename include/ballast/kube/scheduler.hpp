@@ -27,7 +27,8 @@ struct NodeLoad {
 };
 
 struct SchedulingPolicy {
-  /// Pods of a group are spread over the values of this node label. Empty: over the nodes.
+  /// Pods of a group are spread over the values of this node label. Empty: over the nodes and the
+  /// zones.
   std::string spread_key;
   /// A scheduler extender: it removes entries from `feasible`. The scheduler keeps the function, so
   /// it must not refer to anything but its arguments.
@@ -47,6 +48,16 @@ struct Unschedulable {
   std::string pod;
   std::string reason;
 };
+
+/// A result of kube-scheduler that is plausible too, and that spreads some pods in another way.
+struct OtherPlacement {
+  std::uint64_t strategy = 0;  ///< for Scheduler::follow
+  /// For each group that it spreads differently, the label of the largest such domains.
+  std::map<std::string, std::string> keys{};
+};
+
+struct NodeRanks;
+struct PodTies;
 
 /// Follows the pods of one namespace through a plan. Copies are independent.
 class Scheduler {
@@ -77,6 +88,14 @@ class Scheduler {
   /// nodes, to find out whether the result depends on the choice. Empty if nothing was scheduled.
   [[nodiscard]] std::vector<Remark> assumptions() const;
 
+  /// The distinct results that the same calls can plausibly have. They differ in the hosts, or in
+  /// the domains of one of the node labels in `keys`, which start with the largest.
+  [[nodiscard]] std::vector<OtherPlacement> other_placements(
+      const std::vector<std::string>& keys) const;
+  /// Chooses the nodes as for one of other_placements(), or by default for 0. Call it before the
+  /// first change.
+  void follow(std::uint64_t strategy) { strategy_ = strategy; }
+
  private:
   struct Placements {
     std::vector<NodeLoad> loads;
@@ -100,6 +119,11 @@ class Scheduler {
   tl::expected<std::vector<Binding>, Unschedulable> place(Placements& placements,
                                                           const Change& change,
                                                           std::uint64_t strategy) const;
+  [[nodiscard]] PodTies ties_of(const Placements& placements, const PodRules& pod) const;
+  /// Repeats all changes on `placements`. Returns the first pod that finds no node, or null.
+  PodPointer replay(Placements& placements, std::uint64_t strategy) const;
+  /// In calls of a filter.
+  [[nodiscard]] std::size_t replay_cost() const;
   [[nodiscard]] std::optional<std::string> dependence_on_choice() const;
 
   std::shared_ptr<const SchedulingState> state_;
@@ -109,6 +133,8 @@ class Scheduler {
   std::shared_ptr<const Placements> start_;  ///< before the first change
   std::vector<std::shared_ptr<const Change>> changes_;
   std::vector<Remark> assumptions_;
+  std::shared_ptr<const NodeRanks> ranks_;  ///< of `start_`
+  std::uint64_t strategy_ = 0;
   bool used_fallback_ = false;  ///< some change succeeded only with the second strategy
 };
 
