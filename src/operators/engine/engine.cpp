@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/engine/engine.hpp"
 #include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/kube/object.hpp"
 #include "operators/engine/comparison.hpp"
@@ -105,8 +106,9 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
 
   // The steps do not show all harm, such as a pod that runs out of memory. A state keeps the
   // assumptions of its inputs, so no later answer can be "Safe" or "healthy".
-  const bool is_final = !request.stop_after || *request.stop_after >= std::ssize(plan.steps);
-  if (answer->state && is_final && report::review_of(plan).level == report::Level::Unsafe) {
+  const bool has_begun = request.stop_after != 0 && (!plan.steps.empty() || plan.blocked.empty());
+  if (answer->state && has_begun &&
+      contains(report::review_of(plan).checks, report::Level::Unsafe, report::check_level)) {
     append_once(inputs.assumptions,
                 {"A-UNSAFE-STATE", "the database has survived an earlier edit that was not safe"});
     Answer doubted = simulate(inputs, request);
