@@ -19,17 +19,17 @@
 namespace ballast::fdb {
 namespace {
 
-std::set<std::string> coordinator_zones(const WarningList& list) {
+std::set<std::string> coordinator_zones(const ClusterSpec& spec, const World& world) {
   std::set<std::string> zones;
-  for (const Member& group : list.simulation.world.groups) {
-    if (list.desired.is_eligible_coordinator(group.process_class) && !group.is_marked() &&
+  for (const Member& group : world.groups) {
+    if (spec.is_eligible_coordinator(group.process_class) && !group.is_marked() &&
         !group.fault_domain.empty())
       zones.insert(group.fault_domain);
   }
   // The operator chooses among the processes of all objects of the database.
-  for (const ForeignProcess& other : list.simulation.world.db.foreign) {
+  for (const ForeignProcess& other : world.db.foreign) {
     if (!other.is_assumed && !other.process.is_excluded &&
-        list.desired.is_eligible_coordinator(other.process.process_class))
+        spec.is_eligible_coordinator(other.process.process_class))
       zones.insert(other.process.zone);
   }
   return zones;
@@ -125,9 +125,15 @@ void warn_of_move(WarningList& list, const std::vector<int>& changes) {
 }
 
 void warn_of_spare(WarningList& list, const std::vector<int>& changes) {
-  const std::size_t zones = coordinator_zones(list).size();
+  const std::size_t zones = coordinator_zones(list.desired, list.simulation.world).size();
   const std::size_t coordinators = list.simulation.world.db.coordinators.size();
   if (zones > coordinators) return;
+  // Three availability zones for three coordinators are a common layout, and no fault of this edit.
+  const World& start = list.start();
+  if (coordinators == start.db.coordinators.size() &&
+      coordinator_zones(list.snapshot.spec, start).size() <= zones)
+    return;
+
   list.add(
       "zone-shortage", plan::Severity::Warning,
       fmt::format(

@@ -7,6 +7,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "fdb/checks/warnings.hpp"
+#include "fdb/model/startup.hpp"
 
 namespace ballast::fdb {
 namespace baselines {
@@ -46,7 +47,6 @@ void follow_pod(const Pod& pod, ProcessClass c, Baseline baseline, ClusterSpec& 
   spec.image_type = pod.image_type;
   if (c == ProcessClass::Storage) spec.storage_servers_per_pod = pod.servers;
   if (c == ProcessClass::Log) spec.log_servers_per_pod = pod.servers;
-  if (baseline == Baseline::Proven) spec.fault_domain = {};
   if (pod.spec) {
     doc::Tree tree = *pod.spec;
     // The rules have a placeholder for the operator's PVC.
@@ -80,6 +80,21 @@ void drop_changed(const ProcessSettings& desired, ProcessSettings& own) {
       doc::emit_json(operators::common_part(pod_spec_of(own.pod), pod_spec_of(desired.pod)));
 }
 
+/// Whether the processes take their zone from the variable that the stored spec names.
+bool reports_stored_zone(const Cluster& snapshot, const Member& group) {
+  if (!snapshot.spec.fault_domain.value_from.starts_with('$') || group.processes.empty() ||
+      !group.pod)
+    return false;
+  const std::string variable = zone_variable(snapshot.spec);
+  const Process& process = group.processes.front();
+  if (const auto& reported = group.pod->reported_variables)
+    return lookup(*reported, variable) == process.zone;
+
+  const kube::Labels labels = lookup(snapshot.node_labels, group.pod->node);
+  if (const std::string* label = label_behind(labels, variable)) return *label == process.zone;
+  return process.zone != group.pod->node && process.command != -1;
+}
+
 /// The oldest pod and the first process of a class that have still to take the stored spec.
 void follow_class(WarningList& list, ProcessClass c, Baseline baseline, ClusterSpec& spec) {
   const ProcessSettings& stored = list.snapshot.spec.of(c);
@@ -87,6 +102,7 @@ void follow_class(WarningList& list, ProcessClass c, Baseline baseline, ClusterS
   const bool is_edited = changed_pod_shapes(list.snapshot.spec, list.desired)[index(c)];
   const Pod* oldest = nullptr;
   const Process* outdated = nullptr;
+  bool proves_fault_domain = true;
   for (const Member& group : list.start().groups) {
     if (group.process_class != c || !group.pod) continue;
     const Pod& pod = *group.pod;
@@ -94,8 +110,10 @@ void follow_class(WarningList& list, ProcessClass c, Baseline baseline, ClusterS
         is_edited ? group.carried.has(Condition::IncorrectPodSpec) : pod.spec_differs;
     // A pod that does not run does not show that its spec works.
     if (is_behind && pod.phase == Phase::Running && pod.is_ready &&
-        (oldest == nullptr || pod.created < oldest->created))
+        (oldest == nullptr || pod.created < oldest->created)) {
       oldest = &pod;
+      proves_fault_domain = reports_stored_zone(list.snapshot, group);
+    }
     if (outdated == nullptr) outdated = find_by(group.processes, -1, &Process::command);
     for (const Process& process : group.processes) {
       if (contains(process.addresses, false, &Address::is_tls)) spec.enable_tls = false;
@@ -108,6 +126,7 @@ void follow_class(WarningList& list, ProcessClass c, Baseline baseline, ClusterS
     if (group.carried.has(Condition::IncorrectPodMetadata))
       std::tie(own.pod.labels, own.pod.annotations) = std::tie(pod.labels, pod.annotations);
   }
+  if (baseline == Baseline::Proven && !proves_fault_domain) spec.fault_domain = {};
   if (oldest != nullptr) follow_pod(*oldest, c, baseline, spec);
   if (outdated != nullptr) follow_process(*outdated, c, baseline, spec);
   if (baseline == Baseline::Proven) drop_changed(list.desired.of(c), own);

@@ -261,6 +261,8 @@ tl::expected<operators::NextState, std::vector<Diagnostic>> next_state(
     const int serial = serials.at(static_cast<std::size_t>(*stop_after) - 1);
     worlds.front() =
         *simulate(main.snapshot, main.desired, options, {serial}).world.captures.taken.at(serial);
+    // A step can leave the fingerprint as it is, so only the time shows hplan that it has run.
+    worlds.front().now = std::max(worlds.front().now, main.snapshot.now + 1);
   }
 
   // --now can lie before the time of the status, and the peers finish at different times.
