@@ -16,6 +16,7 @@
 #include <map>
 #include <sstream>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/error.hpp"
 #include "ballast/core/numbers.hpp"
@@ -287,6 +288,15 @@ std::vector<Remark> drop_repeated_keys(std::string& text, const std::string& fil
   if (!parse_documents(kept, file)) return {};
   text = std::move(kept);
   return assumptions;
+}
+
+std::string flow_text(const Tree& value) {
+  if (value.is_list()) return "[" + joined(value.items(), ", ", flow_text) + "]";
+  if (!value.is_map()) return emit_json(value);
+  return "{" +
+         joined(value.entries(), ", ",
+                [](const auto& one) { return one.first + ": " + flow_text(one.second); }) +
+         "}";
 }
 
 }  // namespace ballast::doc

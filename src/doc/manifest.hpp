@@ -18,4 +18,7 @@ Result<Tree> kubectl_tagged(const std::string& tag, const std::string& text);
 /// The JSON key that a scalar becomes.
 std::string kubectl_key(const Tree& scalar);
 
+/// YAML's flow style in one line, as --set takes it.
+std::string flow_text(const Tree& value);
+
 }  // namespace ballast::doc

@@ -117,6 +117,7 @@ constexpr auto kFdbChecks = std::to_array<CheckRow>({
     {"version", "the new version"},
     {"clients", "the versions of the clients", check_clients},
     {"scheduling", "scheduling", check_scheduling},
+    {"survival", "the spread of the remaining pods"},
     {"settings", "the new settings", check_settings},
     {"operator", "the operator's steps", check_modelled},
 });
@@ -295,6 +296,7 @@ constexpr auto kTidbChecks = std::to_array<CheckRow>({
     {"free-space", "free space", check_store_space},
     {"version", "the new version", check_version},
     {"scheduling", "scheduling", check_scheduling},
+    {"survival", "the spread of the remaining pods"},
     {"volumes", "the volumes of the new pods", check_new_volumes},
     {"settings", "the new settings", check_settings},
     {"operator", "the operator's steps", check_modelled},

@@ -26,6 +26,7 @@
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/resilience.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/checks/survival.hpp"
 #include "fdb/checks/warnings.hpp"
 #include "operators/rules/diff.hpp"
 
@@ -144,7 +145,10 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
              wave_notes(simulation, waves, [](std::size_t n) { return static_cast<int>(n); }));
   add_summaries(snapshot, desired, simulation, plan);
   add_layout(snapshot, simulation, plan);
-  if (!plan.steps.empty()) complete_tolerance(list.start(), simulation.world, plan);
+  if (!plan.steps.empty()) {
+    complete_tolerance(list.start(), simulation.world, plan);
+    add_survival(list.start(), simulation, plan);
+  }
   if (contains(simulation.steps, Action::CreatePod, &TraceStep::action)) {
     const Footprint more = extra_footprint(list.start(), simulation);
     plan.totals.extra = {more.pods,         more.cpu_milli,           more.cpu_unknown_pods,

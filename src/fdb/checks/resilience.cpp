@@ -50,19 +50,73 @@ std::int64_t doubtful_tolerance(const World& world) {
                          assess(world, dependable_workers(world)).zone_failures);
 }
 
-std::optional<std::string> zone_loss_in(const World& world, const Availability& now) {
-  if (!now.is_complete() || !now.loss().empty()) return std::nullopt;
-  std::map<std::string, std::set<std::string_view>> nodes;
-  for (const Worker& worker : now.workers()) {
+using NodeNames = std::set<std::string_view>;
+
+/// As in a drain: maintenance mode covers one fault domain, and the database copies the data of
+/// more.
+bool overfills_without(const World& world, Workers workers, const NodeNames& nodes) {
+  std::set<std::string_view> domains;
+  for (Worker& worker : workers) {
+    worker.is_up = worker.is_up && !nodes.contains(node_of(worker));
+    if (!worker.is_up && worker.holds_data) domains.insert(worker.zone);
+  }
+  return domains.size() > 1 && forecast_of(world, workers).fullest() > kDangerousShare;
+}
+
+/// The hosts with the most disk space take the most away. Three of them cover unequal fault
+/// domains.
+bool overfills_without_two_hosts(const World& world, const Workers& workers) {
+  constexpr std::size_t kCandidates = 3;
+  std::map<std::pair<std::string_view, std::string_view>, double> sizes;
+  for (const Worker& worker : workers) {
+    if (worker.is_up && worker.holds_data && worker.owns_disk)
+      sizes[{worker.zone, node_of(worker)}] +=
+          static_cast<double>(worker.process->disk_total_bytes.value_or(0));
+  }
+  auto hosts = mapped(sizes, [](const auto& host) { return host.first; });
+  std::ranges::stable_sort(hosts, std::greater<>(),
+                           [&](const auto& host) { return sizes.at(host); });
+
+  std::map<std::string_view, std::string_view> largest;
+  for (const auto& [domain, node] : hosts) {
+    if (largest.contains(domain) || largest.size() == kCandidates) continue;
+    for (const auto& other : largest) {
+      if (overfills_without(world, workers, {other.second, node})) return true;
+    }
+    largest[domain] = node;
+  }
+  return false;
+}
+
+/// The key "" has the nodes whose zone is not known.
+std::map<std::string, NodeNames> nodes_by_zone(const World& world, const Workers& workers) {
+  std::map<std::string, NodeNames> nodes;
+  for (const Worker& worker : workers) {
     if (worker.is_up)
       nodes[kube::availability_zone(labels_of_node(world, node_of(worker)))].insert(
           node_of(worker));
   }
-  if (nodes.empty() || nodes.contains("")) return std::nullopt;
-  for (const auto& zone : nodes) {
+  return nodes;
+}
+
+std::optional<std::string> zone_loss_among(const std::map<std::string, NodeNames>& zones,
+                                           const Availability& now) {
+  if (!now.is_complete() || zones.empty() || zones.contains("")) return std::nullopt;
+  for (const auto& zone : zones) {
     const std::string loss =
         now.without([&](const Worker& one) { return zone.second.contains(node_of(one)); }).loss();
     if (!loss.empty()) return fmt::format("without {}, {}", zone.first, loss);
+  }
+  return "";
+}
+
+std::optional<std::string> zone_loss_in(const World& world, const Availability& now) {
+  if (!now.loss().empty()) return std::nullopt;
+  const auto zones = nodes_by_zone(world, now.workers());
+  if (auto loss = zone_loss_among(zones, now); loss != "") return loss;
+  for (const auto& [zone, nodes] : zones) {
+    if (overfills_without(world, now.workers(), nodes))
+      return fmt::format("without {}, restoring its replicas would fill the other disks", zone);
   }
   return "";
 }
@@ -125,7 +179,17 @@ void complete_tolerance(const World& start, const World& end, plan::Plan& plan) 
   const std::int64_t doubtful = doubtful_tolerance(start);
   counts.before -= std::min(counts.before, doubtful);
   counts.after -= std::min(counts.after, doubtful_tolerance(end));
-  counts.lowest = std::clamp<std::int64_t>(counts.lowest - doubtful, 0, counts.after);
+
+  const auto limit_by_space = [](const World& world, const plan::FaultDomain& domain,
+                                 std::int64_t& count) {
+    if (count > 1 && domain.unit == "host" &&
+        overfills_without_two_hosts(world, dependable_workers(world)))
+      count = 1;
+  };
+  limit_by_space(start, plan.fault_domains->before, counts.before);
+  limit_by_space(end, plan.fault_domains->after, counts.after);
+  counts.lowest =
+      std::clamp<std::int64_t>(counts.lowest - doubtful, 0, std::min(counts.before, counts.after));
 }
 
 operators::Resilience resilience_of(const World& world) {
@@ -140,9 +204,34 @@ operators::Resilience resilience_of(const World& world) {
   if (!state.is_readable || !now.loss().empty()) return found;
   // The status can report a lower tolerance than the processes explain.
   found.hosts = now.tolerated(FailureUnit::Node, std::max(0, state.zone_failures));
+  if (found.hosts > 1 && overfills_without_two_hosts(world, workers)) found.hosts = 1;
   found.zone_loss = zone_loss_in(world, now);
   if (found.hosts == 0 && found.zone_loss == "")
     found.zone_loss = "the status reports no fault tolerance";
+  return found;
+}
+
+operators::Resilience lasting_resilience(const World& world) {
+  if (!world.db.is_given) return {};
+  const Workers workers = workers_of(world);
+  const Availability repaired = Availability(world, workers).repaired();
+  if (!repaired.loss().empty()) return {};
+
+  // The processes in other Kubernetes clusters have nodes that this one cannot list.
+  const auto is_in_view = [&](const Worker& worker) {
+    return worker.group != nullptr || !labels_of_node(world, node_of(worker)).empty();
+  };
+  const int promised =
+      redundancy_of(live_configuration(world.db, world.spec).redundancy_mode).fault_tolerance;
+  operators::Resilience found{
+      .hosts = repaired.tolerated(FailureUnit::Node, promised),
+      .zone_loss = zone_loss_among(nodes_by_zone(world, filtered(repaired.workers(), is_in_view)),
+                                   repaired)};
+
+  // The status has no sizes of a server that is down.
+  if (!std::ranges::all_of(workers, &Worker::is_up)) return found;
+  if (found.hosts > 1 && overfills_without_two_hosts(world, workers)) found.hosts = 1;
+  if (found.zone_loss == "") found.zone_loss = zone_loss_in(world, repaired).value_or("");
   return found;
 }
 

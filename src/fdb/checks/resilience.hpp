@@ -18,6 +18,9 @@ void complete_tolerance(const World& start, const World& end, plan::Plan& plan);
 
 operators::Resilience resilience_of(const World& world);
 
+/// The hosts and zones that the database survives once today's failures are repaired.
+operators::Resilience lasting_resilience(const World& world);
+
 /// Adds nodes and volumes to a snapshot that has a list of nodes.
 void add_new_nodes(const kube::SchedulingState& added, Cluster& snapshot);
 

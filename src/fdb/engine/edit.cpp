@@ -4,6 +4,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/fdb/checks/replay.hpp"
 #include "ballast/fdb/simulation/simulate.hpp"
+#include "fdb/checks/survival.hpp"
 #include "fdb/engine/questions.hpp"
 #include "fdb/state/next_state.hpp"
 #include "report/checks.hpp"
@@ -12,11 +13,35 @@
 namespace ballast::fdb {
 namespace {
 
-engine::OrErrors<Planned> replayed_plan(const Cluster& snapshot, const ClusterSpec& desired,
-                                        const PlanOptions& options, std::int64_t generation) {
+/// `plan_with` makes the same plan with other options.
+void judge_scheduler(const LoadedCluster& cluster, const World& end,
+                     const std::function<plan::Plan(const PlanOptions&)>& plan_with,
+                     plan::Plan& plan) {
+  if (cluster.request.asks<engine::Health>() || plan.steps.empty() || !plan.blocked.empty()) return;
+  const auto plan_of_strategy = [&](std::uint64_t strategy) {
+    PlanOptions options = cluster.options.plan;
+    options.scheduler_strategy = strategy;
+    return plan_with(options);
+  };
+  const auto advice = [&](const kube::OtherPlacement& placement, const std::string& /*subject*/) {
+    // --set does not edit the peers.
+    return cluster.peers.empty() ? spread_advice(end, cluster.loaded.desired_spec, placement) : "";
+  };
+  operators::judge_placements({other_placements(end), plan_of_strategy, advice}, plan);
+}
+
+engine::OrErrors<Planned> replayed_plan(const LoadedCluster& cluster, const Cluster& snapshot,
+                                        const ClusterSpec& desired) {
+  const PlanOptions& options = cluster.options.plan;
+  const std::int64_t generation = cluster.loaded.desired_generation;
   Planned planned = make_plan(snapshot, desired, options, generation);
   const auto problems = find_broken_rules({snapshot, desired, options, planned.simulation.steps});
   if (!problems.empty()) return engine::broken_plan(problems);
+
+  const auto plan_with = [&](const PlanOptions& other) {
+    return make_plan(snapshot, desired, other, generation).plan;
+  };
+  judge_scheduler(cluster, planned.simulation.world, plan_with, planned.plan);
   return planned;
 }
 
@@ -54,13 +79,21 @@ engine::Answer plan_with_peers(const LoadedCluster& cluster) {
 
   JointPlan joint = plan_together(objects, cluster.options.plan);
   if (!joint.problems.empty()) return engine::broken_plan(joint.problems);
+  std::vector<Simulation> simulations;
+  if (cluster.request.wants_state || cluster.loaded.snapshot.given.nodes)
+    simulations = simulate_together(objects, cluster.options.plan).objects;
+  const auto plan_with = [&](const PlanOptions& other) {
+    return plan_together(objects, other).plan;
+  };
+  for (const Simulation& simulation : simulations)
+    judge_scheduler(cluster, simulation.world, plan_with, joint.plan);
+
   engine::Response response{.plan = std::move(joint.plan), .details = {to_brief(joint.trace)}};
   if (!cluster.request.wants_state) return response;
 
   std::vector<Loaded> all{cluster.loaded};
   append_all(all, cluster.peers);
-  return with_state(std::move(response), cluster, all,
-                    simulate_together(objects, cluster.options.plan).objects);
+  return with_state(std::move(response), cluster, all, simulations);
 }
 
 /// The way back from a plan that does nothing, blocked or not.
@@ -81,8 +114,7 @@ plan::Plan nothing_to_take_back(plan::Plan plan) {
 }  // namespace
 
 engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const ClusterSpec& desired) {
-  return replayed_plan(cluster.loaded.snapshot, desired, cluster.options.plan,
-                       cluster.loaded.desired_generation);
+  return replayed_plan(cluster, cluster.loaded.snapshot, desired);
 }
 
 engine::Answer response_for(const LoadedCluster& cluster, Planned planned) {
@@ -123,7 +155,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
   end.rejected_fields.clear();
   // The status is simulated too, so it is not stale.
   if (end.database.timestamp) end.database.timestamp = end.now;
-  auto back = replayed_plan(end, loaded.snapshot.spec, options, loaded.desired_generation);
+  auto back = replayed_plan(cluster, end, loaded.snapshot.spec);
   if (!back) return tl::unexpected(back.error());
   return engine::Response{.plan = std::move(back->plan)};
 }

@@ -5,26 +5,19 @@
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "core/strings.hpp"
+#include "doc/manifest.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/resilience.hpp"
+#include "fdb/checks/survival.hpp"
 #include "fdb/engine/questions.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::fdb {
 namespace {
 
+using doc::flow_text;
 using operators::GoalChoice;
-
-/// YAML's flow style, in one line.
-std::string flow_text(const doc::Tree& value) {
-  if (value.is_list()) return "[" + joined(value.items(), ", ", flow_text) + "]";
-  if (!value.is_map()) return std::string(trimmed(doc::emit_json(value), "\n"));
-  return "{" +
-         joined(value.entries(), ", ",
-                [](const auto& one) { return one.first + ": " + flow_text(one.second); }) +
-         "}";
-}
 
 /// Lets the monitor of one pod template read the labels of its node. --set cannot append to a list,
 /// so the assignment repeats the items that the list has.
@@ -102,18 +95,24 @@ std::vector<operators::Ladder> fdb_ladders(const Loaded& loaded, const operators
                                        needed == 1 ? "double" : "triple"));
   }
   const std::int64_t pods = wanted_pods(spec)[index(ProcessClass::Storage)];
-  const auto choice = [&loaded, layout, pods](std::int64_t more, std::int64_t tenths) {
+  const auto spread =
+      spread_rule(spec, loaded.desired_spec, ProcessClass::Storage, kube::kHostLabel);
+  const auto choice = [&loaded, layout, pods, spread](std::int64_t more, std::int64_t tenths) {
     GoalChoice one = layout;
     if (more > 0) one.set.push_back(fmt::format("processCounts.storage={}", pods + more));
     if (tenths > 0) one.add(larger_storage_volumes(loaded, tenths));
     one.pods = more + (tenths > 0 ? pods : 0);
+    // The rule can copy the general template, which the layout may edit.
+    one.spread_set = one.set;
+    if (spread.size() == 1 || layout.set.empty()) append_all(one.spread_set, spread);
     return one;
   };
   return storage_ladders(goal, pods, spec.of(ProcessClass::Storage).volume.bytes, choice);
 }
 
 operators::GoalTrial fdb_trial(const Loaded& loaded, const PlannerOptions& settings,
-                               const GoalChoice& choice, const kube::SchedulingState& added) {
+                               const GoalChoice& choice, const kube::SchedulingState& added,
+                               std::uint64_t strategy) {
   // The simulation points to its snapshot, so they must live equally long.
   struct Tried {
     Cluster snapshot;
@@ -127,10 +126,13 @@ operators::GoalTrial fdb_trial(const Loaded& loaded, const PlannerOptions& setti
   add_new_nodes(added, tried->snapshot);
   PlanOptions options = settings.plan;
   options.allow_unsafe = false;
+  options.scheduler_strategy = strategy;
   tried->simulation = simulate(tried->snapshot, tried->desired, options);
   operators::GoalTrial trial;
-  if (tried->simulation.ending != Ending::Blocked)
+  if (tried->simulation.ending != Ending::Blocked) {
     trial.components = {resilience_of(tried->simulation.world)};
+    trial.other_placements = [tried] { return other_placements(tried->simulation.world); };
+  }
   trial.lacks_nodes = contains(tried->simulation.steps, "unschedulable", &TraceStep::gate);
   trial.plan = [tried, options] {
     return plan_of(tried->snapshot, tried->desired, options, 0, tried->simulation);
@@ -161,8 +163,9 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
   space.ladders = [&](const auto& /*zones*/) {
     return std::vector<std::vector<operators::Ladder>>{fdb_ladders(loaded, goal, fault_unit(now))};
   };
-  space.simulate = [&](const GoalChoice& choice, const kube::SchedulingState& added) {
-    return fdb_trial(loaded, settings, choice, added);
+  space.simulate = [&](const GoalChoice& choice, const kube::SchedulingState& added,
+                       std::uint64_t strategy) {
+    return fdb_trial(loaded, settings, choice, added, strategy);
   };
   space.limits =
       "no redundancy mode tolerates more than 2 failures, and the search does not try "

@@ -40,6 +40,20 @@ kube::ClaimRequest data_claim(const VolumeTemplate& volume, std::string claim_na
 
 namespace {
 
+/// The operator prefers to keep the pods of a class in different fault domains. Its pods have no
+/// StatefulSet, so only the headless Service can give them the default spreading.
+void add_preferences(const ClusterSpec& spec, kube::PodRules& pod) {
+  kube::Selector selector = mapped(spec.match_labels, [](const auto& label) {
+    return kube::Requirement{label.first, kube::Requirement::Op::In, {label.second}};
+  });
+  if (spec.routing.headless_service && spec.routing.public_ip_source == IpSource::Pod)
+    pod.preferences.service_selector = selector;
+
+  for (const std::string& key : spec.class_labels)
+    selector.push_back({key, kube::Requirement::Op::In, {pod.group}});
+  pod.preferences.pods.push_back({{spec.fault_domain.key, std::move(selector)}, -1});
+}
+
 /// The pod that the operator builds for a process group.
 kube::PodRules operator_pod(const World& world, const ClusterSpec& spec,
                             const ProcessGroup& group) {
@@ -54,6 +68,7 @@ kube::PodRules operator_pod(const World& world, const ClusterSpec& spec,
   for (const auto& [key, value] : spec.match_labels) pod.labels[key] = value;
   for (const std::string& key : spec.class_labels) pod.labels[key] = pod.group;
   for (const std::string& key : spec.id_labels) pod.labels[key] = group.id;
+  add_preferences(spec, pod);
   if (group.volume)
     pod.claims.push_back(data_claim(settings.volume, group.volume->name, pod.unchecked));
   if (spec.uses_distribution() && spec.fault_domain.distribution.is_required)
@@ -143,6 +158,7 @@ void PodScheduling::start(const World& world) {
     return is_own;
   });
   scheduler_.emplace(std::move(state), snapshot.name_space);
+  scheduler_->follow(world.options.scheduler_strategy);
   bool has_unplaced_pods = false;
   for (const ProcessGroup& group : snapshot.groups) {
     Tracked& tracked = tracked_[group.id];
@@ -168,6 +184,21 @@ void PodScheduling::start(const World& world) {
   if (has_unplaced_pods) {
     assumptions_.push_back(
         {"A-POD-NODES", "running pods whose node is not known use no capacity of the given nodes"});
+  }
+  queue_pending_pods(world);
+}
+
+/// A pod that waits for capacity starts when old pods have gone. If the model finds a node already,
+/// the real obstacle is unknown, and the pod stays Pending.
+void PodScheduling::queue_pending_pods(const World& world) {
+  for (const Member& group : world.groups) {
+    if (!group.pod || group.pod->phase != Phase::Pending || !group.pod->node.empty() ||
+        group.pod_created || group.pod->spec_differs)
+      continue;
+    kube::Scheduler trial = scheduler_.value();
+    const auto bindings = trial.schedule(
+        {std::make_shared<const kube::PodRules>(operator_pod(world, world.spec, group))}, {});
+    if (!bindings) pending_[group.id] = {world.now, bindings.error().reason, true};
   }
 }
 
@@ -205,10 +236,10 @@ void PodScheduling::place(World& world, Member& group) {
   kube::PodRules rules = operator_pod(world, world.spec, group);
   rules.node = tracked.node;
   if (group.volume && !tracked.claim.empty()) rules.claims.back().mounted_on = tracked.node;
-  // The operator prefers to keep the pods of a class in different fault domains.
   const auto wanted = std::make_shared<const kube::PodRules>(std::move(rules));
   const auto bindings = scheduler_->schedule({wanted}, {world.spec.fault_domain.key});
   Pod& pod = *group.pod;
+  if (!bindings && lookup(pending_, group.id).is_inherited) return;
   if (!bindings && has_reserved_) return assume_shared_capacity();
   if (!bindings && world.options.allow_unsafe) {
     if (!contains(assumptions_, "A-NEW-NODES-NOT-MODELLED", &Remark::code)) {
@@ -282,6 +313,7 @@ void PodScheduling::run(World& world) {
 
 bool PodScheduling::blocks(World& world, std::optional<Time> next) const {
   const auto is_stuck = [&](const auto& entry) {
+    if (entry.second.is_inherited) return false;
     return !next ||
            *next >= entry.second.since + world.spec.automation.replacements.failure_seconds;
   };

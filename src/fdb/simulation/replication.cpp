@@ -489,6 +489,16 @@ Availability Availability::without(const WorkerFilter& fails) const {
   return after;
 }
 
+Availability Availability::repaired() const {
+  Availability after = *this;
+  std::erase_if(after.workers_,
+                [](const Worker& worker) { return !worker.is_up && node_of(worker).empty(); });
+  for (Worker& worker : after.workers_) worker.is_up = true;
+  for (ReplicaPool& pool : after.pools_) pool.hidden_losses = 0;
+  after.unlisted_coordinators_ += coordinators_ - after.reachable_coordinators();
+  return after;
+}
+
 Availability Availability::recovered() const {
   assert(loss().empty());
   Availability after = *this;

@@ -146,6 +146,8 @@ class Availability {
 
   /// The state at the moment when the chosen workers fail together.
   [[nodiscard]] Availability without(const WorkerFilter& fails) const;
+  /// The state if all that has failed came back.
+  [[nodiscard]] Availability repaired() const;
   /// The state once a recovery has recruited new logs. The database must be available.
   [[nodiscard]] Availability recovered() const;
 

@@ -80,8 +80,10 @@ plan::Blocked goal_block(const char* code, std::string text, std::string fix) {
 class GoalSearch {
  public:
   GoalSearch(const Goal& goal, const GoalSpace& space, const kube::Machine& model)
-      : goal_(goal), space_(space), model_(model), start_(space.simulate({}, {}).components) {
-    if (!start_.empty()) passed_.push_back({{}, {}, start_, 0});
+      : goal_(goal), space_(space), model_(model) {
+    const GoalTrial unedited = space.simulate({}, {}, 0);
+    start_ = unedited.components;
+    if (!start_.empty()) passed_.push_back({{}, {}, start_, 0, unedited.other_placements});
   }
 
   GoalAnswer run() {
@@ -143,6 +145,9 @@ class GoalSearch {
     std::vector<std::string> new_nodes;
     std::vector<Resilience> components;
     double cost = 0;
+    std::function<std::vector<kube::OtherPlacement>()> other_placements{};
+    /// The components with each of those, once they have been simulated.
+    std::vector<std::vector<Resilience>> others{};
   };
 
   [[nodiscard]] kube::SchedulingState new_nodes(const kube::NodesByZone& nodes) const {
@@ -170,8 +175,7 @@ class GoalSearch {
     return true;
   }
 
-  [[nodiscard]] const Passed* find_passed(const GoalChoice& choice,
-                                          const kube::SchedulingState& added) const {
+  [[nodiscard]] Passed* find_passed(const GoalChoice& choice, const kube::SchedulingState& added) {
     const auto names = mapped(added.nodes, &kube::Machine::name);
     return find_where(passed_, [&](const Passed& known) {
       return known.choice.set == choice.set && known.choice.settings == choice.settings &&
@@ -200,7 +204,7 @@ class GoalSearch {
     if (const Passed* passed = find_passed(choice, added))
       return reaches_goal(passed->components, count) ? Rating{passed->cost} : Rating();
 
-    const GoalTrial trial = space_.simulate(choice, added);
+    const GoalTrial trial = space_.simulate(choice, added, 0);
     if (trial.components.empty()) {
       if (!rejected_ && !trial.lacks_nodes) rejected_ = trial.plan;
       return {.lacks_nodes = trial.lacks_nodes};
@@ -212,8 +216,8 @@ class GoalSearch {
     if (is_estimate) return {edit_cost(choice, choice.pods, 0)};
     const std::optional<double> cost = cost_of(choice, trial);
     if (cost)
-      passed_.push_back(
-          {choice, mapped(added.nodes, &kube::Machine::name), trial.components, *cost});
+      passed_.push_back({choice, mapped(added.nodes, &kube::Machine::name), trial.components, *cost,
+                         trial.other_placements});
     return {cost};
   }
 
@@ -272,6 +276,34 @@ class GoalSearch {
     return best;
   }
 
+  /// Whether a plausible placement misses the goal in the first `count` components. The edit must
+  /// have passed.
+  bool may_miss(const GoalChoice& choice, const kube::SchedulingState& added, std::size_t count) {
+    Passed* passed = find_passed(choice, added);
+    assert(passed != nullptr);
+    const auto misses = [&](const std::vector<Resilience>& components) {
+      return components.empty() || !reaches_goal(components, count);
+    };
+    if (const auto placements = std::exchange(passed->other_placements, nullptr)) {
+      for (const kube::OtherPlacement& other : placements()) {
+        passed->others.push_back(space_.simulate(choice, added, other.strategy).components);
+        // Later calls ask about at least these components.
+        if (misses(passed->others.back())) break;
+      }
+    }
+    return std::ranges::any_of(passed->others, misses);
+  }
+
+  /// Adds the rules for the last of `count` components, if it needs them and they help.
+  void add_spread(GoalChoice& choice, const kube::SchedulingState& added, std::size_t count) {
+    std::vector<std::string> set = std::exchange(choice.spread_set, {});
+    if (set.empty() || !may_miss(choice, added, count)) return;
+    GoalChoice spread = choice;
+    spread.set = std::move(set);
+    if (rate(spread, added, count).cost && !may_miss(spread, added, count))
+      choice = std::move(spread);
+  }
+
   std::optional<GoalChoice> search(const kube::NodesByZone& nodes) {
     const kube::SchedulingState added = new_nodes(nodes);
     std::optional<GoalChoice> choice = GoalChoice();
@@ -280,6 +312,7 @@ class GoalSearch {
     for (const auto& ladders :
          space_.ladders(mapped(nodes, [](const auto& one) { return one.first; }))) {
       if (choice) choice = cheapest(ladders, *choice, added, ++count);
+      if (choice) add_spread(*choice, added, count);
     }
     return choice;
   }
@@ -319,14 +352,16 @@ class GoalSearch {
   }
 
   [[nodiscard]] GoalAnswer answer(const GoalChoice& choice, const kube::NodesByZone& nodes,
-                                  const std::vector<std::string>& shown_set) const {
-    GoalAnswer found{{"", shown_set}, new_nodes(nodes), {}, choice.trusts_scheduler};
+                                  const std::vector<std::string>& shown_set) {
+    GoalAnswer found{{"", shown_set}, new_nodes(nodes)};
     for (const auto& [name, value] : choice.settings)
       found.edit.commands.push_back(
           fmt::format("{} {} {}", space_.setting_command, name, shell_word(value)));
     const Passed* passed = find_passed(choice, found.added);
-    const Resilience end = weakest_of(
-        passed != nullptr ? passed->components : space_.simulate(choice, found.added).components);
+    found.may_be_missed = passed == nullptr || may_miss(choice, found.added, SIZE_MAX);
+    const Resilience end =
+        weakest_of(passed != nullptr ? passed->components
+                                     : space_.simulate(choice, found.added, 0).components);
     const std::string result =
         goal_.growth > 0 ? growth_text(end) : "the database survives " + survival_text(end);
     found.edit.text =
@@ -346,7 +381,7 @@ class GoalSearch {
   const Goal& goal_;
   const GoalSpace& space_;
   const kube::Machine& model_;
-  const std::vector<Resilience> start_;  ///< without an edit; empty if the operator is blocked then
+  std::vector<Resilience> start_;  ///< without an edit; empty if the operator is blocked then
   std::function<plan::Plan()> rejected_;
   std::vector<Passed> passed_;
   bool is_edit_given_ = false;  ///< a danger of the desired state itself counts too
@@ -414,11 +449,16 @@ Result<Goal> parse_goal(const std::vector<std::string>& words) {
 }
 
 void GoalChoice::add(const GoalChoice& other) {
+  if (spread_set.empty() && !other.spread_set.empty()) {
+    spread_set = set;
+    append_all(spread_set, other.spread_set);
+  } else if (!spread_set.empty()) {
+    append_all(spread_set, other.spread_set.empty() ? other.set : other.spread_set);
+  }
   append_all(set, other.set);
   settings.insert(other.settings.begin(), other.settings.end());
   pods += other.pods;
   volumes += other.volumes;
-  trusts_scheduler = trusts_scheduler || other.trusts_scheduler;
 }
 
 std::vector<Ladder> storage_ladders(
@@ -458,13 +498,13 @@ void GoalAnswer::add_to(plan::Plan& plan) const {
                              "the saved edit no longer reaches its goal; plan again with --goal",
                              {},
                              {}});
-  if (trusts_scheduler && plan.totals.added > 0)
-    plan.warnings.push_back(
-        {kGoalPlacement,
-         plan::Severity::Warning,
-         "no scheduling rule keeps the new pods apart; confirm the goal with status afterwards",
-         {},
-         {}});
+  if (may_be_missed && !plan.steps.empty())
+    plan.warnings.push_back({kGoalPlacement,
+                             plan::Severity::Warning,
+                             "the scheduler can place the pods so that they miss the goal; confirm "
+                             "it with status afterwards",
+                             {},
+                             {}});
   else if (plan.totals.added > 0)
     plan.assumptions.push_back(
         {"A-GOAL-PLACEMENT",
@@ -493,7 +533,7 @@ GoalAnswer confirm_goal(const Goal& goal, const GoalSpace& space, const plan::Pl
   const plan::GoalEdit& edit = saved.goal.value();
   GoalAnswer answer{
       .edit = edit,
-      .trusts_scheduler = contains(saved.warnings, kGoalPlacement, &plan::Warning::code)};
+      .may_be_missed = contains(saved.warnings, kGoalPlacement, &plan::Warning::code)};
   for (const plan::Blocked& block : saved.blocked) {
     if (block.code == kGoalNodes || block.code == kGoalUnreached) answer.block = block;
   }
@@ -505,10 +545,7 @@ GoalAnswer confirm_goal(const Goal& goal, const GoalSpace& space, const plan::Pl
     today = GoalSearch(goal, space, **model).confirm(saved_settings(edit), nodes, edit.set);
 
   const bool is_known = goal.survives_zone || goal.hosts > 0 || goal.growth > 0;
-  if (is_known && today) {
-    today->trusts_scheduler = answer.trusts_scheduler;
-    return *today;
-  }
+  if (is_known && today) return *today;
 
   // Even without the goal, the simulation shows whether the pods still need the nodes.
   if (today && !nodes.empty() && !today->block) {

@@ -14,6 +14,9 @@
 // The components of a database fail independently, so they are searched one after the other, each
 // on top of the edits for the earlier ones.
 //
+// The trials spread the pods evenly. If another plausible placement of the chosen edit misses the
+// goal, the edit gets rules that keep its pods apart.
+//
 // If no edit works on the given nodes, the search runs again with plenty of new nodes in each zone.
 // It then takes nodes away for as long as the edit that it has found still works.
 #pragma once
@@ -25,6 +28,7 @@
 #include <vector>
 
 #include "ballast/core/result.hpp"
+#include "ballast/kube/scheduler.hpp"
 #include "ballast/plan/plan.hpp"
 #include "kube/new_nodes.hpp"
 #include "operators/judge/resilience.hpp"
@@ -46,7 +50,8 @@ struct GoalChoice {
   std::map<std::string, std::string> settings{};
   std::int64_t pods = 0;  ///< it creates at least this many
   double volumes = 0;     ///< the disk space that it adds, in data volumes of the present size
-  bool trusts_scheduler = false;  ///< no rule keeps its new pods as far apart as the goal needs
+  /// Instead of `set`, the same pods with rules that keep them apart. Empty if no rule is missing.
+  std::vector<std::string> spread_set{};
 
   void add(const GoalChoice& other);
 };
@@ -74,6 +79,8 @@ struct GoalTrial {
   bool lacks_nodes = false;              ///< it does not, because a pod fits on no node
   /// Null if the edit is not valid. A plan costs much more than its simulation.
   std::function<plan::Plan()> plan{};
+  /// Null if the operator does not finish.
+  std::function<std::vector<kube::OtherPlacement>()> other_placements{};
 };
 
 /// What a database supplies.
@@ -83,8 +90,9 @@ struct GoalSpace {
   std::vector<std::string> data_nodes;  ///< of each pod that holds data
   /// For each component, its ladders if the nodes are in these zones.
   std::function<std::vector<std::vector<Ladder>>(const std::vector<std::string>&)> ladders{};
-  /// The second argument has the nodes and volumes to add.
-  std::function<GoalTrial(const GoalChoice&, const kube::SchedulingState&)> simulate{};
+  /// The second argument has the nodes and volumes to add, and the third the scheduler's strategy.
+  std::function<GoalTrial(const GoalChoice&, const kube::SchedulingState&, std::uint64_t)>
+      simulate{};
   std::string setting_command{};  ///< is followed by the name and the value of a setting
   std::string limits{};           ///< a clause that says what the ladders do not try
 };
@@ -93,8 +101,8 @@ struct GoalAnswer {
   plan::GoalEdit edit;
   kube::SchedulingState added{};  ///< the plan must be made with these nodes
   std::optional<plan::Blocked> block{};
-  bool trusts_scheduler = false;
-  bool is_missed = false;  ///< a saved edit no longer reaches the goal
+  bool may_be_missed = false;  ///< with a plausible choice of the scheduler
+  bool is_missed = false;      ///< a saved edit no longer reaches the goal
 
   /// `plan` is the ordinary plan of the edit.
   void add_to(plan::Plan& plan) const;

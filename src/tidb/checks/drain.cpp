@@ -16,6 +16,8 @@
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "plan/query.hpp"
 #include "tidb/checks/conditions.hpp"
+#include "tidb/checks/resilience.hpp"
+#include "tidb/checks/survival.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
 #include "tidb/simulation/review.hpp"
@@ -484,6 +486,27 @@ class DrainPlanner {
     if (moves_volume && (!live_.volumes_known ||
                          contains(plan_.assumptions, "A-VOLUME-AFFINITY", &plan::CodedText::code)))
       assume("A-NOT-LOCAL", "the volumes of the evicted pods can be mounted on other nodes");
+    else
+      warn_of_lasting_moves(capacity);
+  }
+
+  /// A pod that has found another node does not go back. Deleting it once more repairs that, so it
+  /// is no danger.
+  void warn_of_lasting_moves(const Capacity& capacity) {
+    Input after = input_;
+    for (LiveSet& set : all_sets(after.live)) {
+      for (LivePod& pod : set.pods) {
+        if (stops(pod.name)) move_pod(set.component, pod, capacity.node_of(pod.name), after.live);
+      }
+    }
+
+    operators::Survival survival = survival_of(input_, after);
+    for (operators::SurvivalChange& change : survival.changes)
+      change.zone_code = operators::kSurvivalLost;
+    for (plan::Warning& warning : lost_survivals(survival)) {
+      warning.text += ". When the nodes are back, delete the pods that have moved, one at a time";
+      plan_.warnings.push_back(std::move(warning));
+    }
   }
 
   void add_instructions() {

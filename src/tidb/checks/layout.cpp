@@ -10,6 +10,7 @@
 #include "report/verdict.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/checks/resilience.hpp"
+#include "tidb/checks/survival.hpp"
 #include "tidb/simulation/assessment.hpp"
 
 namespace ballast::tidb {
@@ -196,7 +197,7 @@ std::optional<plan::FaultTolerance> region_tolerance(const Input& input,
                               std::max(0, lowest), count(after)};
 }
 
-/// `settled` is absent if it is not known, or if the plan leaves the pods as they are.
+/// `settled` is absent if the plan leaves the pods as they are.
 plan::FaultDomains fault_domains_of(const Input& input, const std::optional<Input>& settled,
                                     const std::string& level) {
   plan::FaultDomain before{level == "hostname" ? "host" : level};
@@ -209,23 +210,6 @@ plan::FaultDomains fault_domains_of(const Input& input, const std::optional<Inpu
   return {before, after};
 }
 
-void warn_of_single_hosts(const Input& input, Input settled, plan::Plan& plan) {
-  for (const Component component : newly_exposed(input, std::move(settled))) {
-    // The forecast of the stores and the size of PD have findings of their own.
-    if (row_of(component).holds_regions()
-            ? plan.tolerance && plan.tolerance->after == 0
-            : row_of(component).is_member() &&
-                  contains(plan.warnings, "W-PD-SMALL", &plan::Warning::code))
-      continue;
-    plan.warnings.push_back({"W-SINGLE-HOST",
-                             plan::Severity::Warning,
-                             "it survives the loss of any host now, but not afterwards. Keep "
-                             "enough pods on different hosts",
-                             {},
-                             {"", std::string(name_of(component)), ""}});
-  }
-}
-
 }  // namespace
 
 void add_layout(const Input& input, std::span<const Line> lines,
@@ -234,10 +218,9 @@ void add_layout(const Input& input, std::span<const Line> lines,
   if (plan.steps.empty()) return;
   plan.tolerance = region_tolerance(input, lines, stopped);
   std::optional<Input> settled;
-  if (!lines.empty() && (input.live.nodes_known || input.live.pods_known))
-    settled = settled_state(input, lines);
+  if (!lines.empty()) settled = settled_state(input, lines);
   if (plan.tolerance) plan.fault_domains = fault_domains_of(input, settled, plan.tolerance->level);
-  if (settled && plan.blocked.empty()) warn_of_single_hosts(input, std::move(*settled), plan);
+  if (settled) add_survival(input, *settled, plan);
   plan.totals.extra = extra_capacity(input, lines);
 }
 

@@ -11,11 +11,13 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
+#include "ballast/tidb/checks/replay.hpp"
 #include "ballast/tidb/model/components.hpp"
 #include "ballast/tidb/simulation/engine.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "report/verdict.hpp"
+#include "tidb/checks/survival.hpp"
 #include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
@@ -64,6 +66,8 @@ std::optional<operators::DeadEnd> dead_end_of(const Outcome& outcome) {
 
 std::vector<plan::Warning> reviewed_dangers(const Input& input, Outcome outcome) {
   review(input, outcome);
+  append_all(outcome.warnings,
+             lost_survivals(survival_of(input, after_steps(input, outcome, outcome.steps.size()))));
   return filtered(outcome.warnings,
                   [](const auto& one) { return one.severity == Severity::Danger; });
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/checks/replay.hpp"
 #include "kube/new_nodes.hpp"
 #include "report/verdict.hpp"
@@ -30,18 +31,19 @@ Resilience vote_resilience(const VotesByPlace& hosts, const VotesByPlace& zones,
 
 class ResilienceReader {
  public:
-  ResilienceReader(const Input& input, const StoreChanges& stores)
+  ResilienceReader(const Input& input, const StoreChanges& stores,
+                   const std::string& zone_label = "")
       : input_(input), live_(input.live), stores_(stores) {
     std::map<std::string_view, std::string> zones;
-    constexpr const char* kHostLabel = "kubernetes.io/hostname";
+    using kube::kHostLabel;
     std::map<std::string, std::string> hosts;  // The label can differ from the name of the node.
     for (const Machine& node : live_.nodes) {
-      zones[node.name] = kube::availability_zone(node.labels);
+      zones[node.name] = lookup(node.labels, zone_label, kube::availability_zone(node.labels));
       if (node.labels.contains(kHostLabel)) hosts[node.labels.at(kHostLabel)] = node.name;
     }
     for (const Store& store : live_.stores) places_[store.pod].zone = zone_of_store(store);
     for (const LiveSet& set : all_sets(live_)) {
-      // A simulated restart keeps the pod's node, even if its new template moves it.
+      // Without nodes, a simulated restart keeps the pod's node, even if its new template moves it.
       const std::string pinned = pinned_value(set.spec, node_keys_of("zone"));
       const std::string host = lookup(hosts, pinned_value(set.spec, {kHostLabel}));
       for (const LivePod& pod : set.pods) {
@@ -232,20 +234,47 @@ std::string decisive_host(const Input& input, const StoreChanges& stores, Compon
 
 bool has_logical_zones(const Input& input) { return ResilienceReader(input, {}).has_shared_zone(); }
 
-std::vector<Component> newly_exposed(const Input& before, Input after) {
-  // No client depends on the Service of a new set yet.
-  std::erase_if(after.live.of(Component::Tidb), [&](const LiveSet& set) {
-    return before.live.find(set.component, set.name) == nullptr;
-  });
-  const auto now = component_resilience(before, tikv_stores(before, before.live));
-  const auto then = component_resilience(after, tikv_stores(after, after.live));
-  std::vector<Component> exposed;
-  for (std::size_t i = 0; i < now.size(); ++i) {
-    const Component component = kServingComponents.at(i);
-    if (!before.live.of(component).empty() && now[i].hosts > 0 && then[i].hosts == 0)
-      exposed.push_back(component);
+Input as_healthy(Input input) {
+  Live& live = input.live;
+  for (LiveSet& set : all_sets(live)) {
+    // A pod without a node protects against nothing, and its later place is not known.
+    for (LivePod& pod : set.pods) pod.ready = pod.healthy = pod.scheduled;
   }
-  return exposed;
+  for (Member& member : live.members) member.healthy = true;
+  live.members_known = !has_unseen_peers(input, Component::Pd);
+  for (Store& store : live.stores) {
+    if (has_failed(store.state) && store.regions != 0) store.state = StoreState::Up;
+    store.available_bytes.reset();
+  }
+  return input;
+}
+
+PerComponent<Resilience> every_resilience(const Input& input, const std::string& zone_label) {
+  const StoreChanges stores = tikv_stores(input, input.live);
+  const ResilienceReader reader(input, stores, zone_label);
+  PerComponent<Resilience> all;
+  for (const Component component : kAllComponents) all[index_of(component)] = reader.of(component);
+  return all;
+}
+
+void move_pod(Component component, LivePod& pod, const std::string& node, Live& live) {
+  const Machine* to = find_by(live.nodes, node, &Machine::name);
+  if (to == nullptr || pod.node == node) return;
+
+  const Machine* from = find_by(live.nodes, std::exchange(pod.node, to->name), &Machine::name);
+  Store* store = live.store_of(component, pod.name);
+  if (from == nullptr || store == nullptr) return;
+  for (auto& [key, value] : store->labels) {
+    if (const auto* label = find_by(from->labels, value, &kube::Labels::value_type::second))
+      value = lookup(to->labels, label->first, value);
+  }
+}
+
+void move_restarted_pod(const Line& step, Live& live) {
+  if (step.action != Action::RestartPod || !step.component) return;
+  LiveSet* set = live.find(*step.component, step.set);
+  LivePod* pod = set == nullptr ? nullptr : find_by(set->pods, step.object, &LivePod::name);
+  if (pod != nullptr) move_pod(*step.component, *pod, step.node, live);
 }
 
 Input settled_state(const Input& input, std::span<const Line> lines) {
@@ -253,6 +282,7 @@ Input settled_state(const Input& input, std::span<const Line> lines) {
   outcome.steps.assign(lines.begin(), lines.end());
   Input after = after_steps(input, outcome, lines.size());
   move_data(input, lines, lines.size(), after.live);
+  for (const Line& line : lines) move_restarted_pod(line, after.live);
   return after;
 }
 

@@ -29,8 +29,17 @@ std::string decisive_host(const Input& input, const StoreChanges& stores, Compon
 /// Whether stores with different zone labels run in one availability zone.
 bool has_logical_zones(const Input& input);
 
-/// The components that survive the loss of any host before a change, but not after it.
-std::vector<Component> newly_exposed(const Input& before, Input after);
+/// The state if every failed pod came back, and no disk were full.
+Input as_healthy(Input input);
+
+/// Also of the components that clients can do without. A node that has `zone_label` is in that
+/// zone.
+PerComponent<operators::Resilience> every_resilience(const Input& input,
+                                                     const std::string& zone_label);
+
+/// A recreated pod can start on another node, whose labels the operator copies to its store.
+void move_pod(Component component, LivePod& pod, const std::string& node, Live& live);
+void move_restarted_pod(const Line& step, Live& live);
 
 /// The state once the operator and PD have finished.
 Input settled_state(const Input& input, std::span<const Line> lines);

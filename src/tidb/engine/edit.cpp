@@ -5,7 +5,10 @@
 #include "ballast/tidb/backend/writers.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
 #include "ballast/tidb/checks/replay.hpp"
+#include "ballast/tidb/simulation/engine.hpp"
+#include "ballast/tidb/simulation/review.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/checks/survival.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/state/next_state.hpp"
 #include <algorithm>
@@ -59,6 +62,20 @@ engine::OrErrors<engine::Files> stage_files(const LoadedCluster& cluster, const 
   return files;
 }
 
+operators::Placements placements_of(const Input& input, const Outcome& outcome) {
+  return {.others = other_placements(input, outcome.scheduler.get()),
+          .plan_with =
+              [&input](std::uint64_t strategy) {
+                Input placed = input;
+                placed.options.scheduler_strategy = strategy;
+                // Nobody reads the remedies of this plan.
+                Outcome other = plan_steps(placed);
+                review(placed, other);
+                return plan_of(placed, other, replay(placed, other).weakest, Value::map());
+              },
+          .advice = std::bind_front(spread_advice, std::cref(input))};
+}
+
 engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& input,
                                  const Outcome& outcome, engine::Response& response) {
   if (cluster.options.wants_stages &&
@@ -100,6 +117,8 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
   if (!planned) return tl::unexpected(planned.error());
 
   const Outcome& outcome = planned->outcome;
+  judge_placements(placements_of(input, outcome), planned->plan);
+
   engine::Response response{
       .details = {
           .brief = brief(outcome),

@@ -13,6 +13,7 @@
 #include "tidb/backend/load.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/checks/resilience.hpp"
+#include "tidb/checks/survival.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/store_labels.hpp"
@@ -80,13 +81,6 @@ class ComponentEdits {
     return std::ranges::all_of(sets_, [](const SetSpec* one) { return decides_zones(*one); });
   }
 
-  /// Whether new pods can miss the goal by sharing a host.
-  [[nodiscard]] bool lacks_host_rules() const {
-    return goal_.hosts > 0 && std::ranges::any_of(sets_, [](const SetSpec* one) {
-             return !one->placement.pod || one->placement.pod->anti_affinity.empty();
-           });
-  }
-
   [[nodiscard]] bool may_pin() const {
     return (has_groups() || adds_tidb_cluster(input_.desired)) && zones_.size() > 1 &&
            !contains(zones_, "");
@@ -102,18 +96,47 @@ class ComponentEdits {
   [[nodiscard]] GoalChoice scaled_sets(std::int64_t more) const {
     auto replicas = mapped(sets_, [](const SetSpec* one) { return one->replicas; });
     for (std::int64_t i = 0; i < more; ++i) ++*std::ranges::min_element(replicas);
-    // The zone with the fewest stores limits the data.
-    const bool needs_zones = row_of(component_).holds_regions()
-                                 ? zones_.size() > 1
-                                 : goal_.survives_zone && has_groups();
-    GoalChoice choice{
-        .pods = more,
-        .trusts_scheduler = more > 0 && (lacks_host_rules() || (needs_zones && !has_zone_rules()))};
+    GoalChoice choice{.pods = more};
+    std::vector<std::string> rules;
     for (std::size_t i = 0; i < sets_.size(); ++i) {
-      if (replicas[i] != sets_[i]->replicas)
-        choice.set.push_back(assignment(*sets_[i], "replicas", replicas[i]));
+      const SetSpec& set = *sets_[i];
+      if (replicas[i] == set.replicas) continue;
+      choice.set.push_back(assignment(set, "replicas", replicas[i]));
+      if (zones_.size() > 1 && !goal_.survives_zone && !decides_zones(set))
+        rules.push_back(spread_rule(input_.desired, set, kube::kZoneLabel));
+      add_host_rule(set, set_key(input_.desired, component_, set.name, pod_prefix()), rules);
+    }
+    if (rules.empty()) return choice;
+
+    // Operator v1 adds pods before it changes the template, so only new sets can have new rules.
+    if (has_groups() || sets_.front()->claim_templates.empty()) {
+      choice.spread_set = choice.set;
+      append_all(choice.spread_set, rules);
+    } else if (may_pin()) {
+      const GoalChoice pinned = pinned_sets(more, 0);
+      choice.spread_set = pinned.spread_set.empty() ? pinned.set : pinned.spread_set;
     }
     return choice;
+  }
+
+  [[nodiscard]] const char* pod_prefix() const {
+    return has_groups() ? "template.spec.overlay.pod.spec." : "";
+  }
+
+  /// Keeps the pods of all sets on different hosts, if the goal needs that and `model` does not.
+  void add_host_rule(const SetSpec& model, const std::string& path,
+                     std::vector<std::string>& rules) const {
+    if (!keeps_hosts_apart() || !model.placement.anti_affinity.empty()) return;
+    rules.push_back(
+        fmt::format("{}affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution="
+                    "[{{topologyKey: {}, labelSelector: {{matchLabels: {{{}/component: {}}}}}}}]",
+                    path, kube::kHostLabel, has_groups() ? "pingcap.com" : "app.kubernetes.io",
+                    name_of(component_)));
+  }
+
+  /// Stores that share a host also leave less space after its failure.
+  [[nodiscard]] bool keeps_hosts_apart() const {
+    return goal_.hosts > 0 || row_of(component_).holds_regions();
   }
 
   /// Each pod goes to a new set in the zone that has the fewest. The first set loses `fewer` pods.
@@ -130,19 +153,22 @@ class ComponentEdits {
     for (std::int64_t i = 0; i < more; ++i)
       ++added[std::ranges::min(
           zones_, {}, [&](const auto& zone) { return counts[zone] + lookup(added, zone); })];
-    GoalChoice choice{.pods = more, .trusts_scheduler = more > 0 && lacks_host_rules()};
+    GoalChoice choice{.pods = more};
+    std::vector<std::string> rules;
     for (const auto& [zone, replicas] : added) {
       const std::string name = set_name_in(zone);
       const std::string start = has_groups()
                                     ? fmt::format("{}/{}", row_of(component_).group_kind, name)
                                     : fmt::format("{}.{}", name, name_of(component_));
       choice.set.push_back(fmt::format("+{}.replicas={}", start, replicas));
-      choice.set.push_back(fmt::format("{}.{}nodeSelector.{}={}", start,
-                                       has_groups() ? "template.spec.overlay.pod.spec." : "",
-                                       kube::kZoneLabel, zone));
+      choice.set.push_back(
+          fmt::format("{}.{}nodeSelector.{}={}", start, pod_prefix(), kube::kZoneLabel, zone));
+      add_host_rule(*sets_.front(), start + "." + pod_prefix(), rules);
     }
     if (fewer > 0)
       choice.set.push_back(assignment(*sets_.front(), "replicas", sets_.front()->replicas - fewer));
+    if (!rules.empty()) choice.spread_set = choice.set;
+    append_all(choice.spread_set, rules);
     return choice;
   }
 
@@ -159,9 +185,8 @@ class ComponentEdits {
   [[nodiscard]] std::vector<Ladder> server_ladders() const {
     GoalChoice spread;
     for (const SetSpec* set : sets_) {
-      if (!goal_.survives_zone || decides_zones(*set) || has_groups()) continue;
-      spread.set.push_back(assignment(*set, "topologySpreadConstraints",
-                                      fmt::format("[{{topologyKey: {}}}]", kube::kZoneLabel)));
+      if (!goal_.survives_zone || decides_zones(*set)) continue;
+      spread.set.push_back(spread_rule(input_.desired, *set, kube::kZoneLabel));
     }
     return {{kMostServers, [*this, spread](std::int64_t more) {
                GoalChoice choice = scaled_sets(more);
@@ -299,7 +324,8 @@ engine::OrErrors<Loaded> with_new_nodes(engine::OrErrors<Loaded> loaded,
 }
 
 operators::GoalTrial tidb_trial(const LoadedCluster& cluster, const operators::Goal& goal,
-                                const GoalChoice& choice, const kube::SchedulingState& added) {
+                                const GoalChoice& choice, const kube::SchedulingState& added,
+                                std::uint64_t strategy) {
   LoadRequest request = cluster.options.load;
   append_all(request.sets, choice.set);
   const auto loaded = with_new_nodes(load_edit(cluster.inputs, request, cluster.loaded), added);
@@ -307,6 +333,7 @@ operators::GoalTrial tidb_trial(const LoadedCluster& cluster, const operators::G
 
   const auto input = std::make_shared<Input>(cluster.input_of(*loaded));
   input->options.allow_unsafe = false;
+  input->options.scheduler_strategy = strategy;
   operators::GoalTrial trial;
   trial.plan = [input] {
     const Outcome outcome = plan_cluster(*input);
@@ -318,11 +345,16 @@ operators::GoalTrial tidb_trial(const LoadedCluster& cluster, const operators::G
     return trial;
   }
 
+  trial.other_placements = [input, scheduler = outcome.scheduler] {
+    return other_placements(*input, scheduler.get());
+  };
+
   const auto resilience_after = [&](bool may_settle) {
     Outcome steps;
     steps.steps = outcome.steps;
     Input after = after_steps(*input, steps, outcome.steps.size());
     move_data(*input, outcome.steps, outcome.steps.size(), after.live, may_settle);
+    for (const Line& line : outcome.steps) move_restarted_pod(line, after.live);
     StoreChanges stores = tikv_stores(after, after.live);
     apply_replication(choice.settings, stores);
     return component_resilience(after, stores);
@@ -348,8 +380,9 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
     return mapped(kServingComponents,
                   [&](Component one) { return ComponentEdits(input, goal, one, zones).ladders(); });
   };
-  space.simulate = [&](const GoalChoice& choice, const kube::SchedulingState& added) {
-    return tidb_trial(cluster, goal, choice, added);
+  space.simulate = [&](const GoalChoice& choice, const kube::SchedulingState& added,
+                       std::uint64_t strategy) {
+    return tidb_trial(cluster, goal, choice, added, strategy);
   };
   space.setting_command = pdctl(input, "config set");
   space.limits = "the search changes no placement rule, and no node selector of a running set";

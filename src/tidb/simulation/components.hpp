@@ -138,9 +138,6 @@ std::unique_ptr<ComponentRules> microservice_rules(Simulation& simulation, Compo
 
 // Warnings about how PD members and TiKV stores are spread over zones.
 
-/// Warns if the loss of one zone would cost PD its quorum.
-void review_pd_zones(Simulation& simulation);
-
 /// Warns if PD cannot learn the zones of the stores.
 void review_tikv_zones(Simulation& simulation);
 

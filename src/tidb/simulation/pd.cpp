@@ -392,7 +392,6 @@ void PdRules::review_plan() {
                                                                     : "--create-mode ramp"));
     }
   }
-  review_pd_zones(simulation_);
 }
 
 // Operator v2 does not check PD's quorum, and it updates all PD groups concurrently. So the planner

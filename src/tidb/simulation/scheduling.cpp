@@ -54,11 +54,12 @@ struct HighAvailabilityRule {
       const auto label = nodes[i].labels.find(topology_key);
       return label == nodes[i].labels.end() ? nodes[i].name : label->second;
     };
-    const std::string group(name_of(component));
+    const std::string prefix = fmt::format("{}/", name_of(component));
     std::map<std::string, std::int64_t> counts;
     for (std::size_t i = 0; i < nodes.size(); ++i) {
-      if (const std::int64_t pods = kube::amount_of(loads[i].groups, group); pods > 0)
-        counts[topology(i)] += pods;
+      for (const auto& [group, pods] : loads[i].groups) {
+        if (pods > 0 && group.starts_with(prefix)) counts[topology(i)] += pods;
+      }
     }
     const auto count_at = [&](std::size_t i) { return kube::amount_of(counts, topology(i)); };
     std::erase_if(feasible, [&](std::size_t i) { return !allows(count_at(i), counts.size()); });
@@ -77,6 +78,7 @@ kube::PodPointer shared(kube::PodRules pod) {
 Capacity::Capacity(const Input& input)
     : active_(input.live.nodes_known),
       volumes_known_(input.live.volumes_known),
+      is_heterogeneous_(input.desired.form == Form::Hetero),
       profile_(input.options.profile),
       topology_key_(input.desired.topology_key.empty() ? "kubernetes.io/hostname"
                                                        : input.desired.topology_key),
@@ -86,6 +88,7 @@ Capacity::Capacity(const Input& input)
                                           : scheduling_state(input.live, namespace_),
                  namespace_) {
   if (input.live.nodes.empty()) return;
+  scheduler_.follow(input.options.scheduler_strategy);
   std::map<std::string_view, const kube::PodRules*> given;
   if (input.live.scheduling) {
     for (const kube::PodPointer& pod : input.live.scheduling->pods) {
@@ -112,12 +115,14 @@ kube::PodRules Capacity::pod_of(const SetSpec& set, const std::string& name) con
   kube::PodRules pod = pod_rules(set, namespace_, name);
   pod.labels["app.kubernetes.io/name"] = "tidb-cluster";
   pod.labels["app.kubernetes.io/managed-by"] = "tidb-operator";
-  pod.labels["app.kubernetes.io/instance"] = cluster_;
-  pod.labels["app.kubernetes.io/component"] = pod.group;
+  // A set in a TidbCluster of its own has that name.
+  const bool is_own_cluster = is_heterogeneous_ && set.name != kDefaultSet;
+  pod.labels["app.kubernetes.io/instance"] = is_own_cluster ? set.name : cluster_;
+  pod.labels["app.kubernetes.io/component"] = name_of(set.component);
   if (profile_ == Profile::V2) {
     pod.labels["pingcap.com/managed-by"] = "tidb-operator";
     pod.labels["pingcap.com/cluster"] = cluster_;
-    pod.labels["pingcap.com/component"] = pod.group;
+    pod.labels["pingcap.com/component"] = name_of(set.component);
     pod.labels["pingcap.com/group"] = set.name;
   } else if (set.name != kDefaultSet) {
     pod.labels["tidb.pingcap.com/statefulset-name"] = set.name;
@@ -402,7 +407,8 @@ kube::PodRules pod_rules(const SetSpec& set, const std::string& name_space,
   kube::PodRules rules = pod_rules(set.placement);
   rules.name = pod;
   rules.name_space = name_space;
-  rules.group = name_of(set.component);
+  rules.group = fmt::format("{}/{}", name_of(set.component), set.name);
+  rules.preferences.is_spread_by_group = true;
   for (const std::string& name : set.claim_templates) {
     kube::ClaimRequest claim{name, std::nullopt, set.storage_bytes.value_or(0)};
     if (!set.storage_class.empty()) claim.storage_class = set.storage_class;

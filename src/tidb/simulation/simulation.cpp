@@ -15,7 +15,10 @@
 namespace ballast::tidb {
 
 Outcome Simulation::finish() {
-  if (capacity.is_active()) journal.leftovers = capacity.leftovers();
+  if (capacity.is_active()) {
+    journal.leftovers = capacity.leftovers();
+    journal.scheduler = std::make_shared<const kube::Scheduler>(capacity.scheduler());
+  }
   std::vector<ballast::Remark> assumed = capacity.assumptions();
   operators::add_volume_gaps(assumed,
                              input.live.scheduling && !input.live.scheduling->classes.empty());

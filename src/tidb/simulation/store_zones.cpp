@@ -302,20 +302,6 @@ void warn_of_zone_loss(const Input& input, Outcome& outcome, const StoreChanges&
                   by_rules.voters / 2 + 1, stores));
 }
 
-namespace {
-
-/// The desired pods per zone; empty if any zone is unknown.
-ZoneCounts desired_counts(const Input& input, const ZoneFinder& zones, Component component) {
-  ZoneCounts counts;
-  for (const SetSpec& spec : input.desired.of(component)) {
-    for (const std::int64_t ordinal : ordinals(spec.replicas, spec.slots))
-      ++counts[zones.of_pod(pod_name(spec.statefulset, ordinal), spec)];
-  }
-  return counts.contains("") ? ZoneCounts{} : counts;
-}
-
-}  // namespace
-
 void review_tikv_zones(Simulation& simulation) {
   const Input& input = simulation.input;
   Journal& journal = simulation.journal;
@@ -337,23 +323,6 @@ void review_tikv_zones(Simulation& simulation) {
         "W-NODE-UNLABELLED", node.name,
         fmt::format("the node has no label {}, so stores on it get none", zones.label_key()));
   }
-}
-
-void review_pd_zones(Simulation& simulation) {
-  if (!simulation.journal.has_steps(Component::Pd)) return;
-  const Input& input = simulation.input;
-  const ZoneFinder zones(input, simulation.capacity);
-  const ZoneCounts counts = desired_counts(input, zones, Component::Pd);
-  if (counts.empty() || has_unseen_peers(input, Component::Pd) ||
-      contains(input.live.members, true, &Member::peer))
-    return;
-  const std::int64_t all = total_replicas(input.desired.of(Component::Pd));
-  const auto& [zone, most] = *std::ranges::max_element(counts, {}, &ZoneCounts::value_type::second);
-  if (all - most >= all / 2 + 1) return;
-  simulation.journal.warn(
-      critical_pd_zone(input.live, zones) == "" ? "W-PD-ISOLATION-LOST" : "W-PD-ZONE-LOSS", "pd",
-      fmt::format("zone {} holds {} of {} PD members. Its failure leaves {}, and the quorum is {}",
-                  zone, most, all, all - most, all / 2 + 1));
 }
 
 }  // namespace ballast::tidb

@@ -11,6 +11,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/tidb/checks/replay.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/checks/resilience.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
 #include "tidb/simulation/store_changes.hpp"
@@ -38,23 +39,6 @@ Input with_revisions(Input input) {
       set.current_revision = set.update_revision = set.pods.front().revision;
   }
   return input;
-}
-
-/// A recreated pod can start on another node, whose labels the operator copies to its store.
-void move_restarted_pod(const Line& step, Live& live) {
-  if (step.action != Action::RestartPod || !step.component) return;
-  LiveSet* set = live.find(*step.component, step.set);
-  LivePod* pod = set == nullptr ? nullptr : find_by(set->pods, step.object, &LivePod::name);
-  const Machine* to = find_by(live.nodes, step.node, &Machine::name);
-  if (pod == nullptr || to == nullptr) return;
-
-  const Machine* from = find_by(live.nodes, std::exchange(pod->node, to->name), &Machine::name);
-  Store* store = live.store_of(*step.component, pod->name);
-  if (from == nullptr || store == nullptr) return;
-  for (auto& [key, value] : store->labels) {
-    if (const auto* label = find_by(from->labels, value, &kube::Labels::value_type::second))
-      value = lookup(to->labels, label->first, value);
-  }
 }
 
 /// PD returns Region leaders to a store that has recovered. Their number is not modelled.
@@ -199,7 +183,7 @@ tl::expected<operators::NextState, std::vector<Diagnostic>> next_state(
   const Input before = after_steps(start, outcome, 0);
   Input after = after_steps(start, outcome, done);
   move_data(input, lines, std::min(asked, done + 1), after.live);
-  for (const Line& step : lines.first(done)) advancing::move_restarted_pod(step, after.live);
+  for (const Line& step : lines.first(done)) move_restarted_pod(step, after.live);
   advancing::forget_lost_leaders(before.live, after.live);
   advancing::set_new_store_versions(before.live, after.live);
   advancing::end_finished_phases(lines, done, after.live);

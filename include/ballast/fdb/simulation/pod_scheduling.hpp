@@ -37,6 +37,8 @@ class PodScheduling {
   /// that running processes use for it. Empty if there is none.
   [[nodiscard]] std::string likely_zone(const World& world, const std::string& node) const;
   [[nodiscard]] std::vector<Remark> assumptions(const World& world) const;
+  /// None without nodes.
+  [[nodiscard]] const std::optional<kube::Scheduler>& scheduler() const { return scheduler_; }
 
   /// For an object of the same database whose pods run on other nodes than the given ones.
   void leave_unchecked() { has_started_ = true; }
@@ -54,9 +56,11 @@ class PodScheduling {
   struct Pending {
     Time since = 0;
     std::string reason;
+    bool is_inherited = false;  ///< the reconcilers judge a pod that the snapshot has as Pending
   };
 
   void start(const World& world);
+  void queue_pending_pods(const World& world);
   void forget_deleted(const World& world);
   void place(World& world, Member& group);
   void assume_shared_capacity();

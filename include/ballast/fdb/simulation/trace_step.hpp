@@ -235,6 +235,7 @@ struct PlanOptions {
   std::vector<std::string> drained_zones{};  ///< closed to new pods, with all their nodes
   bool spreads_by_class{};    ///< the anti-affinity of logical fault domains covers one class
   bool assumes_recoveries{};  ///< after every exclusion and inclusion, whatever the roles
+  std::uint64_t scheduler_strategy{};  ///< see kube::Scheduler::follow
 };
 
 }  // namespace ballast::fdb

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "ballast/kube/scheduler.hpp"
 #include "ballast/operators/plan/journal.hpp"
 #include "ballast/plan/plan.hpp"
 #include "ballast/tidb/model/live.hpp"
@@ -34,7 +35,8 @@ struct PlanOptions {
   NameStyle names;
   std::optional<double> rate_mib;
   std::int64_t parallel = 1;
-  std::string pd_url;  // empty: the address of PD's Service
+  std::string pd_url;                    // empty: the address of PD's Service
+  std::uint64_t scheduler_strategy = 0;  ///< see kube::Scheduler::follow
 
   bool advanced_statefulset() const { return features.contains("AdvancedStatefulSet"); }
 };
@@ -175,8 +177,9 @@ struct Outcome {
   std::vector<plan::CodedText> later;
   std::vector<Remedy> remedies;
   std::vector<SetSummary> summary;
-  std::vector<std::string> leftovers;  // free room per node at the end
-  std::string snippet;                 // a values snippet that leads round a block
+  std::vector<std::string> leftovers;                  // free room per node at the end
+  std::string snippet;                                 // a values snippet that leads round a block
+  std::shared_ptr<const kube::Scheduler> scheduler{};  ///< at the end; null without nodes
 
   /// The lines that become steps, in the order and with the numbers (from 1) of the plan.
   [[nodiscard]] std::vector<std::reference_wrapper<const Line>> made() const;

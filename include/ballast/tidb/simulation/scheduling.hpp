@@ -85,6 +85,7 @@ class Capacity {
   std::vector<std::string> leftovers() const;
   /// The scheduling rules that add and restart could not check.
   std::vector<ballast::Remark> assumptions() const;
+  const kube::Scheduler& scheduler() const { return scheduler_; }
 
  private:
   kube::PodRules pod_of(const SetSpec& set, const std::string& name) const;
@@ -96,6 +97,7 @@ class Capacity {
   bool volumes_known_ = false;
   bool has_unplaced_pods_ = false;
   bool restarts_unplaced_pods_ = false;
+  bool is_heterogeneous_ = false;
   Profile profile_ = Profile::V16;
   std::string topology_key_;
   std::string cluster_;

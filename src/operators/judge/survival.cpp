@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/judge/survival.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/doc/access.hpp"
+#include "doc/manifest.hpp"
+#include "kube/object.hpp"
+#include "report/checks.hpp"
+#include "report/verdict.hpp"
+#include <algorithm>
+#include <cassert>
+#include <fmt/format.h>
+
+namespace ballast::operators {
+namespace {
+
+std::optional<plan::Warning> lost_survival(const SurvivalChange& change,
+                                           std::optional<std::int64_t> database_hosts) {
+  const auto warning = [&](const std::string& code, const std::string& text) {
+    return plan::Warning{code,
+                         report::severity_in_table(code),
+                         fmt::format("{} survives the loss of {}",
+                                     change.component.empty() ? "the database" : "it", text),
+                         {},
+                         {"", change.component, ""}};
+  };
+  const Resilience& after = change.after;
+  const bool loses_zone =
+      change.before.survives_zone_loss() == true && after.survives_zone_loss() == false;
+  const bool is_danger =
+      loses_zone && report::severity_in_table(change.zone_code) == plan::Severity::Danger;
+
+  if (change.before.hosts > 0 && after.hosts == 0 && !is_danger)
+    return warning("W-SINGLE-HOST",
+                   "any host now, but not afterwards. Keep enough pods on different hosts");
+  if (loses_zone)
+    return warning(change.zone_code, fmt::format("a zone now, but not afterwards: {}. {}",
+                                                 after.zone_loss.value_or(""), change.zone_advice));
+  if (const auto promised = std::min(change.before.hosts, database_hosts);
+      after.hosts && after.hosts < promised)
+    return warning(kSurvivalLost, fmt::format("{} now, but only of {} afterwards",
+                                              counted(promised.value_or(0), "host"), *after.hosts));
+  return std::nullopt;
+}
+
+bool may_hide_loss(const SurvivalChange& change, bool may_have_zones) {
+  const auto is_open = [](std::optional<bool> before, std::optional<bool> after) {
+    return before != false && after != true && !(before && after);
+  };
+  const auto survives_host = [](const Resilience& resilience) {
+    return resilience.hosts ? std::optional(*resilience.hosts > 0) : std::nullopt;
+  };
+  return change.is_rearranged &&
+         (is_open(survives_host(change.before), survives_host(change.after)) ||
+          (may_have_zones &&
+           is_open(change.before.survives_zone_loss(), change.after.survives_zone_loss())));
+}
+
+/// The gravest result of at least `level` whose cause `other` lacks. Null if there is none.
+const report::Judged* own_finding(const report::Review& review, const report::Review& other,
+                                  report::Level level) {
+  const report::Judged* gravest = nullptr;
+  for (const report::Judged& check : review.by_cause) {
+    const report::Level own = report::check_level(check);
+    const auto is_same = [&](const report::Judged& known) {
+      return known.code == check.code && known.cause == check.cause &&
+             report::check_level(known) >= own;
+    };
+    if (own >= level && std::ranges::none_of(other.by_cause, is_same) &&
+        (gravest == nullptr || own > report::check_level(*gravest)))
+      gravest = &check;
+  }
+  return gravest;
+}
+
+}  // namespace
+
+std::vector<plan::Warning> lost_survivals(const Survival& survival) {
+  std::vector<plan::Warning> warnings;
+  for (const SurvivalChange& change : survival.changes) {
+    const auto warning = lost_survival(change, survival.hosts);
+    if (warning && !contains(warnings, warning->subject, &plan::Warning::subject))
+      warnings.push_back(*warning);
+  }
+  return warnings;
+}
+
+void judge_survival(const Survival& survival, plan::Plan& plan) {
+  // A block leaves the change half done, and only a danger adds to that.
+  append_all(plan.warnings, filtered(lost_survivals(survival), [&](const plan::Warning& warning) {
+               return plan.blocked.empty() || warning.severity == plan::Severity::Danger;
+             }));
+
+  // Other checks ask for the state, and for the nodes if pods start.
+  const bool is_asked_for = survival.has_nodes ? !survival.has_state : plan.totals.added > 0;
+  const SurvivalChange* open = find_where(survival.changes, [&](const SurvivalChange& change) {
+    return may_hide_loss(change, survival.has_zones || !survival.has_nodes);
+  });
+  if (open == nullptr || is_asked_for || !plan.blocked.empty()) return;
+  plan.assumptions.push_back(
+      {survival.has_nodes ? "A-SURVIVAL-PLACES" : "A-SURVIVAL",
+       fmt::format("{} survives the same failures afterwards (the hosts or zones of some pods are "
+                   "not known)",
+                   open->component.empty() ? "the database" : open->component)});
+}
+
+void judge_placements(const Placements& placements, plan::Plan& plan) {
+  if (placements.others.empty() || !plan.blocked.empty() ||
+      contains(plan.warnings, "W-SCHEDULER-CHOICE", &plan::Warning::code))
+    return;
+  const report::Review planned = report::review_of(plan);
+  const report::Level level = std::max(planned.level, report::Level::Unchecked);
+
+  for (const kube::OtherPlacement& placement : placements.others) {
+    assert(placement.strategy != 0);
+    const plan::Plan other_plan = placements.plan_with(placement.strategy);
+    const report::Review other = report::review_of(other_plan);
+    const bool is_better = planned.level >= report::Level::Caution && other.level < planned.level;
+    if (!is_better && other.level <= planned.level) continue;
+    const report::Judged* finding =
+        is_better ? own_finding(planned, other, level) : own_finding(other, planned, level);
+    if (finding == nullptr) continue;
+
+    const plan::Warning* warning =
+        find_by((is_better ? plan : other_plan).warnings, finding->cause, &plan::Warning::code);
+    const std::string advice =
+        placements.advice(placement, warning == nullptr ? "" : warning->subject.name);
+    std::string text = fmt::format(
+        "the result depends on the nodes that the scheduler picks. With some of them, {}{}{}{}",
+        finding->result == report::CheckResult::NotChecked ? "this is not checked: " : "",
+        finding->text, advice.empty() ? "" : ". ", advice);
+    plan.warnings.push_back(
+        {"W-SCHEDULER-CHOICE", plan::Severity::Warning, std::move(text), {}, {}});
+    if (!contains(plan.assumptions, "A-SCHEDULER-CHOICE", &plan::CodedText::code))
+      plan.assumptions.push_back(
+          {"A-SCHEDULER-CHOICE", "the scheduler spreads the pods as planned"});
+    return;
+  }
+}
+
+std::string spread_assignment(const std::string& path, const doc::Tree* given,
+                              const std::string& key, const kube::Labels& labels) {
+  using doc::Tree;
+  Tree rule = Tree::map({{"topologyKey", kube::text(key)}});
+  if (!labels.empty()) {
+    rule.set("maxSkew", Tree::integer(1));
+    rule.set("whenUnsatisfiable", kube::text("DoNotSchedule"));
+    rule.set("labelSelector", Tree::map({{"matchLabels", kube::texts(labels)}}));
+  }
+
+  auto rules = filtered(items_of(given),
+                        [&](const Tree& old) { return text_at(old, {"topologyKey"}) != key; });
+  rules.push_back(std::move(rule));
+  return path + "=" + doc::flow_text(Tree::list(std::move(rules)));
+}
+
+std::string set_options(const std::vector<std::string>& assignments) {
+  return joined(assignments, " ",
+                [](const std::string& assignment) { return "--set " + shell_quoted(assignment); });
+}
+
+}  // namespace ballast::operators
