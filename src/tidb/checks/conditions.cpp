@@ -10,6 +10,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "tidb/checks/drain.hpp"
+#include "tidb/checks/releases.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/rules.hpp"
 #include "tidb/model/live.hpp"
@@ -422,7 +423,19 @@ void find_coming_troubles(const Examined& at, judge::Conditions& found) {
   }
 }
 
+void find_release_gaps(const Examined& at, judge::Conditions& found) {
+  for (const auto& [kind, older, newer] : release_gaps(at.live, at.spec)) {
+    if (kind != ReleaseGap::Kind::Existing) continue;
+    found.push_back(
+        {.text = fmt::format("{} runs {}, an older release series than the {} of {}",
+                             older.statefulset, older.before, newer.before, newer.statefulset),
+         .fix = "upgrade " + older.statefulset,
+         .codes = {"W-VERSION-SKEW"}});
+  }
+}
+
 void find_unsettled_sets(const Examined& at, judge::Conditions& found) {
+  find_release_gaps(at, found);
   if (const Remark* one = find_by(at.live.remarks, kPdUnreached, &Remark::code))
     found.push_back({.text = one->text, .codes = {one->code}});
   for (std::string& text : at.is_changing ? std::vector<std::string>() : reported_unfinished(at))

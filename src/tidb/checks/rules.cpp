@@ -426,21 +426,28 @@ void unjudged_settings(const SetEdit& edit, RuleFindings& found) {
 
 void new_series(const SetEdit& edit, RuleFindings& found) { found.add_if(enters_series(edit)); }
 
-/// A component may need features of the new version of those that are upgraded before it.
+/// Most sets share a version, so the gap of most concern stands for all.
 void version_skew(const SetEdit& edit, RuleFindings& found) {
-  constexpr std::array kOrder{Component::Pd, Component::Tikv, Component::Tidb};
-  const SetSpec& set = edit.spec;
-  const bool is_new = edit.live == nullptr ? edit.input.live.exists && set.replicas > 0
-                                           : edit.live->spec.version != set.version;
-  if (!contains(kOrder, set.component) || !is_new || !found.list.empty()) return;
-  for (const Component earlier :
-       std::span(kOrder.begin(), std::ranges::find(kOrder, set.component))) {
-    for (const SetSpec& base : edit.cluster.of(earlier)) {
-      if (!series_in(base.version) || series_in(base.version) >= series_in(set.version)) continue;
-      return found.add(fmt::format("{} is newer than the {} of {}. Upgrade {} first", set.version,
-                                   base.version, base.statefulset, base.statefulset));
-    }
+  const ReleaseGap* worst = nullptr;
+  for (const ReleaseGap& gap : edit.gaps) {
+    // The rule older-new-pods says what PD does with a set that is behind all stores.
+    const bool is_covered = gap.kind == ReleaseGap::Kind::Joins &&
+                            series_in(gap.older.after) < edit.stores.oldest_after;
+    if (gap.kind > ReleaseGap::Kind::Existing && !is_covered &&
+        (worst == nullptr || gap.kind > worst->kind))
+      worst = &gap;
   }
+  if (worst == nullptr) return;
+
+  const auto& [kind, older, newer] = *worst;
+  const bool is_about_newer = kind != ReleaseGap::Kind::Joins && newer.before != newer.after;
+  if (edit.spec.statefulset != (is_about_newer ? newer : older).statefulset) return;
+  if (kind == ReleaseGap::Kind::OutOfOrder)
+    return found.add(fmt::format("{0} is newer than the {1} of {2}. Upgrade {2} first", newer.after,
+                                 older.after, older.statefulset));
+  found.add(
+      fmt::format("{} would run {} beside the {} of {}. Mix release series only during an upgrade",
+                  older.statefulset, older.after, newer.after, newer.statefulset));
 }
 
 constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
@@ -459,12 +466,13 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .passing = "version: v8.5.3"},
      first_set<version_tag>},
     {{.name = "version-skew",
-      .summary = "an upgrade does not follow the order PD, TiKV, TiDB",
+      .summary = "the edit leaves sets on different release series",
       .consequence = Consequence::Degrades,
       .code = "W-VERSION-SKEW",
       .before = "version: v8.1.0",
-      .failing = "tidb: {version: v8.5.3}",
-      .passing = "pd: {version: v8.5.3}"},
+      .failing = "tidb: {version: v8.5.3}\n"
+                 "pd: {version: v8.5.3}",
+      .passing = "version: v8.5.3"},
      version_skew},
     {{.name = "older-new-pods",
       .summary = "a set joins with an older release series than the stores. It is a warning unless "
@@ -764,15 +772,16 @@ void check_rules(const Input& input, const Outcome& outcome, plan::Plan& plan) {
   for (const Line& step : outcome.steps) steps[{step.component, step.set}].push_back(&step);
   std::optional<Capacity> at_start;
   const RunningStores stores(input);
+  const std::vector<ReleaseGap> gaps = release_gaps(input.live, input.desired);
+  append_all(plan.warnings, sets_left_behind(gaps));
   std::vector<SetEdit> edits;
   for (const SetSpec& spec : all_sets(input.desired)) {
     edits.push_back({input, outcome, stores, input.desired, spec,
                      input.live.find(spec.component, spec.name),
-                     std::move(steps[{spec.component, spec.name}]), &at_start});
+                     std::move(steps[{spec.component, spec.name}]), &at_start, gaps});
   }
   for (const SetEdit& edit : edits | ranges::views::filter(is_upgraded_set)) {
-    // TiProxy has its own version numbers.
-    if (edit.spec.component != Component::Tiproxy)
+    if (has_tidb_releases(edit.spec.component))
       operators::check_upgrade(operators::Server::Tidb, version_in(edit.live->spec),
                                version_in(edit.spec), plan);
   }

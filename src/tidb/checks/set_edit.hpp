@@ -11,14 +11,10 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
+#include "tidb/checks/releases.hpp"
 #include "tidb/checks/rules.hpp"
 
 namespace ballast::tidb {
-
-/// The major and minor numbers of a release.
-using Series = std::pair<std::int64_t, std::int64_t>;
-/// None if the text is not a version.
-std::optional<Series> series_in(const std::string& text);
 
 /// What the rules need to know about the stores of the whole database.
 struct RunningStores {
@@ -46,6 +42,7 @@ struct SetEdit {
   const LiveSet* live;  ///< null for a new set
   std::vector<const Line*> steps{};
   std::optional<Capacity>* at_start = nullptr;  ///< a cache that all sets share
+  std::span<const ReleaseGap> gaps{};           ///< of all sets
 
   [[nodiscard]] bool has_step(Action action) const {
     return contains(steps, action, &Line::action);

@@ -51,11 +51,6 @@ std::optional<std::string> joining_tag(const SetEdit& edit) {
 
 }  // namespace
 
-std::optional<Series> series_in(const std::string& text) {
-  const auto version = parse_version(text);
-  return version ? std::optional(Series((*version)[0], (*version)[1])) : std::nullopt;
-}
-
 RunningStores::RunningStores(const Input& input)
     : has_unknown_release(input.desired.is_part && !input.live.store_labels_known) {
   StoreSpaces spaces(input.live);
@@ -137,8 +132,7 @@ void older_new_pods(const SetEdit& edit, operators::RuleFindings& found) {
                          version_in(edit.live->spec) == own && series_in(own) < edit.stores.oldest;
   const std::string tag = joining_tag(edit).value_or(is_behind ? own : "");
   const auto series = series_in(tag);
-  // TiProxy has its own version numbers.
-  if (!series || series >= edit.stores.oldest_after || row.component == Component::Tiproxy) return;
+  if (!series || series >= edit.stores.oldest_after || !has_tidb_releases(row.component)) return;
   const bool is_refused =
       row.is_store() && series < edit.stores.oldest && !edit.stores.has_unknown_release;
   std::string_view effect = "which TiDB does not support";

@@ -433,54 +433,10 @@ void check_services(const Input& input, Outcome& outcome) {
   }
 }
 
-/// Each TidbCluster has its own version. PD also lists the stores of those that were not given.
-void check_versions_left_behind(const Input& input, Outcome& outcome) {
-  const SetSpec* upgraded = nullptr;
-  for (const LiveSet& set : all_sets(input.live)) {
-    const SetSpec* spec = input.desired.find(set.component, set.name);
-    // TiProxy has its own version numbers.
-    if (spec != nullptr && set.component != Component::Tiproxy && !set.pods.empty() &&
-        parse_version(set.spec.version) &&
-        parse_version(spec->version) > parse_version(set.spec.version))
-      upgraded = spec;
-  }
-  if (upgraded == nullptr) return;
-  std::map<std::string, std::vector<std::string>> by_version;
-  const auto compare = [&](const std::string& statefulset, Component c,
-                           const std::string& version) {
-    const std::string suffix = fmt::format("-{}", name_of(c));
-    if (statefulset.ends_with(suffix) && parse_version(version) &&
-        parse_version(version) < parse_version(upgraded->version))
-      append_once(by_version[version.starts_with('v') ? version : "v" + version],
-                  statefulset.substr(0, statefulset.size() - suffix.size()));
-  };
-  for (const SetSpec& spec : all_sets(input.desired)) {
-    if (input.desired.form == Form::Hetero && spec.name != upgraded->name && spec.replicas > 0 &&
-        spec.component != Component::Tiproxy)
-      compare(spec.statefulset, spec.component, spec.version);
-  }
-  for (const Store& store : input.live.stores) {
-    const Component c = store.tiflash ? Component::Tiflash : Component::Tikv;
-    const auto split = split_pod_name(store.pod.substr(0, store.pod.find('.')));
-    if (split && store.state != StoreState::Tombstone && input.desired.form != Form::Groups &&
-        (store.peer || !contains(input.live.of(c), split->first, &LiveSet::statefulset)))
-      compare(split->first, c, store.version);
-  }
-  for (const auto& [version, names] : by_version) {
-    add_warning(
-        outcome, "W-VERSION-LEFT-BEHIND", names.front(),
-        fmt::format(
-            "{} {} on {}, because each TidbCluster has its own version. Upgrade {} to {} next",
-            listed(names), of_count(names.size(), "stays", "stay"), version,
-            of_count(names.size(), "it", "them"), upgraded->version));
-  }
-}
-
 }  // namespace
 
 void check_independent_sets(const Input& input, Outcome& outcome) {
   const Form form = input.desired.form;
-  check_versions_left_behind(input, outcome);
   const bool are_independent = form == Form::Hetero || form == Form::Groups;
   if (outcome.made().empty()) return;
   if (are_independent || needs_unseen_peers(input, Component::Tidb)) check_services(input, outcome);
