@@ -342,7 +342,7 @@ constexpr auto kTidbConsequences = std::to_array<ConsequenceRow>({
     {"delete-statefulset", "tidb/", &Consequences::clients, kConnectionsClose},
     {"update-service", "", &Consequences::clients, "a Service changes"},
     {"delete-service", "", &Consequences::clients, "a Service is deleted"},
-    {"", "tiflash/", &Consequences::clients, "TiFlash queries can fail on tables with one replica"},
+    {"", "tiflash/", &Consequences::clients, "running TiFlash queries can fail"},
     {"", "ticdc/", &Consequences::clients, "changefeeds pause"},
     {"", "pd/", &Consequences::clients, kLeadersMove},
     {"", "tso/", &Consequences::clients, kLeadersMove},

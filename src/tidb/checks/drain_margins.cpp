@@ -11,6 +11,7 @@
 #include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/review.hpp"
 #include "tidb/simulation/store_labels.hpp"
+#include "tidb/simulation/tiflash_replicas.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -27,8 +28,7 @@ class DrainMargins {
       : input_(input), live_(input.live), pods_(pods), zones_(zones), plan_(plan), stores_(stores) {
     for (const DrainedPod& one : pods) stopped_.insert(one.pod->name);
     for (const Store& store : live_.stores) {
-      if (!store.tiflash && store.state != StoreState::Tombstone &&
-          contains(zones, zone_of_store(store)))
+      if (store.state != StoreState::Tombstone && contains(zones, zone_of_store(store)))
         stopped_.insert(store.pod);
     }
     PodNames down = terminating_pods(live_);
@@ -55,6 +55,7 @@ class DrainMargins {
         check_pods(row);
       }
     }
+    check_tiflash();
     const std::vector<plan::Blocked> outages = outages_of(live_, stores_.layout, stopped_);
     for (const plan::Blocked& one : outages) {
       if (input_.options.allow_unsafe) {
@@ -133,10 +134,24 @@ class DrainMargins {
     };
     add_margin("replicas", row.component,
                std::ranges::count_if(all_pods(live_, row.component), stays), 1);
-    if (row.is_store()) {
-      plan_.assumptions.push_back(
-          {"A-REGION-PLACEMENT", "every table in TiFlash has a replica on another node"});
-    }
+  }
+
+  void check_tiflash() {
+    const auto stops = [&](const Store& store) {
+      return store.tiflash && stopped_.contains(store.pod);
+    };
+    const auto is_tiflash = [](const DrainedPod& one) {
+      return one.set->component == Component::Tiflash;
+    };
+    if (std::ranges::none_of(live_.stores, stops) && std::ranges::none_of(pods_, is_tiflash))
+      return;
+
+    const ReplicaLayout layout = tiflash_layout(input_);
+    add_tiflash_finding(tiflash_reads(live_, layout, stopped_), plan_.warnings, plan_.assumptions);
+    const auto stays = [&](const StoreLoad& store) {
+      return !has_failed(store.state) && !stopped_.contains(store.pod);
+    };
+    assume_elsewhere(Component::Tiflash, filtered(layout.stores(), stays, &StoreLoad::pod));
   }
 
   const Input& input_;

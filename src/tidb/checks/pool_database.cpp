@@ -7,6 +7,7 @@
 #include "ballast/core/terminal_text.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/drain.hpp"
+#include "tidb/simulation/tiflash_replicas.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -72,8 +73,11 @@ class TidbInPool : public operators::PoolDatabase {
       for (const LivePod& pod : pods) {
         if (stopped.contains(pod.name)) hosts.insert(pod.node);
       }
-      // No input shows which TiFlash stores share a table.
-      if (hosts.size() > 1 && (row.component == Component::Tiflash || loses_all(pods, stopped)))
+      if (hosts.size() < 2) continue;
+      const bool loses_tables =
+          row.component == Component::Tiflash &&
+          tiflash_reads(input_.live, tiflash_, stopped).readable != Readable::Yes;
+      if (loses_tables || loses_all(pods, stopped))
         return operators::block_with_fix("W-WAVE",
                                          fmt::format("too many {} pods would be down", row.name),
                                          "take fewer nodes down at a time");
@@ -104,6 +108,7 @@ class TidbInPool : public operators::PoolDatabase {
   const plan::Plan head_;
   std::unique_ptr<const PlacedStores> stores_ = std::make_unique<const PlacedStores>(input_);
   const ReplicaLayout layout_ = layout_of(stores_->changes);  ///< before the first wave
+  const ReplicaLayout tiflash_ = tiflash_layout(input_);
   operators::DatabaseFacts facts_;
 };
 

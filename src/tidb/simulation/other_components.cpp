@@ -402,13 +402,7 @@ class TiflashRules final : public StoreRules {
     step.substeps.push_back(release_pod(live, pod.ordinal));
     step.waits.push_back(ready_wait(fmt::format("pod {} is Ready and its store is Up{}", pod.name,
                                                 reports_status ? " and Running" : "")));
-    step.risks.emplace_back(kRestartRisk);
     return true;
-  }
-
-  bool restart_instance(const InstanceRef& instance, Line& step) override {
-    step.risks.emplace_back(kRestartRisk);
-    return StoreRules::restart_instance(instance, step);
   }
 
   bool before_remove(LiveSet& live, const LivePod& pod, Line& step) override {
@@ -422,9 +416,6 @@ class TiflashRules final : public StoreRules {
   }
 
  private:
-  static constexpr std::string_view kRestartRisk =
-      "tables with one TiFlash replica cannot be read from TiFlash while their store restarts";
-
   /// The default of the operator's flag --tiflash-failover-period.
   [[nodiscard]] std::int64_t failover_period_s() const override { return 300; }
 

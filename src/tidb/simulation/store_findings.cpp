@@ -14,6 +14,7 @@
 #include "tidb/model/live.hpp"
 #include "tidb/simulation/forecast.hpp"
 #include "tidb/simulation/review.hpp"
+#include "tidb/simulation/tiflash_replicas.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -639,6 +640,8 @@ void check_stores(const Input& input, Outcome& outcome) {
   // The operator reconciles TiFlash first, and a block there holds TiKV back.
   for (const Component component : {Component::Tiflash, Component::Tikv})
     check_stores_of(input, outcome, component);
+  add_tiflash_finding(tiflash_reads_during(input, outcome.steps), outcome.warnings,
+                      outcome.assumptions);
 }
 
 std::vector<plan::Warning> store_problems(const Input& input) {
