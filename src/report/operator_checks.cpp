@@ -243,10 +243,14 @@ void check_region_replicas(Findings& found) {
   }
 }
 
-/// No input shows the captures, and the operator stops a pod even if its drain has failed.
 void check_changefeeds(Findings& found) {
-  if (has_step(found.plan, "restart-pod", "ticdc") || has_step(found.plan, "scale-in", "ticdc"))
-    found.unknown("");
+  if (contains(found.plan.notes, "N-TICDC-DRAIN", &plan::CodedText::code)) {
+    found.pass("each TiCDC pod is drained before it stops");
+  } else if (has_step(found.plan, "restart-pod", "ticdc") ||
+             has_step(found.plan, "scale-in", "ticdc")) {
+    // With a clause of its own, the doubt is not covered by the premise of a healthy cluster.
+    found.unknown("", "whether TiCDC's changefeeds move in time");
+  }
 }
 
 void check_store_space(Findings& found) {

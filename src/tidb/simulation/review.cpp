@@ -270,6 +270,7 @@ void review(const Input& input, Outcome& outcome) {
   }
   check_pd_obstacles(input, outcome);
   check_stores(input, outcome);
+  check_capture_drains(input, outcome);
   assume_pd_config(input, outcome);
   assume_other_parts(input, outcome);
   check_late_expansion(input, outcome);

@@ -17,6 +17,8 @@ void block_at(Outcome& outcome, std::size_t index, Line block, Remedy remedy);
 void check_stores(const Input& input, Outcome& outcome);
 /// The same findings for a cluster that is left as it is.
 std::vector<plan::Warning> store_problems(const Input& input);
+/// Notes whether the operator can drain the TiCDC pods that the steps stop.
+void check_capture_drains(const Input& input, Outcome& outcome);
 /// Warns about what separate TidbClusters or groups do without regard to each other.
 void check_independent_sets(const Input& input, Outcome& outcome);
 /// Warns about what the running release of the operator does differently, or that it is unknown.
