@@ -252,7 +252,6 @@ class TikvRules final : public StoreRules {
 
   bool may_remove_instance(const InstanceRef& instance) override;
   bool restart_instance(const InstanceRef& instance, Line& step) override;
-  [[nodiscard]] std::string danger_of_removing(std::int64_t count) const override;
 
  private:
   void drain(const Store& store, const LivePod& pod, Line& step) override;

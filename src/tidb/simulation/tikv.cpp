@@ -231,15 +231,6 @@ bool TikvRules::restart_instance(const InstanceRef& instance, Line& step) {
   return StoreRules::restart_instance(instance, step);
 }
 
-std::string TikvRules::danger_of_removing(std::int64_t count) const {
-  const std::int64_t up = live_.up_stores();
-  return fmt::format(
-      "{} stores go offline at once ({} -> {} Up stores). Of the {} replicas of a Region, up to {} "
-      "are on these stores. To drain one store at a time, lower replicas by 1 in each edit, as "
-      "--stages does",
-      count, up + count, up, input_.max_replicas, std::min(count, input_.max_replicas));
-}
-
 // Operator v1 evicts the Region leaders of a TiKV store before it restarts the pod, and lets them
 // return afterwards.
 
