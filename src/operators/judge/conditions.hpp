@@ -55,6 +55,7 @@ struct Condition {
   std::vector<std::string> commands{};  ///< that end it, in order
   /// Set if only the coming outage of this node matters. A wave with that node counts it itself.
   std::string node{};
+  bool prevents_return = false;  ///< its pods cannot join again, so their stop is a danger
 
   [[nodiscard]] std::string clause() const {
     return subject.empty() ? text : subject + ": " + text;

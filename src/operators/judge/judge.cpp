@@ -239,7 +239,9 @@ Ruling weigh(const Condition& condition, const Effects& effects, const NameSet& 
   const Level base = level_of(condition.kind, effects.base);
   Ruling ruling{base, base};
   const auto apply = [&](Effect effect, int step) {
-    const Level level = level_of(condition.kind, effect);
+    Level level = level_of(condition.kind, effect);
+    if (condition.prevents_return && (effect == Effect::RestartsIt || effect == Effect::EvictsIt))
+      level = std::max(level, Level::Danger);
     if (level > ruling.level) ruling = {base, level, effect};
     if (level == ruling.level && level >= Level::Caution && step > 0)
       append_once(ruling.steps, step);

@@ -580,6 +580,19 @@ std::vector<judge::PeerGroup> peer_groups(const Examined& at) {
   return groups;
 }
 
+/// A store that starts empty gets a new ID, and PD rejects it while the old store has its address.
+void mark_stores_without_volume(const Live& live, judge::Conditions& conditions) {
+  for (judge::Condition& one : conditions) {
+    const auto is_its_store = [&](const Store& store) {
+      return store.state != StoreState::Tombstone && contains(one.pods, store.pod);
+    };
+    if (one.kind != Kind::VolumeMissing || std::ranges::none_of(live.stores, is_its_store))
+      continue;
+    one.prevents_return = true;
+    one.fix = "restore the PVC, or remove the store before its pod stops";
+  }
+}
+
 void add_evidence(const Input& input, judge::State& state) {
   const Live& live = input.live;
   for (const Remark& one : live.doubts) state.doubts.push_back({one.code, one.text});
@@ -629,7 +642,9 @@ judge::Diagnosis diagnose(const Input& input, const judge::Question& question, b
       question.purpose == judge::Purpose::Health && !state.objects.budgets.empty();
   const ReplicaLayout layout = layout_of(needs_layout ? at.tikv : StoreChanges{});
   state.survives = [&](const PodNames& down) { return outages_of(live, layout, down).empty(); };
-  return judge::diagnose_with<kTidbDetectors>(at, state, question);
+  judge::Diagnosis diagnosis = judge::diagnose_with<kTidbDetectors>(at, state, question);
+  mark_stores_without_volume(live, diagnosis.conditions);
+  return diagnosis;
 }
 
 }  // namespace ballast::tidb

@@ -9,6 +9,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "tidb/checks/set_edit.hpp"
+#include "tidb/simulation/store_changes.hpp"
 #include "tidb/simulation/store_space.hpp"
 
 namespace ballast::tidb {
@@ -24,6 +25,25 @@ std::optional<StoreSpace> full_when_empty(const SetSpec& spec) {
     return std::nullopt;
   const StoreSpace space(store_settings(spec), as_double(spec.storage_bytes.value_or(0)));
   return space.rejects_writes() ? std::optional(space) : std::nullopt;
+}
+
+/// The same for a store that the steps add, on a file system like those of the running stores.
+std::optional<StoreSpace> full_new_store(const SetEdit& edit) {
+  const SetSpec& spec = edit.spec;
+  if (spec.component != Component::Tikv || spec.storage_bytes <= 0 ||
+      !(edit.has_step(Action::ScaleOut) || edit.has_step(Action::CreateStatefulSet)))
+    return std::nullopt;
+
+  // The stores are costly to read, and no file system takes a quarter of its volume.
+  const StoreSpace nominal(store_settings(spec), as_double(spec.storage_bytes.value_or(0)));
+  if (nominal.headroom_bytes() > nominal.capacity_bytes() / 4) return std::nullopt;
+
+  const StoreChanges changes = store_changes(edit.input, edit.outcome.steps, Component::Tikv);
+  for (std::size_t i = changes.running; i < changes.stores.size(); ++i) {
+    if (changes.sets[i] == spec.name && changes.stores[i].rejects_writes())
+      return changes.stores[i].space;
+  }
+  return std::nullopt;
 }
 
 /// PD reports nothing about a volume of its own for the Raft log.
@@ -114,13 +134,18 @@ void capped_growth(const SetEdit& edit, operators::RuleFindings& found) {
 }
 
 void oversized_reserve(const SetEdit& edit, operators::RuleFindings& found) {
-  if (edit.stores.has_sizes(edit.spec)) return;
-  const auto space = full_when_empty(edit.spec);
-  if (!space || (edit.live != nullptr && full_when_empty(edit.live->spec))) return;
-  found.add(
-      fmt::format("even an empty store has only {}, so it rejects writes. Lower "
-                  "storage.reserve-space, to \"0MB\" for a small test cluster",
-                  space->text()));
+  const bool has_sizes = edit.stores.has_sizes(edit.spec);
+  auto space = full_new_store(edit);
+  if (!space && !has_sizes) space = full_when_empty(edit.spec);
+  if (!space) return;
+
+  // A set that already runs with such a request may get larger disks than it asks for.
+  const bool is_tried = !has_sizes && edit.live != nullptr && full_when_empty(edit.live->spec);
+  if (is_tried && !edit.has_step(Action::ScaleOut)) return;
+  found.add_possible(!is_tried,
+                     fmt::format("even an empty store has only {}, so it rejects writes. Lower "
+                                 "storage.reserve-space, to \"0MB\" for a small test cluster",
+                                 space->text()));
 }
 
 /// The source is checkStoreVersion in PD. PD and TiDB servers have no such check.
