@@ -423,6 +423,20 @@ void find_coming_troubles(const Examined& at, judge::Conditions& found) {
   }
 }
 
+/// PD regularly makes each Offline store without Regions a Tombstone (checkStores in its source).
+void find_unburied_stores(const Examined& at, judge::Conditions& found) {
+  constexpr std::int64_t kPatienceS = 3600;
+  for (const Store& store : at.live.stores) {
+    if (store.state != StoreState::Offline || store.regions != 0) continue;
+    // Only the status of a TidbCluster dates the state. PD reports just the last heartbeat.
+    const bool is_dated = store.in_status && !store.tiflash && store.since;
+    if (is_dated && at.input.options.now - store.since.value_or(0) < kPatienceS) continue;
+    found.push_back({.text = store_text(store) + " is still Offline, although it has no Regions",
+                     .fix = "if that lasts, look for leftover replicas: " +
+                            pdctl(at.input, fmt::format("region store {}", store.id))});
+  }
+}
+
 void find_release_gaps(const Examined& at, judge::Conditions& found) {
   for (const auto& [kind, older, newer] : release_gaps(at.live, at.spec)) {
     if (kind != ReleaseGap::Kind::Existing) continue;
@@ -435,6 +449,7 @@ void find_release_gaps(const Examined& at, judge::Conditions& found) {
 }
 
 void find_unsettled_sets(const Examined& at, judge::Conditions& found) {
+  find_unburied_stores(at, found);
   find_release_gaps(at, found);
   if (const Remark* one = find_by(at.live.remarks, kPdUnreached, &Remark::code))
     found.push_back({.text = one->text, .codes = {one->code}});
