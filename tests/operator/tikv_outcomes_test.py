@@ -27,8 +27,7 @@ NOT_SAFE = [
     ("blocked", "the false alarm in KNOWN_FAULTS", [338988]),
     ("caution", "a store can run out of space", [3, 4, 6, 9, 16, 21, 24, 338991, 338994, 339003, 339006]),
     ("caution", "the stores cannot use their larger volumes", [15, 338985]),
-    ("unchecked", "a fault of htidb: unreserved-memory doubts the small block cache that a new set inherits", [0, 338986, 339000]),
-    ("existing-problem", "a full store rejects writes", [7, 26, 338996, 339007]),
+    ("existing-problem", "a full store rejects writes", [26, 338996]),
     ("existing-problem", "a store is almost full", [10, 338980]),
     ("existing-problem", "an evict-leader-scheduler is left over", [25, 338995]),
 ]

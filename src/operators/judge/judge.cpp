@@ -127,12 +127,18 @@ class PlanWriter {
 
   void write(const Diagnosis& diagnosis) {
     const NameSet down = pods_that_are_down(diagnosis);
+    bool has_relief = false;
     for (const Condition& one : diagnosis.conditions) {
       Ruling ruling = weigh(one, effects_, down);
       // The restarts that end a stop of the writes cannot make it worse.
       if (one.kind == Kind::SpaceExhausted && ruling.level == Level::Danger && effects_.finishes &&
-          contains(plan_.notes, "N-WRITES-RESUME", &plan::CodedText::code))
+          contains(plan_.notes, "N-WRITES-RESUME", &plan::CodedText::code)) {
         ruling = {Level::Existing, Level::Existing};
+      } else if (ruling.level < Level::Caution && is_relieved(one)) {
+        warn(one, one.codes.plan, plan::Severity::Warning);
+        has_relief = true;
+        continue;
+      }
       // A drain that stops no pod of the database is in doubt only if its inputs are. Its pods may
       // have stopped already, so it also reports an existing danger.
       if (is_drain() && effects_.pods.empty() && ruling.base != Level::Open &&
@@ -147,10 +153,19 @@ class PlanWriter {
         std::ranges::none_of(cured_, [&](const auto& code) { return lasting_.contains(code); }))
       plan_.notes.push_back(
           {"N-FAILED-PODS-REMOVED", "the plan removes or replaces every failed pod"});
+    if (has_relief && !lasting_.contains("W-UNHEALTHY") && !lasting_.contains("W-STORE-FULL"))
+      plan_.notes.push_back({"N-SPACE-RESTORED", "the plan gives every full store enough space"});
   }
 
  private:
   [[nodiscard]] bool is_drain() const { return effects_.base == Effect::Drains; }
+  /// The simulation follows the free space of each TiKV store to the end of the plan.
+  [[nodiscard]] bool is_relieved(const Condition& one) const {
+    constexpr std::array kOfSpace{Kind::SpaceLow, Kind::ReserveNear, Kind::ServerFull,
+                                  Kind::SpaceExhausted};
+    return contains(kOfSpace, one.kind) && one.role == "tikv" && effects_.finishes &&
+           contains(plan_.notes, "N-STORES-RELIEVED", &plan::CodedText::code);
+  }
   [[nodiscard]] const std::string& harm_code(const Condition& one) const {
     return is_drain() ? one.codes.drain : one.codes.edit;
   }

@@ -177,6 +177,7 @@ void find_full_stores(const Examined& at, judge::Conditions& found) {
                      .fix = store.state == StoreState::Up
                                 ? "PD moves no Region to it. Grow its volume, or add stores"
                                 : "if it cannot start, grow its volume",
+                     .role = role_of(store),
                      .subject = store.pod});
   }
 }

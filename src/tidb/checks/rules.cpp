@@ -179,8 +179,23 @@ void unreserved_memory(const SetEdit& edit, RuleFindings& found) {
     return std::max<std::int64_t>(0, size - settings.memory("requests") / 10 * 9);
   };
   const std::int64_t after = unreserved({edit.cluster, edit.spec});
-  found.add_if(after > 0 && (edit.live == nullptr || !edit.input.current ||
-                             after > unreserved({*edit.input.current, edit.live->spec})));
+  if (after == 0 || !edit.input.current) return found.add_if(after > 0);
+
+  // A running set shows that this much fits on its nodes, and a small cache fits on any node.
+  constexpr std::int64_t kSmallBytes = std::int64_t{1} << 30;
+  const auto selects_same_nodes = [&](const SetSpec& other) {
+    return std::ranges::all_of(
+        std::array{"affinity", "nodeSelector", "overlay"}, [&](const char* key) {
+          return value_at(pod_fields_of(other), {key}) == value_at(pod_fields_of(edit.spec), {key});
+        });
+  };
+  const auto proves = [&](const LiveSet& set) {
+    const bool is_new = edit.live == nullptr || edit.live->pods.empty();
+    const bool is_model = is_new && std::ranges::any_of(set.pods, &LivePod::ready) &&
+                          (after <= kSmallBytes || selects_same_nodes(set.spec));
+    return (&set == edit.live || is_model) && after <= unreserved({*edit.input.current, set.spec});
+  };
+  found.add_if(std::ranges::none_of(edit.input.live.of(edit.spec.component), proves));
 }
 
 bool has_invalid_service_type(const SetSettings& settings) {

@@ -50,6 +50,8 @@ class WriteCheck {
     for (std::size_t i = 0; i < intakes_.size(); ++i)
       add_data(i, intakes_[i].settled_bytes - intakes_[i].peak_bytes);
     if (last_resize_ != nullptr) add_forecast(*last_resize_);
+    if (relieves_all_stores())
+      outcome_.notes.push_back({"N-STORES-RELIEVED", "afterwards, no store is low on space"});
     if (outcome_.first_block() == nullptr) restart_outdated_stores();
     if (!is_reported_) warn_of_tight_store();
     return has_rejections_;
@@ -166,6 +168,29 @@ class WriteCheck {
       require_majority(moment);
     }
     return is_resized;
+  }
+
+  /// Whether some store was low on space, and none is after the steps and PD's moves.
+  [[nodiscard]] bool relieves_all_stores() const {
+    const bool moves = changes_.has_changes();
+    if ((!moves && last_resize_ == nullptr) || !changes_.has_sizes ||
+        !failed_stores(input_.live).empty() ||
+        contains(outcome_.warnings, "W-STORE-FULL", &plan::Warning::code))
+      return false;
+    // A Region that cannot commit may not move, and PD does not report the data of each rule.
+    if (moves && (intakes_.empty() || has_rejections_ || changes_.rules.sets.size() > 1))
+      return false;
+
+    const auto is_above = [](double ratio) {
+      return [ratio](const std::optional<StoreSpace>& space) {
+        return space && (space->is_near_threshold() || space->fill() > ratio);
+      };
+    };
+    constexpr double kForecastError = 0.03;
+    return std::ranges::any_of(changes_.stores, is_above(changes_.low_space_ratio),
+                               &StoreLoad::space) &&
+           std::ranges::none_of(course_.spaces,
+                                is_above(changes_.low_space_ratio - kForecastError));
   }
 
   void restart_outdated_stores() {
