@@ -219,6 +219,12 @@ void unknown_release(const ServerUpgrade& upgrade, RuleFindings& found) {
                         upgrade.advice.text));
 }
 
+void later_patch(const ServerUpgrade& upgrade, RuleFindings& found) {
+  if (upgrade.advice.path != UpgradePath::LaterPatch) return;
+  found.add(fmt::format("{}, so {} is judged like that release. Check that its image exists",
+                        upgrade.advice.text, upgrade.to));
+}
+
 constexpr auto kUpgradeRules = std::to_array<Rule<const ServerUpgrade>>({
     {{.name = "skipped-release",
       .summary =
@@ -236,6 +242,13 @@ constexpr auto kUpgradeRules = std::to_array<Rule<const ServerUpgrade>>({
       .failing = "version: v99.1.0",
       .passing = "version: v8.5.3"},
      unknown_release},
+    {{.name = "later-patch",
+      .summary = "the new patch release is later than the tables of its series",
+      .consequence = Consequence::Advice,
+      .code = "N-LATER-PATCH",
+      .failing = "version: v8.5.99",
+      .passing = "version: v8.5.3"},
+     later_patch},
 });
 
 Coverage coverage_without_finding(Judgement judgement) {

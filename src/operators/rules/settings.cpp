@@ -244,8 +244,11 @@ UpgradeAdvice upgrade_path(Server server, std::string_view from, std::string_vie
   }
   const bool is_documented = is_patch || server_settings::is_within(*old, series->from);
   if (is_documented && series != nullptr && series->newest < *target) {
-    return {UpgradePath::Unknown, fmt::format("the tables end at {} {}", product,
-                                              server_settings::release_text(series->newest))};
+    // A series without patch releases, such as a development milestone of TiDB, gets none later.
+    const bool has_patches = series->newest[2] > 0;
+    return {has_patches ? UpgradePath::LaterPatch : UpgradePath::Unknown,
+            fmt::format("the tables end at {} {}", product,
+                        server_settings::release_text(series->newest))};
   }
   if (is_patch) {
     return {UpgradePath::Documented,

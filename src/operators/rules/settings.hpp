@@ -63,7 +63,8 @@ std::vector<SettingFinding> compare_settings(const Configuration& before,
 /// newest one, but has no defaults.
 std::optional<std::int64_t> size_of(const Configuration& configuration, std::string_view name);
 
-enum class UpgradePath { Documented, NeedsIntermediate, Downgrade, Unknown };
+/// With LaterPatch, the path is documented, but the tables end at an earlier patch release.
+enum class UpgradePath { Documented, NeedsIntermediate, Downgrade, Unknown, LaterPatch };
 
 struct UpgradeAdvice {
   UpgradePath path = UpgradePath::Unknown;

@@ -242,10 +242,12 @@ void untried_image(const SetEdit& edit, RuleFindings& found) {
   const auto runs_with = [&](const LiveSet& set) { return set.spec.image == spec.image; };
   const std::string version = version_in(spec);
   // TiProxy has its own version numbers, which the table of release series lacks.
-  const bool is_release = spec.component == Component::Tiproxy
-                              ? parse_version(version).has_value()
-                              : upgrade_path(operators::Server::Tidb, version, version).path ==
-                                    operators::UpgradePath::Documented;
+  constexpr std::array kKnown{operators::UpgradePath::Documented,
+                              operators::UpgradePath::LaterPatch};
+  const bool is_release =
+      has_tidb_releases(spec.component)
+          ? contains(kKnown, upgrade_path(operators::Server::Tidb, version, version).path)
+          : parse_version(version).has_value();
   if (!(is_release && has_official_image(spec)) &&
       std::ranges::none_of(live.of(spec.component), runs_with))
     found.add(fmt::format("the pods of {} start with the image {}", spec.statefulset, spec.image));

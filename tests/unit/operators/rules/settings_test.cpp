@@ -438,7 +438,9 @@ TEST_CASE("upgrade_path follows the documented paths") {
         "TiDB does not document a direct upgrade from 5.4 to 8.5; upgrade to 8.1 first");
   CHECK(upgrade_path(Server::Tidb, "v8.5.1", "v8.5.0").path == UpgradePath::Downgrade);
   CHECK(upgrade_path(Server::Tidb, "v8.5.1", "v9.0.0").path == UpgradePath::Unknown);
-  CHECK(upgrade_path(Server::Tidb, "v8.5.1", "v8.5.99").path == UpgradePath::Unknown);
+  CHECK(upgrade_path(Server::Tidb, "v8.5.1", "v8.5.99").path == UpgradePath::LaterPatch);
+  CHECK(upgrade_path(Server::Tidb, "v8.4.0", "v8.4.1").path == UpgradePath::Unknown);
+  CHECK(upgrade_path(Server::Fdbserver, "7.3.63", "7.4.99").path == UpgradePath::LaterPatch);
   CHECK(upgrade_path(Server::Tidb, "v2.1.0", "v2.1.1").path == UpgradePath::Documented);
   CHECK(upgrade_path(Server::Tidb, "nightly", "latest").path == UpgradePath::Unknown);
   CHECK(upgrade_path(Server::Fdbserver, "7.1.57", "7.3.63").path == UpgradePath::Documented);
