@@ -73,7 +73,7 @@ bool is_cluster_object(const doc::Tree& object) {
   const std::string kind = text_at(object, {"kind"});
   return kind == "FoundationDBCluster" || kind == "TidbCluster" ||
          (text_at(object, {"apiVersion"}).starts_with("core.pingcap.com/") &&
-          (kind == "Cluster" || kind.ends_with("Group")));
+          (kind == "Cluster" || kind == "PlacementPolicy" || kind.ends_with("Group")));
 }
 
 /// --write-status writes a single file under any name. An object from the API server would have a

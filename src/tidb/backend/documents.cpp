@@ -35,7 +35,7 @@ bool is_foreign(const Tree& document) {
          !version.starts_with("core.pingcap.com/");
 }
 
-bool is_group_kind(std::string_view kind) { return kind == "Cluster" || kind.ends_with("Group"); }
+bool is_group_kind(std::string_view kind) { return kind == "Cluster" || is_part_kind(kind); }
 
 /// "; did you mean ...?" for a kind that looks like a misspelling.
 std::string kind_hint(std::string_view kind) {

@@ -158,7 +158,7 @@ class Loader {
     Live& live = result_.live = build_live(sources_, evidence_);
     using operators::OperatorProduct;
     const doc::Tree* resource = find_where(current.objects, [&](const doc::Tree& object) {
-      return object_name_of(object) == spec.name && !kind_of_object(object).ends_with("Group");
+      return object_name_of(object) == spec.name && !is_part_kind(kind_of_object(object));
     });
     const operators::WatchedCluster watched{
         or_null(resource), live.ns,
@@ -173,8 +173,7 @@ class Loader {
       live.assumptions.push_back({one.code, "", one.text});
     for (const doc::Tree& object : current.objects) {
       compare_instance_label(object, live);
-      if (object_name_of(object) != spec.name || kind_of_object(object).ends_with("Group"))
-        continue;
+      if (object_name_of(object) != spec.name || is_part_kind(kind_of_object(object))) continue;
       live.uid = text_at(object, {"metadata", "uid"});
       live.cluster_id = cluster_id_of(object);
     }

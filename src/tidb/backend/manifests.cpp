@@ -33,7 +33,7 @@ bool is_v2_cluster(const Tree& object) { return text_of(object.find("kind")) == 
 /// the input stands for itself.
 std::string cluster_of(const Tree& object, const std::set<std::string>& cluster_names) {
   std::string joined = joined_cluster(object);
-  const bool is_group = text_of(object.find("kind")).ends_with("Group");
+  const bool is_group = is_part_kind(kind_of_object(object));
   return is_group || cluster_names.contains(joined) ? joined : object_name_of(object);
 }
 
@@ -52,7 +52,8 @@ bool has_duplicates(const Documents& side) {
 
 bool describes_whole_cluster(const Documents& current, const Documents& desired) {
   if (desired.kind == Documents::Kind::Groups) {
-    if (std::ranges::all_of(desired.objects, is_v2_cluster)) return false;
+    const auto is_group = [](const Tree& one) { return kind_of_object(one).ends_with("Group"); };
+    if (std::ranges::none_of(desired.objects, is_group)) return false;
     return std::ranges::any_of(desired.objects, is_v2_cluster) ||
            std::ranges::none_of(current.objects, is_v2_cluster);
   }

@@ -76,4 +76,9 @@ const operators::Schema& input_schema(const doc::Tree& object);
 /// has it too, because earlier releases wrote such state directories.
 void check_types(const Documents& side, const Documents& current, Diagnostics& errors);
 
+/// Whether the objects of this kind belong to a Cluster of operator v2.
+inline bool is_part_kind(std::string_view kind) {
+  return kind.ends_with("Group") || kind == "PlacementPolicy";
+}
+
 }  // namespace ballast::tidb
