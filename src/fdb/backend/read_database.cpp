@@ -397,6 +397,7 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
   read_clients(section.child("clients"), db);
   read_backups(section.child("layers").child("backup"), db.backups);
   db.tenant_mode = section.child("configuration").string("tenant_mode");
+  db.encryption_at_rest_mode = section.child("configuration").string("encryption_at_rest_mode");
 }
 
 }  // namespace

@@ -400,6 +400,23 @@ void warn_of_tenants(WarningList& list, RuleFindings& found) {
             list.steps_of(Action::KillProcesses));
 }
 
+/// The source of 8.0 has neither tenants nor encryption at rest.
+void warn_of_removed_features(WarningList& list, RuleFindings& found) {
+  constexpr Version kRemoval{8, 0, 0};
+  if (list.snapshot.status.running_version >= kRemoval || list.desired.version < kRemoval) return;
+
+  const auto check = [&](std::string_view setting, const std::string& mode, std::string_view fix) {
+    if (mode.empty() || mode == "disabled") return;
+    found.add(fmt::format("{} is {}, but {} no longer has this feature. {}", setting, mode,
+                          to_string(list.desired.version), fix),
+              list.steps_of(Action::KillProcesses));
+  };
+  check("tenant_mode", list.snapshot.database.tenant_mode,
+        "Copy the data out of the tenants, delete them, and disable the mode first.");
+  check("encryption_at_rest_mode", list.snapshot.database.encryption_at_rest_mode,
+        "The mode cannot change, so copy the data to a new database without it.");
+}
+
 /// These run if the processes restart with another protocol version.
 constexpr auto kProtocolRules = std::to_array<ClusterRule>({
     {{.name = "sampled-clients",
@@ -443,6 +460,16 @@ constexpr auto kProtocolRules = std::to_array<ClusterRule>({
       .failing = "version: 7.3.63",
       .passing = "version: 7.1.61"},
      warn_of_tenants},
+    {{.name = "removed-features",
+      .summary = "the database uses tenants or encryption at rest, which 8.0 removes",
+      .consequence = Consequence::Outage,
+      .code = "feature-removed",
+      .needs = Needs::DatabaseStatus,
+      .evidence = "configuration: {encryption_at_rest_mode: cluster_aware}",
+      .before = "version: 7.3.63",
+      .failing = "version: 8.0.0",
+      .passing = "version: 7.4.5"},
+     warn_of_removed_features},
 });
 
 }  // namespace

@@ -288,6 +288,7 @@ struct Database {
   double written_bytes_per_second{};  ///< by the clients, without replicas
   /// The free space of the fullest log, less the reserve at which the ratekeeper stops writes.
   std::optional<std::int64_t> log_operating_bytes{};
+  std::string encryption_at_rest_mode{};  ///< empty: not reported
 };
 
 // The snapshot that is planned on.
