@@ -11,6 +11,11 @@
 namespace ballast::tidb {
 namespace {
 
+/// Operator v1 names a StatefulSet after its TidbCluster and its component.
+std::string owner_of(const std::string& statefulset) {
+  return statefulset.substr(0, statefulset.rfind('-'));
+}
+
 std::vector<SetRelease> set_releases(const Live& live, const ClusterSpec& desired) {
   std::vector<SetRelease> sets;
   for (const SetSpec& spec : all_sets(desired)) {
@@ -18,7 +23,8 @@ std::vector<SetRelease> set_releases(const Live& live, const ClusterSpec& desire
     const bool has_pods = set != nullptr && !set->pods.empty();
     if (spec.replicas > 0)
       sets.push_back({spec.statefulset, spec.component, has_pods ? version_in(set->spec) : "",
-                      version_in(spec)});
+                      version_in(spec),
+                      desired.form == Form::Hetero ? owner_of(spec.statefulset) : ""});
   }
 
   // Operator v1 leaves most components running if the spec drops them.
@@ -37,7 +43,7 @@ std::vector<SetRelease> set_releases(const Live& live, const ClusterSpec& desire
       continue;
     const std::string tag = store.version.starts_with('v') ? store.version : "v" + store.version;
     if (peers.emplace(split->first, tag).second)
-      sets.push_back({split->first, component, tag, tag});
+      sets.push_back({split->first, component, tag, tag, owner_of(split->first)});
   }
 
   std::erase_if(sets, [](const SetRelease& set) {
@@ -73,12 +79,6 @@ std::optional<ReleaseGap::Kind> gap_between(const SetRelease& older, const SetRe
   return is_first ? OutOfOrder : Unfinished;
 }
 
-/// The name of a StatefulSet of operator v1 starts with that of its TidbCluster.
-std::string owner_of(const SetRelease& set) {
-  return set.statefulset.substr(0,
-                                set.statefulset.rfind(fmt::format("-{}", name_of(set.component))));
-}
-
 }  // namespace
 
 std::optional<Series> series_in(const std::string& text) {
@@ -112,9 +112,12 @@ std::vector<plan::Warning> sets_left_behind(std::span<const ReleaseGap> gaps) {
     if ((kind != ReleaseGap::Kind::Patch && kind != ReleaseGap::Kind::Unfinished) ||
         older.before != older.after)
       continue;
-    const std::string owner = owner_of(older);
+    // Within one cluster, only an optional component is easy to overlook when PD is upgraded.
+    const bool is_apart = older.owner != newer.owner && !older.owner.empty();
+    if (!is_apart && !(row_of(older.component).is_optional && newer.component == Component::Pd))
+      continue;
     append_once(by_versions[{older.after, newer.after}],
-                owner == owner_of(newer) ? older.statefulset : owner);
+                is_apart ? older.owner : older.statefulset);
   }
 
   std::vector<plan::Warning> warnings;

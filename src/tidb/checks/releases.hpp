@@ -30,6 +30,7 @@ struct SetRelease {
   Component component{};
   std::string before;  ///< the tag of its image; empty if the set has no pods yet
   std::string after;
+  std::string owner{};  ///< its TidbCluster; empty for those of the only given one, and for groups
 };
 
 struct ReleaseGap {
