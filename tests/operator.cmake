@@ -5,6 +5,7 @@ ballast_script_test(operator/dangers operator operator/dangers_test.py --bin "${
 ballast_script_test(operator/tikv-space operator operator/tikv_space_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/conditions operator operator/conditions_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/next-state operator operator/next_state_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/laws operator operator/laws/run.py --bin "${CMAKE_BINARY_DIR}/bin")
 foreach(name answers goals)
   ballast_script_test(operator/${name} operator operator/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()

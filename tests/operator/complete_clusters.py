@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The samples fdb/density and tidb/ledger, completed so that every command has all its inputs, and a stand-in for kubectl that serves them."""
+"""The samples fdb/density and tidb/ledger, completed so that every command has all its inputs, and a stand-in for kubectl that serves them.
+
+The classes also build the objects of the random clusters in laws/, and those that describe the real servers of live/tikv.
+"""
 from __future__ import annotations
 
 import copy
@@ -27,6 +30,10 @@ def listed(items: list[Json]) -> str:
     return json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
 
 
+def owned_by(version: str, kind: str, name: str) -> Json:
+    return {"apiVersion": version, "kind": kind, "name": name, "controller": True}
+
+
 class Cluster:
     """A healthy cluster. `victim` is the data pod that a test makes fail, and `target` is one in another zone."""
 
@@ -40,11 +47,15 @@ class Cluster:
     victim: str
     target: str
     data_pods: list[str]
+    coordinators: list[str]  # or the members of PD
     resource: Json
+    node_cpus = 16  # with 4 GiB of memory for each
+    operator_node = "spare-east"
 
     def __init__(self, now: int) -> None:
         self.now = now
         self.objects: list[Json] = []
+        self.budgets: list[tuple[Json, list[str]]] = []  # each with its pods
         self.withheld: set[str] = set()  # "database" or "pods"
         self.extra_answers: dict[str, Any] = {}
 
@@ -68,13 +79,24 @@ class Cluster:
         return self.find("PersistentVolumeClaim", volume["persistentVolumeClaim"]["claimName"])
 
     def add_node(self, name: str, zone: str) -> None:
-        size = {"cpu": "16", "memory": "64Gi", "pods": "110"}
+        size = {"cpu": str(self.node_cpus), "memory": f"{4 * self.node_cpus}Gi", "pods": "110"}
         ready = {"type": "Ready", "status": "True", "lastHeartbeatTime": self.stamp(20)}
         self.objects.append({
             "apiVersion": "v1", "kind": "Node", "spec": {},
             "metadata": {"name": name, "labels": {HOST: name, ZONE: zone}},
             "status": {"allocatable": size, "capacity": size, "conditions": [ready]},
         })
+
+    def add_running_pod(self, metadata: Json, spec: Json, node: str) -> Json:
+        pod = copy.deepcopy({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {**spec, "nodeName": node}, "status": {"phase": "Running"}})
+        self.objects.append(pod)
+        self.set_ready(metadata["name"], True, 10 * DAY)
+        return pod
+
+    def add_claim(self, pod: Json, volume: str, metadata: Json, spec: Json) -> None:
+        pod["spec"]["volumes"] = [{"name": volume, "persistentVolumeClaim": {"claimName": metadata["name"]}}]
+        self.objects.append({"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec,
+                             "status": {"phase": "Bound", "capacity": spec["resources"]["requests"]}})
 
     def set_ready(self, pod: str, is_ready: bool, age: int) -> None:
         status = self.pod(pod)["status"]
@@ -87,8 +109,8 @@ class Cluster:
             for one in self.pod(pod)["spec"]["containers"]
         ]
 
-    def crash(self, pod: str) -> None:
-        self.set_ready(pod, False, 600)
+    def crash(self, pod: str, age: int = 600) -> None:
+        self.set_ready(pod, False, age)
         container = self.pod(pod)["status"]["containerStatuses"][0]
         container.update(restartCount=7, state={"waiting": {"reason": "CrashLoopBackOff"}})
 
@@ -135,32 +157,33 @@ class Cluster:
             "status": {"replicas": 1, "readyReplicas": 1, "conditions": [{"type": "Available", "status": "True"}]},
         }
         self.operator_pod = f"{name}-5d9c7-x2k4q"
-        owner = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": f"{name}-5d9c7", "controller": True}
+        owner = owned_by("apps/v1", "ReplicaSet", f"{name}-5d9c7")
         self.objects += [self.operator, {
             "apiVersion": "v1", "kind": "Pod", "status": {"phase": "Running"},
             "metadata": {**meta, "name": self.operator_pod, "ownerReferences": [owner]},
-            "spec": {**spec, "nodeName": "spare-east"},
+            "spec": {**spec, "nodeName": self.operator_node},
         }]
         self.set_ready(self.operator_pod, True, 10 * DAY)
 
-    def add_budget(self, labels: Json) -> None:
-        count = len(self.data_pods)
-        self.budget: Json = {
-            "apiVersion": "policy/v1", "kind": "PodDisruptionBudget",
-            "metadata": {"name": "data", "namespace": self.namespace},
-            "spec": {"minAvailable": count - 1, "selector": {"matchLabels": labels}},
-        }
-        self.objects.append(self.budget)
+    def add_budget(self, name: str, pods: list[str], spec: Json) -> Json:
+        budget = {"apiVersion": "policy/v1", "kind": "PodDisruptionBudget", "metadata": {"name": name, "namespace": self.namespace}, "spec": spec}
+        self.objects.append(budget)
+        self.budgets.append((budget, pods))
+        return budget
+
+    def add_data_budget(self, labels: Json) -> None:
+        self.budget = self.add_budget("data", self.data_pods, {"minAvailable": len(self.data_pods) - 1, "selector": {"matchLabels": labels}})
 
     def settle(self) -> None:
         """Does what the controllers of Kubernetes do after a change of the pods."""
-        pods = [one for one in self.of_kind("Pod") if one["metadata"]["name"] in self.data_pods]
-        healthy = sum(is_ready(one) and "deletionTimestamp" not in one["metadata"] for one in pods)
-        wanted = self.budget["spec"]["minAvailable"]
-        self.budget["status"] = {
-            "expectedPods": len(pods), "currentHealthy": healthy, "desiredHealthy": wanted,
-            "disruptionsAllowed": max(0, healthy - wanted),
-        }
+        for budget, names in self.budgets:
+            pods = [one for one in self.of_kind("Pod") if one["metadata"]["name"] in names]
+            healthy = sum(is_ready(one) and "deletionTimestamp" not in one["metadata"] for one in pods)
+            wanted = budget["spec"].get("minAvailable", len(pods) - budget["spec"].get("maxUnavailable", 0))
+            budget["status"] = {
+                "expectedPods": len(pods), "currentHealthy": healthy, "desiredHealthy": wanted,
+                "disruptionsAllowed": max(0, healthy - wanted),
+            }
 
     def answers(self) -> dict[str, Any]:
         """The output of fdbcli or pd-ctl, by the words of the command."""
@@ -211,6 +234,7 @@ class Fdb(Cluster):
     db, tool, name, namespace, operator_namespace = "fdb", "hfdb", "sample-cluster", "fdb", "fdb"
     restart = [f"--set=processes.storage.podTemplate.spec.{one}" for one in ("terminationGracePeriodSeconds=60", "containers=[]")]
     removal = ["--set", "processCounts.storage=4"]
+    replicas = 2
 
     def __init__(self, data: Path, seed: int, now: int) -> None:
         super().__init__(now)
@@ -245,7 +269,7 @@ class Fdb(Cluster):
             "initContainers": [{"name": "binaries", "image": "foundationdb/fdb-kubernetes-monitor:7.3.69"}],
             "containers": [{"name": "manager", "env": [watch], "image": "foundationdb/fdb-kubernetes-operator:v2.33.0"}],
         })
-        self.add_budget({"foundationdb.org/fdb-cluster-name": self.name, "foundationdb.org/fdb-process-class": "storage"})
+        self.add_data_budget({"foundationdb.org/fdb-cluster-name": self.name, "foundationdb.org/fdb-process-class": "storage"})
 
     def clone_storage(self, number: int) -> None:
         def clone(value: Json) -> Json:
@@ -278,9 +302,11 @@ class Fdb(Cluster):
         groups: list[Json] = self.resource["status"]["processGroups"]
         return next(one for one in groups if one["processGroupID"] == self.id_of(pod))
 
+    def processes_of(self, pod: str) -> list[Json]:
+        return [one for one in self.status["cluster"]["processes"].values() if one["locality"]["instance_id"] == self.id_of(pod)]
+
     def process(self, pod: str) -> Json:
-        processes: list[Json] = list(self.status["cluster"]["processes"].values())
-        return next(one for one in processes if one["locality"]["instance_id"] == self.id_of(pod))
+        return self.processes_of(pod)[0]
 
     def add_condition(self, pod: str, kind: str, age: int) -> None:
         self.group(pod).setdefault("processGroupConditions", []).append({"type": kind, "timestamp": self.now - age})
@@ -300,19 +326,19 @@ class Fdb(Cluster):
 
     def lose_server(self, pod: str) -> None:
         process, cluster = self.process(pod), self.status["cluster"]
-        del cluster["processes"][process["locality"]["processid"]]
+        lost = [cluster["processes"].pop(one["locality"]["processid"]) for one in self.processes_of(pod)]
         self.add_condition(pod, "MissingProcesses", 90)
         self.status["client"]["database_status"]["healthy"] = False
         self.resource["status"]["health"]["healthy"] = False
-        cluster["fault_tolerance"]["max_zone_failures_without_losing_availability"] = 0
+        cluster["fault_tolerance"]["max_zone_failures_without_losing_availability"] = self.replicas - 2
         for entry in self.status["client"]["coordinators"]["coordinators"]:
-            entry["reachable"] &= entry["address"] != process["address"]
+            entry["reachable"] &= entry["address"] != process["address"] and not entry["address"].startswith(pod + ".")
         if pod in self.data_pods:
-            state = {"healthy": False, "min_replicas_remaining": 1, "name": "healing"}
+            state = {"healthy": False, "min_replicas_remaining": self.replicas - 1, "name": "healing"}
             cluster["data"]["state"] = state
-            cluster["data"]["team_trackers"][0].update(state=state, unhealthy_servers=1)
+            cluster["data"]["team_trackers"][0].update(state=state, unhealthy_servers=len(lost))
             cluster["data"]["moving_data"].update(highest_priority=800, in_queue_bytes=process["roles"][-1]["stored_bytes"])
-            cluster["fault_tolerance"]["max_zone_failures_without_losing_data"] = 0
+            cluster["fault_tolerance"]["max_zone_failures_without_losing_data"] = self.replicas - 2
 
 
 class Tidb(Cluster):
@@ -328,7 +354,6 @@ class Tidb(Cluster):
         self.resource = read_yaml(sample / "cluster.yaml")
         self.resource["metadata"].update(uid="7c1f0a52-0000-4000-8000-000000000002", generation=4)
         self.stores, self.config, self.rules, self.limits = json_values((sample / "pd.json").read_text())
-        self.schedulers = ["balance-leader-scheduler", "balance-region-scheduler"]
         self.data_pods = [f"ledger-tikv-{number}" for number in range(6)]
         self.coordinators = [f"ledger-pd-{number}" for number in range(3)]
         draw = random.Random(seed)
@@ -346,15 +371,19 @@ class Tidb(Cluster):
             self.store(name)["store"]["version"] = "8.5.5"
             self.store(name)["status"].update(last_heartbeat_ts=self.stamp(5), slow_score=1)
             self.fill(name, share)
-        self.members: list[Json] = [
-            {"name": name, "member_id": 101 + number, "health": True,
-             "client_urls": [f"http://{name}.ledger-pd-peer.db.svc:2379"],
-             "peer_urls": [f"http://{name}.ledger-pd-peer.db.svc:2380"]}
-            for number, name in enumerate(self.coordinators)
-        ]
+        self.add_pd_state()
         self.add_volumes()
         self.add_controller_manager()
-        self.add_budget(self.labels("tikv"))
+        self.add_data_budget(self.labels("tikv"))
+
+    def add_pd_state(self) -> None:
+        self.schedulers = ["balance-leader-scheduler", "balance-region-scheduler"]
+        self.members: list[Json] = [
+            {"name": name, "member_id": 101 + number, "health": True,
+             "client_urls": [f"http://{name}.{self.name}-pd-peer.{self.namespace}.svc:2379"],
+             "peer_urls": [f"http://{name}.{self.name}-pd-peer.{self.namespace}.svc:2380"]}
+            for number, name in enumerate(self.coordinators)
+        ]
 
     def add_controller_manager(self) -> None:
         labels = {"app.kubernetes.io/name": "tidb-operator", "app.kubernetes.io/component": "controller-manager"}
@@ -369,11 +398,11 @@ class Tidb(Cluster):
 
     def add_set(self, component: str) -> None:
         wanted, name, labels = self.resource["spec"][component], f"{self.name}-{component}", self.labels(component)
-        owner = {"apiVersion": "pingcap.com/v1alpha1", "kind": "TidbCluster", "name": self.name, "controller": True}
+        owner = owned_by("pingcap.com/v1alpha1", "TidbCluster", self.name)
         claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": wanted.get("requests")}}
         self.objects.append({
             "apiVersion": "apps/v1", "kind": "StatefulSet",
-            "metadata": {"name": name, "namespace": "db", "generation": 2, "labels": labels,
+            "metadata": {"name": name, "namespace": self.namespace, "generation": 2, "labels": labels,
                          "ownerReferences": [{**owner, "uid": self.resource["metadata"]["uid"]}]},
             "spec": {
                 "replicas": wanted["replicas"], "selector": {"matchLabels": labels},
@@ -388,24 +417,13 @@ class Tidb(Cluster):
     def add_pod(self, name: str, node: str) -> None:
         owner = self.find("StatefulSet", name.rpartition("-")[0])
         template = copy.deepcopy(owner["spec"]["template"])
-        meta = {"name": name, "namespace": "db", "creationTimestamp": self.stamp(10 * DAY), **template["metadata"]}
-        pod: Json = {"apiVersion": "v1", "kind": "Pod", "metadata": copy.deepcopy(meta), "spec": template["spec"]}
+        meta = {"name": name, "namespace": self.namespace, "creationTimestamp": self.stamp(10 * DAY), **template["metadata"]}
+        pod = self.add_running_pod(meta, template["spec"], node)
         pod["metadata"]["labels"]["controller-revision-hash"] = owner["status"]["currentRevision"]
-        pod["metadata"]["ownerReferences"] = [
-            {"apiVersion": "apps/v1", "kind": "StatefulSet", "name": owner["metadata"]["name"], "controller": True}
-        ]
-        pod["spec"]["nodeName"] = node
-        pod["status"] = {"phase": "Running"}
-        self.objects.append(pod)
-        self.set_ready(name, True, 10 * DAY)
+        pod["metadata"]["ownerReferences"] = [owned_by("apps/v1", "StatefulSet", owner["metadata"]["name"])]
         for claim in copy.deepcopy(owner["spec"]["volumeClaimTemplates"]):
             volume = claim["metadata"]["name"]
-            pod["spec"]["volumes"] = [{"name": volume, "persistentVolumeClaim": {"claimName": f"{volume}-{name}"}}]
-            self.objects.append({
-                "apiVersion": "v1", "kind": "PersistentVolumeClaim", "spec": claim["spec"],
-                "metadata": {**meta, "name": f"{volume}-{name}", "annotations": {"tidb.pingcap.com/pod-name": name}},
-                "status": {"phase": "Bound", "capacity": claim["spec"]["resources"]["requests"]},
-            })
+            self.add_claim(pod, volume, {**meta, "name": f"{volume}-{name}", "annotations": {"tidb.pingcap.com/pod-name": name}}, claim["spec"])
 
     def store(self, pod: str) -> Json:
         stores: list[Json] = self.stores["stores"]
@@ -428,7 +446,7 @@ class Tidb(Cluster):
     def settle(self) -> None:
         """Also writes the status of the StatefulSets and of the TidbCluster."""
         super().settle()
-        status = {owner["metadata"]["name"].removeprefix("ledger-"): self.set_status(owner) for owner in self.of_kind("StatefulSet")}
+        status = {owner["metadata"]["name"].removeprefix(self.name + "-"): self.set_status(owner) for owner in self.of_kind("StatefulSet")}
         status["pd"].update(synced=True, leader={"name": self.members[0]["name"]}, members={
             one["name"]: {"name": one["name"], "id": str(one["member_id"]), "health": one["health"],
                           "lastTransitionTime": self.stamp(10 * DAY if one["health"] else 90)}

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: BSD-2-Clause
+"""Laws that the verdicts of hfdb and htidb obey on any cluster."""
