@@ -15,6 +15,7 @@
 #include "kubectl/applier.hpp"
 #include "kubectl/client.hpp"
 #include "kubectl/cluster_kinds.hpp"
+#include "kubectl/fdbcli_choice.hpp"
 #include "kubectl/manifests.hpp"
 #include "kubectl/unknown_values.hpp"
 #include "operators/input/files.hpp"
@@ -90,9 +91,9 @@ struct Omitted {
 
 struct Capture {
   const ClusterKind* kind = nullptr;
-  Objects current;     ///< empty if the cluster does not exist yet
-  Objects desired;     ///< empty if nothing is edited
-  Objects ready_pods;  ///< the cluster's pods in which a command can run
+  Objects current;  ///< empty if the cluster does not exist yet
+  Objects desired;  ///< empty if nothing is edited
+  std::vector<ReadyPod> ready_pods;
   std::vector<Omitted> omitted;
   operators::SavedInput index;
   std::map<std::string, std::string> files;  ///< by name

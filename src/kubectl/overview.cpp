@@ -109,7 +109,8 @@ Status write_metrics(const Options& options, const std::string& file,
                                  {"cluster", row.cluster.substr(row.cluster.find('/') + 1)},
                                  {"kind", row.cluster.substr(0, row.cluster.find('/'))}};
     operators::add_health_metric(cluster, word_of(row.rank), metrics);
-    if (row.report) operators::add_cluster_metrics(cluster, *row.report, metrics);
+    if (row.report)
+      operators::add_cluster_metrics(cluster, *row.report, row.needs_attention, metrics);
   }
   return operators::replace_metrics(file, operators::MetricSet::Health, metrics);
 }

@@ -84,6 +84,11 @@ bool is_available(const doc::Tree& fdb_status) {
   return text_at(fdb_status, {"client", "database_status", "available"}) != "false";
 }
 
+bool has_connected(const doc::Tree& fdb_status) {
+  return is_available(fdb_status) ||
+         doc::is_true(fdb_status.at({"client", "coordinators", "quorum_reachable"}));
+}
+
 /// The messages with which a status says that parts of it are missing.
 std::set<std::string> gaps_in(const doc::Tree& fdb_status) {
   std::set<std::string> names;
@@ -99,8 +104,7 @@ std::set<std::string> gaps_in(const doc::Tree& fdb_status) {
   return names;
 }
 
-std::string_view client_program(const Capture& capture) {
-  if (capture.kind->owner == Operator::Fdb) return "fdbcli";
+std::string_view pd_ctl_program(const Capture& capture) {
   const bool uses_tls = std::ranges::any_of(capture.current, [](const doc::Tree& object) {
     return doc::is_true(object.at({"spec", "tlsCluster", "enabled"}));
   });
@@ -111,8 +115,8 @@ class StatusReader {
  public:
   StatusReader(Client& client, Capture& capture) : client_(client), capture_(capture) {
     // One pod may be cut off from the database, so a second one gets a try.
-    for (const doc::Tree& pod : capture.ready_pods) {
-      if (pods_.size() < 2) pods_.push_back(object_name(pod));
+    for (const ReadyPod& pod : capture.ready_pods) {
+      if (pods_.size() < 2) pods_.push_back(pod.name);
     }
   }
 
@@ -121,8 +125,14 @@ class StatusReader {
       return std::pair(is_available(one.document), gaps_in(one.document).empty());
     };
     std::optional<Response> best;
-    for (const std::string& pod : pods_) {
-      auto response = ask(pod, kFdbQuery);
+    for (const Fdbcli& fdbcli : choose_fdbcli(capture_.current.front(), capture_.ready_pods)) {
+      auto response = ask(fdbcli.pod, fdbcli.program, kFdbQuery);
+      if (response && !fdbcli.proves_outage && !has_connected(response->document)) {
+        failure_ = fmt::format(
+            "fdbcli in {} did not reach the coordinators, but its version may differ from theirs",
+            fdbcli.pod);
+        continue;
+      }
       if (response && (!best || rank(*response) > rank(*best))) best = std::move(response);
       if (best && rank(*best) == std::pair(true, true)) break;
     }
@@ -191,16 +201,18 @@ class StatusReader {
 
   std::optional<Response> ask_any_pod(const Query& query) {
     for (const std::string& pod : pods_) {
-      if (auto response = ask(pod, query); response || are_rules_off_) return response;
+      if (auto response = ask(pod, pd_ctl_program(capture_), query); response || are_rules_off_)
+        return response;
     }
     return std::nullopt;
   }
 
   /// Sets failure_ if there is no response.
-  std::optional<Response> ask(const std::string& pod, const Query& query) {
-    if (unreachable_.contains(pod)) return std::nullopt;
+  std::optional<Response> ask(const std::string& pod, std::string_view program,
+                              const Query& query) {
+    if (is_denied_ || unreachable_.contains(pod)) return std::nullopt;
     const bool is_fdb = capture_.kind->owner == Operator::Fdb;
-    const DatabaseQuery command = database_query(client_program(capture_), query.words);
+    const DatabaseQuery command = database_query(program, query.words);
     const auto printed = client_.exec(pod, command.container, command.words);
     if (printed) {
       if (auto response = find_response(printed->output, query.key)) return response;
@@ -213,7 +225,6 @@ class StatusReader {
     if (failure.kind == Failure::Kind::Denied) {
       failure_ = "exec was denied";
       is_denied_ = true;
-      unreachable_.insert(pods_.begin(), pods_.end());
     }
     are_rules_off_ =
         query.key == "group_id" && failure.message.find(kube::kRulesAreOff) != std::string::npos;
@@ -232,8 +243,8 @@ class StatusReader {
 }  // namespace
 
 DatabaseQuery database_query(std::string_view program, std::string_view query) {
-  if (program == "fdbcli")
-    return {"foundationdb", {"fdbcli", "--timeout=40", "--exec", std::string(query)}};
+  if (program.ends_with("fdbcli"))
+    return {"foundationdb", {std::string(program), "--timeout=40", "--exec", std::string(query)}};
   DatabaseQuery command{"pd", tidb::pd_ctl_in_pod(program == "pd-ctl-tls")};
   for (const std::string_view word : split(query, ' ')) command.words.emplace_back(word);
   return command;

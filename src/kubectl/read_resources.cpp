@@ -11,6 +11,7 @@
 #include "kubectl/joined_lists.hpp"
 #include "kubectl/readers.hpp"
 #include "kubectl/surroundings.hpp"
+#include "operators/input/object_health.hpp"
 #include "operators/input/operator_scope.hpp"
 #include "repository/text.hpp"
 
@@ -91,6 +92,12 @@ doc::Tree reduced_operator(const doc::Tree& workload) {
   return kept;
 }
 
+operators::OperatorProduct product_of(const Capture& capture) {
+  using enum operators::OperatorProduct;
+  if (is_fdb_capture(capture)) return Fdb;
+  return capture.kind->owner == Operator::TidbV1 ? TidbV1 : TidbV2;
+}
+
 constexpr ListedKind kServiceList{"services", "Service"};
 constexpr ListedKind kStatefulSetList{"statefulsets.apps", "StatefulSet"};
 constexpr ListedKind kConfigMapList{"configmaps", "ConfigMap"};
@@ -138,13 +145,15 @@ class ResourceReader {
       if (capture.has_pod_list && !cluster.has_own_pods && !capture.current.empty())
         capture.assume("A-NO-PODS", "the cluster's pods exist, although its namespace lists none");
     }
+    has_all_pods_ = pods.is_cluster_wide;
     read_operators();
     if (options_.command != "plan") read_budgets();
     if (options_.no_nodes) {
       assume_all("A-NO-NODES", "new and recreated pods can be scheduled (--no-nodes was given)");
     } else {
-      read_nodes(pods.is_cluster_wide);
+      read_nodes();
     }
+    if (are_deployments_denied_ && !has_all_pods_) assume_hidden_operators();
     return std::move(out_);
   }
 
@@ -244,10 +253,31 @@ class ResourceReader {
   void read_operators() {
     const std::set<std::string> namespaces = readable_namespaces();
     const auto take = [&](const std::string& name_space, const doc::Tree& deployment) {
-      if (is_operator(deployment)) out_.add_operator(name_space, reduced_operator(deployment));
+      if (is_operator(deployment)) add_operator(name_space, deployment);
     };
-    if (namespaces.empty() || lists_.list_in({}, kOperatorList, take).is_cluster_wide) return;
+    if (namespaces.empty()) return;
+    const Listing everywhere = lists_.list_in({}, kOperatorList, take);
+    if (everywhere.is_cluster_wide) return;
+
+    are_deployments_denied_ = everywhere.failures.at("").kind == Failure::Kind::Denied;
     for (const std::string& one : namespaces) lists_.list_in({one}, kOperatorList, take);
+  }
+
+  void add_operator(const std::string& name_space, const doc::Tree& workload) {
+    out_.add_operator(name_space, operators_.emplace_back(reduced_operator(workload)));
+  }
+
+  /// An operator often runs in a namespace of its own, so a limited account cannot expect to see
+  /// it.
+  void assume_hidden_operators() {
+    for (const Cluster& cluster : clusters_) {
+      Capture& capture = *cluster.capture;
+      if (capture.current.empty()) continue;
+      const operators::WatchedCluster watched{capture.current.front(), capture.index.name_space,
+                                              product_of(capture)};
+      if (operator_pods(operators_, watched).empty())
+        capture.index.assumptions.push_back(operators::hidden_operator());
+    }
   }
 
   /// An account that may not list budgets still gets its plans, and a quiet health report.
@@ -278,7 +308,7 @@ class ResourceReader {
     if (is_pod || kind == "PersistentVolumeClaim") add_to_pool(object);
     if (is_pod) {
       out_.node_names.insert(node);
-      if (is_operator(object)) return out_.add_operator(name_space, reduced_operator(object));
+      if (is_operator(object)) return add_operator(name_space, object);
     }
     if (readers.all.empty()) {
       const std::string phase = text_at(object, {"status", "phase"});
@@ -299,8 +329,7 @@ class ResourceReader {
       if (!is_pod) continue;
       cluster->has_own_pods = true;
       capture.nodes.insert(node);
-      if (capture.ready_pods.size() < 2 && can_report_status(capture, object))
-        capture.ready_pods.push_back(object);
+      if (can_report_status(capture, object)) capture.ready_pods.push_back(read_ready_pod(object));
     }
   }
 
@@ -326,7 +355,7 @@ class ResourceReader {
     if (listed.empty()) return;
     const ListedKind others{"pods in all namespaces", "Pod",
                             options_.is_roll() ? Keys() : kUnusedPodFields};
-    read_global(
+    has_all_pods_ = read_global(
         {others, "A-NO-OTHER-PODS", "pods of other namespaces leave enough capacity"},
         {"pods", "--all-namespaces",
          "--field-selector=status.phase!=Succeeded,status.phase!=Failed,metadata.namespace!=" +
@@ -346,13 +375,13 @@ class ResourceReader {
   }
 
   /// The other objects here matter only for scheduling, so they are not read without the nodes.
-  void read_nodes(bool has_all_pods) {
+  void read_nodes() {
     if (!read_global({kNodeList, "A-NO-NODES", "new and recreated pods can be scheduled"}, {},
                      [&](const doc::Tree& node) { add_node(node); }))
       return;
     if (!out_.has_nodes())
       return assume_all("A-NO-NODES", "nodes will be added for the pods (the cluster has none)");
-    if (!has_all_pods) read_other_pods();
+    if (!has_all_pods_) read_other_pods();
     // The scheduling model names this assumption itself if a rule selects namespaces by label.
     read_global({kNamespaceList}, {}, [&](const doc::Tree& one) {
       if (object_name(one) == "kube-system") out_.cluster_uid = text_at(one, {"metadata", "uid"});
@@ -375,6 +404,9 @@ class ResourceReader {
   JoinedLists lists_;
   std::vector<Cluster> clusters_;
   Surroundings out_;
+  Objects operators_;
+  bool has_all_pods_ = false;
+  bool are_deployments_denied_ = false;  ///< the list for all namespaces
 };
 
 }  // namespace

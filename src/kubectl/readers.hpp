@@ -59,7 +59,8 @@ struct DatabaseQuery {
   Words words;
 };
 
-/// The command that makes the query in a pod. `program` is "fdbcli", "pd-ctl" or "pd-ctl-tls".
+/// The command that makes the query in a pod. `program` is "pd-ctl", "pd-ctl-tls", or the name or
+/// path of fdbcli.
 DatabaseQuery database_query(std::string_view program, std::string_view query);
 
 struct Response {

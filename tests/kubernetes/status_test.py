@@ -78,6 +78,18 @@ class Pd(StatusTest):
         self.assertEqual(self.save("--quiet-if-nothing", "--fail-on", "unchecked").stdout, "")
         self.assertFalse((self.saved / "pd-limits.json").exists())
 
+    def test_pd_that_the_operator_cannot_reach(self):
+        def is_outage(*words):
+            report = json.loads(self.run_tool("kubectl-ballast", "status", self.cluster, "-n", "db", "--json", *words).stdout)
+            return "no-pd-response" in [finding["code"] for finding in report["findings"]]
+
+        self.serve(tidbclusters=[example("tidb.yaml")[0] | {"status": {"pd": {"synced": False}}}])
+        self.assertFalse(is_outage())
+        self.assertTrue(is_outage("--no-exec"))
+        self.serve(tidbclusters=[example("tidb.yaml")[0] | {"status": {"pd": {"synced": False}, "tikv": {}, "tidb": {}}}], pods=self.pods[:3],
+                   statefulsets=[{"kind": "StatefulSet", "metadata": {"name": "shop-pd", "labels": self.pods[0]["metadata"]["labels"]}}])
+        self.assertFalse(is_outage("--no-exec"), "the cluster is being created")
+
     def test_second_pod_responds(self):
         self.respond("store@shop-pd-0", "Failed to get store: [503] no leader\n")
         self.assertEqual(self.unchecked(), {})
@@ -116,6 +128,48 @@ class Fdb(StatusTest):
         self.respond("fdbcli", self.status(True))
         self.assertEqual(self.unchecked(), {})
         self.assertNotIn("quorum_not_reachable", (self.saved / "status.json").read_text())
+
+    def serve_upgrade(self, running, tags, sidecar="7.4.5-1", image_type="split"):
+        """The spec asks for 7.4.5, and `tags` are those of the pods' main images. No fdbcli reaches a coordinator yet."""
+        (cluster,) = example("fdb.yaml")
+        cluster["spec"]["version"], cluster["metadata"]["generation"] = "7.4.5", 2
+        cluster["status"] = {"runningVersion": running, "generations": {"reconciled": 1}}
+        pods = []
+        for number, tag in enumerate(tags, 1):
+            labels = {"cluster-name": "orders", "process-class": "storage", "process-group-id": f"storage-{number}"}
+            item = pod(f"orders-storage-{number}", {f"foundationdb.org/fdb-{key}": value for key, value in labels.items()})
+            item["metadata"] |= {"annotations": {"foundationdb.org/image-type": image_type}, "creationTimestamp": f"2026-01-0{number}T00:00:00Z"}
+            item["spec"]["containers"] = [{"name": "foundationdb", "image": f"registry:5000/fdb:{tag}"},
+                                          {"name": "foundationdb-kubernetes-sidecar", "image": f"sidecar:{sidecar}"}]
+            pods.append(item)
+        self.serve(foundationdbclusters=[cluster], pods=pods)
+        self.respond("fdbcli", self.status(False, "quorum_not_reachable"))
+
+    def saved_availability(self):
+        self.save(cluster=self.cluster)
+        self.assertTrue((self.saved / "index.json").exists())
+        file = self.saved / "status.json"
+        return json.loads(file.read_text())["client"]["database_status"]["available"] if file.exists() else None
+
+    def test_pod_with_the_running_version(self):
+        self.respond("fdbcli@orders-storage-3", self.status(True))
+        for tags in (["7.3.69", "7.3.69", "7.4.5-own@sha256:00", "7.3.69", "7.3.69"], ["blue", "blue", "green"]):
+            self.serve_upgrade("7.4.5", tags)
+            self.assertTrue(self.saved_availability(), tags)
+
+    def test_fdbcli_that_the_sidecar_has_copied(self):
+        for image_type, directory in (("split", "/var/dynamic-conf"), ("unified", "/var/fdb/shared-binaries")):
+            for running in ("7.3.69", "7.4.5"):
+                self.serve_upgrade(running, ["7.3.69"] * 3, image_type=image_type)
+                script = self.directory / "fdbcli"
+                script.write_text(f"case $* in *{directory}/bin/7.4.5/fdbcli*) echo '{self.status(True)}'; exit ;; esac; {script.read_text()}")
+                self.assertTrue(self.saved_availability(), (image_type, running))
+
+    def test_only_a_certain_version_proves_an_outage(self):
+        for running, tag, sidecar, expected in (("7.4.5", "7.3.69", "7.3.69-1", None), ("7.3.69", "7.3.69", "7.4.5-1", None), ("7.4.5", "blue", "blue", None),
+                                                ("7.4.5", "7.4.4", "7.4.5-1", False), ("7.3.69", "7.3.69", "7.3.69-1", False)):
+            self.serve_upgrade(running, [tag] * 2, sidecar)
+            self.assertIs(self.saved_availability(), expected, (running, tag, sidecar))
 
 
 if __name__ == "__main__":

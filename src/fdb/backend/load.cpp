@@ -169,8 +169,8 @@ class Loader {
     assume_absent(cluster);
     if (!request_.has_peers) note_foreign(cluster, {});
     check_commands();
-    read_operator_process(request_, applied_ ? *applied_ : *object, objects, was_looked_up_,
-                          cluster);
+    read_operator_process(request_, applied_ ? *applied_ : *object, objects,
+                          absent_operator(source_.record, inputs_.assumptions), cluster);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     append_all(cluster.assumptions, stored_.assumptions());
     append_all(cluster.assumptions, inputs_.assumptions);

@@ -123,11 +123,11 @@ OperatorVersions find_operator_versions(const LoadRequest& request, const doc::T
 }
 
 void read_operator_process(const LoadRequest& request, const doc::Tree& object,
-                           const std::vector<doc::Tree>& objects, bool was_looked_up,
-                           Cluster& cluster) {
+                           const std::vector<doc::Tree>& objects,
+                           operators::OperatorHealth if_absent, Cluster& cluster) {
   const operators::WatchedCluster own = watched(request, object);
-  cluster.object_health = std::make_shared<const operators::ObjectHealth>(
-      read_object_health(objects, own, was_looked_up));
+  cluster.object_health =
+      std::make_shared<const operators::ObjectHealth>(read_object_health(objects, own, if_absent));
   std::vector<OperatorPod> pods = operator_pods(objects, own);
   // A Deployment replaces its pods, and one that runs does the work of one that is stopped.
   prefer_pods(pods, &OperatorPod::is_deployment);

@@ -14,6 +14,7 @@
 #include "ballast/fdb/model/cluster.hpp"
 #include "ballast/kube/object.hpp"
 #include "operators/input/evidence.hpp"
+#include "operators/input/object_health.hpp"
 #include "operators/input/sources.hpp"
 
 namespace ballast::fdb {
@@ -60,8 +61,8 @@ OperatorVersions find_operator_versions(const LoadRequest& request, const doc::T
 /// Sets Cluster::operator_process from the operator's Deployment, or else from its pods.
 /// `object` has the metadata of the FoundationDBCluster after the edit.
 void read_operator_process(const LoadRequest& request, const doc::Tree& object,
-                           const std::vector<doc::Tree>& objects, bool was_looked_up,
-                           Cluster& cluster);
+                           const std::vector<doc::Tree>& objects,
+                           operators::OperatorHealth if_absent, Cluster& cluster);
 
 // Parts of read_spec, each for one mapping of the spec. A mapping that is absent leaves the
 // defaults.

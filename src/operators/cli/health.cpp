@@ -121,7 +121,12 @@ void add_health_metric(report::Labels cluster, std::string verdict, report::Metr
 }
 
 void add_cluster_metrics(const report::Labels& cluster, const report::Document& document,
-                         report::Metrics& metrics) {
+                         bool needs_attention, report::Metrics& metrics) {
+  // The verdict is "unchecked" both if an account may not query the database and if a query fails.
+  metrics.add("cluster_needs_attention",
+              "1 if the cluster has a problem, is changing, or failed a query", cluster,
+              needs_attention ? 1 : 0);
+
   for (const report::ClusterFigure& figure : report::kClusterFigures) {
     const Value* value = document.summary.find(figure.key);
     if (value == nullptr || value->is_null()) continue;
@@ -143,7 +148,7 @@ report::Metrics health_metrics(const HealthReport& health) {
   report::Metrics metrics;
   const report::Labels cluster{{"namespace", health.name_space}, {"cluster", health.name}};
   add_health_metric(cluster, std::string(report::health_word(health.verdict().health())), metrics);
-  add_cluster_metrics(cluster, health.document, metrics);
+  add_cluster_metrics(cluster, health.document, health.verdict().needs_attention(), metrics);
   report::add_document(health.document, metrics);
   return metrics;
 }

@@ -37,6 +37,6 @@ void add_health_metric(report::Labels cluster, std::string verdict, report::Metr
 
 /// The gauges `ballast_cluster_*`, which have the same names for all databases.
 void add_cluster_metrics(const report::Labels& cluster, const report::Document& document,
-                         report::Metrics& metrics);
+                         bool needs_attention, report::Metrics& metrics);
 
 }  // namespace ballast::operators

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/objects.hpp"
@@ -79,8 +80,21 @@ void read_operator_health(const std::vector<OperatorPod>& found, const WatchedCl
 
 }  // namespace
 
+Remark hidden_operator() {
+  return {"A-NO-DEPLOYMENTS",
+          "the operator runs (listing the Deployments of all namespaces was denied)"};
+}
+
+OperatorHealth absent_operator(const StateRecord& record, const std::vector<Remark>& assumptions) {
+  const std::string code = hidden_operator().code;
+  if (contains(assumptions, code, &Remark::code) ||
+      contains(record.assumptions, code, &Remark::code))
+    return OperatorHealth::Hidden;
+  return record.is_capture ? OperatorHealth::NotFound : OperatorHealth::NotGiven;
+}
+
 ObjectHealth read_object_health(const std::vector<doc::Tree>& objects,
-                                const WatchedCluster& cluster, bool was_looked_up) {
+                                const WatchedCluster& cluster, OperatorHealth if_absent) {
   ObjectHealth health;
   health.is_deleted = cluster.resource.at({"metadata", "deletionTimestamp"}) != nullptr;
   for (const doc::Tree& object : objects) {
@@ -94,8 +108,8 @@ ObjectHealth read_object_health(const std::vector<doc::Tree>& objects,
   }
   if (const std::vector<OperatorPod> found = operator_pods(objects, cluster); !found.empty()) {
     read_operator_health(found, cluster, health);
-  } else if (was_looked_up) {
-    health.operator_health = OperatorHealth::NotFound;
+  } else {
+    health.operator_health = if_absent;
   }
   return health;
 }

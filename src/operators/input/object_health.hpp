@@ -10,6 +10,7 @@
 
 #include "ballast/doc/tree.hpp"
 #include "operators/input/operator_scope.hpp"
+#include "operators/input/state_record.hpp"
 
 namespace ballast::operators {
 
@@ -27,6 +28,7 @@ struct PodHealth {
 enum class OperatorHealth : std::uint8_t {
   NotGiven,
   NotFound,  ///< although the kubectl plugin has looked for it
+  Hidden,    ///< the kubectl plugin was not allowed to look in all namespaces
   Running,
   Down,
   Elsewhere,  ///< the only operators in the input watch other clusters
@@ -41,8 +43,13 @@ struct ObjectHealth {
   std::string operator_text;  ///< a clause on why it is Down or Elsewhere
 };
 
-/// `was_looked_up` says that the kubectl plugin has read the objects.
+/// The assumption with which the kubectl plugin records that the operator is Hidden.
+Remark hidden_operator();
+
+/// What it means if inputs with this record and these assumptions have no operator.
+OperatorHealth absent_operator(const StateRecord& record, const std::vector<Remark>& assumptions);
+
 ObjectHealth read_object_health(const std::vector<doc::Tree>& objects,
-                                const WatchedCluster& cluster, bool was_looked_up);
+                                const WatchedCluster& cluster, OperatorHealth if_absent);
 
 }  // namespace ballast::operators

@@ -146,6 +146,10 @@ class SharedKinds {
       add(Kind::OperatorNotFound, {"the operator runs (no Deployment or pod of it was found)"});
     if (own == OperatorHealth::NotGiven && state_.has_pods)
       add(Kind::OperatorNotGiven, {"the operator runs (give its Deployment in --kube)"});
+    if (own == OperatorHealth::Hidden) {
+      const Remark assumption = operators::hidden_operator();
+      add(Kind::OperatorNotGiven, {.text = assumption.text, .codes = {assumption.code}});
+    }
   }
 
   void find_nodes() {
@@ -315,7 +319,9 @@ class SharedKinds {
     for (const Remark& one : state_.assumptions) {
       const report::CodeRow* row = report::code_row(one.code);
       if (row == nullptr || !hides_health(*row, state_.system)) continue;
-      add(row->severity == plan::Severity::Note ? Kind::EvidenceOptional : Kind::EvidenceMissing,
+      const bool is_optional =
+          row->severity == plan::Severity::Note || state_.vouched_for.contains(one.code);
+      add(is_optional ? Kind::EvidenceOptional : Kind::EvidenceMissing,
           {.text = one.text, .codes = {one.code}});
     }
   }

@@ -113,6 +113,7 @@ struct State {
   std::function<bool(const NameSet&)> survives{};
   std::vector<PeerGroup> groups{};
   bool prepares_one_zone = false;  ///< so all prepared pods together count as one failure
+  NameSet vouched_for{};  ///< the codes of the assumptions that the operator's status supports
 };
 
 struct Diagnosis {

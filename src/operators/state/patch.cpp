@@ -105,6 +105,7 @@ std::vector<Remark> lasting_assumptions(const std::vector<Remark>& assumptions) 
                                                           "A-NO-BUDGETS",
                                                           "A-NO-CLAIMS",
                                                           "A-NO-DATABASE-STATUS",
+                                                          "A-NO-DEPLOYMENTS",
                                                           "A-NO-NODES",
                                                           "A-NO-OPERATOR",
                                                           "A-NO-OTHER-PODS",

@@ -163,8 +163,8 @@ class Loader {
     const operators::WatchedCluster watched{
         or_null(resource), live.ns,
         result_.profile == Profile::V2 ? OperatorProduct::TidbV2 : OperatorProduct::TidbV1};
-    live.object_health = std::make_shared<const operators::ObjectHealth>(
-        read_object_health(sources_.kube.objects, watched, record.is_capture));
+    live.object_health = std::make_shared<const operators::ObjectHealth>(read_object_health(
+        sources_.kube.objects, watched, absent_operator(record, inputs_.assumptions)));
     live.newest = std::max(live.newest, now.value_or(0));
     live.replication_known = live.max_replicas || request_.max_replicas;
     for (const ballast::Remark& one : evidence_.doubts())

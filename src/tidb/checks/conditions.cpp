@@ -86,6 +86,25 @@ void mark_missing_claims(const Live& live, std::span<judge::Pod> pods) {
   }
 }
 
+/// How the operator's status shows that PD does not respond; empty if it does not, or if pd-ctl got
+/// a response. The pods of a PD without a leader stay Ready. Operator v1 then keeps the last health
+/// of the members, and v2 counts no instance as ready.
+std::string_view sign_of_silent_pd(const Examined& at) {
+  // The status is the same before the first start, and while the cluster is suspended.
+  const bool should_serve =
+      !all_pods(at.live, Component::Pd).empty() &&
+      std::ranges::any_of(all_pods(at.live, Component::Tikv), &LivePod::ready);
+  if (!should_serve || at.live.store_labels_known) return "";
+  if (at.live.synced_of(Component::Pd) == false) return "status.pd.synced is false";
+
+  const auto is_silent = [](const LiveSet& set) {
+    return set.spec.group && set.ready_replicas == 0;
+  };
+  if (at.live.members_known || !std::ranges::all_of(at.live.of(Component::Pd), is_silent))
+    return "";
+  return "no instance of a PDGroup is ready";
+}
+
 void find_lost_majorities(const Examined& at, judge::Conditions& found) {
   const Quorum pd = pd_quorum(at.live);
   if (at.live.members_known && pd.voters > 0 && !pd.holds()) {
@@ -93,6 +112,10 @@ void find_lost_majorities(const Examined& at, judge::Conditions& found) {
         {.text = fmt::format("PD has no quorum: {} of {} members are down", pd.lost, pd.voters),
          .pods = pd.down,
          .codes = {"no-pd-quorum"}});
+  } else if (const std::string_view sign = sign_of_silent_pd(at); !sign.empty()) {
+    found.push_back({.text = fmt::format("PD does not respond to the operator ({})", sign),
+                     .fix = "check with pd-ctl that PD has a leader",
+                     .codes = {"no-pd-response"}});
   }
   if (!at.live.stores_known || failed_stores(at.live).empty()) return;
   const Quorum regions = assess(at.live, at.tikv).regions;
@@ -370,7 +393,8 @@ std::vector<std::string> reported_unfinished(const Examined& at) {
       texts.push_back(fmt::format("{} has {} of {} pods Ready", set.statefulset,
                                   set.ready_replicas.value_or(0), set.replicas));
     if (at.live.synced_of(set.component) == false && set.component == Component::Pd) {
-      append_once(texts, "the operator cannot reach PD (status.pd.synced is false)");
+      if (sign_of_silent_pd(at).empty())
+        append_once(texts, "the operator cannot reach PD (status.pd.synced is false)");
     } else if (at.live.synced_of(set.component) == false && set.replicas > 0) {
       append_once(texts, fmt::format("status.{}.synced is false", name));
     }
@@ -622,6 +646,13 @@ void add_evidence(const Input& input, judge::State& state) {
     state.assumptions.push_back({"A-MEMBERS", "the PD members are healthy"});
   if (!live.stores_known && !live.of(Component::Tikv).empty())
     state.assumptions.push_back({"A-STORES", "the stores are Up"});
+
+  // The groups of operator v2 list neither members nor stores, but count only the healthy ones.
+  const auto is_ready = [](const LiveSet& set) {
+    return set.spec.group && set.ready_replicas >= set.replicas;
+  };
+  if (std::ranges::all_of(live.of(Component::Pd), is_ready)) state.vouched_for.insert("A-MEMBERS");
+  if (std::ranges::all_of(live.of(Component::Tikv), is_ready)) state.vouched_for.insert("A-STORES");
 }
 
 }  // namespace
