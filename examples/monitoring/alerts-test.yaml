@@ -1,5 +1,5 @@
 # Each alert must fire for the cluster "shop", but not too early, and never for "other".
-rule_files: [alerts.yaml]
+rule_files: [alerts.yaml, alerts-exec.yaml]
 evaluation_interval: 5m
 tests:
 - interval: 5m
@@ -13,6 +13,18 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: db, cluster: shop, kind: tc, verdict: unhealthy, severity: critical}
       exp_annotations: {summary: "db/shop is unhealthy, or cannot be read. Run kubectl ballast status."}
+
+- interval: 5m
+  input_series:
+  - {series: 'ballast_cluster_needs_attention{namespace="db", cluster="shop", kind="tc"}', values: 1+0x18}
+  - {series: 'ballast_cluster_needs_attention{namespace="db", cluster="other", kind="tc"}', values: 1+0x6 0 1+0x10}
+  alert_rule_test:
+  - {alertname: DatabaseNeedsAttention, eval_time: 55m, exp_alerts: []}
+  - alertname: DatabaseNeedsAttention
+    eval_time: 70m
+    exp_alerts:
+    - exp_labels: {namespace: db, cluster: shop, kind: tc, severity: warning}
+      exp_annotations: {summary: "db/shop has had a problem or an unfinished change for an hour. Run kubectl ballast status."}
 
 - interval: 5m
   input_series:

@@ -126,6 +126,11 @@ def start(server):
     start_tidb(server)
     start_tidb_v2(server)
     start_fdb(server, directory)
+    return write_tools(directory)
+
+
+def write_tools(directory):
+    """`directory` is the one that start_fdb() was given."""
     cases = "".join(f'  *" {query} "*) echo {shlex.quote(json.dumps(response))} ;;\n' for query, response in PD_RESPONSES.items())
     write_program(directory / "bin/pd-ctl", f'case " $* " in\n{cases}  *) echo "[]" ;;\nesac')
     write_program(directory / "bin/fdbcli", f"cat {shlex.quote(str(directory / 'state/status.json'))}")

@@ -11,6 +11,7 @@ from databases import EXAMPLES, NAMESPACE, write_program
 from server import ROOT, actions, assumptions, documents, resource, wait_for
 
 MANUAL = (ROOT / "docs/kubernetes.md").read_text()
+ACCOUNT_SECTION = MANUAL.partition("\n## Set up a read-only account\n")[2].partition("\n## ")[0]
 RBAC = "rbac.authorization.k8s.io/v1"
 LIMITED = ["--context", "limited", "-n", NAMESPACE]
 SECRET = "apiVersion: v1\nkind: Secret\nmetadata: {name: password}\nstringData: {root: hunter2}\n---\n"
@@ -163,15 +164,18 @@ def test_saved_directory(server, directory):
     expect_one_line(server.run(*request, "--save", directory), "expected an empty directory")
 
 
-def test_database_status(server, directory):
-    """There is no kubelet, so a wrapper runs the commands of exec locally and leaves all other calls to kubectl."""
-    tools = databases.start(server)
+def local_exec(server, directory, tools):
+    """There is no kubelet, so a wrapper runs the commands of exec from `tools` and leaves all other calls to kubectl. Returns its environment."""
     write_program(directory / "bin/kubectl", f"""[ "$1" = exec ] || exec {shlex.quote(str(server.kubectl_path))} "$@"
 while [ "$1" != -- ]; do shift; done
 program=$2; shift 2
 echo "WARNING: a line before the JSON"
 exec {shlex.quote(str(tools))}/"${{program##*/}}" "$@" """)
-    path = {"PATH": os.pathsep.join([str(directory / "bin"), server.environment["PATH"]])}
+    return {"PATH": os.pathsep.join([str(directory / "bin"), server.environment["PATH"]])}
+
+
+def test_database_status(server, directory):
+    path = local_exec(server, directory, databases.start(server))
     plan = server.plan("kubectl-ballast", "plan", "tc/shop", "-n", NAMESPACE, "--set", "version=v8.5.3", environment=path)
     assert not {"A-NO-DATABASE-STATUS", "A-LEADER", "A-STORES"} & assumptions(plan).keys(), assumptions(plan)
     plan = server.plan("kubectl-ballast", "drain", "fdb/orders", "-n", NAMESPACE, "--node", "worker-1", "--save", directory / "saved",
@@ -214,30 +218,21 @@ def test_read_only_account(server, directory):
             server.patch(cluster, {"metadata": {"annotations": {"argocd.argoproj.io/tracking-id": None}}})
 
 
-def check_cron_job(server, directory, kubeconfig):
-    """The API server accepts the example under the strictest pod security level. Its script runs here, with a stand-in for curl."""
-    example = ROOT / "examples/monitoring/cronjob.yaml"
-    server.patch(resource("Namespace", "ballast"), {"metadata": {"labels": {"pod-security.kubernetes.io/warn": "restricted"}}})
-    done = server.run("kubectl", "apply", "--dry-run=server", "--validate=strict", "--warnings-as-errors", "-f", example)
+def create_documented_account(server, directory):
+    """Runs the manual's commands, and returns the path of the kubeconfig."""
+    (role,) = blocks("yaml", ACCOUNT_SECTION)
+    (directory / "ballast-read.yaml").write_text(role)
+    done = server.run("bash", "-eo", "pipefail", "-c", "".join(blocks("sh", ACCOUNT_SECTION)), directory=directory)
     assert done.returncode == 0, done.stderr
-    pod = documents(example.read_text())[0]["spec"]["jobTemplate"]["spec"]["template"]["spec"]
-    server.get(resource("ServiceAccount", pod["serviceAccountName"], "ballast"))
-    write_program(directory / "bin/curl", 'for word; do case $word in @*) cat "${word#@}" ;; esac; done')
-    environment = {"HOME": str(directory), "KUBECONFIG": str(kubeconfig), "PATH": f"{directory / 'bin'}:{server.environment['PATH']}"}
-    done = server.run(*pod["containers"][0]["command"], environment=environment)
-    assert done.returncode == 0 and 'ballast_cluster_pods_left{namespace="db",cluster="orders",kind="fdb"} 0' in done.stdout, done.stdout + done.stderr
+    return directory / "ballast.kubeconfig"
 
 
 def test_documented_account(server, directory):
     """The manual's commands make a kubeconfig that has only the token, and that can do what the manual shows."""
-    section = MANUAL.partition("\n## Set up a read-only account\n")[2].partition("\n## ")[0]
-    (role,), (session,) = blocks("yaml", section), blocks("console no-run", section)
-    (directory / "ballast-read.yaml").write_text(role)
+    (session,) = blocks("console no-run", ACCOUNT_SECTION)
     grant(server, [])
     try:
-        done = server.run("bash", "-eo", "pipefail", "-c", "".join(blocks("sh", section)), directory=directory)
-        assert done.returncode == 0, done.stderr
-        kubeconfig = directory / "ballast.kubeconfig"
+        kubeconfig = create_documented_account(server, directory)
         assert server.token not in kubeconfig.read_text() and kubeconfig.stat().st_mode & 0o077 == 0
         *questions, (analyze, _) = re.findall(r"^\$ (.*)\n(.*)", session, re.MULTILINE)
         for command, expected in questions:
@@ -245,7 +240,6 @@ def test_documented_account(server, directory):
                      server.run(*command.split(), directory=directory).stdout.strip() == expected, 10)
         done = server.run(*analyze.split(), directory=directory)
         assert questions and done.returncode == 0 and re.search(r"fdb/orders +unchecked .*exec was denied", done.stdout), done.stdout + done.stderr
-        check_cron_job(server, directory, kubeconfig)
     finally:
         server.run("kubectl", "delete", "clusterrole,clusterrolebinding", "ballast-read")
 

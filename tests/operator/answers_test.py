@@ -194,14 +194,14 @@ class TwoDays(ClusterTest):
         self.plugin([self.fdb, self.tidb], "status", "-A", "--metrics", file)
         names = [{line.partition("{")[0] for line in file.read_text().splitlines() if f'kind="{kind}"' in line} for kind in ("fdb", "tc")]
         self.assertEqual(*names)
-        rules = (harness.ROOT / "examples/monitoring/alerts.yaml").read_text()
+        rules = (harness.ROOT / "examples/monitoring/alerts-exec.yaml").read_text()
         self.assertLessEqual(set(re.findall(r"ballast_\w+", rules)), names[0])
         self.plugin([self.fdb, self.tidb], "status", "-A", "--metrics", file, "--no-exec")
         self.assertNotIn("host_failures", file.read_text())
 
     @unittest.skipUnless(shutil.which("promtool"), "the alert rules need promtool, from the package prometheus")
     def test_alert_rules(self):
-        for words in (["check", "rules", "alerts.yaml"], ["test", "rules", "alerts-test.yaml"]):
+        for words in (["check", "rules", "alerts.yaml", "alerts-exec.yaml"], ["test", "rules", "alerts-test.yaml"]):
             subprocess.run(["promtool", *words], cwd=harness.ROOT / "examples/monitoring", check=True)
 
 
