@@ -8,6 +8,7 @@ ballast_script_test(tidb/mutations golden tidb/crd_fields.py --bin "${CMAKE_BINA
 ballast_script_test(tidb/components golden tidb/components.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/several_sets golden tidb/several_sets.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/troubles golden tidb/troubles.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(tidb/whole-cluster golden tidb/whole_cluster.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/running-state golden tidb/running_state.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/pd-model golden tidb/pd_model.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/pd-recordings golden tidb/pd_recordings.py --bin "${CMAKE_BINARY_DIR}/bin")

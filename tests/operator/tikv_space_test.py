@@ -80,6 +80,16 @@ class Snapshot(Case):
         self.assertEqual(conditions(cluster(100, 7, reserve=1)), {"space-low"})
         self.assertEqual(conditions(cluster(100, 1, reserve=0)), {"space-low"})
 
+    def test_empty_store_that_stays_offline(self):
+        one = cluster()
+        one.resource["spec"]["tikv"]["replicas"] = 5
+        one.store("ledger-tikv-5")["store"]["state_name"] = "Offline"
+        one.fill("ledger-tikv-5", 0)
+        self.assertNotIn("unsettled", conditions(one))
+        one.resource["status"]["tikv"]["stores"][str(one.store("ledger-tikv-5")["store"]["id"])]["lastTransitionTime"] = one.stamp(3 * 86400)
+        one.settle = lambda: None
+        self.assertIn("unsettled", conditions(one))
+
     def test_old_release_has_no_threshold(self):
         self.assertNotIn("server-full", conditions(cluster(10, 4.8, release="5.1.5")))
 
@@ -114,6 +124,14 @@ class Snapshot(Case):
 
 
 class Stops(Case):
+    def test_store_without_its_claim(self):
+        one = cluster()
+        one.objects.remove(one.claim_of("ledger-tikv-3"))
+        self.assertIn(("W-CLAIM-MISSING", "danger"), [(found["code"], found["severity"]) for found in plan(one, RESTART)["warnings"]])
+        for command in ("drain", "roll"):
+            self.check(ask(one, command, "--node", "node-3"), "unsafe", "W-CLAIM-MISSING")
+        self.check(ask(one, "drain", "--node", "node-4"), "existing-problem")
+
     def test_beside_a_full_store(self):
         self.check(plan(with_full_stores(3), RESTART), "unsafe", "W-WRITES-STOP")
         for command in ("drain", "roll"):
@@ -161,9 +179,17 @@ class Edits(Case):
 
     def test_growth_ends_a_rejection(self):
         grown = plan(cluster(10, 4.5), "tikv.requests.storage=50Gi")
-        self.check(grown, "existing-problem")
+        self.check(grown, "safe")
         self.assertEqual(grown["steps"][-1]["tidb"]["rejecting_stores"], 0)
         self.assertIn("N-WRITES-RESUME", [note["code"] for note in grown["notes"]])
+
+    def test_repair_must_relieve_every_store(self):
+        self.check(plan(cluster(free=12), "tikv.requests.storage=200Gi"), "safe")
+        self.check(plan(cluster(free=12), "tikv.replicas=9"), "safe")
+        self.check(plan(cluster(free=12), "tikv.requests.storage=105Gi"), "existing-problem")
+        one = cluster(10, 4.5)
+        one.set_ready("ledger-tidb-0", False, 3600)
+        self.check(plan(one, "tikv.requests.storage=50Gi"), "existing-problem")
 
     def test_restart_that_ends_a_rejection(self):
         self.check(plan(cluster(10, 4.5), f"{RESERVE}=0MB"), "existing-problem")
@@ -195,6 +221,7 @@ class Edits(Case):
         for pod in one.data_pods:
             one.store(pod)["status"].update(capacity="98GiB", available="97GiB")
         self.check(plan(one, "+big.tikv.replicas=3", "big.tikv.requests.storage=6200Mi"), "unsafe", "W-WRITES-STOP")
+        self.check(plan(one, "+big.tikv.replicas=1", "big.tikv.requests.storage=6200Mi"), "unsafe", "W-SETTINGS-CONFLICT")
 
     def test_new_set_with_a_large_reserve(self):
         self.check(plan(cluster(free=80), *BIGGER_SET, f"big.{RESERVE}=850GB"), "unsafe", "W-WRITES-STOP")
