@@ -13,6 +13,7 @@
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/readers.hpp"
+#include "tidb/model/volumes.hpp"
 
 namespace ballast::tidb {
 
@@ -315,8 +316,10 @@ class ClusterEdits {
     if (!row_of(set.component).is_optional) absent_config(old, set, path);
     const Tree& old_spec = root_of(before_, old);
     const Tree& spec = root_of(after_, set);
-    volume_edits(set.component, before, after, path, is_true(spec.find("enablePVCReplace")),
-                 edits_);
+    const bool replaces =
+        (options_.replaces_volumes || is_true(spec.find("enablePVCReplace"))) && live != nullptr &&
+        can_replace_volumes(*live, value_at(after, {"replicas"}).as_int().value_or(live->replicas));
+    volume_edits(set.component, before, after, path, replaces, edits_);
     for (const std::string& key : changed_keys(before, after)) {
       const std::string where = fmt::format("{}.{}", path, key);
       if (key == "image" && !text_of(after.find("baseImage")).empty()) {

@@ -190,7 +190,7 @@ std::vector<AppliedValue> applied_values(const Documents& current, const Documen
   return values;
 }
 
-// The edits of a v1 component's volumes. Only an expansion has steps.
+// The edits of a v1 component's volumes. Only an expansion and a replacement have steps.
 
 namespace {
 
@@ -244,11 +244,11 @@ class VolumeEdits {
   VolumeEdits(const ComponentRow& row, bool replaces, EditList& edits)
       : is_microservice_(!row.list_key.empty()),
         is_tiflash_(row.component == Component::Tiflash),
-        replaces_(replaces && is_listed("pd tidb tiflash tikv", row.name)),
+        replaces_(replaces),
         edits_(edits) {}
 
   void added_or_removed(const std::string& path, bool is_added) {
-    if (replaces_) return edits_.unplanned(path, kReplaced);
+    if (replaces_) return replaced(path);
     edits_
         .add(Edit::Kind::Unsafe, "U-VOLUME-LIST", path,
              fmt::format("{} is {}, but the operator does not change the list of PVC templates of "
@@ -285,14 +285,16 @@ class VolumeEdits {
   }
 
  private:
-  static constexpr std::string_view kReplaced =
-      "with enablePVCReplace, the operator replaces each pod's volumes";
+  void replaced(const std::string& path) {
+    if (is_tiflash_)
+      edits_.unplanned(path, "the operator replaces each TiFlash store, without a spare one");
+  }
 
   void changed(const Setting& setting, std::string_view note) {
     if (is_microservice_) {
       edits_.ignored(setting.path, "the operator does not modify the volumes of a PD microservice");
-    } else if (replaces_) {
-      edits_.unplanned(setting.path, kReplaced);
+    } else if (replaces_ && !setting.path.ends_with("volumeAttributesClassName")) {
+      replaced(setting.path);
     } else {
       edits_.in_place(setting.path, note);
     }

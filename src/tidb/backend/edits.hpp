@@ -76,7 +76,7 @@ std::vector<Edit> drop_newer_fields(std::string_view version, Documents& current
 
 // Both sides must be normalized and valid.
 
-/// For the volumes of one v1 component. `replaces` is the value of enablePVCReplace.
+/// For the volumes of one v1 component. With `replaces`, the simulation covers most edits.
 void volume_edits(Component component, const doc::Tree& before, const doc::Tree& after,
                   const std::string& path, bool replaces, EditList& edits);
 /// For TidbClusters and values files.

@@ -66,6 +66,7 @@ void read_pod_annotations(FieldReader notes, LivePod& pod, Time& newest) {
   pod.scale_in_time = notes.time("tidb.pingcap.com/scale-in-time", newest);
   pod.priority = id_of(notes.raw("core.pingcap.com/priority"));
   pod.marked = notes.find("core.pingcap.com/defer-delete") != nullptr;
+  pod.asks_replacement = text_of(notes.find("tidb.pingcap.com/replace-volume")) == "true";
   // Of the two keys the first counts; the operator ignores values that it does not know.
   const Tree* asked = notes.find("tidb.pingcap.com/evict-leader");
   if (asked == nullptr) asked = notes.find("tidb.pingcap.com/evict-leader-for-resize");

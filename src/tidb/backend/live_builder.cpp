@@ -220,6 +220,8 @@ class Builder {
 
   void add_set(Component c, const SetSpec& spec, const KubeStatefulSet* kube) {
     LiveSet& set = live_.add_set(spec);
+    set.is_replacing = contains(status(c).replacing, spec.name) ||
+                       (spec.name == kDefaultSet && contains(status(c).replacing, ""));
     set.failures = filtered(status(c).failures, [&](const Failure& failure) {
       const auto split = split_pod_name(failure.pod);
       return split && split->first == spec.statefulset;

@@ -43,6 +43,7 @@ struct ComponentStatus {
   bool is_empty = false;  // The operator writes {} until it has created the component.
   std::vector<Failure> failures;
   Place list_place;  // of its stores or members; no file: the status does not list them
+  std::vector<std::string> replacing;  // the keys of the sets with volReplaceInProgress
 };
 
 /// The parts of a status that must still be matched with the sets and their pods.

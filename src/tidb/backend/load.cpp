@@ -13,6 +13,7 @@
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/backend/operator_flags.hpp"
 #include "tidb/model/spec.hpp"
 
 #include <fmt/format.h>
@@ -156,13 +157,7 @@ class Loader {
       evidence_.saved_at(record.is_capture ? record.time : request_.saved_at);
     result_.collected = evidence_.check_age(request_.now);
     Live& live = result_.live = build_live(sources_, evidence_);
-    using operators::OperatorProduct;
-    const doc::Tree* resource = find_where(current.objects, [&](const doc::Tree& object) {
-      return object_name_of(object) == spec.name && !is_part_kind(kind_of_object(object));
-    });
-    const operators::WatchedCluster watched{
-        or_null(resource), live.ns,
-        result_.profile == Profile::V2 ? OperatorProduct::TidbV2 : OperatorProduct::TidbV1};
+    const operators::WatchedCluster watched = watched_cluster(current, spec.name, live.ns);
     live.object_health = std::make_shared<const operators::ObjectHealth>(read_object_health(
         sources_.kube.objects, watched, absent_operator(record, inputs_.assumptions)));
     live.newest = std::max(live.newest, now.value_or(0));
@@ -171,6 +166,10 @@ class Loader {
       live.doubts.push_back({one.code, "", one.text});
     for (const ballast::Remark& one : evidence_.assumptions())
       live.assumptions.push_back({one.code, "", one.text});
+    if (result_.operator_flags) {
+      for (const std::string& doubt : result_.operator_flags->doubts)
+        live.assumptions.push_back({"A-OPERATOR-FLAGS", "", doubt});
+    }
     for (const doc::Tree& object : current.objects) {
       compare_instance_label(object, live);
       if (object_name_of(object) != spec.name || is_part_kind(kind_of_object(object))) continue;
@@ -288,7 +287,7 @@ class Loader {
     }
     append_all(undone_edits_, drop_newer_fields(operator_version_, current_, desired_));
     SpecOptions& options = options_ = selection_of(request_);
-    options.advanced_statefulset = request_.advanced_statefulset;
+    read_flags();
     result_.style = {request_.default_name.value_or(DefaultName::Plain), request_.config_map};
     if (!request_.default_name)
       result_.style.default_name = running_style(sources_.kube, cluster_name());
@@ -303,6 +302,42 @@ class Loader {
     // The readers have better messages for the fields that they know, so they go first.
     if (errors_.empty()) check_schemas(unset);
     if (errors_.empty()) prune();
+  }
+
+  [[nodiscard]] operators::WatchedCluster watched_cluster(const Documents& side,
+                                                          const std::string& name,
+                                                          std::string ns) const {
+    using operators::OperatorProduct;
+    const doc::Tree* resource = find_where(side.objects, [&](const doc::Tree& object) {
+      return object_name_of(object) == name && !is_part_kind(kind_of_object(object));
+    });
+    return {or_null(resource), std::move(ns),
+            result_.profile == Profile::V2 ? OperatorProduct::TidbV2 : OperatorProduct::TidbV1};
+  }
+
+  /// The gates decide how a spec is read, so the flags come first.
+  void read_flags() {
+    auto watched = watched_cluster(result_.desired_documents, cluster_name(), request_.ns);
+    if (watched.name_space.empty()) watched.name_space = namespace_of_object(watched.resource);
+    result_.operator_flags = base_ != nullptr
+                                 ? base_->operator_flags
+                                 : std::make_shared<const OperatorFlags>(read_operator_flags(
+                                       sources_.kube.objects, watched, request_));
+    const OperatorFlags& flags = *result_.operator_flags;
+    options_.advanced_statefulset = lookup(flags.features, "AdvancedStatefulSet");
+
+    // Without the Deployment, a replacement that no field has started shows the gate.
+    const auto shows_gate = [](const doc::Tree& object) {
+      return !is_true(object.at({"spec", "enablePVCReplace"})) &&
+             std::ranges::any_of(entries_of(object.find("status")), [](const auto& component) {
+               return is_true(component.second.find("volReplaceInProgress"));
+             });
+    };
+    const bool is_implied =
+        !flags.is_given && std::ranges::any_of(result_.current_documents.objects, shows_gate);
+    options_.replaces_volumes =
+        lookup(flags.features, "VolumeReplacing", is_implied) && result_.profile == Profile::V16 &&
+        parse_release(operator_version_).value_or(since::kNewest) >= since::kVolumeReplacing;
   }
 
   void read_crds(Documents& current, Documents& desired) {

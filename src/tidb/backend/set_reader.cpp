@@ -276,6 +276,12 @@ class SetReader {
           {"W-MAXFAILOVER-ZERO", path("maxFailoverCount"),
            "the chart treats 0 as \"not set\", so failover stays enabled with a limit of 3"});
     }
+    if (set_.component == Component::Pd || set_.component == Component::Tikv) {
+      constexpr const char* kSpares = "spareVolReplaceReplicas";
+      const Tree* spares = find(kSpares);
+      set_.spare_replicas =
+          spares == nullptr ? 1 : replica_count(*spares, path(kSpares), shown(*spares), errors_);
+    }
     if (is_chart_) return;
     seconds("evictLeaderTimeout", set_.evict_leader_s);
     seconds("waitLeaderTransferBackTimeout", set_.transfer_back_s);

@@ -69,6 +69,8 @@ class SpecReader {
 
   void read_one(const RawCluster& raw, const RawSet& set) {
     SetSpec read = read_set(raw, set, options_.style, errors_, spec_.remarks);
+    const Tree& root = set.root != nullptr ? *set.root : *raw.root;
+    read.may_replace_volumes = options_.replaces_volumes || is_true(root.find("enablePVCReplace"));
     if (set.inherits_replicas) {
       spec_.remarks.push_back(
           {"A-INHERITED-REPLICAS", fmt::format("{}/{}", name_of(set.component), set.name),

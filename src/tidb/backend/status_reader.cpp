@@ -106,6 +106,7 @@ class StatusReader {
     if (fields.has("synced") && synced != false) synced = fields.raw("synced")->as_bool();
     status.is_empty = entries_of(fields.node()).empty();
     sets(fields, status);
+    if (is_true(fields.find("volReplaceInProgress"))) status.replacing.push_back(part_);
     if (const Tree* list = fields.find(row.is_store() ? "stores" : "members"))
       status.list_place = list->key_place();
     if (row.is_member()) members(fields);

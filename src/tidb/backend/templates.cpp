@@ -394,6 +394,27 @@ bool shows_template_of(const KubePod& pod, const SetSpec& running, const SetSpec
 
 }  // namespace
 
+namespace {
+
+/// Only a replacement changes which PVC templates a StatefulSet has.
+void overlay_claim_list(const Tree& claims, SetSpec& spec) {
+  const std::string_view data = row_of(spec.component).data_volume;
+  if (claims.items().empty() && !data.empty()) return;
+
+  spec.claim_templates.clear();
+  std::erase_if(spec.placement.claims, [&](const auto& claim) { return claim.name != data; });
+  for (const Tree& claim : claims.items()) {
+    const std::string& name =
+        spec.claim_templates.emplace_back(text_at(claim, {"metadata", "name"}));
+    if (name == data) continue;
+    spec.placement.claims.push_back({.name = name, .access_modes = {"ReadWriteOnce"}});
+    if (const Tree* storage_class = claim.at({"spec", "storageClassName"}))
+      spec.placement.claims.back().storage_class = storage_class->text();
+  }
+}
+
+}  // namespace
+
 void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec) {
   const Tree& pod_spec = statefulset.pod_spec;
   const Tree* container = item_named(pod_spec.find("containers"), name_of(spec.component));
@@ -416,6 +437,7 @@ void overlay_running_template(const KubeStatefulSet& statefulset, SetSpec& spec)
     replace_field(spec.pod_template, key, value == nullptr || is_default ? "" : canonical(*value));
     observe(spec, key, value);
   }
+  if (complete && spec.may_replace_volumes) overlay_claim_list(statefulset.claims, spec);
   Diagnostics ignored;
   for (const Tree& claim : statefulset.claims.items()) {
     const std::string name = text_at(claim, {"metadata", "name"});
@@ -444,6 +466,17 @@ LivePod observed_pod(const KubePod& kube, const LiveSet& set, const ClusterSpec&
       set.update_revision.empty() || pod.revision.empty() || pod.revision == set.update_revision;
   const SetSpec* spec = desired.find(set.component, set.name);
   pod.has_wished = !pod.updated && spec != nullptr && shows_template_of(kube, set.spec, *spec);
+
+  const std::vector<doc::Tree>& volumes = items_of(kube.spec.find("volumes"));
+  std::vector<std::string> templates;
+  for (const doc::Tree& volume : volumes) {
+    const std::string claim = text_at(volume, {"persistentVolumeClaim", "claimName"});
+    if (claim.ends_with("-" + pod.name))
+      templates.push_back(claim.substr(0, claim.size() - pod.name.size() - 1));
+  }
+  // A shortened object may list no volume, or not even the one for the data.
+  if (row_of(set.component).data_volume.empty() ? !volumes.empty() : !templates.empty())
+    pod.claim_templates = std::move(templates);
   return pod;
 }
 

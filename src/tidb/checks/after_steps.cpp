@@ -5,6 +5,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "tidb/model/spec.hpp"
+#include "tidb/model/volumes.hpp"
 
 #include <fmt/format.h>
 
@@ -54,10 +55,21 @@ class Applier {
     if (step.action == Action::CreateStatefulSet && wished != nullptr) return create(*wished, step);
     if (step.action == Action::UpdateService) return services(step);
     if (step.action == Action::Wait) return wait(step, set);
-    if (set != nullptr) change(*set, wished, step);
+    if (set == nullptr) return;
+    if (wished != nullptr && (is_scaling(step) || step.replaces_volumes))
+      begin_replacement(*set, *wished);
+    if (wished != nullptr && step.replaces_volumes) return renew(*set, *wished, step);
+    change(*set, wished, step);
   }
 
   Input take() {
+    for (const SetSpec* spec : replaced_) {
+      LiveSet* set = live_.find(spec->component, spec->name);
+      if (set == nullptr) continue;
+      set->is_replacing =
+          is_replacement_due(live_, *set, *spec) || contains(set->pods, false, &LivePod::ready);
+      if (!set->is_replacing) set->rolling_update = !spec->on_delete;
+    }
     for (const Component c : changed_) {
       const auto& sets = live_.of(c);
       // A busy phase holds other components back, so it must end with the work that it stands for.
@@ -143,6 +155,62 @@ class Applier {
     if (action == Action::ExpandVolume) expand(set, *wished, step);
   }
 
+  void record_volumes(LivePod& pod, const std::vector<kube::ClaimRequest>& volumes) {
+    pod.claim_templates = mapped(volumes, &kube::ClaimRequest::name);
+    for (const kube::ClaimRequest& volume : volumes) {
+      Claim& claim = live_.claim_named(claim_name(volume.name, pod.name));
+      claim.pod = pod.name;
+      claim.request_bytes = volume.bytes;
+      claim.storage_class = volume.storage_class.value_or("");
+    }
+  }
+
+  /// From here on, only the PVCs show which pods have the old volumes.
+  void begin_replacement(LiveSet& set, const SetSpec& desired) {
+    if (row_of(set.component).is_optional) return;
+    if (!set.is_replacing && is_replacement_due(live_, set, desired)) {
+      for (LivePod& pod : set.pods) record_volumes(pod, pod_volumes(live_, set, pod));
+      set.is_replacing = true;
+    }
+    if (set.is_replacing) replaced_.insert(&desired);
+  }
+
+  /// A deleted pod is recreated at once, and stays Pending until its scale-out.
+  void renew(LiveSet& set, const SetSpec& desired, const Line& step) {
+    if (step.action == Action::UpdateTemplate) {
+      if (!restart_fields(set.spec, desired).empty()) update(set, desired, step);
+      set.spec = desired;
+      return current_as_running(set);
+    }
+
+    LivePod& pod = *set.pod(step.ordinal);
+    if (step.action == Action::ScaleOut) {
+      if (!step.node.empty()) pod.node = step.node;
+      join(set.component, pod.name);
+      heal(set, pod);
+      return finish_rolling(set);
+    }
+
+    leave(set.component, pod.name);
+    if (!step.leader.empty()) live_.leader = step.leader;
+    replace_claims(set, pod);
+    const auto templates = pod.claim_templates;
+    pod = new_pod(set, step.object, step.ordinal);
+    pod.claim_templates = templates;
+    if (!step.nodes.empty()) pod.node = step.nodes.front();
+    pod.running = pod.ready = false;
+    pod.ready_known = true;
+    pod.created = result_.options.now;
+  }
+
+  void replace_claims(const LiveSet& set, LivePod& pod) {
+    for (const kube::ClaimRequest& volume : pod_volumes(live_, set, pod)) {
+      const std::string name = claim_name(volume.name, pod.name);
+      std::erase_if(live_.claims, [&](const Claim& claim) { return claim.name == name; });
+    }
+    record_volumes(pod, claim_templates_of(set.spec));
+  }
+
   void services(const Line& step) {
     if (!result_.current) return;
     for (SetSpec& set : result_.current->of(*step.component)) {
@@ -211,6 +279,8 @@ class Applier {
         const std::string claim = claim_name(claim_template, step.object);
         std::erase_if(live_.claims, [&](const Claim& c) { return c.name == claim && c.deferred; });
       }
+      if (set.is_replacing)
+        record_volumes(pod, claim_templates_of(step.has_old_volumes ? set.spec : wished));
     } else if (step.replicas_before == step.replicas_after) {  // an offline one taken back
       if (Store* store = live_.store_of(set.component, step.object)) store->state = StoreState::Up;
       if (LivePod* pod = instance(set, step.object, false)) pod->updated = true;
@@ -226,6 +296,7 @@ class Applier {
     LivePod* pod = instance(set, step.object, true);
     if (pod == nullptr) return;
     const std::string name = pod->name;
+    if (step.reason_code == "VOLUME_REPLACED") replace_claims(set, *pod);
     if (!is_v2() && row_of(set.component).pvcs != PvcPolicy::Ignore) {
       for (const std::string& claim_template : set.spec.claim_templates) {
         Claim& claim = live_.claim_named(claim_name(claim_template, name));
@@ -383,8 +454,9 @@ class Applier {
   std::uint64_t next_store_ = 1;
   std::uint64_t next_member_ = 1;
   std::size_t names_ = 0;
-  std::set<std::string> given_pods_;  // a new instance never gets the name of a removed one
-  std::set<Component> changed_;       // optional components that have steps
+  std::set<std::string> given_pods_;   // a new instance never gets the name of a removed one
+  std::set<Component> changed_;        // optional components that have steps
+  std::set<const SetSpec*> replaced_;  // the sets whose replacement has steps
   std::size_t n_ = 0;
 };
 

@@ -488,6 +488,21 @@ void store_unknown(Candidates& into, const Input& input, const Line& block) {
            });
 }
 
+void more_spares(Candidates& into, const BlockedSet& at) {
+  if (at.spec == nullptr) return;
+  const std::int64_t needed = row_of(at.component).is_store() ? at.input.max_replicas : 1;
+  const std::int64_t spares = std::max(at.spec->spare_replicas, needed - at.spec->replicas) + 1;
+  into.add("replace the volumes with " + counted(spares, "spare pod"), {},
+           {at.assignment("spareVolReplaceReplicas", spares)}, {},
+           at.edit([spares](SetSpec& set) { set.spare_replicas = spares; }));
+}
+
+void repair_for_replacement(Candidates& into, const BlockedSet& at) {
+  into.add("repair the unhealthy pods first", {}, {}, {}, [c = at.component](Input& changed) {
+    for (LivePod& pod : all_pods(changed.live, c)) changed.live.mark_healthy(c, pod);
+  });
+}
+
 void stores_not_up(Candidates& into, const Input& input) {
   into.add("remove the check annotation",
            {Loss::Redundancy,
@@ -507,6 +522,8 @@ void store_remedies(Candidates& into, const Input& input, const Line& block) {
   const std::string& code = block.code;
   if (code == "B-TIKV-MAXREPLICAS" || code == "U-TIKV-MAXREPLICAS")
     max_replicas(into, input, block);
+  if (code == "B-NO-SPARE") more_spares(into, {input, block});
+  if (code == "B-REPLACEMENT-WAITS") repair_for_replacement(into, {input, block});
   if (code == "B-STALE-CLAIM") stale_claim(into, input, block);
   if (code == "B-STORE-UNKNOWN") store_unknown(into, input, block);
   if (code == "B-STORES-NOT-UP") stores_not_up(into, input);

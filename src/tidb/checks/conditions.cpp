@@ -372,7 +372,9 @@ void find_rollouts(const Examined& at, judge::Conditions& found) {
     const SetSpec* spec = at.spec.find(set.component, set.name);
     const bool is_due =
         spec != nullptr && !at.spec.paused && !restart_fields(set.spec, *spec).empty();
-    if (!set.rolling() && at.live.phase_of(set.component) != "Upgrade" && !is_due) continue;
+    if (!set.rolling() && at.live.phase_of(set.component) != "Upgrade" && !is_due &&
+        !set.is_replacing)
+      continue;
     const ComponentRow& row = row_of(set.component);
     found.push_back({"the operator is restarting the pods of " + set.statefulset,
                      {},

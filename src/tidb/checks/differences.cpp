@@ -15,6 +15,7 @@
 #include "tidb/backend/fields.hpp"
 #include "tidb/checks/rules.hpp"
 #include "tidb/model/spec.hpp"
+#include "tidb/model/volumes.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -247,6 +248,15 @@ class DifferenceReview {
     }
   }
 
+  /// A removed volume is not covered, because the configuration may still put data there.
+  void claim_replacement(plan::Difference& one, const SetSpec& spec, std::string_view field) const {
+    const LiveSet* live = input_.live.find(spec.component, spec.name);
+    if (live != nullptr && has_outdated_templates(*live, spec) &&
+        (field.ends_with("storageClassName") ||
+         (field.starts_with("storageVolumes") && one.change.from.is_null())))
+      operators::claim(one, Coverage::Planned);
+  }
+
   /// Returns false for a difference that only spells out a default.
   bool claim_in_set(plan::Difference& one, const SetSpec& before, const SetSpec& after,
                     const std::string& path) const {
@@ -270,6 +280,7 @@ class DifferenceReview {
     if (!claim_by_effect(one, find_field(scope, key, name_of(after.component)),
                          changed_inputs(before, after)))
       return false;
+    claim_replacement(one, after, field);
     apply_field_rules(input_, one, field);
     return true;
   }

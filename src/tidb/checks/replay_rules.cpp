@@ -250,6 +250,7 @@ struct SetState {
   bool template_sent = false;
   /// The desired template is the current revision, so a new pod is up to date at any partition.
   bool is_rollback = false;
+  std::optional<std::int64_t> deleted{};  ///< the pod that is about to get new volumes
 };
 
 /// With updateStrategy OnDelete, pods stay outdated until someone deletes them.
@@ -306,6 +307,7 @@ class SetRules final : public Rules {
     SetState& state = sets_[key];
     const SetSpec* spec = input_.desired.find(key.first, key.second);
     if (action == Action::DeleteStatefulSet) return remove_set(key, spec, step);
+    if (step.replaces_volumes) return replace(key, state, spec, step);
     if (action == Action::UpdateTemplate) return update(key, state, spec, step);
     if (action == Action::ScaleOut && spec == nullptr)
       return breaks("a set that is not desired grows");
@@ -378,6 +380,29 @@ class SetRules final : public Rules {
     if (std::ranges::binary_search(stay, step.ordinal)) return breaks("a desired pod is removed");
   }
 
+  /// The StatefulSet keeps its ordinals while it, or one pod after another, is recreated.
+  void replace(const Key& key, SetState& state, const SetSpec* spec, const Line& step) {
+    const LiveSet* live = input_.live.find(key.first, key.second);
+    if (spec == nullptr || live == nullptr) return breaks("the set has no volumes to replace");
+    if (step.action == Action::UpdateTemplate) {
+      if (!restart_fields(live->spec, *spec).empty()) update(key, state, spec, step);
+      return;
+    }
+    if (!state.pods.contains(step.ordinal)) return breaks("the pod does not exist");
+
+    if (step.action == Action::ScaleOut) {
+      if (state.deleted ? state.deleted != step.ordinal : !live->is_replacing)
+        return breaks("the pod was not deleted");
+      state.deleted.reset();
+      state.updated.insert(step.ordinal);
+      return join(key, step.object);
+    }
+    if (state.deleted) return breaks("another pod is still being replaced");
+    state.deleted = step.ordinal;
+    if (members_.erase(step.object) > 0) require_majority(healthy(members_), std::ssize(members_));
+    if (up_.erase(step.object) > 0) require_stores(healthy(up_));
+  }
+
   static std::int64_t healthy(const std::map<std::string, bool>& peers) {
     return std::ranges::count_if(peers, [](const auto& peer) { return peer.second; });
   }
@@ -430,7 +455,7 @@ class SetRules final : public Rules {
         if (found == sets_.end()) return fmt::format("{} is missing", spec.statefulset);
         const SetState& state = found->second;
         const auto wanted = ordinals(spec.replicas + state.records, spec.slots);
-        if (!std::ranges::equal(wanted, state.pods))
+        if (state.deleted || !std::ranges::equal(wanted, state.pods))
           return fmt::format("the pods of {} differ from the desired ones", spec.statefulset);
         if ((spec.replicas > 0 || row_of(c).upgrades_when_empty) && state.updated != state.pods) {
           const LiveSet* live = input_.live.find(c, spec.name);

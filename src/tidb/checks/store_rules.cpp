@@ -116,7 +116,8 @@ void less_capacity(const SetEdit& edit, operators::RuleFindings& found) {
 void capped_growth(const SetEdit& edit, operators::RuleFindings& found) {
   const SetSpec& spec = edit.spec;
   if (!row_of(spec.component).is_store() || spec.replicas == 0 ||
-      (edit.live != nullptr && !edit.has_step(Action::ExpandVolume)))
+      (edit.live != nullptr && !edit.has_step(Action::ExpandVolume) &&
+       !contains(edit.steps, true, &Line::replaces_volumes)))
     return;
   const double limit = store_settings(spec).limit_bytes;
   if (limit == 0 || limit >= as_double(spec.storage_bytes.value_or(0))) return;

@@ -41,10 +41,10 @@ cli::Binding duration(std::int64_t& into) {
 
 /// The gates of the operator that a plan depends on, as its own flag lists them: NAME, NAME=true or
 /// NAME=false.
-Status add_features(std::set<std::string>& features, OptionValue given) {
+Status add_features(Settings& s, OptionValue given) {
   const std::string_view list = *given;
-  static constexpr std::array<std::string_view, 3> kKnown{"AdvancedStatefulSet", "MultiPDGroup",
-                                                          "VolumeModifying"};
+  static constexpr std::array<std::string_view, 4> kKnown{"AdvancedStatefulSet", "MultiPDGroup",
+                                                          "VolumeModifying", "VolumeReplacing"};
   if (list.empty()) return fail(fmt::format("{}: expected LIST", quoted(list)));
   for (const std::string_view feature : split(list, ',')) {
     const std::size_t equals = feature.find('=');
@@ -57,13 +57,37 @@ Status add_features(std::set<std::string>& features, OptionValue given) {
     }
     if (state != "true" && state != "false")
       return fail(fmt::format("{}: expected {}=true or =false", quoted(feature), name));
+    s.load.given_features[std::string(name)] = state == "true";
     if (state == "true") {
-      features.emplace(name);
+      s.plan.features.emplace(name);
     } else {
-      features.erase(std::string(name));
+      s.plan.features.erase(std::string(name));
     }
   }
   return {};
+}
+
+/// A plan also records a gate that is turned off, because the Deployment may turn it on.
+cli::Binding feature_list(Settings& s) {
+  return cli::field::parsed(
+             s.plan.features, "LIST", "none",
+             [&s](auto& /*features*/, OptionValue given) { return add_features(s, given); })
+      .as_list(cli::ListKind::Joined)
+      .then([&s] { s.load.advanced_statefulset = s.plan.advanced_statefulset(); })
+      .recorded_as([&s] {
+        Value list = Value::list();
+        for (const auto& [name, is_on] : s.load.given_features)
+          list.push(is_on ? name : name + "=false");
+        return list;
+      });
+}
+
+/// An option that overrides a flag in the operator's Deployment, even with its default value.
+cli::Binding overriding(Settings& s, const char* flag, const cli::Binding& binding) {
+  return binding.then([&s, flag] { s.load.given_flags.emplace(flag); })
+      .recorded_as([&s, flag, value = binding.value] {
+        return s.load.given_flags.contains(flag) ? value() : Value();
+      });
 }
 
 Status set_operator_release(std::string& into, OptionValue given) {
@@ -118,22 +142,22 @@ cli::OptionTable operator_rows(Settings& s) {
        "scale all sets out before any scales in, or finish one set at a time"},
       {"create-mode", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::choice(plan.ramp, {{"full", false}, {"ramp", true}}),
        "create a new set with all its pods, or add them one at a time"},
+      // In a plan, the Boolean true stands for an option without a value.
       {"auto-failover", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied,
-       cli::field::choice(plan.auto_failover, {{"true", true}, {"false", false}}).recorded_as([&plan] { return plan.auto_failover; }),
+       overriding(s, "auto-failover", cli::field::choice(plan.auto_failover, {{"true", true}, {"false", false}}).recorded_as([&plan] { return plan.auto_failover ? Value("true") : Value(false); })),
        "whether the operator replaces failed members"},
-      {"pd-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, duration(plan.failover_period_s[0]),
+      {"pd-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, overriding(s, "pd-failover-period", duration(plan.failover_period_s[0])),
        "how long a PD member must be unhealthy (default 5m)"},
-      {"tikv-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, duration(plan.failover_period_s[1]),
+      {"tikv-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, overriding(s, "tikv-failover-period", duration(plan.failover_period_s[1])),
        "how long a store must be Down (default 5m)"},
-      {"tidb-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, duration(plan.failover_period_s[2]),
+      {"tidb-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, overriding(s, "tidb-failover-period", duration(plan.failover_period_s[2])),
        "how long a TiDB member must be unhealthy (default 5m)"},
       {"stuck-after", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, duration(plan.stuck_after_s),
        "when a restarted pod counts as stuck (default 10m)"},
       {"max-replicas", "all hplan", kRulesHeading, InPlan::Reapplied, cli::field::integer(s.load.max_replicas, "N", {1, kMany}),
        "replicas of each Region (default: from PD's configuration)"},
       {"features", "all hplan", kRulesHeading, InPlan::Reapplied,
-       cli::field::parsed(plan.features, "LIST", "none", add_features).as_list(cli::ListKind::Joined)
-           .then([&s] { s.load.advanced_statefulset = s.plan.advanced_statefulset(); }),
+       feature_list(s),
        "the operator's feature gates, such as AdvancedStatefulSet"},
       {"default-name-style", "all hplan", kRulesHeading, InPlan::Reapplied,
        cli::field::choice(s.load.default_name, {{"plain", DefaultName::Plain}, {"suffixed", DefaultName::Suffixed}}),

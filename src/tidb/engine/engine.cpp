@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tidb/engine/engine.hpp"
 #include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "tidb/backend/load.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/backend/operator_flags.hpp"
 #include "tidb/engine/questions.hpp"
 #include <algorithm>
 #include <fmt/format.h>
@@ -44,6 +46,23 @@ void apply_request(const engine::InputSet& inputs, const engine::Request& reques
   load.saved_at = capture.now;
   load.is_one_capture = inputs.is_one_capture;
   load.is_accepted = inputs.is_accepted;
+}
+
+void apply_flags(const OperatorFlags& flags, PlanOptions& options) {
+  for (const auto& [name, is_on] : flags.features) {
+    if (is_on) options.features.insert(name);
+  }
+
+  options.auto_failover = lookup(flags.switches, "auto-failover", options.auto_failover);
+  const auto apply_period = [&](Component c, std::int64_t& seconds) {
+    seconds = lookup(flags.periods_s, fmt::format("{}-failover-period", name_of(c)), seconds);
+  };
+  for (const Component c : kComponents) apply_period(c, options.failover_period_s[index_of(c)]);
+  apply_period(Component::Tiflash, options.tiflash_failover_period_s);
+
+  if (lookup(flags.switches, "cluster-scoped", true)) return;
+  options.reads_nodes = lookup(flags.switches, "cluster-permission-node");
+  options.reads_storage_classes = lookup(flags.switches, "cluster-permission-sc");
 }
 
 /// A saved plan is also checked while it runs, when the objects that it adds exist already.
@@ -113,6 +132,7 @@ Input LoadedCluster::input_of(const Loaded& state) const {
   input.desired = state.desired;
   input.live = state.live;
   input.options = options.plan;
+  if (state.operator_flags) apply_flags(*state.operator_flags, input.options);
   input.options.profile = state.profile;
   input.options.names = state.style;
   for (const Component c : kComponents) {

@@ -38,6 +38,7 @@ class GateWriter {
         pdctl_(pdctl(input, "")) {}
 
   [[nodiscard]] Gates of(const Line& step) const {
+    if (step.replaces_volumes) return is_replaced(step);
     switch (step.action) {
       case Action::CreateDiscovery:
         return {plan::json_gate(step.object + " is ready", kube_.get("deployment", step.object),
@@ -307,6 +308,34 @@ class GateWriter {
     gates.push_back(kube_.runs_newest(step.object, split->first));
     std::ranges::move(is_well(step), std::back_inserter(gates));
     return gates;
+  }
+
+  /// A recreated object keeps its name, so only its age shows the change.
+  [[nodiscard]] Gates is_replaced(const Line& step) const {
+    const std::string now = plan::jq_text(kube::format_time(input_.options.now));
+    if (step.action == Action::UpdateTemplate) {
+      return {plan::json_gate(fmt::format("statefulset {} is recreated", step.object),
+                              kube_.get("statefulset", step.object),
+                              ".metadata.creationTimestamp > " + now)};
+    }
+
+    const SetSpec& spec = *input_.desired.find(*step.component, step.set);
+    const auto pod_is = [&](std::string_view state, const std::string& test) {
+      return Gates{plan::json_gate(
+          fmt::format("pod {} is {} or gone", step.object, state),
+          kube_.kubectl() + "get statefulset,pod -o json",
+          fmt::format("(.items | map({{(.metadata.name): .}}) | add) as $all | $all[{}] as $set | "
+                      "$set != null and ($all[{}] | . == null or ({}))",
+                      plan::jq_text(spec.statefulset), plan::jq_text(step.object), test))};
+    };
+    // A spare pod can be removed again before anyone looks.
+    if (step.action == Action::ScaleOut)
+      return contains(ordinals(spec.replicas, spec.slots), step.ordinal)
+                 ? is_well(step)
+                 : pod_is("Ready", std::string(operators::kPodIsReady));
+    const bool is_given = live_.find(*step.component, step.set)->pod(step.ordinal) != nullptr;
+    return pod_is("recreated", ".metadata.creationTimestamp > " +
+                                   (is_given ? now : "$set.metadata.creationTimestamp"));
   }
 
   [[nodiscard]] Gates is_bigger(const Line& step) const {

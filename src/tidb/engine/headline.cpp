@@ -110,14 +110,14 @@ std::string summary_label(const SetSummary& set) {
   return set.set == "default" || set.set == component ? component : component + "/" + set.set;
 }
 
-/// Whether the set changes its size only because failover adds or removes pods.
+/// Whether the set changes its size only because failover or a replacement adds or removes pods.
 bool is_failover_size(const Input& input, const SetSummary& set) {
   const LiveSet* live = input.live.find(set.component, set.set);
   const SetSpec* current = input.current ? input.current->find(set.component, set.set) : nullptr;
   const SetSpec* desired = input.desired.find(set.component, set.set);
   return live != nullptr && current != nullptr && desired != nullptr &&
          current->replicas == desired->replicas &&
-         (!live->failures.empty() || set.wished > desired->replicas);
+         (!live->failures.empty() || live->is_replacing || set.wished > desired->replicas);
 }
 
 /// "tikv pods 3 -> 5", or "3 tikv" for a new cluster.

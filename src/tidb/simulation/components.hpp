@@ -84,6 +84,11 @@ class ComponentRules : public StatefulSetControl {
     return true;
   }
 
+  /// Operator v1 is about to delete the pod with its PVCs. volume_replacer.cpp has the overrides.
+  virtual bool before_replace(const LiveSet& /*live*/, const LivePod& /*pod*/, Line& /*step*/) {
+    return true;
+  }
+
   // Operator v1: failover.
   /// Records the failures that one reconcile finds, and returns the names of their sets.
   virtual std::set<std::string> fail_over() { return {}; }
@@ -148,6 +153,7 @@ class StoreRules : public ComponentRules {
 
   [[nodiscard]] bool is_healthy(const LivePod& pod) const override;
   bool before_remove(LiveSet& live, const LivePod& pod, Line& step) override;
+  bool before_replace(const LiveSet& live, const LivePod& pod, Line& step) override;
   std::set<std::string> fail_over() override;
   [[nodiscard]] std::vector<Failure> remaining_failures(const SetSpec& spec,
                                                         const LiveSet& live) const override;
@@ -191,6 +197,7 @@ class PdRules final : public ComponentRules {
   }
   bool before_remove(LiveSet& live, const LivePod& pod, Line& step) override;
   bool before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) override;
+  bool before_replace(const LiveSet& live, const LivePod& pod, Line& step) override;
   std::set<std::string> fail_over() override;
   void review_spec() override;
   void review_plan() override;

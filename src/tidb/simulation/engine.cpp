@@ -9,6 +9,7 @@
 #include "ballast/tidb/simulation/engine.hpp"
 #include "ballast/tidb/simulation/groups.hpp"
 #include "tidb/simulation/assessment.hpp"
+#include "tidb/simulation/volume_replacer.hpp"
 
 namespace ballast::tidb {
 
@@ -103,7 +104,11 @@ class MemberManager : public Reconciler {
     if (!failover.recover() || (failover.precedes_scaling() && !failover.fail_over())) return;
     // Operator v1.0 upgrades before it scales. Later versions scale first.
     if (!is_v16() && !upgrade()) return;
-    if (!scaler.scale() || !failover.fail_over()) return;
+    VolumeReplacer replacer(simulation_, rules_);
+    const bool is_scaled =
+        replacer.begin() && scaler.scale() && failover.fail_over() && replacer.replace();
+    simulation_.replacements.clear();
+    if (!is_scaled) return;
     if (is_v16()) {
       // Only TiKV's upgrader modifies volumes. Those of the others wait for the end of the rollout.
       PvcManager volumes(simulation_, rules_);

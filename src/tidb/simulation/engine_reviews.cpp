@@ -83,7 +83,7 @@ class ComponentReview : public ComponentView {
     check_marked_pvcs();
     for (const LiveSet& set : input_.live.of(component_)) {
       for (const LivePod& pod : set.pods) check_restart_order(pod);
-      if (row_.membership != Membership::None) check_missing_pvcs(set);
+      if (row_.membership != Membership::None && !set.is_replacing) check_missing_pvcs(set);
     }
     for (const LiveSet& set : live_.of(component_)) {
       if (desired(set.name) != nullptr && !set.failures.empty())
@@ -151,7 +151,7 @@ class ComponentReview : public ComponentView {
     if ((input_.desired.reclaim_claims && is_v16()) || row_.pvcs == PvcPolicy::Ignore) return;
     std::vector<std::string> claims;
     for (const Line& step : journal_.steps) {
-      if (step.action != Action::ScaleIn || step.component != component_ ||
+      if (step.action != Action::ScaleIn || step.replaces_volumes || step.component != component_ ||
           initial(step.set) == nullptr)
         continue;
       for (const std::string& claim_template : initial(step.set)->spec.claim_templates)

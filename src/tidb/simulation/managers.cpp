@@ -5,6 +5,7 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "tidb/model/volumes.hpp"
 #include "tidb/simulation/engine.hpp"
 
 namespace ballast::tidb {
@@ -226,8 +227,9 @@ void PvcManager::expand() {
   const auto shown = [](const std::string& name) { return name.empty() ? "(default)" : name; };
   for (const SetSpec& spec : sets()) {
     LiveSet* live = running(spec.name);
-    if (live == nullptr || live->spec.claim_templates.empty()) continue;
-    if (is_class_changed(spec, *live) && !input_.desired.replace_volumes) {
+    if (live == nullptr || live->spec.claim_templates.empty() || uses_replacement(*live, spec))
+      continue;
+    if (is_class_changed(spec, *live)) {
       journal_.warn(
           "W-CLASS-IGNORED", live->statefulset,
           fmt::format("the existing PVCs ignore the change of storageClassName from {} to {}{}",
@@ -273,7 +275,7 @@ std::vector<PvcManager::Resize> PvcManager::resizes(const SetSpec& spec,
     result.push_back({live.spec.claim_templates.front(), spec.storage_class,
                       *live.spec.storage_bytes, *spec.storage_bytes});
   const LiveSet* before = initial(spec.name);
-  if (before == nullptr || row_.is_microservice() || input_.desired.replace_volumes) return result;
+  if (before == nullptr || row_.is_microservice()) return result;
   for (const kube::ClaimRequest& claim : spec.placement.claims) {
     const auto* old = find_by(before->spec.placement.claims, claim.name, &kube::ClaimRequest::name);
     if (old != nullptr && old->bytes != claim.bytes && claim.name != row_.data_volume)

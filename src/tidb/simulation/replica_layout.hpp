@@ -40,6 +40,8 @@ struct StoreLoad {
   double region_weight = 1;      ///< the balancer divides the store's score by this
   /// Before any step or move. None unless it is a TiKV store of known size.
   std::optional<StoreSpace> space{};
+  /// A store that replaces another one joins only when this many waves of removals have ended.
+  std::size_t first_wave = 0;
 
   [[nodiscard]] bool rejects_writes() const {
     return space && space->rejects_writes() && !has_failed(state);

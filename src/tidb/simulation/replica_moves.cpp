@@ -59,6 +59,7 @@ class Mover {
       store.is_target = store.state == StoreState::Up && use != "reserved" && use != "hotRegion";
       duty.is_due = store.state == StoreState::Down || store.state == StoreState::Offline;
       if (store.is_target) receivers_.push_back(duties_.size() - 1);
+      if (store.first_wave > 0) store.is_target = false;
     }
     for (const std::size_t store : options.kept) duties_[store].is_due = false;
     random_.shuffle(receivers_);
@@ -77,8 +78,12 @@ class Mover {
     if (options_.probes_empty_stores) balancer_.probe_empty_stores();
     // Many removals are simulated in batches, whose time they share.
     constexpr std::size_t kMostBatches = 32;
+    const bool has_late_stores =
+        std::ranges::any_of(stores_, [](const Holder& store) { return store.first_wave > 0; });
     const std::size_t size =
-        std::max<std::size_t>(1, (waves_.size() + kMostBatches - 1) / kMostBatches);
+        has_late_stores
+            ? 1
+            : std::max<std::size_t>(1, (waves_.size() + kMostBatches - 1) / kMostBatches);
     for (std::size_t first = 0; first < waves_.size() && result_.stuck.empty(); first += size) {
       const std::size_t count = std::min(size, waves_.size() - first);
       std::vector<std::size_t> batch;
@@ -86,6 +91,9 @@ class Mover {
       drain(batch);
       for (const std::size_t store : batch)
         result_.removals[store].seconds /= static_cast<double>(count);
+      for (const std::size_t store : receivers_) {
+        if (stores_[store].first_wave == first + count) stores_[store].is_target = true;
+      }
     }
     result_.balanced_bytes = balancer_.bytes();
     if (result_.stuck.empty() && options_.settles) settle();
@@ -480,7 +488,7 @@ class Mover {
   std::vector<Holder>& stores_ = replicas_.stores;
   Balancer balancer_;
   std::vector<Duty> duties_;
-  std::vector<std::size_t> receivers_;  ///< the targets at the start, in a random order
+  std::vector<std::size_t> receivers_;  ///< all that are ever targets, in a random order
   std::map<const BoundRule*, std::vector<std::vector<std::size_t>>> domains_;
   std::vector<std::size_t> due_stores_;
   double pieces_ = 0;  ///< into which the replicas of a store are divided

@@ -14,7 +14,9 @@
 #include "ballast/tidb/simulation/review.hpp"
 #include "operators/rules/diff.hpp"
 #include "tidb/model/spec.hpp"
+#include "tidb/model/volumes.hpp"
 #include "tidb/simulation/assessment.hpp"
+#include "tidb/simulation/volume_replacer.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -32,6 +34,19 @@ void assume_pd_config(const Input& input, Outcome& outcome) {
   // Without the stores, the plan already says that these checks were not made.
   if (stops_store && input.live.stores_known && !input.live.replication_known)
     outcome.assumptions.push_back(assumed_replication(input));
+}
+
+/// The operator copies the location labels from the node of each new store.
+void assume_store_labels(const Input& input, Outcome& outcome) {
+  if (input.options.reads_nodes || input.live.location_labels.empty()) return;
+  const bool adds_store = std::ranges::any_of(outcome.steps, [](const Line& line) {
+    return is_of_region_store(line) &&
+           (line.action == Action::ScaleOut || line.action == Action::CreateStatefulSet);
+  });
+  if (!adds_store) return;
+  outcome.assumptions.push_back({"A-OPERATOR-FLAGS",
+                                 "the new stores get their location labels, which the operator "
+                                 "does not set without -cluster-permission-node"});
 }
 
 void assume_other_parts(const Input& input, Outcome& outcome) {
@@ -55,7 +70,9 @@ void check_late_expansion(const Input& input, Outcome& outcome) {
   if (input.options.profile != Profile::V16) return;
   const Line* removal = nullptr;
   for (const Line& line : outcome.steps) {
-    if (line.action == Action::ScaleIn && row_of(*line.component).is_store()) removal = &line;
+    if (line.action == Action::ScaleIn && line.reason_code != "VOLUME_REPLACED" &&
+        row_of(*line.component).is_store())
+      removal = &line;
     if (removal == nullptr || line.action != Action::ExpandVolume) continue;
     return add_warning(outcome, "W-EXPANSION-WAITS", removal->object,
                        "the volumes grow only after this store has been drained, so its data must "
@@ -83,6 +100,7 @@ std::string_view known_difference(const Input& input, const LiveSet& live, const
   const bool resizes = spec.storage_bytes != live.spec.storage_bytes;
   if (resizes && input.desired.paused)
     return "the operator deletes the StatefulSet, but not its pods, in spite of the pause";
+  if (is_replacement_due(input.live, live, spec)) return "";
   if (spec.component == Component::Pump && spec.replicas == 0 && added < 0)
     return "a change to TiDB or TiCDC starts while Pump still has pods";
   if (spec.storage_class != live.spec.storage_class &&
@@ -271,6 +289,8 @@ void review(const Input& input, Outcome& outcome) {
   check_pd_obstacles(input, outcome);
   check_stores(input, outcome);
   check_capture_drains(input, outcome);
+  review_replacements(input, outcome);
+  assume_store_labels(input, outcome);
   assume_pd_config(input, outcome);
   assume_other_parts(input, outcome);
   check_late_expansion(input, outcome);

@@ -160,9 +160,11 @@ bool Scaler::scale_out(const SetSpec& spec) {
   const bool is_changed = !changed_fields(spec.name).empty();
   const bool uses_old_template =
       is_v16() && !live.pods.empty() && (is_changed || live.gives_old_template());
-  const auto placed = schedule(uses_old_template && is_changed ? live.spec : spec, added);
+  const bool is_replaced = replacement(spec.name) != nullptr;
+  const auto placed =
+      schedule(is_replaced || (uses_old_template && is_changed) ? live.spec : spec, added);
   if (!placed) return false;
-  if (uses_old_template) {
+  if (uses_old_template && !is_replaced) {
     journal_.warn("W-SCALE-OLD-TEMPLATE", spec.statefulset,
                   is_changed ? "new pods start on the old template and are restarted afterwards; "
                                "upgrade first, then scale out"
@@ -191,6 +193,8 @@ bool Scaler::scale_out_pod(const SetSpec& spec, std::int64_t ordinal) {
   step.commands.push_back(watch_pod(step.object));
   if (!rules_.before_add(live, step)) return false;
   explain_scale_out(spec, live, step);
+  if (const Replacement* replaced = replacement(spec.name))
+    step.has_old_volumes = replaced->gives_old_volumes;
   step.substeps.push_back(
       fmt::format("raise replicas of {} to {}", spec.statefulset, step.replicas_after));
   step.waits.push_back(
@@ -211,6 +215,11 @@ void Scaler::explain_scale_out(const SetSpec& spec, const LiveSet& live, Line& s
     step.reason_code = initial(spec.name) == nullptr ? "NEW_SET" : "REPLICAS_RAISED";
     step.reason = fmt::format("set {} scales out to {} replicas, lowest ordinal first, {}",
                               spec.name, all.size(), pace(spec.name, Action::ScaleOut));
+    return;
+  }
+  if (record >= records && replacement(spec.name) != nullptr) {
+    step.reason_code = "SPARE_REPLICA";
+    step.reason = "spareVolReplaceReplicas adds this pod while the volumes are replaced";
     return;
   }
   step.reason_code = "FAILOVER_RECORDED";
@@ -343,7 +352,7 @@ bool Upgrader::write_metadata(const SetSpec& spec) {
 }
 
 bool Upgrader::write_template_early(const std::string& set) {
-  if (!is_v16() || changed_fields(set).empty()) return true;
+  if (!is_v16() || changed_fields(set).empty() || replacement(set) != nullptr) return true;
   // The operator reconciles all components in each pass, so an earlier one is still changing.
   if (busy_predecessor() || follows_earlier_change()) return true;
   const SetSpec& spec = *desired(set);

@@ -113,6 +113,10 @@ Capacity::Capacity(const Input& input)
 
 kube::PodRules Capacity::pod_of(const SetSpec& set, const std::string& name) const {
   kube::PodRules pod = pod_rules(set, namespace_, name);
+  // The scheduler knows a PVC by its name, and must not take the new one for the deleted one.
+  if (renewed_.contains(name)) {
+    for (kube::ClaimRequest& claim : pod.claims) claim.name += " (new)";
+  }
   pod.labels["app.kubernetes.io/name"] = "tidb-cluster";
   pod.labels["app.kubernetes.io/managed-by"] = "tidb-operator";
   // A set in a TidbCluster of its own has that name.
@@ -165,6 +169,14 @@ kube::SchedulingPolicy Capacity::policy_for(const SetSpec& set, std::int64_t tot
 }
 
 void Capacity::remove(const std::string& pod) { scheduler_.remove(pod); }
+
+void Capacity::delete_claims(const SetSpec& set, const std::string& pod, bool reclaims) {
+  if (active_ && reclaims) {
+    for (const std::string& name : set.claim_templates)
+      scheduler_.delete_claim(claim_name(name, pod));
+  }
+  renewed_.insert(pod);
+}
 
 std::string Capacity::node_of(const std::string& pod) const {
   const Machine* found = scheduler_.node_of(pod);

@@ -11,6 +11,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "operators/plan/volume_gaps.hpp"
+#include "tidb/model/volumes.hpp"
 
 namespace ballast::tidb {
 
@@ -61,9 +62,17 @@ std::int64_t ComponentView::failover_pods(std::string_view set) const {
   return live == nullptr ? 0 : live->failover_pods(input_.options.profile);
 }
 
+const Replacement* ComponentView::replacement(std::string_view set) const {
+  if (simulation_.replacements.empty()) return nullptr;
+  const auto found = simulation_.replacements.find(desired(set));
+  return found == simulation_.replacements.end() ? nullptr : &found->second;
+}
+
 std::int64_t ComponentView::target(std::string_view set) const {
   const SetSpec* spec = desired(set);
-  return spec == nullptr ? 0 : spec->replicas + failover_pods(set);
+  return spec == nullptr ? 0
+                         : spec->replicas + failover_pods(set) +
+                               lookup(simulation_.replacements, spec).spare_pods;
 }
 
 std::vector<std::int64_t> ComponentView::additions(std::string_view set) const {
@@ -124,7 +133,7 @@ bool ComponentView::has_changes(const SetSpec& spec) const {
   const LiveSet* live = running(spec.name);
   return live == nullptr || !additions(spec.name).empty() || !removals(spec.name).empty() ||
          needs_upgrade(spec) || !changed_fields(spec.name).empty() ||
-         spec.storage_bytes != live->spec.storage_bytes ||
+         is_replacement_due(live_, *live, spec) || spec.storage_bytes != live->spec.storage_bytes ||
          spec.storage_class != live->spec.storage_class || !config_fields(live->spec, spec).empty();
 }
 
@@ -240,8 +249,10 @@ bool Journal::has_steps(Component component) const {
 }
 
 const Line* Journal::fatal_block() const {
+  static constexpr auto kPassed = std::to_array<std::string_view>(
+      {"B-GATE", "B-NO-SPARE", "B-PD-IN-USE", "B-REPLACEMENT-WAITS"});
   return find_where(steps, [](const Line& line) {
-    return line.action == Action::Blocked && line.code != "B-GATE" && line.code != "B-PD-IN-USE";
+    return line.action == Action::Blocked && !contains(kPassed, line.code);
   });
 }
 
@@ -280,7 +291,7 @@ bool StatefulSetControl::check_template(const SetSpec& spec, const LiveSet& live
   const bool changes_mounts =
       contains(fields, "storageVolumes") || contains(fields, "storageClaims");
   for (const std::string& name : spec.claim_templates) {
-    if (!is_v16() || !changes_mounts || input_.desired.replace_volumes ||
+    if (!is_v16() || !changes_mounts || (row_.is_optional && uses_replacement(live, spec)) ||
         contains(live.spec.claim_templates, name))
       continue;
     return journal_.block(at(spec.name, live.statefulset),

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -78,6 +79,12 @@ class Journal : public operators::Journal<Outcome> {
   const Input* input_;
 };
 
+/// A set whose volumes the operator is replacing.
+struct Replacement {
+  std::int64_t spare_pods = 0;
+  bool gives_old_volumes = false;  ///< to the pods that are added before the set is recreated
+};
+
 /// The state of a simulation. The operator's rules are applied to a copy of the live state, and
 /// every wait is assumed to end successfully.
 struct Simulation {
@@ -91,7 +98,8 @@ struct Simulation {
   Live live;
   Journal journal;
   Capacity capacity;
-  std::int64_t batches = 0;  ///< the number of batches so far
+  std::int64_t batches = 0;                            ///< the number of batches so far
+  std::map<const SetSpec*, Replacement> replacements;  ///< of the component that is reconciled
   /// The start of every command, including the space before its own arguments.
   std::string kubectl_prefix = kubectl(input, "");
   std::string pdctl_prefix = pdctl(input, "");
@@ -126,7 +134,9 @@ class ComponentView {
 
   /// The number of pods that failure records add to the set.
   [[nodiscard]] std::int64_t failover_pods(std::string_view set) const;
-  /// Desired replicas plus failover pods; 0 for a removed set.
+  /// Null unless the volumes of the set are being replaced.
+  [[nodiscard]] const Replacement* replacement(std::string_view set) const;
+  /// Desired replicas plus failover and spare pods; 0 for a removed set.
   [[nodiscard]] std::int64_t target(std::string_view set) const;
   /// The ordinals to add, lowest first.
   [[nodiscard]] std::vector<std::int64_t> additions(std::string_view set) const;

@@ -266,6 +266,17 @@ class ChangeReader {
     return space;
   }
 
+  /// The running spec with the size of the newest pod, which a recreated StatefulSet no longer has.
+  [[nodiscard]] const SetSpec& old_spec(const std::string& name) {
+    const LiveSet& set = *live_.find(component_, name);
+    SetSpec& spec = old_specs_.try_emplace(name, set.spec).first->second;
+    if (!set.is_replacing || set.pods.empty()) return spec;
+    const Claim* claim =
+        find_by(live_.claims, data_claim(spec, set.pods.back().name), &Claim::name);
+    if (claim != nullptr) spec.storage_bytes = claim->request_bytes;
+    return spec;
+  }
+
   /// Returns whether the line adds a store.
   bool add_stores_of(const Line& line) {
     const SetSpec* spec = input_.desired.find(component_, line.set);
@@ -275,7 +286,8 @@ class ChangeReader {
     if (spec == nullptr || (creates ? line.count == 0 : !adds)) return false;
     if (!labels_of_sets_.contains(line.set)) labels_of_sets_[line.set] = labels_of_set(*spec);
     const StoreLabels& of_set = labels_of_sets_[line.set];
-    const std::optional<StoreSpace> space = empty_store(*spec);
+    const std::optional<StoreSpace> space =
+        empty_store(line.has_old_volumes ? old_spec(line.set) : *spec);
     changes_.has_sizes = changes_.has_sizes && space;
     for (std::int64_t i = 0; i < (creates ? line.count : 1); ++i) {
       StoreLabels labels;
@@ -285,6 +297,7 @@ class ChangeReader {
       labels.insert(of_set.begin(), of_set.end());
       StoreLoad& load =
           add(creates ? new_store_name(line.object) : line.object, line.set, std::move(labels), 0);
+      if (line.replaces_volumes) load.first_wave = changes_.waves.size();
       if (!space) continue;
       load.capacity_bytes = space->capacity_bytes();
       load.available_bytes = space->free_bytes();
@@ -336,6 +349,7 @@ class ChangeReader {
   std::map<const SetSpec*, StoreLabeller> labellers_;
   std::map<std::string, std::size_t> index_of_pod_;
   std::map<std::string, StoreLabels> labels_of_sets_;
+  std::map<std::string, SetSpec> old_specs_;
   /// The share of every disk that is in use beside the files of TiKV. ext4 keeps this much for
   /// root.
   double overhead_ = 0.05;
@@ -366,6 +380,7 @@ void write_amounts(const StoreLoad& load, bool has_counts, Store& store) {
 
 /// The balance-leader-scheduler gives each store the same number, as far as it has replicas.
 void spread_leaders(double regions, const Live& before, std::vector<Store*> stores) {
+  std::erase(stores, nullptr);
   std::erase_if(stores, [&](Store* store) {
     const bool may_lead = store->state == StoreState::Up && !may_be_evicted(before, *store);
     store->leaders = 0;
@@ -381,7 +396,18 @@ void spread_leaders(double regions, const Live& before, std::vector<Store*> stor
   }
 }
 
-/// The stores of `after` in the order of `changes`. Empty if a suspension has replaced some.
+/// The store that the pod of a removed one gets when its volumes are replaced.
+std::optional<std::size_t> successor_of(const StoreChanges& changes, std::size_t store) {
+  if (!changes.line_of.contains(store)) return std::nullopt;
+  for (std::size_t i = std::max(store + 1, changes.running); i < changes.stores.size(); ++i) {
+    if (changes.stores[i].first_wave > 0 && changes.stores[i].pod == changes.stores[store].pod)
+      return i;
+  }
+  return std::nullopt;
+}
+
+/// The stores of `after` in the order of `changes`. Empty if a suspension has replaced some. A
+/// store whose pod has a new one is null, because the state keeps no Tombstone for it.
 std::vector<Store*> stores_after(const StoreChanges& changes, const Live& before, bool is_tiflash,
                                  Live& after) {
   std::set<std::uint64_t> old_ids;
@@ -391,9 +417,14 @@ std::vector<Store*> stores_after(const StoreChanges& changes, const Live& before
   auto stores = mapped(std::span(changes.stores).first(changes.running),
                        [&](const StoreLoad& load) { return lookup(by_id, load.id); });
   for (Store& store : after.stores) {
-    if (store.tiflash == is_tiflash && !old_ids.contains(store.id)) stores.push_back(&store);
+    if (store.tiflash != is_tiflash || old_ids.contains(store.id)) continue;
+    while (successor_of(changes, stores.size())) stores.push_back(nullptr);
+    stores.push_back(&store);
   }
-  if (stores.size() != changes.stores.size() || contains(stores, nullptr)) stores.clear();
+  if (stores.size() != changes.stores.size()) return {};
+  for (std::size_t i = 0; i < stores.size(); ++i) {
+    if (stores[i] == nullptr && !successor_of(changes, i)) return {};
+  }
   return stores;
 }
 
@@ -420,7 +451,10 @@ StoreCourse::StoreCourse(const Input& input, const StoreChanges& changes)
     : spaces(mapped(changes.stores, &StoreLoad::space)), changes_(changes), reader_(input.live) {
   assert(changes.sets.size() == changes.stores.size());
   for (const SetSpec& spec : input.desired.of(Component::Tikv)) desired_.emplace(spec.name, &spec);
-  for (std::size_t i = 0; i < spaces.size(); ++i) by_pod_[changes.stores[i].pod] = i;
+  for (std::size_t i = 0; i < spaces.size(); ++i) {
+    if (changes.stores[i].first_wave == 0 || !by_pod_.contains(changes.stores[i].pod))
+      by_pod_[changes.stores[i].pod] = i;
+  }
 }
 
 std::optional<std::size_t> StoreCourse::store_of(const Line& line) {
@@ -449,6 +483,8 @@ std::optional<std::size_t> StoreCourse::store_of(const Line& line) {
 void StoreCourse::apply(const Line& line, std::size_t store) {
   auto& space = spaces[store];
   if (line.action == Action::ScaleIn) space.reset();
+  if (const auto next = line.replaces_volumes ? successor_of(changes_, store) : std::nullopt)
+    by_pod_[changes_.stores[store].pod] = *next;
   const SetSpec* spec = lookup(desired_, line.set);
   if (!space || spec == nullptr) return;
   if (line.action == Action::RestartPod) space->restart(reader_.settings_of(*spec));
@@ -507,6 +543,7 @@ void move_data(const Input& input, std::span<const Line> lines, std::size_t coun
                                       may_settle && done.stores.size() == all.stores.size() &&
                                           done.line_of.size() == all.line_of.size());
     for (std::size_t i = 0; i < stores.size(); ++i) {
+      if (stores[i] == nullptr) continue;
       Store& store = *stores[i];
       store.labels = done.stores[i].labels;
       std::erase_if(store.labels, [&](const auto& label) {

@@ -15,7 +15,8 @@ namespace ballast::tidb {
 
 /// The stores of TiKV or of TiFlash, and which of them a plan adds and removes.
 struct StoreChanges {
-  /// Those that the plan adds count from the start, because a removal waits for them.
+  /// Those that the plan adds count from the start, because a removal waits for them. The
+  /// exception is a store that replaces another; see StoreLoad::first_wave.
   std::vector<StoreLoad> stores;
   std::vector<std::string> sets;  ///< of each store; empty if the input lacks its TidbCluster
   std::size_t running = 0;        ///< the stores before this index exist already

@@ -78,7 +78,8 @@ std::optional<Slots> even_slots(const Input& input, const Outcome& outcome,
   if (slots.spec == nullptr || slots.spec->replicas == 0) return std::nullopt;
   for (const auto& [store, line] : changes.line_of) {
     // A removal that has started cannot be traded for another.
-    if (outcome.steps[line].set != first.set || changes.stores[store].state == StoreState::Offline)
+    if (outcome.steps[line].set != first.set || outcome.steps[line].replaces_volumes ||
+        changes.stores[store].state == StoreState::Offline)
       return std::nullopt;
   }
   std::map<std::size_t, std::int64_t> candidates;

@@ -8,6 +8,7 @@
 
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
+#include "tidb/model/volumes.hpp"
 #include "tidb/state/transition.hpp"
 #include <algorithm>
 
@@ -17,10 +18,10 @@ namespace {
 
 using doc::Tree;
 
-/// Whether what runs of a set is what is wished of it, replicas and storage left out.
+/// Whether what runs of a set is what is wished of it, apart from replicas and expansions.
 bool is_as_wished(const LiveSet& set, const SetSpec* wished) {
   return wished != nullptr && restart_fields(set.spec, *wished).empty() &&
-         config_fields(set.spec, *wished).empty();
+         config_fields(set.spec, *wished).empty() && !has_outdated_templates(set, *wished);
 }
 
 /// What a set is specified by: as it was, with what has come to be as wished apart from its pods,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What the steps of TiDB Operator do to the Kubernetes objects.
 #include <algorithm>
+#include <set>
 
 #include <fmt/format.h>
 
@@ -13,6 +14,7 @@
 #include "tidb/backend/state_writers.hpp"
 #include "tidb/checks/rules.hpp"
 #include "tidb/model/spec.hpp"
+#include "tidb/model/volumes.hpp"
 #include "tidb/state/transition.hpp"
 
 namespace ballast::tidb {
@@ -65,20 +67,6 @@ Tree template_of(const SetSpec& set, const std::string& cluster) {
   return Tree::map({{"metadata", std::move(metadata)}, {"spec", std::move(spec)}});
 }
 
-/// The PVC templates, with their own names.
-std::vector<kube::ClaimRequest> claim_templates_of(const SetSpec& set) {
-  return mapped(set.claim_templates, [&](const std::string& name) {
-    kube::ClaimRequest request{.name = name, .access_modes = {"ReadWriteOnce"}};
-    const auto* other = find_by(set.placement.claims, name, &kube::ClaimRequest::name);
-    if (other != nullptr) request = *other;
-    if (other == nullptr || name == row_of(set.component).data_volume) {
-      request.bytes = set.storage_bytes.value_or(request.bytes);
-      if (!set.storage_class.empty()) request.storage_class = set.storage_class;
-    }
-    return request;
-  });
-}
-
 std::string toml_value(const Tree& value);
 
 std::string toml_entry(const Tree::Entry& entry) {
@@ -115,7 +103,11 @@ class SetObjects {
                    : change.after.desired.name),
         template_(template_of(set.spec, owner_)),
         old_template_(old_ == nullptr ? template_ : template_of(old_->spec, owner_)),
-        labels_(shared_labels()) {}
+        labels_(shared_labels()) {
+    for (const Line& step : change.steps) {
+      if (step.replaces_volumes) renewed_.insert(step.object);
+    }
+  }
 
   void write() {
     if (!is_group_) write_statefulset();
@@ -132,7 +124,9 @@ class SetObjects {
 
  private:
   [[nodiscard]] const LivePod* earlier(const LivePod& pod) const {
-    return old_ == nullptr ? nullptr : find_by(old_->pods, pod.name, &LivePod::name);
+    return old_ == nullptr || renewed_.contains(pod.name)
+               ? nullptr
+               : find_by(old_->pods, pod.name, &LivePod::name);
   }
 
   /// The operator's labels, as a given pod has them if there is one.
@@ -164,7 +158,8 @@ class SetObjects {
     map_at(object, "metadata").erase("generation");
     Tree& spec = map_at(object, "spec");
     spec.set("template", pod_template);
-    if (spec.find("volumeClaimTemplates") == nullptr) return object;
+    if (spec.find("volumeClaimTemplates") == nullptr && !renewed_.contains(set.statefulset))
+      return object;
 
     spec.set("volumeClaimTemplates",
              doc::to_list(claim_templates_of(set.spec), [](const kube::ClaimRequest& request) {
@@ -268,11 +263,15 @@ class SetObjects {
     if (!set_.spec.spread.empty() && pod.node.empty())
       return erase_keys(object.find("spec"), "nodeSelector");
     map_at(object, "spec")
-        .set("volumes", doc::to_list(set_.spec.claim_templates, [&](const std::string& name) {
-               const Tree source =
-                   Tree::map({{"claimName", kube::text(claim_name(name, pod.name))}});
-               return Tree::map({{"name", kube::text(name)}, {"persistentVolumeClaim", source}});
-             }));
+        .set(
+            "volumes",
+            doc::to_list(
+                pod.claim_templates.value_or(set_.spec.claim_templates),
+                [&](const std::string& name) {
+                  const Tree source =
+                      Tree::map({{"claimName", kube::text(claim_name(name, pod.name))}});
+                  return Tree::map({{"name", kube::text(name)}, {"persistentVolumeClaim", source}});
+                }));
   }
 
   void update_pod(const LivePod& old, const LivePod& pod, Tree& object) const {
@@ -329,6 +328,13 @@ class SetObjects {
     for (const LivePod& pod : set_.pods) {
       const bool is_new = earlier(pod) == nullptr;
       kube::ClaimRequest request = claim_template;
+      if (set_.is_replacing) {
+        const auto volumes = pod_volumes(change_.after.live, set_, pod);
+        const auto* own = find_by(volumes, request.name, &kube::ClaimRequest::name);
+        if (own == nullptr) continue;
+        request.bytes = own->bytes;
+        if (own->storage_class != "") request.storage_class = own->storage_class;
+      }
       request.name = claim_name(claim_template.name, pod.name);
 
       if (are_listed && (is_new || !were_given) &&
@@ -356,14 +362,21 @@ class SetObjects {
   Tree template_;
   Tree old_template_;
   Tree labels_;
-  std::string config_map_;  ///< that the StatefulSet mounts; empty if it is not known
+  std::set<std::string> renewed_;  ///< the objects that were recreated for new volumes
+  std::string config_map_;         ///< that the StatefulSet mounts; empty if it is not known
 };
 
 /// Deletes, marks and expands the PVCs that the model has.
 void update_claims(const Transition& change, StateWriter& writer) {
   const Live& after = change.after.live;
+  std::set<std::string> renewed;
+  for (const Line& step : change.steps) {
+    if (step.action == Action::ScaleIn && step.reason_code == "VOLUME_REPLACED")
+      renewed.insert(step.object);
+  }
   for (const Claim& claim : change.before.claims) {
-    if (!contains(after.claims, claim.name, &Claim::name))
+    const Claim* kept = find_by(after.claims, claim.name, &Claim::name);
+    if (kept == nullptr || renewed.contains(kept->pod) || (claim.deferred && !kept->deferred))
       writer.erase({kPvc, claim.name, after.ns});
   }
 
@@ -374,13 +387,13 @@ void update_claims(const Transition& change, StateWriter& writer) {
     if (!kube::is_object_name(claim.name)) continue;
     const operators::ObjectKey key{kPvc, claim.name, after.ns};
     const Claim* given = find_by(change.before.claims, claim.name, &Claim::name);
-    const Claim old = given == nullptr ? Claim() : *given;
+    const Claim old = given == nullptr || renewed.contains(claim.pod) ? Claim() : *given;
     const Tree modelled = modelled_claim(claim, after.ns);
     if (writer.find(key) == nullptr) writer.put(modelled);
 
     if (claim.request_bytes && claim.request_bytes != old.request_bytes)
       writer.expand(key, *claim.request_bytes);
-    if (claim.deferred == old.deferred) continue;
+    if (!claim.deferred || old.deferred) continue;
     Tree& metadata = map_at(*writer.find(key), "metadata");
     metadata = patched(metadata, {}, value_at(modelled, {"metadata"}));
     if (reclaims) writer.erase(key);

@@ -89,10 +89,14 @@ Tree tidb_cluster_status(const Transition& change, const std::string& name, cons
   Tree status = patched(given, status_in(change.before), status_in(change.after.live));
 
   for (const ComponentRow& row : kComponentTable) {
+    const LiveSet* set = change.after.live.find(row.component, set_name);
+    if (set != nullptr && set->is_replacing) map_at(status, row.name);
     Tree* block = component_status(status, row);
     if (block == nullptr) continue;
-    const LiveSet* set = change.after.live.find(row.component, set_name);
     copy_statefulset(change, set, *block);
+    block->erase("volReplaceInProgress");
+    if (set != nullptr && set->is_replacing)
+      block->set("volReplaceInProgress", Tree::boolean(true));
 
     const Tree& old = value_at(given, {row.name});
     const bool lists_peers =
@@ -108,7 +112,7 @@ bool has_settled(const Live& live, const ClusterSpec& desired) {
   const auto is_settled = [&](const LiveSet& set) {
     const SetSpec* spec = desired.find(set.component, set.name);
     return spec != nullptr && spec->replicas == set.replicas &&
-           spec->storage_bytes == set.spec.storage_bytes && !set.rolling() &&
+           spec->storage_bytes == set.spec.storage_bytes && !set.rolling() && !set.is_replacing &&
            std::ranges::all_of(set.pods, &LivePod::ready);
   };
   return std::ranges::all_of(all_sets(live), is_settled) &&

@@ -10,8 +10,10 @@
 #include <tl/expected.hpp>
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -45,10 +47,16 @@ struct LoadRequest {
   bool is_accepted = false;        ///< the plugin has checked the desired manifests with the CRD
   std::optional<Time> now{};       ///< --now; inputs from long before it are outdated
   std::optional<Time> saved_at{};  ///< when the kubectl plugin read the inputs
+  /// What the command line says instead of the operator's Deployment: the names of the flags whose
+  /// values are in PlanOptions, and the feature gates.
+  std::set<std::string> given_flags{};
+  std::map<std::string, bool> given_features{};
 };
 
 /// The options of `request` that select the cluster.
 SpecOptions selection_of(const LoadRequest& request);
+
+struct OperatorFlags;
 
 struct Loaded {
   std::optional<ClusterSpec> current;
@@ -64,6 +72,7 @@ struct Loaded {
   /// When the inputs were collected. None if no input has a clock or a heartbeat.
   std::optional<Time> collected{};
   std::shared_ptr<const operators::StateSource> source{};  ///< for writing the next state
+  std::shared_ptr<const OperatorFlags> operator_flags{};   ///< may be null
 };
 
 /// Reads, merges and validates both sides. The error is everything that is wrong, sorted.

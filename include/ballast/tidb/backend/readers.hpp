@@ -51,6 +51,7 @@ struct SpecOptions {
   std::string ns;           // --namespace, where the file does not say
   NameStyle style;
   bool advanced_statefulset = false;  // delete slots count
+  bool replaces_volumes = false;      // the feature gate VolumeReplacing
 };
 
 /// One element of a component before it is read: its own mapping, inheritance resolved.

@@ -136,6 +136,9 @@ struct LivePod {
   std::optional<std::map<std::string, std::string>> node_selector{};
   bool was_oom_killed = false;    // the last run of one of its containers
   std::optional<Time> crashed{};  // when one of its containers last stopped and was restarted
+  /// The names of its volumes that are PVCs. None if the pod's volumes are not known.
+  std::optional<std::vector<std::string>> claim_templates{};
+  bool asks_replacement = false;  // it has the annotation replace-volume
 
   /// It is scheduled, running, Ready and healthy.
   void mark_ready();
@@ -159,6 +162,7 @@ struct LiveSet {
   /// The running template; the fields that --kube does not show come from the current spec.
   SetSpec spec;
   std::vector<Failure> failures;
+  bool is_replacing = false;  // its status has volReplaceInProgress
 
   LivePod* pod(std::int64_t ordinal);
   const LivePod* pod(std::int64_t ordinal) const;

@@ -135,6 +135,9 @@ struct SetSpec {
   std::vector<std::string> observed{};
   /// Of a running set: the spec that pods still run with, if the inputs show another one.
   std::shared_ptr<const SetSpec> earlier{};
+  /// v1: its TidbCluster has enablePVCReplace, or the operator has the gate VolumeReplacing.
+  bool may_replace_volumes = false;
+  std::int64_t spare_replicas = 0;  ///< the pods that are added while volumes are replaced
 };
 
 /// A warning, note or assumption that the reading of the files gave rise to.

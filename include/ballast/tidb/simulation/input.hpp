@@ -35,7 +35,11 @@ struct PlanOptions {
   NameStyle names;
   std::optional<double> rate_mib;
   std::int64_t parallel = 1;
-  std::string pd_url;                    // empty: the address of PD's Service
+  std::string pd_url;  // empty: the address of PD's Service
+  std::int64_t tiflash_failover_period_s = 300;
+  /// An operator with -cluster-scoped=false can lack these two permissions.
+  bool reads_nodes = true;
+  bool reads_storage_classes = true;
   std::uint64_t scheduler_strategy = 0;  ///< see kube::Scheduler::follow
 
   bool advanced_statefulset() const { return features.contains("AdvancedStatefulSet"); }
@@ -140,6 +144,10 @@ struct Line {
   std::int64_t reconcile = 1;
   std::vector<std::string> nodes{};  ///< create-statefulset: those of `placements`
   Value facts{};                     ///< further keys for the system's own facts of the step
+  /// A scale-in deletes the pod with its PVCs, and a scale-out recreates it, while the StatefulSet
+  /// keeps its replicas. An update-template recreates the StatefulSet with new PVC templates.
+  bool replaces_volumes = false;
+  bool has_old_volumes = false;  ///< scale-out: the pod gets volumes that are replaced later
 };
 
 std::string component_label(const Line& line);

@@ -76,6 +76,8 @@ class Capacity {
   std::optional<Refusal> restart(const SetSpec& set, const std::vector<std::string>& pods,
                                  std::int64_t total);
   void remove(const std::string& pod);
+  /// The next pod of this name gets new PVCs. With `reclaims`, its local volumes become free again.
+  void delete_claims(const SetSpec& set, const std::string& pod, bool reclaims);
 
   /// Machine of a running or placed pod; empty where it is not known.
   std::string node_of(const std::string& pod) const;
@@ -103,6 +105,7 @@ class Capacity {
   std::string cluster_;
   std::string namespace_;
   kube::Scheduler scheduler_;
+  std::set<std::string> renewed_;  ///< the pods whose PVCs were deleted
 };
 
 // How operator v2 spreads the instances of a group over topologies, by weight (EvenlySpread): the

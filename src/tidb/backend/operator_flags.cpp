@@ -1,0 +1,213 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "tidb/backend/operator_flags.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <span>
+#include <utility>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/tidb/backend/canonical.hpp"
+#include "core/strings.hpp"
+#include "tidb/backend/fields.hpp"
+
+namespace ballast::tidb {
+namespace flag_reading {
+namespace {
+
+enum class FlagKind : std::uint8_t { Switch, Period, Features, InertSwitch, InertValue };
+
+/// The flags of v1.6 and of its logging library. An inert one changes no step of a plan.
+constexpr auto kFlags = std::to_array<std::pair<FlagKind, std::string_view>>({
+    {FlagKind::Switch,
+     "auto-failover cluster-permission-node cluster-permission-sc cluster-scoped"},
+    {FlagKind::Period,
+     "pd-failover-period tidb-failover-period tiflash-failover-period tikv-failover-period"},
+    {FlagKind::Features, "features"},
+    {FlagKind::InertSwitch,
+     "add_dir_header alsologtostderr cluster-permission-pv detect-node-failure logtostderr "
+     "one_output skip_headers skip_log_headers test-mode"},
+    {FlagKind::InertValue,
+     "dm-master-failover-period dm-worker-failover-period kube-client-burst kube-client-qps "
+     "kubeconfig leader-lease-duration leader-renew-deadline leader-resource-lock "
+     "leader-retry-period log-flush-frequency log_backtrace_at log_dir log_file log_file_max_size "
+     "pod-hard-recovery-period resync-duration selector stderrthreshold tidb-backup-manager-image "
+     "tidb-discovery-image v vmodule workers"},
+});
+
+constexpr std::string_view kPlannedGates = "AdvancedStatefulSet VolumeModifying VolumeReplacing";
+/// These two act only in tidb-scheduler, and only for a TidbClusterAutoScaler.
+constexpr std::string_view kInertGates = "AutoScaling StableScheduling";
+
+std::optional<FlagKind> kind_of_flag(std::string_view name) {
+  const auto* row =
+      find_where(kFlags, [&](const auto& one) { return is_listed(one.second, name); });
+  return row == nullptr ? std::nullopt : std::optional(row->first);
+}
+
+std::optional<bool> go_bool(std::string_view text) {
+  if (is_listed("1 t T true True TRUE", text)) return true;
+  if (is_listed("0 f F false False FALSE", text)) return false;
+  return std::nullopt;
+}
+
+/// A reference to an unknown variable stays as it is. So does one that would make the text huge.
+std::string expanded(std::string_view text, const std::map<std::string, std::string>& variables) {
+  constexpr std::size_t kLongest = 4096;
+  std::string result;
+  while (!text.empty() && result.size() < kLongest) {
+    const std::size_t end =
+        text.starts_with("$(") ? text.substr(0, kLongest).find(')') : std::string_view::npos;
+    if (end == std::string_view::npos) {
+      result += text.front();
+      text.remove_prefix(text.starts_with("$$") ? 2 : 1);
+      continue;
+    }
+    result += lookup(variables, std::string(text.substr(2, end - 2)),
+                     std::string(text.substr(0, end + 1)));
+    text.remove_prefix(end + 1);
+  }
+  return result.append(text);
+}
+
+std::vector<std::string> expanded_command(const doc::Tree& container) {
+  std::map<std::string, std::string> variables;
+  for (const doc::Tree& entry : items_of(container.find("env"))) {
+    const std::string name = text_at(entry, {"name"});
+    if (const doc::Tree* value = entry.find("value")) {
+      variables.insert_or_assign(name, expanded(value->text(), variables));
+    } else {
+      variables.erase(name);
+    }
+  }
+  return mapped(operators::command_line(container),
+                [&](const std::string& word) { return expanded(word, variables); });
+}
+
+class FlagReader {
+ public:
+  explicit FlagReader(const LoadRequest& request) : request_(request) {}
+
+  OperatorFlags read(const doc::Tree& container) {
+    flags_.is_given = true;
+    const std::vector<std::string> words = expanded_command(container);
+    const auto program = std::ranges::find_if(
+        words, [](const std::string& word) { return word.ends_with("tidb-controller-manager"); });
+    if (program != words.end()) {
+      parse({program + 1, words.end()});
+    } else if (items_of(container.find("command")).empty()) {
+      parse(words);
+    } else {
+      doubt(fmt::format("{} starts the operator with its default flags", quoted(words.front())));
+    }
+
+    for (const auto& [name, is_on] : flags_.features) {
+      if (is_on && !is_listed(kPlannedGates, name) && !is_listed(kInertGates, name))
+        doubt(fmt::format("the operator's unknown feature gate {} changes no step", quoted(name)));
+    }
+    std::erase_if(flags_.features, [](const auto& gate) {
+      return !gate.second || !is_listed(kPlannedGates, gate.first);
+    });
+    return std::move(flags_);
+  }
+
+ private:
+  void doubt(std::string text) { flags_.doubts.push_back(std::move(text)); }
+
+  /// Go stops at the first word that is no flag, and a switch never takes the next word.
+  void parse(std::span<const std::string> words) {
+    for (std::size_t i = 0; i < words.size(); ++i) {
+      std::string_view word = words[i];
+      if (word.starts_with("$(")) {
+        doubt(fmt::format("the operator's argument {} changes no step", quoted(word)));
+        continue;
+      }
+      if (word.size() < 2 || word.front() != '-' || word == "--") return;
+      word.remove_prefix(word.starts_with("--") ? 2 : 1);
+
+      const std::string name(word.substr(0, word.find('=')));
+      const auto kind = kind_of_flag(name);
+      const bool is_switch = kind == FlagKind::Switch || kind == FlagKind::InertSwitch;
+      std::string_view value = is_switch ? "true" : "";
+      if (name.size() < word.size()) {
+        value = word.substr(name.size() + 1);
+      } else if (!is_switch && i + 1 < words.size() && (kind || !words[i + 1].starts_with('-'))) {
+        value = words[++i];
+      }
+
+      if (!kind) {
+        doubt(fmt::format("the operator's unknown flag {} changes no step", quoted(name)));
+      } else if (!request_.given_flags.contains(name) && !store(*kind, name, value)) {
+        doubt(
+            fmt::format("the operator's flag -{} has its default, because {} cannot be interpreted",
+                        name, quoted(value)));
+      }
+    }
+  }
+
+  bool store(FlagKind kind, const std::string& name, std::string_view value) {
+    if (kind == FlagKind::Features)
+      return store_features(value) || !request_.given_features.empty();
+    if (kind == FlagKind::Switch) {
+      const auto is_on = go_bool(value);
+      if (is_on) flags_.switches[name] = *is_on;
+      return is_on.has_value();
+    }
+    if (kind != FlagKind::Period) return true;
+
+    const auto seconds = duration_seconds(value);
+    if (seconds) flags_.periods_s[name] = *seconds;
+    return seconds.has_value();
+  }
+
+  bool store_features(std::string_view list) {
+    bool is_valid = true;
+    for (const std::string_view gate : split(list, ',')) {
+      const auto parts = split(gate, '=');
+      const auto is_on = parts.size() == 2 ? go_bool(trimmed(parts[1], " \t\n")) : std::nullopt;
+      if (is_on) flags_.features[std::string(trimmed(parts[0], " \t\n"))] = *is_on;
+      is_valid = is_valid && (is_on.has_value() || gate.empty());
+    }
+    return is_valid;
+  }
+
+  const LoadRequest& request_;
+  OperatorFlags flags_;
+};
+
+}  // namespace
+}  // namespace flag_reading
+
+OperatorFlags read_operator_flags(const std::vector<doc::Tree>& objects,
+                                  const operators::WatchedCluster& cluster,
+                                  const LoadRequest& request) {
+  using operators::OperatorPod;
+  std::vector<OperatorPod> pods;
+  if (cluster.product == operators::OperatorProduct::TidbV1) pods = operator_pods(objects, cluster);
+  std::erase_if(pods, [&](const OperatorPod& pod) { return !pod.exclusion_of(cluster).empty(); });
+  prefer_pods(pods, std::not_fn(&OperatorPod::is_stopped));
+  prefer_pods(pods, &OperatorPod::is_deployment);
+
+  const auto all = mapped(pods, [&](const OperatorPod& pod) {
+    return flag_reading::FlagReader(request).read(*pod.container);
+  });
+  OperatorFlags flags = all.empty() ? OperatorFlags() : all.front();
+  if (std::ranges::count(all, flags) < std::ssize(all)) {
+    flags.doubts.push_back(
+        fmt::format("of several operators with different flags, {} reconciles the cluster",
+                    quoted(text_at(*pods.front().object, {"metadata", "name"}))));
+  }
+
+  if (request.advanced_statefulset) flags.features["AdvancedStatefulSet"] = true;
+  for (const auto& [name, is_on] : request.given_features) flags.features[name] = is_on;
+  return flags;
+}
+
+}  // namespace ballast::tidb
