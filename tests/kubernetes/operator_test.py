@@ -44,8 +44,8 @@ def install_crds(server, file, others):
         any(one["type"] == "Established" and one["status"] == "True" for one in server.get(crd)["status"].get("conditions") or []) for crd in crds))
 
 
-def start_operator(server, binary, log):
-    command = [binary, "-workers=30", "-resync-duration=1h", "-kube-client-qps=500", "-kube-client-burst=1000",
+def start_operator(server, binary, log, flags=()):
+    command = [binary, *flags, "-workers=30", "-resync-duration=1h", "-kube-client-qps=500", "-kube-client-burst=1000",
                "-tidb-discovery-image=pingcap/tidb-operator:v1.6.6", "-leader-lease-duration=10m", "-leader-renew-deadline=9m", "-leader-retry-period=1m"]
     with log.open("w") as file:
         subprocess.Popen(command, env={"KUBECONFIG": server.environment["KUBECONFIG"], "NAMESPACE": "default", "GOGC": "400"}, stdout=file, stderr=file)

@@ -191,6 +191,11 @@ class Tidb(Trimming, PluginTest):
         self.disks["allowVolumeExpansion"] = False
         self.assertIn("W-STORAGE-IGNORED", self.codes_of_growth())
 
+    def test_a_feature_gate_in_a_variable(self):
+        container = self.operator["spec"]["template"]["spec"]["containers"][0]
+        container |= {"args": ["-features=$(GATES)"], "env": [SECRET, {"name": "GATES", "value": "VolumeReplacing=true"}]}
+        self.assertIn("VOLUME_REPLACED", [step["reason"]["code"] for step in self.compare(self.growth)["steps"]])
+
     def test_static_local_volumes_do_not_grow(self):
         self.disks["provisioner"] = "kubernetes.io/no-provisioner"
         self.assertIn("W-STORAGE-IGNORED", self.codes_of_growth())

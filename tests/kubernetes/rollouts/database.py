@@ -32,6 +32,9 @@ class Database:
     def store_of(self, pod):
         return next((store for store in self.stores.values() if store["pod"] == pod and store["state"] != "Tombstone"), None)
 
+    def member_named(self, number):
+        return next(name for name, own in self.members.items() if own == number)
+
     def start(self, pod):
         self.running.add(pod)
         component = split_pod_name(pod)[1]
@@ -106,6 +109,7 @@ class Database:
             r"DELETE v1/schedulers/evict-leader-scheduler-(\d+)": lambda number: self.end_eviction(int(number)),
             r"DELETE v1/store/(\d+)": lambda number: self.drain(int(number)),
             "DELETE v1/members/name/(.+)": self.members.pop,
+            r"DELETE v1/members/id/(\d+)": lambda number: self.members.pop(self.member_named(int(number))),
         }
 
     def ask_pd(self, method, path, body=None):

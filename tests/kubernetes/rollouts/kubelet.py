@@ -28,8 +28,8 @@ def add_nodes(server):
 def provision(server, claim):
     reference = {key: claim["metadata"][key] for key in ("name", "namespace", "uid")}
     server.create(resource("PersistentVolume", f"pvc-{reference['uid']}", spec={
-        "capacity": claim["spec"]["resources"]["requests"], "accessModes": ["ReadWriteOnce"], "storageClassName": "fast", "claimRef": reference,
-        "csi": {"driver": "ballast.test", "volumeHandle": reference["uid"]}}))
+        "capacity": claim["spec"]["resources"]["requests"], "accessModes": ["ReadWriteOnce"], "claimRef": reference,
+        "storageClassName": claim["spec"].get("storageClassName", "fast"), "csi": {"driver": "ballast.test", "volumeHandle": reference["uid"]}}))
 
 
 @contextlib.contextmanager
