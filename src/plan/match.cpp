@@ -108,7 +108,15 @@ std::vector<std::string_view> differing_parts(const Step& stored, const Step& to
           "bytes");
   require(is_preserved(stored.before, today.before) && is_preserved(stored.after, today.after),
           "values");
-  require(std::ranges::equal(stored.substeps, today.substeps, is_preserved), "substeps");
+  // The substeps name the nodes of new pods, which are only one choice that the scheduler has.
+  const auto is_placed_otherwise = [&](const char* key) {
+    const Value* before = stored.system.find(key);
+    const Value* now = today.system.find(key);
+    return before != nullptr && now != nullptr && *before != *now;
+  };
+  require(is_placed_otherwise("placement") || is_placed_otherwise("placements") ||
+              std::ranges::equal(stored.substeps, today.substeps, is_preserved),
+          "substeps");
   return parts;
 }
 
@@ -140,11 +148,17 @@ void find_other_contents(const Plan& planned, const Plan& today, const Match& ma
   for (const Step& step : planned.steps) {
     for (const Subject& object : objects_of(step)) ++allowed[object_key(step, object)];
   }
+  // If a removal is later than planned, a batch also reaches the pod that is leaving.
+  std::set<std::string_view> leaving;
+  for (const PlacedPod& pod : planned.pods) {
+    if (!pod.after) leaving.insert(pod.name);
+  }
+
   for (const Match::Pair& pair : match.pairs) {
     const Step& step = step_numbered(planned, pair.planned);
     const Step& now = step_numbered(today, pair.today);
     const auto is_new = [&](const Subject& object) {
-      return --entry_for(allowed, now, object) < 0;
+      return --entry_for(allowed, now, object) < 0 && (is_strict || !leaving.contains(object.name));
     };
     if (const auto names = filtered(objects_of(now), is_new, &Subject::name); !names.empty()) {
       problems.push_back(

@@ -293,8 +293,10 @@ void shrink_silent(WarningList& list) {
     for (const std::string& id : step.targets) {
       if (is_being_healed(list, id)) continue;
       // A new group holds no data, so its removal only wastes work.
-      const auto severity =
-          list.snapshot.find(id) == nullptr ? plan::Severity::Warning : plan::Severity::Danger;
+      const ProcessGroup* group = list.snapshot.find(id);
+      const bool is_new =
+          group == nullptr || (group->addresses.empty() && group->fault_domain.empty());
+      const auto severity = is_new ? plan::Severity::Warning : plan::Severity::Danger;
       if (const std::string text = shrink_danger(list, id); !text.empty())
         list.add("shrink-marks-silent", severity, text, {list.number_of(step)}, id);
     }

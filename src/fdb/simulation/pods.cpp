@@ -37,13 +37,27 @@ std::string wanted_image(const ClusterSpec& spec, const Container& templated) {
   return templated.name == kMainName ? spec.main_image : std::string();
 }
 
+/// Whether the pod lacks a value of the template that neither the operator nor Kubernetes rewrites.
+bool lacks_verbatim_field(const Pod& pod, const PodTemplate& wanted) {
+  constexpr auto kVerbatim = std::to_array<std::string_view>(
+      {"affinity", "priorityClassName", "runtimeClassName", "schedulerName",
+       "terminationGracePeriodSeconds", "topologySpreadConstraints"});
+  constexpr auto kEmpty = std::to_array<std::string_view>({"", "[]", "null", "{}"});
+  return pod.fields && std::ranges::any_of(wanted.fields, [&](const auto& field) {
+           const std::string_view path = field.first;
+           return contains(kVerbatim, path.substr(0, path.find_first_of(".["))) &&
+                  !contains(kEmpty, field.second) &&
+                  lookup(*pod.fields, field.first) != field.second;
+         });
+}
+
 /// Something in the pod that its own spec would have made otherwise. The sidecar's image is no such
 /// thing: upgrades change it in place.
 bool contradicts(const Pod& pod, const ClusterSpec& spec, ProcessClass c) {
   const PodTemplate& wanted = spec.of(c).pod;
   // Kubernetes may add selectors and requests, so only those that the template sets are compared.
   if (!std::ranges::includes(pod.node_selector, wanted.node_selector) ||
-      pod.image_type != spec.image_type)
+      pod.image_type != spec.image_type || lacks_verbatim_field(pod, wanted))
     return true;
   const auto is_other = [](std::int64_t has, std::int64_t asked) {
     return asked != 0 && has != asked;
