@@ -358,6 +358,11 @@ void add_tidb_consequences(const plan::Plan& plan, Consequences& found) {
     found.lasting.emplace_back(contains(plan.warnings, "W-DOWNGRADE", &plan::Warning::code)
                                    ? "the older version can damage the data"
                                    : "TiDB does not support downgrades");
+  const auto is_replacement = [](const plan::Step& step) {
+    return step.reason.code == "VOLUME_REPLACED";
+  };
+  if (std::ranges::any_of(plan.steps, is_replacement))
+    found.lasting.emplace_back("the old PVCs are deleted");
   // The mildest effect would only distract from the others.
   if (found.clients.size() > 1) std::erase(found.clients, kLeadersMove);
   if (contains(plan.notes, "N-SMOOTH", &plan::CodedText::code))

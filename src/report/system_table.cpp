@@ -196,6 +196,8 @@ void check_scheduling(Findings& found) {
     return;
   if (std::ranges::any_of(found.plan.steps, starts_pods) || found.plan.totals.added.value_or(0) > 0)
     found.unknown("--nodes");
+  else if (contains(found.plan.warnings, "W-STAYS-PENDING", &plan::Warning::code))
+    found.pass("the evicted pods wait for their nodes").is_implied = true;
 }
 
 void check_service(Findings& found) {

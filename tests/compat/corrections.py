@@ -14,4 +14,9 @@ CORRECTED = {
     **{f"*-a4a716e5: {line}": "That release passed a roll during a pending restart of all pods, which its own status called unhealthy."
        for line in ("hplan check --current stored/saved-pool stored/pool.json --json: lost: exit status 0",
                     "plan pool * fails its check: All 44 steps are valid. The verdict is now unsafe; *")},
+    **{f"*: htidb drain --current stored/saved-tidb --node worker-1 --json: lost: {fact}":
+       "Those releases failed a check for a pod that only waits for its drained node. Only a failed check has an origin."
+       for fact in ("code .checks[[]].result = failed", "key .checks[[]].origin: string")},
+    "*-92a1ade0: htidb plan * --goal hosts=2 --json: lost: code .warnings[[]].code = W-GOAL-PLACEMENT":
+        "That release warned without trying other placements. The edit now reaches the goal with each plausible one.",
 }

@@ -64,7 +64,7 @@ class Drain(PluginTest):
         next(one for one in self.volumes if one["metadata"]["name"] == "shop-tikv-2")["spec"]["nodeAffinity"] = {
             "required": {"nodeSelectorTerms": [term]}}
         plan = self.drain("--node", "n2")
-        self.assertEqual((actions(plan)[-2:], self.results(plan)), (["move-pod", "stop-pod"], {"scheduling": "failed"}))
+        self.assertEqual((actions(plan)[-2:], self.results(plan)), (["move-pod", "stop-pod"], {}))
         self.assertRegex(plan["warnings"][0]["text"], "shop-tikv-2 stays Pending.* local to n2")
         self.assertEqual(actions(self.drain("--node", "n0", cpu="100m"))[-3:], ["stop-pod"] * 3)
 
@@ -111,6 +111,9 @@ class Drain(PluginTest):
 
     def label_nodes(self, zones):
         self.zone_labels = {i: {"topology.kubernetes.io/zone": zone} for i, zone in enumerate(zones)}
+        for volume in self.volumes:  # Otherwise the pods would leave a drained zone for good.
+            zone = {"key": "topology.kubernetes.io/zone", "operator": "In", "values": [zones[int(volume["metadata"]["name"][-1])]]}
+            volume["spec"]["nodeAffinity"] = {"required": {"nodeSelectorTerms": [{"matchExpressions": [zone]}]}}
 
     def test_zone_of_the_nodes(self):
         self.label_nodes("abca")

@@ -152,7 +152,7 @@ class Goals(ClusterTest):
 
     def test_commands_for_pd_need_review(self):
         plan = self.ask(self.tidb, "plan", "--goal=hosts=2")
-        self.assertEqual((plan["verdict"], [one["code"] for one in plan["warnings"]]), ("caution", ["W-GOAL-PLACEMENT", "W-GOAL-COMMANDS"]))
+        self.assertEqual((plan["verdict"], [one["code"] for one in plan["warnings"]]), ("caution", ["W-GOAL-COMMANDS"]))
         self.assertRegex(self.text(self.tidb, "plan", "--goal=hosts=2", "--format=shell"), "max-replicas 5.{,12} exit 3$")
 
     def test_a_lucky_placement_protects_against_no_zone(self):

@@ -169,16 +169,21 @@ def regions(*priorities):
              "satellite_logs": 3, "satellite_redundancy_mode": "one_satellite_double"} for i, priority in enumerate(priorities)]
 
 
+def own_nodes(site):
+    """Data centers and Kubernetes clusters share no node."""
+    return pods({"nodeSelector": {"example.com/rack": f"r{site}"}})
+
+
 def data_centers(coordinators, configuration):
     satellite = {"processCounts": {"storage": -1, "stateless": -1, "log": 4}}
-    return joined(coordinators, **{f"dc{i}": both({"dataCenter": f"dc{i}"}, configuration, {} if i % 2 else satellite) for i in (1, 2, 3, 4)})
+    return joined(coordinators, **{f"dc{i}": both({"dataCenter": f"dc{i}"}, own_nodes(i), configuration, {} if i % 2 else satellite) for i in (1, 2, 3, 4)})
 
 
 LOGS = ["log-1", "log-2", "log-3"]
 RENAMED = joined({"bank": LOGS}, bank={}, vault={})
 KUBERNETES_CLUSTERS = joined({f"zone{i}": ["log-1"] for i in (1, 2, 3)}, **{
     f"zone{i}": both(database(storage=12, logs=5), {"faultDomain": {"key": "foundationdb.org/kubernetes-cluster", "value": f"zone{i}", "zoneIndex": i,
-        "zoneCount": 3}})
+        "zoneCount": 3}}, own_nodes(i))
     for i in (1, 2, 3)})
 BESIDE_ORIGINAL = halls("double", {"bank": LOGS}, bank={})
 WITHOUT_ORIGINAL = halls("double", {f"hall{zone}": ["log-1"] for zone in "abc"})
@@ -255,7 +260,8 @@ PROCEDURES = [
     P("fault_domains: Migrating an existing cluster", "9. three_data_hall for all clones", database(redundancy_mode="three_data_hall"), SAFE, SAFE,
       sites=WITHOUT_ORIGINAL, words=peers_set(redundancy_mode="three_data_hall")),
     P("fault_domains: Migrating an existing cluster", "10. drop the seed", {"seedConnectionString": None}, NO_STEPS, SAFE, sites=IN_HALLS),
-    P("fault_domains: Migrating an existing cluster", "11. shrink a clone", {"processCounts": {"storage": 4, "log": 4, "stateless": 3}}, SAFE, SAFE,
+    # After the loss of two more hosts, the data of this hall would no longer fit.
+    P("fault_domains: Migrating an existing cluster", "11. shrink a clone", {"processCounts": {"storage": 4, "log": 4, "stateless": 3}}, CAUTION, CAUTION,
       sites=IN_HALLS),
     P("fault_domains: Multi-Region Replication", "1. create the first data center",
       both(BASE, ONE_REGION, {"dataCenter": "dc1", "processGroupIDPrefix": "dc1"}),

@@ -110,7 +110,8 @@ class Site:
         self.resource["metadata"] |= {"uid": f"uid-{name}", "generation": 1, "creationTimestamp": stamp(CREATED)}
         self.resource["status"]["generations"] = {"reconciled": 1}
         self.groups = {group["processGroupID"]: group for group in self.resource["status"]["processGroups"]}
-        nodes = [node for node, labels in NODES.items() if spec.get("dataHall") in (None, labels[ZONE])]
+        selector = spec.get("processes", {}).get("general", {}).get("podTemplate", {}).get("spec", {}).get("nodeSelector", {})
+        nodes = [node for node, labels in NODES.items() if spec.get("dataHall") in (None, labels[ZONE]) and selector.items() <= labels.items()]
         first = {"storage": 0, "log": 6, "stateless": 3}
         self.nodes = {key: nodes[(9 * index + first[group["processClass"]] + int(key.split("-")[-1]) - 1) % len(nodes)] for key, group in self.groups.items()}
         self.processes = {f"{name}-{key}": process for key, process in self.status["cluster"]["processes"].items()}

@@ -9,10 +9,12 @@ import sys
 import tempfile
 import unittest
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path[:0] = [str(HERE.parent / "support"), str(HERE / "laws")]
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
-from clusters import FAULTS, ZONE, Shape, build
+from complete_clusters import ZONE
+from laws.clusters import Shape
+from laws.faults import FAULTS
+from laws.trials import build
 
 
 def warnings(plan):
@@ -59,13 +61,13 @@ class Tidb(Clusters):
 
     def test_fewer_hosts_count_only_for_the_weakest_component(self):
         for replicas, verdict in ((3, "safe"), (5, "caution")):
-            self.expect(self.ask(self.write(replicas=replicas, voters=5, servers=3), "plan", "--set=tidb.replicas=2"), verdict)
+            self.expect(self.ask(self.write(zones=1, replicas=replicas, voters=5, servers=3), "plan", "--set=tidb.replicas=2"), verdict)
 
     def test_unknown_zones_leave_a_check_open(self):
         self.expect(self.ask(self.write(domain="zone", voters=5), "plan", "--set=pd.replicas=4"), "unsafe", "W-PD-ISOLATION-LOST")
         self.expect(self.ask(self.write(without="nodes", domain="zone", voters=5), "plan", "--set=pd.replicas=4"), "unchecked", "A-SURVIVAL")
         cluster = build(Shape("tidb", domain="zone", voters=5))
-        del cluster.objects["Node", "node-00"]["metadata"]["labels"][ZONE]
+        del cluster.find("Node", "node-00")["metadata"]["labels"][ZONE]
         self.expect(self.ask(self.write(cluster), "plan", "--set=pd.replicas=4"), "unchecked", "A-SURVIVAL-PLACES")
 
     def test_a_failure_does_not_hide_a_loss(self):
@@ -83,17 +85,28 @@ class Tidb(Clusters):
         # The operator would add the members before they have the rule.
         self.assertNotEqual(self.ask(inputs, "plan", *rule, "--set=pd.replicas=5")["verdict"], "safe")
 
+    def test_the_rule_of_a_new_set_counts_its_own_pods(self):
+        inputs = self.write(domain="zone", has_zone_rule=True, spares=1)
+        self.expect(self.ask(inputs, "plan", "--set=+next.tikv.replicas=3", "--set=tikv.replicas=0"), "safe")
+
+    def test_a_saved_plan_may_have_other_nodes(self):
+        inputs, saved = self.write(domain="zone"), self.new_directory() / "plan.json"
+        plan = self.ask(inputs, "plan", "--set=tidb.replicas=3")
+        del plan["seal"]
+        plan["steps"] = json.loads(json.dumps(plan["steps"]).replace(plan["steps"][0]["tidb"]["placement"]["node"], "node-00"))
+        saved.write_text(json.dumps(plan))
+        self.assertNotIn("not valid", harness.run("hplan", "check", saved, "--current", inputs, status=None).stdout)
+
     def test_a_preference_decides_where_restarted_pods_go(self):
         preference = [{"weight": 1, "preference": {"matchExpressions": [{"key": ZONE, "operator": "In", "values": ["zone-a"]}]}}]
         edit = f"--set=tidb.affinity.nodeAffinity.preferredDuringSchedulingIgnoredDuringExecution={json.dumps(preference)}"
         self.expect(self.ask(self.write(domain="zone"), "plan", edit), "unchecked", "W-SCHEDULER-CHOICE")
 
     def test_a_goal_has_the_rules_that_it_needs(self):
-        for has_rule in (False, True):
-            inputs = self.write(domain="zone", spares=6, has_local_disks=True, has_zone_rule=has_rule, has_host_rule=True)
-            plan = self.ask(inputs, "plan", "--goal=data=2")
-            self.expect(plan, "safe")
-            self.assertEqual(ZONE in " ".join(plan["goal"]["set"]), not has_rule)
+        for hosts, needs_rules in ((9, True), (6, False)):
+            plan = self.ask(self.write(domain="zone", hosts=hosts, spares=1, has_local_disks=True), "plan", "--goal=hosts=2")
+            self.assertEqual(list(warnings(plan)), ["W-GOAL-COMMANDS"])
+            self.assertEqual(ZONE in " ".join(plan["goal"]["set"]), needs_rules)
 
     def test_a_drained_pod_waits_or_stays_on_its_new_node(self):
         shape = {"zones": 1, "hosts": 3, "spares": 0, "data_pods": 3}
@@ -119,6 +132,17 @@ class Fdb(Clusters):
             summary = self.ask(inputs, "status")["summary"]
             drain = self.ask(inputs, "drain", "--temporary", "--node=node-00", "--node=node-01")
             self.assertEqual((summary["host_failures"], summary["survives_zone_loss"], drain["verdict"] != "unsafe"), (hosts, hosts == 2, hosts == 2))
+
+    def test_a_full_disk_does_not_hide_a_loss(self):
+        cluster = build(Shape("fdb", cpus=32, data_pods=9, voters=5, fill=0.54))
+        FAULTS["full-disk"](cluster, "shop-storage-2")
+        self.expect(self.ask(self.write(cluster), "plan", "--set=processCounts.storage=8"), "caution", "W-SURVIVAL-LOST")
+
+    def test_an_applied_template_has_steps(self):
+        cluster = build(Shape("fdb", **self.ZONED))
+        cluster.resource["metadata"]["generation"] += 1
+        cluster.resource["spec"]["processes"]["storage"]["podTemplate"]["spec"]["terminationGracePeriodSeconds"] = 60
+        self.assertEqual(self.ask(self.write(cluster), "plan")["totals"].get("recreated"), 6)
 
     def test_three_zones_need_no_spare(self):
         self.expect(self.ask(self.write(**self.ZONED), "plan", "--set=version=7.3.70"), "safe")

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
 #include "fdb/simulation/assessment.hpp"
 #include "fdb/simulation/space.hpp"
@@ -63,27 +64,32 @@ bool overfills_without(const World& world, Workers workers, const NodeNames& nod
   return domains.size() > 1 && forecast_of(world, workers).fullest() > kDangerousShare;
 }
 
-/// The hosts with the most disk space take the most away. Three of them cover unequal fault
-/// domains.
+/// The hosts with the most disk space take the most away. Each data hall or data center holds
+/// replicas of its own, so the two largest hosts of each are tried.
 bool overfills_without_two_hosts(const World& world, const Workers& workers) {
-  constexpr std::size_t kCandidates = 3;
-  std::map<std::pair<std::string_view, std::string_view>, double> sizes;
-  for (const Worker& worker : workers) {
-    if (worker.is_up && worker.holds_data && worker.owns_disk)
-      sizes[{worker.zone, node_of(worker)}] +=
-          static_cast<double>(worker.process->disk_total_bytes.value_or(0));
-  }
-  auto hosts = mapped(sizes, [](const auto& host) { return host.first; });
-  std::ranges::stable_sort(hosts, std::greater<>(),
-                           [&](const auto& host) { return sizes.at(host); });
+  constexpr std::size_t kMostCandidates = 6;
+  std::map<std::string_view, double> bytes;
+  auto disks = filtered(workers, [](const Worker& worker) {
+    return worker.is_up && worker.holds_data && worker.owns_disk;
+  });
+  for (const Worker& disk : disks)
+    bytes[node_of(disk)] += static_cast<double>(disk.process->disk_total_bytes.value_or(0));
+  std::ranges::stable_sort(disks, std::greater<>(),
+                           [&](const Worker& disk) { return bytes.at(node_of(disk)); });
 
-  std::map<std::string_view, std::string_view> largest;
-  for (const auto& [domain, node] : hosts) {
-    if (largest.contains(domain) || largest.size() == kCandidates) continue;
-    for (const auto& other : largest) {
-      if (overfills_without(world, workers, {other.second, node})) return true;
+  Workers candidates;
+  for (const Worker& disk : disks) {
+    const auto is_near = [&](const Worker& other) {
+      return other.hall == disk.hall && other.center == disk.center;
+    };
+    if (node_of(disk).empty() || contains(candidates, disk.zone, &Worker::zone) ||
+        std::ranges::count_if(candidates, is_near) == 2)
+      continue;
+    for (const Worker& other : candidates) {
+      if (overfills_without(world, workers, {node_of(other), node_of(disk)})) return true;
     }
-    largest[domain] = node;
+    candidates.push_back(disk);
+    if (candidates.size() == kMostCandidates) break;
   }
   return false;
 }
@@ -110,15 +116,40 @@ std::optional<std::string> zone_loss_among(const std::map<std::string, NodeNames
   return "";
 }
 
-std::optional<std::string> zone_loss_in(const World& world, const Availability& now) {
-  if (!now.loss().empty()) return std::nullopt;
-  const auto zones = nodes_by_zone(world, now.workers());
-  if (auto loss = zone_loss_among(zones, now); loss != "") return loss;
-  for (const auto& [zone, nodes] : zones) {
-    if (overfills_without(world, now.workers(), nodes))
+/// A clause for Resilience::zone_loss.
+std::string overfilling_zone(const World& world, const Workers& workers) {
+  for (const auto& [zone, nodes] : nodes_by_zone(world, workers)) {
+    if (!zone.empty() && overfills_without(world, workers, nodes))
       return fmt::format("without {}, restoring its replicas would fill the other disks", zone);
   }
   return "";
+}
+
+std::optional<std::string> zone_loss_in(const World& world, const Availability& now) {
+  if (!now.loss().empty()) return std::nullopt;
+  const auto loss = zone_loss_among(nodes_by_zone(world, now.workers()), now);
+  return loss == "" ? overfilling_zone(world, now.workers()) : loss;
+}
+
+/// A storage server that is down, or whose disk is almost full, gets the sizes of a healthy one.
+Workers with_typical_disks(Workers workers) {
+  const auto stores = [](const Worker& worker) {
+    return worker.process_class == ProcessClass::Storage && !worker.is_excluded;
+  };
+  const auto has_space = [](const Worker& worker) {
+    return worker.process != nullptr &&
+           free_share(*worker.process).value_or(1) > 1 - kDangerousShare;
+  };
+  const Worker* typical = find_where(
+      workers, [&](const Worker& worker) { return stores(worker) && has_space(worker); });
+
+  for (Worker& worker : workers) {
+    if (typical != nullptr && stores(worker) && !has_space(worker) && !node_of(worker).empty() &&
+        worker.group != nullptr)
+      worker.process = typical->process;
+    worker.is_up = worker.process != nullptr;
+  }
+  return workers;
 }
 
 plan::FaultDomain fault_domain_in(const World& world) {
@@ -213,8 +244,7 @@ operators::Resilience resilience_of(const World& world) {
 
 operators::Resilience lasting_resilience(const World& world) {
   if (!world.db.is_given) return {};
-  const Workers workers = workers_of(world);
-  const Availability repaired = Availability(world, workers).repaired();
+  const Availability repaired = Availability(world, workers_of(world)).repaired();
   if (!repaired.loss().empty()) return {};
 
   // The processes in other Kubernetes clusters have nodes that this one cannot list.
@@ -228,10 +258,9 @@ operators::Resilience lasting_resilience(const World& world) {
       .zone_loss = zone_loss_among(nodes_by_zone(world, filtered(repaired.workers(), is_in_view)),
                                    repaired)};
 
-  // The status has no sizes of a server that is down.
-  if (!std::ranges::all_of(workers, &Worker::is_up)) return found;
+  const Workers workers = with_typical_disks(workers_of(world));
   if (found.hosts > 1 && overfills_without_two_hosts(world, workers)) found.hosts = 1;
-  if (found.zone_loss == "") found.zone_loss = zone_loss_in(world, repaired).value_or("");
+  if (found.zone_loss == "") found.zone_loss = overfilling_zone(world, workers);
   return found;
 }
 

@@ -15,7 +15,7 @@ namespace {
 
 /// Replicas that are kept apart only by host survive a zone by chance, however even the pods are.
 constexpr const char* kZoneGoalAdvice =
-    "To keep the replicas in different zones, first plan --goal zone";
+    "To keep the replicas in different zones, plan this edit with --goal zone";
 
 bool is_rearranged(const World& start, const Simulation& simulation) {
   const auto leaves_or_moves = [&](const Member& group) {
@@ -92,12 +92,13 @@ std::vector<std::string> spread_rule(const ClusterSpec& spec, const doc::Tree& d
 }
 
 std::string spread_advice(const World& end, const doc::Tree& document,
-                          const kube::OtherPlacement& placement) {
+                          const kube::OtherPlacement& placement, const plan::Warning& finding) {
   std::vector<std::string> rules;
   for (std::size_t i = 0; i < kClassCount; ++i) {
     const std::string key = lookup(placement.keys, std::string(name(class_at(i))));
     if (key.empty() || !is_stateful(class_at(i))) continue;
-    if (key == kube::kZoneLabel && replicates_by_host(end)) return kZoneGoalAdvice;
+    if (key == kube::kZoneLabel && replicates_by_host(end))
+      return finding.code == operators::kSurvivalLost ? kZoneGoalAdvice : "";
 
     // The scheduler also counts the pods that are being replaced, so a rule cannot settle every
     // edit.

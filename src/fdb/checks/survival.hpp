@@ -22,6 +22,6 @@ std::vector<std::string> spread_rule(const ClusterSpec& spec, const doc::Tree& d
 
 /// For operators::Placements::advice.
 std::string spread_advice(const World& end, const doc::Tree& document,
-                          const kube::OtherPlacement& placement);
+                          const kube::OtherPlacement& placement, const plan::Warning& finding);
 
 }  // namespace ballast::fdb

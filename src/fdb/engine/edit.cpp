@@ -23,9 +23,11 @@ void judge_scheduler(const LoadedCluster& cluster, const World& end,
     options.scheduler_strategy = strategy;
     return plan_with(options);
   };
-  const auto advice = [&](const kube::OtherPlacement& placement, const std::string& /*subject*/) {
+  const auto advice = [&](const kube::OtherPlacement& placement, const plan::Warning& finding) {
     // --set does not edit the peers.
-    return cluster.peers.empty() ? spread_advice(end, cluster.loaded.desired_spec, placement) : "";
+    return cluster.peers.empty()
+               ? spread_advice(end, cluster.loaded.desired_spec, placement, finding)
+               : "";
   };
   operators::judge_placements({other_placements(end), plan_of_strategy, advice}, plan);
 }

@@ -103,8 +103,7 @@ std::vector<operators::Ladder> fdb_ladders(const Loaded& loaded, const operators
     if (tenths > 0) one.add(larger_storage_volumes(loaded, tenths));
     one.pods = more + (tenths > 0 ? pods : 0);
     // The rule can copy the general template, which the layout may edit.
-    one.spread_set = one.set;
-    if (spread.size() == 1 || layout.set.empty()) append_all(one.spread_set, spread);
+    if (spread.size() == 1 || layout.set.empty()) one.offer_rules(spread);
     return one;
   };
   return storage_ladders(goal, pods, spec.of(ProcessClass::Storage).volume.bytes, choice);

@@ -296,12 +296,17 @@ class GoalSearch {
 
   /// Adds the rules for the last of `count` components, if it needs them and they help.
   void add_spread(GoalChoice& choice, const kube::SchedulingState& added, std::size_t count) {
-    std::vector<std::string> set = std::exchange(choice.spread_set, {});
-    if (set.empty() || !may_miss(choice, added, count)) return;
-    GoalChoice spread = choice;
-    spread.set = std::move(set);
-    if (rate(spread, added, count).cost && !may_miss(spread, added, count))
+    if (choice.spread_sets.empty() && count <= space_.spread_rules.size())
+      choice.offer_rules(space_.spread_rules[count - 1]);
+    const auto sets = std::exchange(choice.spread_sets, {});
+    if (sets.empty() || !may_miss(choice, added, count)) return;
+    for (const std::vector<std::string>& set : sets) {
+      GoalChoice spread = choice;
+      spread.set = set;
+      if (!rate(spread, added, count).cost || may_miss(spread, added, count)) continue;
       choice = std::move(spread);
+      return;
+    }
   }
 
   std::optional<GoalChoice> search(const kube::NodesByZone& nodes) {
@@ -448,13 +453,16 @@ Result<Goal> parse_goal(const std::vector<std::string>& words) {
   return goal;
 }
 
+void GoalChoice::offer_rules(const std::vector<std::string>& rules) {
+  if (rules.empty()) return;
+  spread_sets.push_back(spread_sets.empty() ? set : spread_sets.back());
+  append_all(spread_sets.back(), rules);
+}
+
 void GoalChoice::add(const GoalChoice& other) {
-  if (spread_set.empty() && !other.spread_set.empty()) {
-    spread_set = set;
-    append_all(spread_set, other.spread_set);
-  } else if (!spread_set.empty()) {
-    append_all(spread_set, other.spread_set.empty() ? other.set : other.spread_set);
-  }
+  assert(spread_sets.empty() || other.spread_sets.empty());
+  for (auto& spread : spread_sets) append_all(spread, other.set);
+  for (const auto& spread : other.spread_sets) append_all(spread_sets.emplace_back(set), spread);
   append_all(set, other.set);
   settings.insert(other.settings.begin(), other.settings.end());
   pods += other.pods;

@@ -50,10 +50,12 @@ struct GoalChoice {
   std::map<std::string, std::string> settings{};
   std::int64_t pods = 0;  ///< it creates at least this many
   double volumes = 0;     ///< the disk space that it adds, in data volumes of the present size
-  /// Instead of `set`, the same pods with rules that keep them apart. Empty if no rule is missing.
-  std::vector<std::string> spread_set{};
+  /// Replacements for `set` that keep the same pods apart, starting with the fewest rules.
+  std::vector<std::vector<std::string>> spread_sets{};
 
   void add(const GoalChoice& other);
+  /// Offers the last replacement, or else `set`, with these rules in addition.
+  void offer_rules(const std::vector<std::string>& rules);
 };
 
 /// The edits for the rungs from 0 to `top`.
@@ -95,6 +97,8 @@ struct GoalSpace {
       simulate{};
   std::string setting_command{};  ///< is followed by the name and the value of a setting
   std::string limits{};           ///< a clause that says what the ladders do not try
+  /// For each component, the rules that spread the pods which the user's own edit places.
+  std::vector<std::vector<std::string>> spread_rules{};
 };
 
 struct GoalAnswer {

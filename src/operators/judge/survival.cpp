@@ -16,33 +16,31 @@
 namespace ballast::operators {
 namespace {
 
-std::optional<plan::Warning> lost_survival(const SurvivalChange& change,
-                                           std::optional<std::int64_t> database_hosts) {
-  const auto warning = [&](const std::string& code, const std::string& text) {
-    return plan::Warning{code,
-                         report::severity_in_table(code),
-                         fmt::format("{} survives the loss of {}",
-                                     change.component.empty() ? "the database" : "it", text),
-                         {},
-                         {"", change.component, ""}};
+/// The gravest comes first.
+std::vector<plan::Warning> losses_of(const SurvivalChange& change,
+                                     std::optional<std::int64_t> database_hosts) {
+  std::vector<plan::Warning> losses;
+  const auto add = [&](const std::string& code, const std::string& text) {
+    losses.push_back({code,
+                      report::severity_in_table(code),
+                      fmt::format("{} survives the loss of {}", change.title, text),
+                      {},
+                      {"", change.component, ""}});
   };
-  const Resilience& after = change.after;
-  const bool loses_zone =
-      change.before.survives_zone_loss() == true && after.survives_zone_loss() == false;
-  const bool is_danger =
-      loses_zone && report::severity_in_table(change.zone_code) == plan::Severity::Danger;
 
-  if (change.before.hosts > 0 && after.hosts == 0 && !is_danger)
-    return warning("W-SINGLE-HOST",
-                   "any host now, but not afterwards. Keep enough pods on different hosts");
-  if (loses_zone)
-    return warning(change.zone_code, fmt::format("a zone now, but not afterwards: {}. {}",
-                                                 after.zone_loss.value_or(""), change.zone_advice));
+  const Resilience& after = change.after;
+  if (change.before.hosts > 0 && after.hosts == 0)
+    add("W-SINGLE-HOST", "any host now, but not afterwards. Keep enough pods on different hosts");
+  if (change.before.survives_zone_loss() == true && after.survives_zone_loss() == false)
+    add(change.zone_code, fmt::format("a zone now, but not afterwards: {}. {}",
+                                      after.zone_loss.value_or(""), change.zone_advice));
   if (const auto promised = std::min(change.before.hosts, database_hosts);
       after.hosts && after.hosts < promised)
-    return warning(kSurvivalLost, fmt::format("{} now, but only of {} afterwards",
-                                              counted(promised.value_or(0), "host"), *after.hosts));
-  return std::nullopt;
+    add(kSurvivalLost,
+        fmt::format(
+            "{} now, but only of {} afterwards. Keep enough pods and disk space on different hosts",
+            counted(promised.value_or(0), "host"), *after.hosts));
+  return losses;
 }
 
 bool may_hide_loss(const SurvivalChange& change, bool may_have_zones) {
@@ -80,9 +78,12 @@ const report::Judged* own_finding(const report::Review& review, const report::Re
 std::vector<plan::Warning> lost_survivals(const Survival& survival) {
   std::vector<plan::Warning> warnings;
   for (const SurvivalChange& change : survival.changes) {
-    const auto warning = lost_survival(change, survival.hosts);
-    if (warning && !contains(warnings, warning->subject, &plan::Warning::subject))
-      warnings.push_back(*warning);
+    for (const plan::Warning& loss : losses_of(change, survival.hosts)) {
+      const auto covers = [&](const plan::Warning& known) {
+        return known.subject == loss.subject && known.severity == loss.severity;
+      };
+      if (std::ranges::none_of(warnings, covers)) warnings.push_back(loss);
+    }
   }
   return warnings;
 }
@@ -103,7 +104,7 @@ void judge_survival(const Survival& survival, plan::Plan& plan) {
       {survival.has_nodes ? "A-SURVIVAL-PLACES" : "A-SURVIVAL",
        fmt::format("{} survives the same failures afterwards (the hosts or zones of some pods are "
                    "not known)",
-                   open->component.empty() ? "the database" : open->component)});
+                   open->title)});
 }
 
 void judge_placements(const Placements& placements, plan::Plan& plan) {
@@ -123,14 +124,15 @@ void judge_placements(const Placements& placements, plan::Plan& plan) {
         is_better ? own_finding(planned, other, level) : own_finding(other, planned, level);
     if (finding == nullptr) continue;
 
-    const plan::Warning* warning =
+    const plan::Warning* source =
         find_by((is_better ? plan : other_plan).warnings, finding->cause, &plan::Warning::code);
-    const std::string advice =
-        placements.advice(placement, warning == nullptr ? "" : warning->subject.name);
+    const plan::Warning warning = source == nullptr ? plan::Warning() : *source;
+    const std::string advice = placements.advice(placement, warning);
     std::string text = fmt::format(
-        "the result depends on the nodes that the scheduler picks. With some of them, {}{}{}{}",
-        finding->result == report::CheckResult::NotChecked ? "this is not checked: " : "",
-        finding->text, advice.empty() ? "" : ". ", advice);
+        "the result depends on the scheduler. Another choice of nodes {} this finding: {}{}{}",
+        is_better ? "avoids" : "adds",
+        source == nullptr ? finding->text : report::first_clause(warning.text),
+        advice.empty() ? "" : ". ", advice);
     plan.warnings.push_back(
         {"W-SCHEDULER-CHOICE", plan::Severity::Warning, std::move(text), {}, {}});
     if (!contains(plan.assumptions, "A-SCHEDULER-CHOICE", &plan::CodedText::code))

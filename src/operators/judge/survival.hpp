@@ -26,11 +26,12 @@ inline constexpr const char* kSurvivalLost = "W-SURVIVAL-LOST";
 /// A component can have several of these. Only the first that shows a loss is reported.
 struct SurvivalChange {
   std::string component;  ///< empty for the whole database
+  std::string title = "the database";
   Resilience before;
   Resilience after;
   bool is_rearranged = false;  ///< pods leave or move, or the size of a quorum changes
   std::string zone_code = kSurvivalLost;
-  std::string zone_advice = "Keep enough pods in different zones";
+  std::string zone_advice = "Keep enough pods, and spread them over the zones";
 };
 
 struct Survival {
@@ -51,9 +52,9 @@ void judge_survival(const Survival& survival, plan::Plan& plan);
 struct Placements {
   std::vector<kube::OtherPlacement> others;
   std::function<plan::Plan(std::uint64_t strategy)> plan_with;
-  /// A sentence with the rule that prevents the placement, or nothing. The second argument is the
-  /// subject of the finding on which the placements disagree.
-  std::function<std::string(const kube::OtherPlacement&, const std::string&)> advice;
+  /// A sentence with the rule that prevents the placement, or nothing. The placements disagree on
+  /// the warning, which is empty if the finding has none.
+  std::function<std::string(const kube::OtherPlacement&, const plan::Warning&)> advice;
 };
 
 void judge_placements(const Placements& placements, plan::Plan& plan);

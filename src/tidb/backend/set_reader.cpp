@@ -388,7 +388,9 @@ void set_main_requests(Placement& placement, std::int64_t cpu_milli, std::int64_
 
 Placement component_placement(const Tree& component, const RawCluster& cluster, const RawSet& set) {
   const bool is_chart = cluster.form == Form::Values;
-  const Tree manifest = component_pod(name_of(set.component), component, cluster.name);
+  const bool is_own_cluster = cluster.form == Form::Hetero && set.name != kDefaultSet;
+  const Tree manifest =
+      component_pod(name_of(set.component), component, is_own_cluster ? set.name : cluster.name);
   kube::PodRules pod = read_component_pod(value_at(manifest, {"spec"}), set.component);
   pod.labels = kube::read_texts(component.find("labels"));
   Placement placement = placement_from(std::move(pod));

@@ -155,6 +155,7 @@ class DrainPlanner {
     plan_.totals.phases = plan_.steps.empty() ? 0 : plan_.steps.back().phase;
   }
 
+  [[nodiscard]] const std::vector<kube::OtherPlacement>& others() const { return others_; }
   [[nodiscard]] const std::string& new_leader() const { return new_leader_; }
 
   [[nodiscard]] operators::WavePart part() const {
@@ -493,6 +494,9 @@ class DrainPlanner {
   /// A pod that has found another node does not go back. Deleting it once more repairs that, so it
   /// is no danger.
   void warn_of_lasting_moves(const Capacity& capacity) {
+    if (input_.options.scheduler_strategy == 0)
+      others_ = other_placements(input_, &capacity.scheduler());
+
     Input after = input_;
     for (LiveSet& set : all_sets(after.live)) {
       for (LivePod& pod : set.pods) {
@@ -532,6 +536,7 @@ class DrainPlanner {
   operators::WaveWriter wave_{plan_};
   Assessment state_;  ///< while the pods are down
   std::string new_leader_ = live_.leader;
+  std::vector<kube::OtherPlacement> others_;
 };
 
 }  // namespace
@@ -550,9 +555,21 @@ Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::P
                               const std::vector<std::string>& zones) {
   const Result<DrainScope> scope = drain_scope(input.live, nodes, zones);
   if (!scope) return fail(scope.error());
-  DrainPlanner(input, *scope, head).run(PlacedStores(input), true);
+  const auto plan_with = [&, start = head](std::uint64_t strategy) {
+    Input placed = input;
+    placed.options.scheduler_strategy = strategy;
+    return plan_drain(placed, start, rest, nodes, zones).value();
+  };
+  const auto advice = [](const kube::OtherPlacement& /*placement*/,
+                         const plan::Warning& /*finding*/) {
+    return "When the nodes are back, check with status whether the pods must move again";
+  };
+
+  DrainPlanner planner(input, *scope, head);
+  planner.run(PlacedStores(input), true);
   judge::judge_wave(diagnose(input, {judge::Purpose::Drain, scope->nodes, &rest}, true),
                     {scope->nodes, false, input.options.allow_unsafe}, head);
+  operators::judge_placements({planner.others(), plan_with, advice}, head);
   return head;
 }
 

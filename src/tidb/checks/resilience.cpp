@@ -10,6 +10,7 @@
 #include "report/verdict.hpp"
 #include "tidb/simulation/assessment.hpp"
 #include "tidb/simulation/store_labels.hpp"
+#include "tidb/simulation/tiflash_replicas.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -35,22 +36,17 @@ class ResilienceReader {
                    const std::string& zone_label = "")
       : input_(input), live_(input.live), stores_(stores) {
     std::map<std::string_view, std::string> zones;
-    using kube::kHostLabel;
-    std::map<std::string, std::string> hosts;  // The label can differ from the name of the node.
-    for (const Machine& node : live_.nodes) {
+    for (const Machine& node : live_.nodes)
       zones[node.name] = lookup(node.labels, zone_label, kube::availability_zone(node.labels));
-      if (node.labels.contains(kHostLabel)) hosts[node.labels.at(kHostLabel)] = node.name;
-    }
     for (const Store& store : live_.stores) places_[store.pod].zone = zone_of_store(store);
     for (const LiveSet& set : all_sets(live_)) {
-      // Without nodes, a simulated restart keeps the pod's node, even if its new template moves it.
       const std::string pinned = pinned_value(set.spec, node_keys_of("zone"));
-      const std::string host = lookup(hosts, pinned_value(set.spec, {kHostLabel}));
       for (const LivePod& pod : set.pods) {
         PodLocation& place = places_[pod.name];
-        place.host = pod.updated && !host.empty() ? host : pod.node;
-        const std::string zone =
-            pod.updated && !pinned.empty() ? pinned : lookup(zones, place.host);
+        place.host = pod.node;
+        // A pod can be older than its template, so its node counts first.
+        std::string zone = lookup(zones, pod.node);
+        if (zone.empty() && pod.updated) zone = pinned;
         if (!zone.empty()) place.zone = zone;
       }
     }
@@ -58,6 +54,7 @@ class ResilienceReader {
 
   [[nodiscard]] Resilience of(Component component) const {
     if (row_of(component).holds_regions()) return of_regions();
+    if (row_of(component).is_store()) return of_tiflash();
     if (!row_of(component).is_member()) return of_servers(component);
     if (!live_.members_known || has_unseen_peers(input_, component)) return {};
     const Quorum pd = pd_quorum(live_);
@@ -112,18 +109,37 @@ class ResilienceReader {
 
   /// For each host or zone, the most voters of one Region that its running stores can have.
   [[nodiscard]] VotesByPlace voters_by(std::string PodLocation::*level, const ReplicaLayout& layout,
-                                       std::size_t set, const std::vector<bool>& is_down) const {
+                                       std::size_t set, const std::vector<bool>& is_down,
+                                       bool counts_learners = false) const {
     std::map<std::string, std::vector<std::size_t>> members;
     for (std::size_t i = 0; i < is_down.size(); ++i) {
-      if (!is_down[i]) members[lookup(places_, stores_.stores[i].pod).*level].push_back(i);
+      if (!is_down[i]) members[lookup(places_, layout.stores()[i].pod).*level].push_back(i);
     }
     VotesByPlace votes;
     for (const auto& [place, stores] : members) {
       std::vector<bool> marked(is_down.size());
       for (const std::size_t store : stores) marked[store] = true;
-      votes[place] = stores.size() == 1 ? 1 : layout.most_on(set, marked, true);
+      votes[place] = stores.size() == 1 ? 1 : layout.most_on(set, marked, !counts_learners);
     }
     return votes;
+  }
+
+  /// Each table needs one of its replicas.
+  [[nodiscard]] Resilience of_tiflash() const {
+    std::vector<Resilience> tables{of_servers(Component::Tiflash)};
+    if (live_.of(Component::Tiflash).empty()) return tables.front();
+
+    const ReplicaLayout layout = tiflash_layout(input_);
+    const std::vector<bool> none(layout.stores().size());
+    for (std::size_t set = 0; set < layout.set_count(); ++set) {
+      const std::int64_t replicas = layout.most_on(set, std::vector(none.size(), true), false);
+      // A table with one replica has nothing to lose, and must not hide the others.
+      if (replicas < 2) continue;
+      tables.push_back(vote_resilience(voters_by(&PodLocation::host, layout, set, none, true),
+                                       voters_by(&PodLocation::zone, layout, set, none, true),
+                                       replicas - 1, "a table would have no TiFlash replica"));
+    }
+    return weakest_of(tables);
   }
 
   [[nodiscard]] Resilience of_regions() const {
@@ -244,6 +260,8 @@ Input as_healthy(Input input) {
   live.members_known = !has_unseen_peers(input, Component::Pd);
   for (Store& store : live.stores) {
     if (has_failed(store.state) && store.regions != 0) store.state = StoreState::Up;
+    // The counts of Regions show where PD lacks space, which its forecast judges.
+    if (store.state == StoreState::Up) store.regions.reset();
     store.available_bytes.reset();
   }
   return input;

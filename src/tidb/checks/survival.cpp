@@ -9,6 +9,7 @@
 #include "tidb/model/spec.hpp"
 #include "tidb/simulation/store_labels.hpp"
 #include <algorithm>
+#include <array>
 #include <fmt/format.h>
 
 namespace ballast::tidb {
@@ -78,10 +79,15 @@ operators::Survival survival_of(const Input& before, const Input& after) {
       const bool is_new = all_pods(live, row.component).empty();
       operators::SurvivalChange change{
           .component = std::string(row.name),
+          .title = std::string(row.title),
           .before = is_new ? operators::Resilience() : now[index_of(row.component)],
           .after = then[index_of(row.component)],
           .is_rearranged = !is_new && is_rearranged(live, after.live, row.component)};
       if (row.is_member()) change.zone_code = "W-PD-ISOLATION-LOST";
+      if (row.component == Component::Tiflash)
+        change.zone_advice =
+            "Keep stores in several zones, and give each table location labels (ALTER TABLE ... "
+            "SET TIFLASH REPLICA ... LOCATION LABELS)";
       survival.changes.push_back(std::move(change));
     }
   }
@@ -94,12 +100,11 @@ void add_survival(const Input& before, const Input& after, plan::Plan& plan) {
     return contains(plan.warnings, code, &plan::Warning::code);
   };
   // These say the same in more detail.
+  constexpr std::array kOfStores{"W-ISOLATION-LEVEL", "W-ISOLATION-LOST", "W-ZONE-EMPTIED"};
   for (operators::SurvivalChange& change : survival.changes) {
     if (change.component == "pd" && has_warning("W-PD-SMALL"))
       change.after.hosts = change.before.hosts;
-    if (change.component == "tikv" &&
-        (has_warning("W-ISOLATION-LOST") || has_warning("W-ZONE-EMPTIED")))
-      change = {};
+    if (change.component == "tikv" && std::ranges::any_of(kOfStores, has_warning)) change = {};
   }
   judge_survival(survival, plan);
 
@@ -144,7 +149,8 @@ std::string spread_rule(const ClusterSpec& cluster, const SetSpec& set, const st
 }
 
 std::string spread_advice(const Input& input, const kube::OtherPlacement& placement,
-                          const std::string& subject) {
+                          const plan::Warning& finding) {
+  const std::string& subject = finding.subject.name;
   std::vector<std::string> rules;
   bool needs_own_edit = false;
   for (const SetSpec& set : all_sets(input.desired)) {

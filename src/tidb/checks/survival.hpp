@@ -23,6 +23,6 @@ std::string spread_rule(const ClusterSpec& cluster, const SetSpec& set, const st
 
 /// For operators::Placements::advice.
 std::string spread_advice(const Input& input, const kube::OtherPlacement& placement,
-                          const std::string& subject);
+                          const plan::Warning& finding);
 
 }  // namespace ballast::tidb

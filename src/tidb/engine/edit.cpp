@@ -2,12 +2,14 @@
 // The plans of an edit and of its undo, and the files that go with them.
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/writers.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
 #include "ballast/tidb/checks/replay.hpp"
 #include "ballast/tidb/simulation/engine.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/backend/operator_flags.hpp"
 #include "tidb/checks/survival.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/state/next_state.hpp"
@@ -62,6 +64,17 @@ engine::OrErrors<engine::Files> stage_files(const LoadedCluster& cluster, const 
   return files;
 }
 
+/// One feature gate turns an expansion into the replacement of every store.
+void assume_expansion(const LoadedCluster& cluster, Outcome& outcome) {
+  const auto& flags = cluster.loaded.operator_flags;
+  if (cluster.loaded.profile != Profile::V16 || !flags || flags->is_given ||
+      flags->features.contains("VolumeReplacing") ||
+      !contains(outcome.steps, Action::ExpandVolume, &Line::action))
+    return;
+  outcome.assumptions.push_back(
+      {"A-NO-REPLACEMENT", "the operator's feature gate VolumeReplacing is off"});
+}
+
 operators::Placements placements_of(const Input& input, const Outcome& outcome) {
   return {.others = other_placements(input, outcome.scheduler.get()),
           .plan_with =
@@ -99,6 +112,7 @@ engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& inpu
 engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input& input) {
   Outcome outcome = plan_cluster(input);
   append_all(outcome.assumptions, cluster.plan_assumptions());
+  assume_expansion(cluster, outcome);
   plan::ReplayReport report = replay(input, outcome);
   if (!report.problems.empty()) return engine::broken_plan(lines_of(report));
 

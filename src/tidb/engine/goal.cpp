@@ -97,24 +97,26 @@ class ComponentEdits {
     auto replicas = mapped(sets_, [](const SetSpec* one) { return one->replicas; });
     for (std::int64_t i = 0; i < more; ++i) ++*std::ranges::min_element(replicas);
     GoalChoice choice{.pods = more};
-    std::vector<std::string> rules;
+    std::vector<std::string> zone_rules;
+    std::vector<std::string> host_rules;
     for (std::size_t i = 0; i < sets_.size(); ++i) {
       const SetSpec& set = *sets_[i];
       if (replicas[i] == set.replicas) continue;
       choice.set.push_back(assignment(set, "replicas", replicas[i]));
       if (zones_.size() > 1 && !goal_.survives_zone && !decides_zones(set))
-        rules.push_back(spread_rule(input_.desired, set, kube::kZoneLabel));
-      add_host_rule(set, set_key(input_.desired, component_, set.name, pod_prefix()), rules);
+        zone_rules.push_back(spread_rule(input_.desired, set, kube::kZoneLabel));
+      add_host_rule(set, set_key(input_.desired, component_, set.name, pod_prefix()), host_rules);
     }
-    if (rules.empty()) return choice;
+    if (zone_rules.empty() && host_rules.empty()) return choice;
 
     // Operator v1 adds pods before it changes the template, so only new sets can have new rules.
     if (has_groups() || sets_.front()->claim_templates.empty()) {
-      choice.spread_set = choice.set;
-      append_all(choice.spread_set, rules);
+      choice.offer_rules(zone_rules);
+      choice.offer_rules(host_rules);
     } else if (may_pin()) {
       const GoalChoice pinned = pinned_sets(more, 0);
-      choice.spread_set = pinned.spread_set.empty() ? pinned.set : pinned.spread_set;
+      choice.spread_sets = {pinned.set};
+      append_all(choice.spread_sets, pinned.spread_sets);
     }
     return choice;
   }
@@ -123,20 +125,15 @@ class ComponentEdits {
     return has_groups() ? "template.spec.overlay.pod.spec." : "";
   }
 
-  /// Keeps the pods of all sets on different hosts, if the goal needs that and `model` does not.
+  /// Keeps the pods of all sets on different hosts, unless `model` has such rules of its own.
   void add_host_rule(const SetSpec& model, const std::string& path,
                      std::vector<std::string>& rules) const {
-    if (!keeps_hosts_apart() || !model.placement.anti_affinity.empty()) return;
+    if (!model.placement.anti_affinity.empty()) return;
     rules.push_back(
         fmt::format("{}affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution="
                     "[{{topologyKey: {}, labelSelector: {{matchLabels: {{{}/component: {}}}}}}}]",
                     path, kube::kHostLabel, has_groups() ? "pingcap.com" : "app.kubernetes.io",
                     name_of(component_)));
-  }
-
-  /// Stores that share a host also leave less space after its failure.
-  [[nodiscard]] bool keeps_hosts_apart() const {
-    return goal_.hosts > 0 || row_of(component_).holds_regions();
   }
 
   /// Each pod goes to a new set in the zone that has the fewest. The first set loses `fewer` pods.
@@ -167,8 +164,7 @@ class ComponentEdits {
     }
     if (fewer > 0)
       choice.set.push_back(assignment(*sets_.front(), "replicas", sets_.front()->replicas - fewer));
-    if (!rules.empty()) choice.spread_set = choice.set;
-    append_all(choice.spread_set, rules);
+    choice.offer_rules(rules);
     return choice;
   }
 
@@ -384,6 +380,11 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
                        std::uint64_t strategy) {
     return tidb_trial(cluster, goal, choice, added, strategy);
   };
+  space.spread_rules = mapped(kServingComponents, [&](Component component) {
+    return filtered(
+        input.desired.of(component), std::not_fn(decides_zones),
+        [&](const SetSpec& set) { return spread_rule(input.desired, set, kube::kZoneLabel); });
+  });
   space.setting_command = pdctl(input, "config set");
   space.limits = "the search changes no placement rule, and no node selector of a running set";
 

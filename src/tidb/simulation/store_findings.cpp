@@ -20,7 +20,7 @@ namespace ballast::tidb {
 namespace {
 
 /// Raise this when the forecast bytes change, so that saved plans stay valid.
-constexpr std::int64_t kForecastModel = 2;
+constexpr std::int64_t kForecastModel = 3;
 
 bool needs_replacement(const StoreLoad& store) {
   return store.state != StoreState::Up && store.weight > 0;
