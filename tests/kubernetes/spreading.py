@@ -33,7 +33,7 @@ class Scenario:
             self.start(f"other-{node}", {}, draw.choice([1, 1, 4, 8, 11]), nodeName=node)
         for component, replicas in self.replicas.items():
             server.create(resource("Service", component, self.namespace, spec={"clusterIP": "None", "selector": self.labels(component)}))
-            for ordinal, node in zip(range(replicas), self.zone_of):
+            for ordinal, node in zip(range(replicas), self.zone_of, strict=False):
                 self.start_member(component, ordinal, nodeName=node)
 
     @staticmethod

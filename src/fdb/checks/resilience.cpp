@@ -127,8 +127,9 @@ std::string overfilling_zone(const World& world, const Workers& workers) {
 
 std::optional<std::string> zone_loss_in(const World& world, const Availability& now) {
   if (!now.loss().empty()) return std::nullopt;
-  const auto loss = zone_loss_among(nodes_by_zone(world, now.workers()), now);
-  return loss == "" ? overfilling_zone(world, now.workers()) : loss;
+  auto loss = zone_loss_among(nodes_by_zone(world, now.workers()), now);
+  if (loss == "") loss = overfilling_zone(world, now.workers());
+  return loss;
 }
 
 /// A storage server that is down, or whose disk is almost full, gets the sizes of a healthy one.

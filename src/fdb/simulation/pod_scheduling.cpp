@@ -188,9 +188,12 @@ void PodScheduling::start(const World& world) {
   queue_pending_pods(world);
 }
 
-/// A pod that waits for capacity starts when old pods have gone. If the model finds a node already,
-/// the real obstacle is unknown, and the pod stays Pending.
+/// A pod that waits for capacity starts when old pods have gone. If the model finds a node although
+/// none has just gone, the real obstacle is unknown, and the pod stays Pending.
 void PodScheduling::queue_pending_pods(const World& world) {
+  const bool has_freed_node = std::ranges::any_of(
+      world.snapshot->groups,
+      [](const ProcessGroup& group) { return group.is_marked() && !group.pod; });
   for (const Member& group : world.groups) {
     if (!group.pod || group.pod->phase != Phase::Pending || !group.pod->node.empty() ||
         group.pod_created || group.pod->spec_differs)
@@ -198,7 +201,9 @@ void PodScheduling::queue_pending_pods(const World& world) {
     kube::Scheduler trial = scheduler_.value();
     const auto bindings = trial.schedule(
         {std::make_shared<const kube::PodRules>(operator_pod(world, world.spec, group))}, {});
-    if (!bindings) pending_[group.id] = {world.now, bindings.error().reason, true};
+    if (!bindings || has_freed_node)
+      pending_[group.id] = {world.now,
+                            bindings ? group.pod->unschedulable : bindings.error().reason, true};
   }
 }
 

@@ -126,10 +126,11 @@ class ResilienceReader {
 
   /// Each table needs one of its replicas.
   [[nodiscard]] Resilience of_tiflash() const {
-    std::vector<Resilience> tables{of_servers(Component::Tiflash)};
-    if (live_.of(Component::Tiflash).empty()) return tables.front();
-
+    if (live_.of(Component::Tiflash).empty()) return {};
     const ReplicaLayout layout = tiflash_layout(input_);
+    if (layout.set_count() == 0) return of_servers(Component::Tiflash);
+
+    std::vector<Resilience> tables{{std::numeric_limits<std::int64_t>::max(), ""}};
     const std::vector<bool> none(layout.stores().size());
     for (std::size_t set = 0; set < layout.set_count(); ++set) {
       const std::int64_t replicas = layout.most_on(set, std::vector(none.size(), true), false);
