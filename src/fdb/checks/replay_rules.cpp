@@ -273,7 +273,10 @@ class Counted {
     for (const ProcessGroup& group : evidence.snapshot.groups) {
       const bool reports = group.reporting() > 0 || is_unasked(evidence, group) ||
                            is_starting(evidence.snapshot, evidence.desired, group);
-      if (reports && !group.is_excluded()) revive(group.id);
+      // No step shows when a pod gets its node, so it counts like one that the plan creates.
+      const bool awaits_node = evidence.snapshot.scheduling && group.pod &&
+                               group.pod->phase == Phase::Pending && group.pod->node.empty();
+      if ((reports || awaits_node) && !group.is_excluded()) revive(group.id);
       if (group.has_excluded_process() && group.is_marked()) lose(group.id);
       if (group.is_being_removed()) leaving_[group.id] = std::nullopt;
       if (!group.processes.empty() && std::ranges::all_of(group.processes, &Process::is_excluded))
