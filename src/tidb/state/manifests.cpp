@@ -18,7 +18,7 @@ namespace {
 
 using doc::Tree;
 
-/// Whether what runs of a set is what is wished of it, apart from replicas and expansions.
+/// Whether the running set matches the desired one, apart from replicas and expansions.
 bool is_as_wished(const LiveSet& set, const SetSpec* wished) {
   return wished != nullptr && restart_fields(set.spec, *wished).empty() &&
          config_fields(set.spec, *wished).empty() && !has_outdated_templates(set, *wished);
