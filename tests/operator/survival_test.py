@@ -69,6 +69,8 @@ class Tidb(Clusters):
         cluster = build(Shape("tidb", domain="zone", voters=5))
         del cluster.find("Node", "node-00")["metadata"]["labels"][ZONE]
         self.expect(self.ask(self.write(cluster), "plan", "--set=pd.replicas=4"), "unchecked", "A-SURVIVAL-PLACES")
+        for edit in ("pd.replicas=4", f"tidb.{self.PIN}"):
+            self.expect(self.ask(self.write(cluster, without="store"), "plan", f"--set={edit}"), "unchecked", "A-SURVIVAL-PLACES")
 
     def test_a_failure_does_not_hide_a_loss(self):
         cluster = build(Shape("tidb", domain="zone", voters=5))

@@ -39,7 +39,7 @@ struct Survival {
   std::optional<std::int64_t> hosts{};  ///< that the whole database survives before the change
   bool has_nodes = false;
   bool has_zones = false;  ///< some node has a zone label
-  bool has_state = false;  ///< the pods and the database's status are known
+  bool has_state = false;  ///< false only if another check asks for the pods or the status
 };
 
 std::vector<plan::Warning> lost_survivals(const Survival& survival);

@@ -16,8 +16,10 @@ namespace ballast::tidb {
 namespace {
 
 bool is_rearranged(const Live& before, const Live& after, Component component) {
-  // The forecast of PD judges the stores by their own labels.
-  if (row_of(component).is_store() && before.store_labels_known) return false;
+  // The forecast of PD judges the stores by their own labels, and asks for them if only they are
+  // missing.
+  if (row_of(component).is_store() && (before.store_labels_known || before.nodes_known))
+    return false;
 
   const auto nodes_in = [&](const Live& live) {
     auto nodes = mapped(all_pods(live, component), &LivePod::node);
@@ -58,7 +60,7 @@ operators::Survival survival_of(const Input& before, const Input& after) {
       .has_nodes = live.nodes_known,
       .has_zones = std::ranges::any_of(node_keys_of("zone"),
                                        [&](const auto& key) { return has_label(live, key); }),
-      .has_state = live.pods_known && live.store_labels_known};
+      .has_state = live.pods_known};
   const Input start = as_healthy(before);
   Input end = as_healthy(after);
   fold_new_servers(live, end.live);
