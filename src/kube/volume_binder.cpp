@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/kube/volume_binder.hpp"
+#include "kube/volume_binder.hpp"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,10 @@
 #include <string_view>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
 
 namespace ballast::kube {
@@ -176,6 +179,8 @@ std::string VolumeBinder::match_unbound(const ClaimRequest& claim,
   }
   if (!claim.storage_class && storage_class.name.empty() && !state_->classes.empty())
     return "no default StorageClass";
+  if (is_missing_class(*state_, storage_class.name))
+    return fmt::format("the StorageClass {} does not exist", storage_class.name);
   return fmt::format("no free volume of StorageClass {} with {}", storage_class.name,
                      format_bytes(claim.bytes));
 }
@@ -279,6 +284,21 @@ std::vector<Remark> VolumeBinder::assumptions(const PodRules& pod) const {
     }
   }
   return list;
+}
+
+bool is_missing_class(const SchedulingState& state, const std::string& name) {
+  return !name.empty() && !state.classes.empty() &&
+         !contains(state.classes, name, &StorageClass::name) &&
+         !contains(state.volumes, name, &PersistentVolume::storage_class);
+}
+
+std::string missing_class_advice(const SchedulingState& state, const std::string& name) {
+  const auto names = mapped(state.classes, &StorageClass::name);
+  const std::vector<std::string_view> known(names.begin(), names.end());
+  const auto similar = nearest(name, known);
+  return fmt::format("create the StorageClass {}, or correct its name ({})", name,
+                     similar ? fmt::format("the nearest is {}", *similar)
+                             : "the cluster has " + listed(names, 10));
 }
 
 }  // namespace ballast::kube

@@ -2,7 +2,9 @@
 #include "kubectl/cluster_result.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "kubectl/comparison.hpp"
 #include "kubectl/origins.hpp"
 #include "operators/cli/planner.hpp"
@@ -136,10 +138,18 @@ Result<ClusterResult> ask_planner(const Options& options, const Capture& capture
   if (!call) return ClusterResult{tl::unexpected(call.error())};
   engine::Request request = call->request;
   request.comparison = comparison_of(options, whole);
+  // A comparison cannot take stages, so its route has only their options.
+  if (!options.compares()) {
+    const std::string& name_space = capture.index.name_space;
+    request.command =
+        fmt::format("kubectl ballast plan {}{}{}", shell_word(capture.label()),
+                    name_space.empty() ? "" : " -n " + shell_word(name_space), options.repeated);
+    request.command_omits_capture = !options.has_manifests();
+  }
   const auto inputs = planner_inputs(std::move(whole), call->frontend->files(), options.save);
   if (!inputs) return fail(inputs.error());
 
-  ClusterResult result{call->frontend->answer(*inputs, request)};
+  ClusterResult result{call->frontend->answer(call->frontend->with_later_stages(*inputs), request)};
   if (extent == Surroundings::Extent::Sample && may_lack_nodes(result.answer))
     return ask_planner(options, capture, cluster, surroundings, Surroundings::Extent::Merged);
 

@@ -20,6 +20,7 @@
 #include "ballast/report/formats.hpp"
 #include "core/strings.hpp"
 #include "kubectl/acceptance.hpp"
+#include "operators/cli/planner.hpp"
 #include "operators/cli/settings.hpp"
 
 namespace ballast::kubectl {
@@ -62,8 +63,10 @@ CLI::Option* on_each_use(CLI::App& app, const std::string& name, const std::stri
                          const std::function<void(const cli::GivenOption&)>& take) {
   const std::string key = name.substr(name.rfind("--") + 2);
   if (value_name.empty())
-    return app.add_flag_callback(
-        name, [take, key] { take({key}); }, help);
+    return app
+        .add_flag_callback(
+            name, [take, key] { take({key}); }, help)
+        ->trigger_on_parse(key == "then");
   const auto take_value = [take, key](const std::string& value) { take({key, value}); };
   return app.add_option_function<std::string>(name, take_value, help)
       ->type_name(value_name)
@@ -84,7 +87,8 @@ struct PlannerBindings {
   cli::OptionTable rows = options.planners.rows();
   cli::OptionTable shared = shared_rows(options.shared);
   cli::GivenOptions given{};
-  bool has_format = false;  ///< -o text overrides a default too
+  cli::GivenOptions passed_on{};  ///< those of them that follow "--"
+  bool has_format = false;        ///< -o text overrides a default too
 
   /// Throws, as the validators of CLI11 do.
   void apply(const cli::GivenOption& option) {
@@ -105,6 +109,7 @@ struct PlannerBindings {
       throw CLI::ValidationError(
           "--current", "the plugin reads the cluster itself; give files to hfdb or htidb");
     for (const cli::GivenOption& option : *scanned) apply(option);
+    passed_on = *scanned;
   }
 
   /// A given option that cannot apply to several clusters; empty if there is none.
@@ -247,23 +252,38 @@ void add_output_options(CLI::App& app, PlannerBindings& bindings, bool makes_pla
       ->check(CLI::IsMember({"danger", "unchecked"}));
 }
 
-void add_plan_options(CLI::App& app, Options& options) {
-  CLI::Option* files = app.add_option("-f,--filename", options.files,
-                                      "A manifest, a directory of manifests, or -; repeatable")
-                           ->type_name("FILE")
-                           ->group(kCommonGroup)
-                           ->allow_extra_args(false);
+/// The plugin applies the first stage with a dry run. Only the planner knows the later states.
+CLI::Option* add_stage_option(CLI::App& app, const std::string& name, const std::string& help,
+                              const char* planner_option, std::vector<std::string>& first,
+                              PlannerBindings& bindings) {
+  const auto take = [planner_option, &first, &bindings](const cli::GivenOption& given) {
+    if (!bindings.options.shared.later_stages.empty())
+      return bindings.apply({planner_option, given.value});
+    first.push_back(given.value.value_or(""));
+  };
+  return on_each_use(app, name, "VALUE", help, take)->group(kCommonGroup);
+}
+
+void add_plan_options(CLI::App& app, PlannerBindings& bindings) {
+  Options& options = bindings.options;
+  CLI::Option* files = add_stage_option(app, "-f,--filename",
+                                        "A manifest, a directory of manifests, or -; repeatable",
+                                        "desired", options.files, bindings)
+                           ->type_name("FILE");
   app.add_flag(
       "-R,--recursive", options.is_recursive,
       "Read the directories of -f recursively, and render their kustomizations and charts");
-  app.add_option("-k,--kustomize", options.kustomization, "A kustomization directory")
-      ->type_name("DIR")
+  const auto take_kustomization = [&options](const cli::GivenOption& given) {
+    if (!options.shared.later_stages.empty() || !options.kustomization.empty())
+      throw CLI::ValidationError("--kustomize", "give it once, before any --then");
+    options.kustomization = given.value.value_or("");
+  };
+  on_each_use(app, "-k,--kustomize", "DIR", "A kustomization directory", take_kustomization)
       ->group(kCommonGroup)
       ->excludes(files);
-  app.add_option("--set", options.sets, "Change a field below spec; repeatable")
-      ->type_name("PATH=VALUE")
-      ->group(kCommonGroup)
-      ->allow_extra_args(false);
+  add_stage_option(app, "--set", "Change a field below spec; repeatable", "set", options.sets,
+                   bindings)
+      ->type_name("PATH=VALUE");
   app.add_option("--applied-by", options.applied_by,
                  "The tool that applies the manifest: kubectl, server-side, helm, flux or argocd "
                  "(default: detected)")
@@ -329,7 +349,7 @@ void declare_commands(CLI::App& app, PlannerBindings& bindings) {
       ->allow_extra_args(false);
   roll->add_option("--ask", options.question, "Answer a question of the script by the exit status")
       ->type_name("QUESTION");
-  add_plan_options(*plan, options);
+  add_plan_options(*plan, bindings);
   drain->add_option("--node", options.nodes, "A node to drain; repeatable")
       ->type_name("NAME")
       ->group(kCommonGroup)
@@ -399,6 +419,35 @@ std::vector<std::string> split_file_lists(const std::vector<std::string>& values
       files.emplace_back(one);
   }
   return files;
+}
+
+/// The plugin's own options that a route repeats. Credentials are never printed.
+void record_command(const CLI::App& command, const std::vector<std::string>& words,
+                    const PlannerBindings& bindings) {
+  Options& options = bindings.options;
+  constexpr auto kOmitted = std::to_array<std::string_view>(
+      {"--all-namespaces", "--fail-on", "--filename", "--goal", "--namespace", "--output", "--save",
+       "--set", "--stages", "--then", "--token", "--verbose"});
+
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    std::string word = words[i];
+    const std::string name = word.substr(0, word.starts_with("--") ? word.find('=') : 2);
+    const CLI::Option* option = word.starts_with('-') ? command.get_option_no_throw(name) : nullptr;
+    if (option == nullptr) continue;
+
+    const bool takes_next = option->get_expected_max() > 0 && name == word && i + 1 < words.size();
+    if (option->get_expected_max() == 0) word = name;
+    word = shell_word(word) + (takes_next ? " " + shell_word(words[++i]) : "");
+    if (option->get_group() != "Output" && !contains(kOmitted, option->get_name()))
+      options.repeated += " " + word;
+  }
+
+  for (const std::string& file : options.files) options.repeated += " -f " + shell_word(file);
+  if (options.has_manifests() && !options.sets.empty())
+    options.repeated += " " + engine::stage_options({.sets = options.sets});
+  const std::string planners =
+      operators::repeated_options(bindings.passed_on, cli::subcommand_options(bindings.rows));
+  if (!planners.empty()) options.repeated += " --" + planners;
 }
 
 /// Empty if --previous, --offline and --accept make sense.
@@ -503,6 +552,7 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
                      shared.summary};
     options.one_cluster_option = bindings.one_cluster_option();
     bindings.configure_planners(command);
+    record_command(*app.get_subcommands().front(), {words.begin(), separator}, bindings);
     options.files = split_file_lists(options.files);
     options.all_namespaces = options.all_namespaces || options.is_offline;
     // Without both revisions, there is nothing to compare.

@@ -2,6 +2,7 @@
 #include "ballast/plan/estimate.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
+#include "plan/procedure.hpp"
 
 #include <fmt/format.h>
 
@@ -184,6 +185,15 @@ bool is_paced(const Plan& plan) {
 }
 
 void estimate_time(Plan& plan, const Transfer& transfer) {
+  if (!plan.stages.empty()) {
+    for (Plan& stage : plan.stages) estimate_time(stage, transfer);
+    Plan estimated = join_stages(plan.stages);
+    plan.steps = std::move(estimated.steps);
+    plan.totals = std::move(estimated.totals);
+    plan.assumptions = std::move(estimated.assumptions);
+    return;
+  }
+
   const auto parallel = static_cast<double>(transfer.parallel);
   const double end = told_end(plan);
   double total = 0;

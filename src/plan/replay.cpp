@@ -8,6 +8,7 @@
 #include <map>
 
 #include "ballast/core/strings.hpp"
+#include "plan/procedure.hpp"
 
 namespace ballast::plan {
 namespace {
@@ -120,10 +121,21 @@ class Inspector {
       add(std::nullopt, "result",
           fmt::format("the result is \"no change\", but {} steps are listed", count_));
     }
+    if (!plan_.stages.empty()) inspect_stages();
     return std::move(flaws_);
   }
 
  private:
+  void inspect_stages() {
+    if (const int steps = steps_before(plan_, plan_.stages.size()); steps != count_)
+      add(std::nullopt, "stages",
+          fmt::format("the stages have {} steps, but {} are listed", steps, count_));
+    for (const Plan& stage : plan_.stages) {
+      if (!stage.stages.empty() || stage.system != plan_.system)
+        return add(std::nullopt, "stages", "each stage must be a single plan of the same system");
+      for (Flaw& flaw : Inspector(stage).run()) add(std::nullopt, "stages", std::move(flaw.text));
+    }
+  }
   void inspect_step(std::size_t index) {
     const Step& step = plan_.steps[index];
     const int number = static_cast<int>(index) + 1;

@@ -485,10 +485,12 @@ plan::Plan with_past_harm(const plan::Plan& saved, const std::vector<int>& made,
   return rest;
 }
 
-Recheck::Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Plan& rest)
+Recheck::Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Plan& rest,
+                 StageProgress progress)
     : saved_(saved),
       steps_(steps),
       rest_(rest),
+      progress_(progress),
       before_(review_of(saved)),
       now_(review_of(rest)),
       verdict_(verdict_from(rest, now_)) {
@@ -536,7 +538,39 @@ bool Recheck::has_new_danger() const {
          ((now_.level >= Level::Unsafe || has_run) && std::ranges::any_of(warnings_, is_new));
 }
 
+std::string_view Recheck::stage_obstacle() const {
+  if (progress_.state == StageProgress::State::Running) return "the operator has steps left";
+  if (progress_.state == StageProgress::State::Unknown)
+    return "the inputs lack the pods or the database's status";
+  if (has_new_danger() || now_.level >= Level::Unsafe)
+    return "the remaining stages are blocked or not safe";
+  if (!steps_.holds()) return "the cluster differs from the plan";
+
+  const auto is_worse = [](const ChangedCheck& change) { return change.now > change.before; };
+  return std::ranges::any_of(changes_, is_worse) ? "a check has a worse result than in the plan"
+                                                 : "";
+}
+
+std::string Recheck::stage_headline() const {
+  constexpr std::array kStates{"is running", "has finished",
+                               "is applied, but its progress is unknown"};
+  const std::size_t applied = progress_.applied;
+  std::string text = applied == 0
+                         ? "No stage has started."
+                         : fmt::format("Stage {} of {} {}.", applied, saved_.stages.size(),
+                                       kStates.at(static_cast<std::size_t>(progress_.state)));
+  if (applied == saved_.stages.size()) return text;
+
+  const std::string_view obstacle = stage_obstacle();
+  if (obstacle.empty()) return fmt::format("{} Stage {} may start.", text, applied + 1);
+  return fmt::format("{} Do not start stage {}: {}.", text, applied + 1, obstacle);
+}
+
 std::string Recheck::headline() const {
+  return saved_.stages.empty() ? steps_headline() : stage_headline() + " " + steps_headline();
+}
+
+std::string Recheck::steps_headline() const {
   std::string summary = check_summary(saved_, steps_);
   if (now_.level == Level::Unchanged) return summary;
   // Valid steps must not read as a pass.
@@ -587,6 +621,14 @@ std::string Recheck::json() const {
       .set("saved_verdict", verdict_word(before_.level));
   if (const std::string text = assessment_text(verdict_); !text.empty())
     document.set("assessment", text);
+  if (!saved_.stages.empty()) {
+    constexpr std::array kStates{"running", "finished", "unknown"};
+    document.set("stage", ValueMap{{"applied", progress_.applied},
+                                   {"count", saved_.stages.size()},
+                                   {"state", kStates.at(static_cast<std::size_t>(progress_.state))},
+                                   {"next_may_start", progress_.applied < saved_.stages.size() &&
+                                                          stage_obstacle().empty()}});
+  }
   document.set("checks", checks_value(now_.checks));
   document.set("changed_checks", value_list(changes_, [](const ChangedCheck& change) {
                  return Value(ValueMap{{"code", change.code},

@@ -19,11 +19,20 @@ Value check_value(const plan::Plan& plan, const PlanCheck& check);
 /// inputs need not show that harm, such as lost data.
 plan::Plan with_past_harm(const plan::Plan& saved, const std::vector<int>& made, plan::Plan rest);
 
+/// How far a cluster has come in a procedure.
+struct StageProgress {
+  enum class State : std::uint8_t { Running, Finished, Unknown };
+
+  std::size_t applied = 0;        ///< the number of stages whose edits the cluster has
+  State state = State::Finished;  ///< of the last of them
+};
+
 /// Its arguments must outlive it.
 class Recheck {
  public:
   /// `rest` is the plan that `hplan resume` prints.
-  Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Plan& rest);
+  Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Plan& rest,
+          StageProgress progress = {});
 
   /// Whether a check now finds a danger or a block that the reviewers of the plan did not see.
   [[nodiscard]] bool has_new_danger() const;
@@ -41,9 +50,15 @@ class Recheck {
     std::string text;  ///< of today's worst result; empty if the check no longer applies
   };
 
+  [[nodiscard]] std::string steps_headline() const;
+  /// Why the next stage of a procedure must not start; empty if it may.
+  [[nodiscard]] std::string_view stage_obstacle() const;
+  [[nodiscard]] std::string stage_headline() const;
+
   const plan::Plan& saved_;
   const PlanCheck& steps_;
   const plan::Plan& rest_;
+  StageProgress progress_;
   Review before_;
   Review now_;
   Verdict verdict_;

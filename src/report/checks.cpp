@@ -281,6 +281,53 @@ Review reviewed(const plan::Plan& plan, bool counts_cures) {
   return review;
 }
 
+/// The findings that were added to a whole procedure, such as a wrong checksum.
+std::vector<Mention> mentions_outside_stages(const plan::Plan& procedure) {
+  std::set<std::string_view> codes;
+  for (const plan::Plan& stage : procedure.stages) {
+    for (const Mention& mention : mentions_in(stage)) codes.insert(mention.code);
+  }
+  return filtered(mentions_in(procedure),
+                  [&](const Mention& mention) { return !codes.contains(mention.code); });
+}
+
+/// Each stage is judged alone, so that a later one can neither confirm nor cure an earlier one.
+Review reviewed_in_stages(const plan::Plan& procedure) {
+  Review review;
+  std::vector<Judged> results;
+  int number = 0;
+  for (const plan::Plan& stage : procedure.stages) {
+    Review own = review_of(stage);
+    const std::string suffix = fmt::format(" (stage {})", ++number);
+    for (Judged& check : own.checks) {
+      if (check.result != CheckResult::NotChecked && !check.is_preexisting) check.text += suffix;
+      if (!check.moment.empty()) check.moment += suffix;
+      // What one stage passes, such as "no pod is restarted", need not be true of the others.
+      if (check.result == CheckResult::Passed) check.is_implied = true;
+    }
+    append_all(results, own.checks);
+    append_all(review.by_cause, own.by_cause);
+    if (review.premise.empty()) review.premise = own.premise;
+    review.level = std::max(review.level, own.level);
+  }
+
+  const std::vector<Mention> mentions = mentions_outside_stages(procedure);
+  for (const auto rows :
+       {table_of(procedure.system).checks, std::span<const CheckRow>(kGeneralChecks)}) {
+    for (const CheckRow& row : rows) {
+      Findings found(procedure, row);
+      found.results =
+          filtered(results, [&](const Judged& check) { return check.code == row.code; });
+      for (const Mention& mention : mentions) {
+        if (affects(mention.row, procedure.system, row.code)) apply_mention(mention, found, review);
+      }
+      settle(std::move(found.results), review.checks);
+    }
+  }
+  review.level = std::max(review.level, level_from(procedure, review.checks));
+  return review;
+}
+
 }  // namespace
 
 void merge_inputs(std::vector<std::string_view>& inputs, std::span<const std::string_view> more) {
@@ -290,6 +337,7 @@ void merge_inputs(std::vector<std::string_view>& inputs, std::span<const std::st
 }
 
 Review review_of(const plan::Plan& plan) {
+  if (!plan.stages.empty()) return reviewed_in_stages(plan);
   Review review = reviewed(plan, true);
   // A problem is cured only if the operator is known to finish.
   const auto is_cured = [](const Judged& check) { return check.origin() == Origin::Cured; };

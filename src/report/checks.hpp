@@ -50,6 +50,9 @@ struct Review {
 
 Review review_of(const plan::Plan& plan);
 
+/// Whether --fail-on danger rejects the plan.
+inline bool is_rejected(const plan::Plan& plan) { return review_of(plan).level >= Level::Unsafe; }
+
 /// The level that people read. If only inputs are missing, there is nothing to review.
 Level shown_level(const Review& review);
 

@@ -146,9 +146,32 @@ std::string capacity_text(const plan::Totals& totals) {
   return (is_partial ? "at least " : totals.removed > 0 ? "up to " : "") + join(parts, ", ") + ".";
 }
 
+Remark last_point_of_return(const plan::Plan& procedure) {
+  int number = 0;
+  for (const plan::Plan& stage : procedure.stages) {
+    ++number;
+    const bool is_lasting = !known_consequences(stage, {}).lasting.empty();
+    if (stage.result == plan::Outcome::NoChange ||
+        (!is_lasting && is_understood(stage, review_of(stage))))
+      continue;
+    return {"Last point of return",
+            fmt::format("before stage {}{}.", number,
+                        is_lasting ? "" : ", which may not be reversible"),
+            {},
+            Safety::Caution};
+  }
+  return {"Last point of return", "none, because every planned stage can be undone."};
+}
+
 }  // namespace
 
 std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review) {
+  if (!plan.stages.empty()) {
+    const std::string capacity = capacity_text(plan.totals);
+    return {{"Peak extra capacity", capacity.empty() ? "none." : capacity},
+            last_point_of_return(plan)};
+  }
+
   Consequences found = known_consequences(plan, review);
   const bool has_effects =
       !table_of(plan.system).consequences.empty() && (!plan.steps.empty() || stops_early(plan));
@@ -201,6 +224,7 @@ bool is_noticed(const plan::Plan& plan, const plan::Step& step) {
 }
 
 std::string lasting_text(const plan::Plan& plan) {
+  if (!plan.stages.empty()) return "";  // Each stage says it for itself.
   const std::vector<std::string> lasting = known_consequences(plan, {}).lasting;
   return lasting.empty() ? "" : "Cannot be undone: " + join(lasting, "; ") + ".";
 }

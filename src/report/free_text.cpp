@@ -40,6 +40,16 @@ std::size_t end_of_path(std::string_view assignment) {
   return equals;
 }
 
+/// The command of a route also repeats the user's options and earlier stages, whose values cannot
+/// be told apart any more.
+void withhold_route_command(plan::Plan& plan) {
+  if (!plan.route) return;
+  for (plan::Blocked& blocked : plan.blocked) {
+    for (plan::Remedy& remedy : blocked.remedies) std::erase(remedy.commands, plan.route->command);
+  }
+  plan.route->command.clear();
+}
+
 }  // namespace
 
 bool FreeText::add(const std::string& path, const Value& value) {
@@ -157,7 +167,9 @@ void FreeText::withhold_block(plan::Blocked& blocked) const {
 plan::Plan FreeText::for_comment(plan::Plan plan) const {
   FreeText all = *this;
   all.hides_all_quotes_ = true;
+  for (plan::Plan& stage : plan.stages) all.withhold_changes(stage);
   all.withhold_changes(plan);
+  withhold_route_command(plan);
   for (const char* key : {"name", "namespace"}) {
     if (const Value* name = plan.cluster.find(key)) all.add("metadata.name", *name);
   }
@@ -166,6 +178,8 @@ plan::Plan FreeText::for_comment(plan::Plan plan) const {
     for (auto& entry : list) entry.text = all.withheld(entry.text);
   };
   plan.headline = all.withheld(plan.headline);
+  if (plan.route) plan.route->text = all.withheld(plan.route->text);
+  for (plan::Plan& stage : plan.stages) stage = all.for_comment(std::move(stage));
   withhold_texts(plan.warnings);
   for (auto* list : {&plan.assumptions, &plan.notes, &plan.deferred, &plan.later})
     withhold_texts(*list);
@@ -175,6 +189,7 @@ plan::Plan FreeText::for_comment(plan::Plan plan) const {
     step.reason.text = all.withheld(step.reason.text);
     withhold_texts(step.risks);
     withhold_texts(step.waits_for);
+    withhold_texts(step.done_when);
   }
   return plan;
 }

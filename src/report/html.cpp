@@ -24,6 +24,7 @@
 #include "report/html_charts.hpp"
 #include "report/html_page.hpp"
 #include "report/html_steps.hpp"
+#include "report/procedure.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
 
@@ -54,6 +55,7 @@ class HtmlPrinter {
     print_navigation(!map.empty(), !timeline.empty());
     print_warnings("dangers", "Dangers", dangers_of(plan_));
     print_blocked();
+    print_stages();
     print_consequences(consequences_of(plan_, review));
     print_goal();
     // A long list of moves would push the map of Ganeti's nodes off the first screen.
@@ -186,6 +188,14 @@ class HtmlPrinter {
 
   static std::string remark_line(const RemarkLine& line) {
     return fmt::format("<{0}>{1}</{0}>", line.is_command ? "pre" : "div", html_text(line.text));
+  }
+
+  void print_stages() {
+    const std::vector<Remark> remarks = staging_remarks(plan_);
+    if (!remarks.empty()) out_ += "<h2>Stages</h2>\n";
+    for (const Remark& remark : remarks)
+      out_ += fmt::format("<p><b>{}</b></p>\n{}\n", html_text(remark_text(remark)),
+                          joined(remark.lines, "", remark_line));
   }
 
   void print_goal() {

@@ -19,6 +19,7 @@
 #include "ballast/report/words.hpp"
 #include "report/consequences.hpp"
 #include "report/free_text.hpp"
+#include "report/procedure.hpp"
 #include "report/system_table.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
@@ -87,6 +88,7 @@ class MarkdownPrinter {
     for (const std::string& text : figure_lines(plan_)) item(text);
     print_warnings("Dangers", dangers_of(plan_));
     print_blocked();
+    print_stages();
     print_warnings("Warnings", other_warnings_of(plan_));
     print_steps();
     print_summary();
@@ -107,6 +109,15 @@ class MarkdownPrinter {
     line(fmt::format("- {}", escaped(text)));
   }
   void heading(std::string_view title) { out_ += fmt::format("\n## {}\n\n", title); }
+
+  void print_stages() {
+    const std::vector<Remark> remarks = staging_remarks(plan_);
+    if (!remarks.empty()) heading("Stages");
+    for (const Remark& remark : remarks) {
+      item(remark_text(remark));
+      for (const RemarkLine& below : remark.lines) item(below.text, 2);
+    }
+  }
 
   void print_blocked() {
     if (plan_.blocked.empty()) return;
@@ -328,7 +339,8 @@ std::string bounded_list(const std::vector<std::string>& items) {
 std::vector<std::string> remark_items(const std::vector<Remark>& remarks) {
   std::vector<std::string> items;
   for (const Remark& remark : remarks) {
-    items.push_back(fmt::format("- **{}:** {}\n", remark.label, escaped(clipped(remark.text))));
+    const std::string label = remark.label.empty() ? "" : fmt::format("**{}:** ", remark.label);
+    items.push_back(fmt::format("- {}{}\n", label, escaped(clipped(remark.text))));
     // The commands of a fix go below it.
     for (const RemarkLine& line : remark.lines) {
       const std::string text = clipped(line.text);
@@ -355,7 +367,7 @@ std::string plan_to_comment(const plan::Plan& plan) {
   std::string text = verdict_markdown(verdict, "###");
   const auto item = [](const std::string& line) { return "- " + escaped(clipped(line)) + "\n"; };
   add_list(text, "Changes", mapped(summary.changes, item));
-  add_list(text, "Consequences", remark_items(summary.alerts));
+  add_list(text, plan.stages.empty() ? "Consequences" : "Stages", remark_items(summary.alerts));
   add_list(text, "Fullest nodes, before and after", mapped(summary.fullest, item));
   add_list(text, "Steps", mapped(summary.outline.items, [&](const OutlineItem& one) {
              return numbers_steps(plan)

@@ -123,6 +123,13 @@ class Writer {
     map_.emplace_back(std::string(key), Value::list());
     steps_ = {key, steps.size(), [this, &steps](std::size_t i) { return written(steps[i]); }};
   }
+  void write_judged(const plan::Plan& plan) {
+    describe(*this, plan);
+    const Review review = review_of(plan);
+    required("verdict", std::string(verdict_word(review.level)));
+    optional("assessment", assessment_text(verdict_from(plan, review)));
+    required("checks", checks_value(review.checks));
+  }
   [[nodiscard]] const LazyList& steps() const { return steps_; }
   ValueMap take() { return std::move(map_); }
 
@@ -133,6 +140,11 @@ class Writer {
   static Value written(double number) { return {number}; }
   static Value written(bool flag) { return {flag}; }
   static Value written(const Value& value) { return value; }
+  static Value written(const plan::Plan& stage) {
+    Writer writer;
+    writer.write_judged(stage);
+    return Value(writer.take()).set("steps", writer.written(stage.steps));
+  }
   template <class T>
   requires std::is_enum_v<T>
   static Value written(T word) { return {json_word(word)}; }
@@ -171,11 +183,7 @@ std::string sealed_json(const plan::Plan& plan) {
   writer.required("kind", std::string("plan"));
   writer.required("format", std::string(kPlanFormat));
   writer.required("version", kPlanVersion);
-  describe(writer, plan);
-  const Review review = review_of(plan);
-  writer.required("verdict", std::string(verdict_word(review.level)));
-  writer.optional("assessment", assessment_text(verdict_from(plan, review)));
-  writer.required("checks", checks_value(review.checks));
+  writer.write_judged(plan);
   ValueMap map = writer.take();
   std::string seal = sha256_hex(json_canonical(map, "seal", writer.steps()));
   const auto fingerprint = std::ranges::find(map, "fingerprint", &ValueMap::value_type::first);

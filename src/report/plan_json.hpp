@@ -245,6 +245,7 @@ void describe(Archive& a, Field<Archive, plan::Totals> totals) {
   a.optional("per_node", totals.per_node);
   a.optional("fullest_disk_percent", totals.fullest_disk_percent);
   a.optional("extra", totals.extra);
+  a.optional("growth", totals.growth);
 }
 
 template <class Archive>
@@ -307,6 +308,21 @@ void describe(Archive& a, Field<Archive, plan::PlacedPod> pod) {
   a.optional("after", pod.after);
 }
 
+template <class Archive>
+void describe(Archive& a, Field<Archive, plan::RouteStage> stage) {
+  a.required("set", stage.set);
+  a.optional("peer_set", stage.peer_set);
+  a.required("verdict", stage.verdict);
+}
+
+template <class Archive>
+void describe(Archive& a, Field<Archive, plan::Route> route) {
+  a.required("text", route.text);
+  a.required("stages", route.stages);
+  a.required("command", route.command);
+  a.required("end_differs", route.end_differs);
+}
+
 /// All of the document but kind, format, version, seal, verdict, assessment and checks.
 template <class Archive>
 void describe(Archive& a, Field<Archive, plan::Plan> plan) {
@@ -341,6 +357,8 @@ void describe(Archive& a, Field<Archive, plan::Plan> plan) {
   a.optional("pods", plan.pods);
   a.optional("fault_domains", plan.fault_domains);
   a.optional("goal", plan.goal);
+  a.optional("route", plan.route);
+  a.optional("stages", plan.stages);
 }
 
 }  // namespace ballast::report

@@ -210,6 +210,9 @@ class Reader {
     reader.unknown_keys = unknown_keys;
     if (error_) return;
     describe(reader, fields);
+    // The judgement of a stage follows from its other keys.
+    if constexpr (std::is_same_v<T, plan::Plan>)
+      reader.known_.insert(reader.known_.end(), {"verdict", "assessment", "checks"});
     reader.expect_no_other_keys();
   }
 

@@ -17,8 +17,11 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
+#include "core/strings.hpp"
+#include "plan/procedure.hpp"
 #include "report/checks.hpp"
 #include "report/pool.hpp"
+#include "report/procedure.hpp"
 #include "report/system_table.hpp"
 
 namespace ballast::report {
@@ -126,6 +129,8 @@ class ScriptPrinter {
     for (const plan::Warning& warning : other_warnings_of(plan_))
       comment(warning_line(plan_.system, warning));
     for (const std::string& text : figure_lines(plan_)) comment(text);
+    for (const Remark& remark : staging_remarks(plan_))
+      comments(trimmed(remark_text(remark), "."), mapped(remark.lines, &RemarkLine::text));
     comments("Before and after", change_lines(plan_));
     for (const Section& section : sections_of(plan_)) comments(section.title, section.lines);
     if (is_roll()) {
@@ -232,6 +237,9 @@ class ScriptPrinter {
   void print_step(const plan::Step& step) {
     const std::string title = describe_step(step);
     line(fmt::format("if begin {} {}; then", step.n, quoted_line(title)));
+    if (const auto* stage = find_by(step.waits_for, plan::kStageGate, &plan::Wait::gate))
+      line("  echo " + quoted_line("  This step starts when " + stage->text +
+                                   ". hplan check says when you may apply it."));
     add_estimate(step);
     if (!is_watch_ && copies_to_mirror(step)) {
       line(fmt::format("  resync {} {} {} {}", step.n, more_seconds_, shell_word(step.subject.name),
@@ -313,6 +321,8 @@ class ScriptPrinter {
 
   /// An operator's step without a gate is confirmed only by the gate of a later step.
   [[nodiscard]] std::string unconfirmed_notice() const {
+    if (!plan_.stages.empty() && plan_.stages.back().steps.empty())
+      return "The last stage has no steps, so this script cannot confirm it. Run hplan check.";
     if (!is_watch_ || is_roll() || plan_.steps.empty() || has_gate(plan_.steps.back())) return {};
     const auto confirmed = std::find_if(plan_.steps.rbegin(), plan_.steps.rend(), has_gate);
     return fmt::format(

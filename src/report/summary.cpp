@@ -23,6 +23,7 @@
 #include "report/checks.hpp"
 #include "report/consequences.hpp"
 #include "report/pool.hpp"
+#include "report/procedure.hpp"
 #include "report/system_table.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
@@ -160,6 +161,7 @@ class Summariser {
     out_.verdict = verdict_from(plan_, review_);
     add_warnings(plan::Severity::Danger, "Danger", Safety::Unsafe, out_.alerts);
     add_blocks();
+    append_all(out_.alerts, route_remarks(plan_));
     add_consequences();
     add_downtime();
     add_warnings(plan::Severity::Warning, "Warning", Safety::Caution, out_.alerts);
@@ -168,8 +170,8 @@ class Summariser {
     add_texts(plan_.deferred, "Not in this plan");
     add_texts(plan_.later, "Later");
     add_texts(plan_.assumptions, kAssumedLabel);
-    add_warnings(plan::Severity::Note, "Note", Safety::Safe, out_.remarks);
-    add_texts(plan_.notes, "Note");
+    add_warnings(plan::Severity::Note, kNoteLabel, Safety::Safe, out_.remarks);
+    add_texts(plan_.notes, kNoteLabel);
     add_start();
     add_fullest();
     if (!has_operator(plan_.system)) shorten_names();
@@ -373,7 +375,9 @@ class Summariser {
 
 }  // namespace
 
-Summary uncut_summary_of(const plan::Plan& plan) { return Summariser(plan).run(); }
+Summary uncut_summary_of(const plan::Plan& plan) {
+  return plan.stages.empty() ? Summariser(plan).run() : procedure_summary(plan);
+}
 
 std::vector<std::string> cut_changes(std::vector<std::string> changes, std::size_t most) {
   assert(most > 0);

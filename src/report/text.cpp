@@ -26,6 +26,7 @@
 #include "ballast/report/words.hpp"
 #include "core/terminal_layout.hpp"
 #include "report/consequences.hpp"
+#include "report/procedure.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::report {
@@ -82,6 +83,11 @@ class TextPrinter {
     if (plan_.differences) print_lines("Changes", mapped(*plan_.differences, difference_text));
     print_warnings("Dangers", dangers_of(plan_), Ink::Alarm);
     print_blocked();
+    for (const Remark& remark : staging_remarks(plan_)) {
+      heading(remark_text(remark));
+      for (const RemarkLine& below : remark.lines)
+        line(2, Line{below.text, Ink::Plain, below.is_command});
+    }
     print_warnings("Warnings", other_warnings_of(plan_), Ink::Plain);
     if (plan_.goal) {
       print_lines("Goal", {plan_.goal->text});
@@ -382,7 +388,7 @@ class SummaryPrinter {
   /// the phases never do.
   std::string run() {
     constexpr std::size_t kFewChanges = 3;
-    if (fits(summary_.outline, kMostChanges)) return out_;
+    if (fits(summary_.outline, kMostChanges) || !plan_.stages.empty()) return out_;
     if (numbers_steps(plan_) && !is_recovery(plan_)) return out_;
     // The waves are what the reader of a roll has asked for.
     if (plan_.system == plan::System::Pool && fits_compactly(summary_.outline)) return out_;
@@ -503,7 +509,8 @@ class SummaryPrinter {
   void print_remarks(const std::vector<Remark>& remarks, bool is_apart = true) {
     if (is_apart && !remarks.empty()) out_ += gap_;
     for (const Remark& remark : remarks) {
-      paragraph(fmt::format("{}: ", remark.label), remark.text, 2,
+      if (remark.label.empty() && &remark != remarks.data()) out_ += gap_;
+      paragraph(remark.label.empty() ? "" : fmt::format("{}: ", remark.label), remark.text, 2,
                 remark.level == Safety::Safe ? Ink::Plain : ink_of(remark.level));
       for (const RemarkLine& line : remark.lines) {
         if (line.is_command) {

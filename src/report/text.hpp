@@ -31,5 +31,6 @@ std::string full_text_with(const plan::Plan& plan, const TextOptions& options,
 std::string escaped(std::string_view text);
 
 inline constexpr std::string_view kAssumedLabel = "Assumed";
+inline constexpr std::string_view kNoteLabel = "Note";
 
 }  // namespace ballast::report

@@ -264,7 +264,8 @@ class Run {
           "again.\n");
     }
 
-    if (command == "check") return print_check(plan, std::move(today->check), today->plan);
+    if (command == "check")
+      return print_check(plan, std::move(today->check), today->plan, today->progress);
     return cli::print_plan_under(policy, std::move(today->plan), wishes_.output, "hplan", streams_);
   }
 
@@ -274,9 +275,10 @@ class Run {
            !source.rapi_address.empty();
   }
 
-  int print_check(const plan::Plan& plan, report::PlanCheck found, const plan::Plan& rest) {
+  int print_check(const plan::Plan& plan, report::PlanCheck found, const plan::Plan& rest,
+                  report::StageProgress progress = {}) {
     found.seal_holds = seal_holds_;
-    const report::Recheck recheck(plan, found, rest);
+    const report::Recheck recheck(plan, found, rest, progress);
     const int status = cli::write_output(text_of(plan, recheck), wishes_.output, "hplan", streams_);
     if (status != cli::kDone) return status;
 

@@ -139,14 +139,14 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
   const auto is_idle = [](const engine::Answer& today) {
     return today && today->plan.value().result == plan::Outcome::NoChange;
   };
-  const bool knows_edit = saved.steps.empty() || gives_edit(given) ||
+  const bool knows_edit = saved.steps.empty() || !saved.stages.empty() || gives_edit(given) ||
                           saved.options.find("set") != nullptr ||
                           saved.options.find("temporary") != nullptr;
   const bool may_lack_desired =
       !knows_edit && is_idle(answer) &&
       (!is_undo || is_idle((*planner)->answer(*inputs, request_for(false))));
   return PlanToday{std::move(answer->plan).value(), std::move(answer->check).value(),
-                   may_lack_desired};
+                   may_lack_desired, answer->progress};
 }
 
 Result<engine::Response> roll_today(const plan::Plan& saved, const cli::GivenOptions& given) {

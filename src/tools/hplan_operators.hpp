@@ -28,6 +28,7 @@ struct PlanToday {
   /// A plan records --set but not --desired. Without that file, the planner finds nothing to do
   /// even if the change was never applied.
   bool may_lack_desired = false;
+  report::StageProgress progress{};
 };
 
 /// What is left of a saved plan, or its undo, with the plan's own options and the `given` ones.

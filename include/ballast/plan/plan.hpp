@@ -265,6 +265,9 @@ struct Totals {
   std::optional<std::int64_t> seconds_expected{};  ///< if it is estimated apart from the minimum
   std::optional<Peak>
       extra{};  ///< the most that the pods and volumes need beyond what they have now
+  /// What they need at the end beyond what they have now, which can be negative. Only the stage of
+  /// a procedure has it.
+  std::optional<Peak> growth{};
   friend bool operator==(const Totals&, const Totals&) = default;
 };
 
@@ -334,6 +337,22 @@ struct PlacedPod {
   friend bool operator==(const PlacedPod&, const PlacedPod&) = default;
 };
 
+struct RouteStage {
+  std::vector<std::string> set;       ///< PATH=VALUE
+  std::vector<std::string> peer_set;  ///< the same for the other objects of the database
+  std::string verdict;
+  friend bool operator==(const RouteStage&, const RouteStage&) = default;
+};
+
+/// A procedure that is accepted, for an edit that is not.
+struct Route {
+  std::string text;
+  std::vector<RouteStage> stages{};
+  std::string command{};     ///< the shell line that plans it
+  bool end_differs = false;  ///< from the desired state; `text` says how
+  friend bool operator==(const Route&, const Route&) = default;
+};
+
 struct Plan {
   System system = System::Ganeti;
   std::string tool;
@@ -375,6 +394,10 @@ struct Plan {
   std::vector<PlacedPod> pods{};
   std::optional<FaultDomains> fault_domains{};
   std::optional<GoalEdit> goal{};
+  std::optional<Route> route{};
+  /// The plans of several edits, each made on the result of the one before. The other fields then
+  /// describe all of them together. A stage has no stages.
+  std::vector<Plan> stages{};
   friend bool operator==(const Plan&, const Plan&) = default;
 };
 

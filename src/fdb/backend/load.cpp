@@ -196,8 +196,10 @@ class Loader {
     }
     append_all(cluster.disagreements,
                operators::further_remarks(source_.record.doubts, cluster.disagreements));
-    if (const Tree* labels = applied_ ? applied_->at({"metadata", "labels"}) : nullptr)
-      map_at(source_.resource, "metadata").set("labels", *labels);
+    for (const char* key : {"labels", "annotations"}) {
+      if (const Tree* desired = applied_ ? applied_->at({"metadata", key}) : nullptr)
+        map_at(source_.resource, "metadata").set(key, *desired);
+    }
     result_.source = std::make_shared<const operators::StateSource>(std::move(source_));
   }
 

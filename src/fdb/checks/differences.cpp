@@ -11,6 +11,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/model/cluster.hpp"
 #include "ballast/fdb/model/counts.hpp"
@@ -192,9 +193,33 @@ bool keeps_localities(const Cluster& snapshot, const ClusterSpec& desired) {
 struct SpecEdit : operators::FieldEdit {
   const Cluster& snapshot;
   const ClusterSpec& desired;
-  const plan::Plan& plan;
+  plan::Plan& plan;
   std::optional<bool>& keeps_localities;  ///< a cache that all fields share
 };
+
+/// No input shows the rules of RBAC. For a running cluster, the plan says how to look them up.
+void need_permission(const SpecEdit& edit, std::string_view request, std::string doubt,
+                     RuleFindings& found) {
+  if (!edit.snapshot.given.pods) return found.add(std::move(doubt));
+
+  std::set<std::string> accounts;
+  for (const ProcessGroup& group : edit.snapshot.groups)
+    accounts.insert(
+        lookup(edit.desired.of(group.process_class).pod.fields, "serviceAccountName", "default"));
+  const std::string& name_space = edit.snapshot.name_space;
+  const auto command_for = [&](const std::string& account) {
+    return fmt::format("kubectl -n {} auth can-i {} --as {}", shell_word(name_space), request,
+                       shell_word(fmt::format("system:serviceaccount:{}:{}", name_space, account)));
+  };
+
+  found.coverage = Coverage::Reported;
+  append_once(edit.plan.warnings,
+              {"pod-permissions",
+               plan::Severity::Warning,
+               fmt::format("{}. Check it first: {}", doubt, joined(accounts, "; ", command_for)),
+               {},
+               {}});
+}
 
 void untried_image(const SpecEdit& edit, RuleFindings& found) {
   const bool has_account = std::ranges::any_of(edit.desired.processes, [](const auto& settings) {
@@ -203,7 +228,7 @@ void untried_image(const SpecEdit& edit, RuleFindings& found) {
   if (!has_official_images(edit.desired)) {
     found.add("the image is not an official release");
   } else if (edit.change.to == Value("unified") && !has_account) {
-    found.add("the pods need the right to update themselves");
+    need_permission(edit, "patch pods", "the pods need the right to update themselves", found);
   }
 }
 
@@ -231,13 +256,26 @@ void new_localities(const SpecEdit& edit, RuleFindings& found) {
   }
   if (!edit.keeps_localities) edit.keeps_localities = keeps_localities(edit.snapshot, edit.desired);
   found.reason = "the replicas stay where they are";
-  if (!*edit.keeps_localities)
-    found.add("the database must move replicas to suit the new fault domains");
+  if (*edit.keeps_localities) return;
+  if (!edit.snapshot.given.nodes || !edit.snapshot.given.database)
+    return found.add("the database must move replicas to suit the new fault domains");
+
+  // With these inputs, the simulation has judged the zones and the space of the result.
+  found.reason.clear();
+  found.coverage = Coverage::Reported;
+  append_once(edit.plan.warnings,
+              {"localities-change",
+               plan::Severity::Warning,
+               "The database must move replicas to suit the new fault domains. Until its status is "
+               "healthy again, the replicas of some data can share one.",
+               {},
+               {}});
 }
 
 void node_watch(const SpecEdit& edit, RuleFindings& found) {
-  found.add_if(!edit.change.to.is_null() && edit.change.to != Value("false"));
-  if (found.list.empty()) new_localities(edit, found);
+  if (edit.change.to.is_null() || edit.change.to == Value("false"))
+    return new_localities(edit, found);
+  need_permission(edit, "watch nodes", std::string(found.rule.summary), found);
 }
 
 /// A new user cannot read the old files, but fsGroup lets it write to an empty volume.

@@ -194,7 +194,8 @@ plan::Blocked block_of(const Cluster& snapshot, const ClusterSpec& desired,
   plan::Blocked blocked = operators::to_blocked(std::move(block));
   blocked.text = step.observed;
   blocked.cycle = find_cycle(simulation.world, step);
-  blocked.remedies = find_remedies(snapshot, desired, options, simulation, step);
+  if (!options.skips_remedies)
+    blocked.remedies = find_remedies(snapshot, desired, options, simulation, step);
   return blocked;
 }
 

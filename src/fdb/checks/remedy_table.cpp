@@ -19,6 +19,7 @@
 #include "fdb/checks/resilience.hpp"
 #include "fdb/simulation/upgrade.hpp"
 #include "kube/new_nodes.hpp"
+#include "kube/volume_binder.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -157,14 +158,21 @@ class Table : RemedyContext {
   }
 
   void missing_capacity() {
+    const Member* pending =
+        dead_end.targets.empty() ? nullptr : simulation.world.find(dead_end.targets.front());
+    if (pending != nullptr && snapshot.scheduling && is_stateful(pending->process_class)) {
+      const std::string name =
+          lookup(desired.of(pending->process_class).volume.fields, "storageClassName");
+      if (kube::is_missing_class(*snapshot.scheduling, name))
+        return advise(kube::missing_class_advice(*snapshot.scheduling, name));
+    }
+
     if (contains(simulation.steps, Action::MarkForRemoval, &TraceStep::action) &&
         desired.automation.max_concurrent_replacements != 1) {
       add("replace one pod at a time, so that fewer pods run at once",
           "automationOptions.maxConcurrentReplacements=1",
           [](ClusterSpec& s) { s.automation.max_concurrent_replacements = 1; });
     }
-    const Member* pending =
-        dead_end.targets.empty() ? nullptr : simulation.world.find(dead_end.targets.front());
     const ProcessGroup* peer = find_where(snapshot.groups, [&](const ProcessGroup& one) {
       return pending != nullptr && one.process_class == pending->process_class &&
              !host_of(one).empty();
@@ -205,7 +213,7 @@ class Table : RemedyContext {
     const int tolerance = desired.redundancy().fault_tolerance;
     remove_groups(
         is_full
-            ? fmt::format("remove without exclusion, which is safe here, because the data is fully "
+            ? fmt::format("remove without exclusion; the data is fully "
                           "replicated and the fault tolerance is {}",
                           tolerance)
             : "remove without exclusion, but only if you know that the data is fully replicated",

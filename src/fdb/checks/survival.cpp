@@ -91,14 +91,15 @@ std::vector<std::string> spread_rule(const ClusterSpec& spec, const doc::Tree& d
   return assignments;
 }
 
-std::string spread_advice(const World& end, const doc::Tree& document,
-                          const kube::OtherPlacement& placement, const plan::Warning& finding) {
+operators::SpreadAdvice spread_advice(const World& end, const doc::Tree& document,
+                                      const kube::OtherPlacement& placement,
+                                      const plan::Warning& finding) {
   std::vector<std::string> rules;
   for (std::size_t i = 0; i < kClassCount; ++i) {
     const std::string key = lookup(placement.keys, std::string(name(class_at(i))));
     if (key.empty() || !is_stateful(class_at(i))) continue;
     if (key == kube::kZoneLabel && replicates_by_host(end))
-      return finding.code == operators::kSurvivalLost ? kZoneGoalAdvice : "";
+      return {.text = finding.code == operators::kSurvivalLost ? kZoneGoalAdvice : ""};
 
     // The scheduler also counts the pods that are being replaced, so a rule cannot settle every
     // edit.
@@ -108,7 +109,7 @@ std::string spread_advice(const World& end, const doc::Tree& document,
     if (std::ranges::none_of(end.spec.processes[i].pod.fields, is_rule))
       append_all(rules, spread_rule(end.spec, document, class_at(i), key));
   }
-  return rules.empty() ? "" : "To spread the pods, add: " + operators::set_options(rules);
+  return {.rules = std::move(rules)};
 }
 
 }  // namespace ballast::fdb

@@ -21,7 +21,8 @@ std::vector<std::string> spread_rule(const ClusterSpec& spec, const doc::Tree& d
                                      ProcessClass process_class, const std::string& key);
 
 /// For operators::Placements::advice.
-std::string spread_advice(const World& end, const doc::Tree& document,
-                          const kube::OtherPlacement& placement, const plan::Warning& finding);
+operators::SpreadAdvice spread_advice(const World& end, const doc::Tree& document,
+                                      const kube::OtherPlacement& placement,
+                                      const plan::Warning& finding);
 
 }  // namespace ballast::fdb

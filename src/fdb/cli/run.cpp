@@ -25,7 +25,7 @@ class FdbFrontend final : public operators::Frontend {
   }
 
   [[nodiscard]] PlannerOptions options() const {
-    PlannerOptions options{settings_.load, settings_.plan, settings_.drain, settings_.peer_sets};
+    PlannerOptions options{settings_.load, settings_.plan, settings_.drain};
     options.plan.spreads_by_class = settings_.by_class;
     return options;
   }
@@ -43,7 +43,9 @@ class FdbFrontend final : public operators::Frontend {
   }
 
   [[nodiscard]] operators::Directories directories() const override {
-    return {.state = settings_.write_state, .error_code = kProgram.file_code};
+    return {.state = settings_.write_state,
+            .stages = settings_.stages,
+            .error_code = kProgram.file_code};
   }
 
   [[nodiscard]] std::optional<engine::Drain> drain() const override {
@@ -83,6 +85,10 @@ class FdbFrontend final : public operators::Frontend {
     return cli::with_recorded(Value::map(), option_rows, settings_, cli::KeyStyle::Underscores);
   }
 
+  [[nodiscard]] std::vector<operators::StageOptions> later_stages() const override {
+    return settings_.later_stages;
+  }
+  [[nodiscard]] engine::Assignments peer_sets() const override { return settings_.peer_sets; }
   [[nodiscard]] std::optional<std::int64_t> stop_after() const override {
     return settings_.stop_after;
   }

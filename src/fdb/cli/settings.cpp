@@ -73,7 +73,8 @@ cli::OptionTable database_rows(Settings& s) {
        "output of status json in fdbcli"},
       {"peer", "plan hplan", kStateHeading, InPlan::No, cli::field::texts(s.peers, "FILE", "file"),
        "another FoundationDBCluster of the same database, planned together; repeatable"},
-      {"peer-set", "plan hplan", kStateHeading, InPlan::Reapplied, cli::field::texts(s.peer_sets, "PATH=VALUE", "none"),
+      {"peer-set", "plan hplan", kStateHeading, InPlan::Reapplied,
+       operators::for_stage(cli::field::texts(s.peer_sets, "PATH=VALUE", "none"), s, s.peer_sets, &operators::StageOptions::peer_sets),
        "change the desired spec of every peer; repeatable"},
   };
 }
@@ -122,6 +123,8 @@ cli::OptionTable subcommand_rows(Settings& s) {
        "the number of fault domains per class"},
       {"write-status", "groups", kSubcommandHeading, InPlan::No, cli::field::text(s.write_status, "FILE", "file"),
        "write the FoundationDBCluster with a status that lists these process groups"},
+      TableRow{"stages", "plan kubectl", kSubcommandHeading, InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
+       "also write the manifests to apply, one for each stage"}.for_one_cluster(),
       {"write-state", "plan (hplan)", kSubcommandHeading, InPlan::No, cli::field::text(s.write_state, "DIR", "file"),
        "write cluster.yaml, kube.json and status.json as they are after the plan"},
       TableRow{"stop-after", "plan (hplan)", kSubcommandHeading, InPlan::No, cli::field::integer(s.stop_after, "N", {1, kMany}),

@@ -14,26 +14,29 @@ namespace ballast::fdb {
 namespace {
 
 /// `plan_with` makes the same plan with other options.
-void judge_scheduler(const LoadedCluster& cluster, const World& end,
-                     const std::function<plan::Plan(const PlanOptions&)>& plan_with,
-                     plan::Plan& plan) {
-  if (cluster.request.asks<engine::Health>() || plan.steps.empty() || !plan.blocked.empty()) return;
+operators::SpreadAdvice judge_scheduler(
+    const LoadedCluster& cluster, const World& end,
+    const std::function<plan::Plan(const PlanOptions&)>& plan_with, plan::Plan& plan) {
+  if (cluster.request.asks<engine::Health>() || plan.steps.empty() || !plan.blocked.empty() ||
+      cluster.request.discards(plan))
+    return {};
   const auto plan_of_strategy = [&](std::uint64_t strategy) {
     PlanOptions options = cluster.options.plan;
     options.scheduler_strategy = strategy;
+    options.skips_remedies = true;
     return plan_with(options);
   };
   const auto advice = [&](const kube::OtherPlacement& placement, const plan::Warning& finding) {
     // --set does not edit the peers.
     return cluster.peers.empty()
                ? spread_advice(end, cluster.loaded.desired_spec, placement, finding)
-               : "";
+               : operators::SpreadAdvice();
   };
-  operators::judge_placements({other_placements(end), plan_of_strategy, advice}, plan);
+  return operators::judge_placements({other_placements(end), plan_of_strategy, advice}, plan);
 }
 
-engine::OrErrors<Planned> replayed_plan(const LoadedCluster& cluster, const Cluster& snapshot,
-                                        const ClusterSpec& desired) {
+engine::OrErrors<CheckedPlan> replayed_plan(const LoadedCluster& cluster, const Cluster& snapshot,
+                                            const ClusterSpec& desired) {
   const PlanOptions& options = cluster.options.plan;
   const std::int64_t generation = cluster.loaded.desired_generation;
   Planned planned = make_plan(snapshot, desired, options, generation);
@@ -43,8 +46,8 @@ engine::OrErrors<Planned> replayed_plan(const LoadedCluster& cluster, const Clus
   const auto plan_with = [&](const PlanOptions& other) {
     return make_plan(snapshot, desired, other, generation).plan;
   };
-  judge_scheduler(cluster, planned.simulation.world, plan_with, planned.plan);
-  return planned;
+  auto spread = judge_scheduler(cluster, planned.simulation.world, plan_with, planned.plan);
+  return CheckedPlan{std::move(planned), std::move(spread)};
 }
 
 /// The verdict that the same --set would get if a cluster ran the manifest.
@@ -91,7 +94,8 @@ engine::Answer plan_with_peers(const LoadedCluster& cluster) {
     judge_scheduler(cluster, simulation.world, plan_with, joint.plan);
 
   engine::Response response{.plan = std::move(joint.plan), .details = {to_brief(joint.trace)}};
-  if (!cluster.request.wants_state) return response;
+  response.edit = edit_facts(cluster, simulations, *response.plan);
+  if (!cluster.request.wants_state || cluster.request.discards(*response.plan)) return response;
 
   std::vector<Loaded> all{cluster.loaded};
   append_all(all, cluster.peers);
@@ -115,14 +119,17 @@ plan::Plan nothing_to_take_back(plan::Plan plan) {
 
 }  // namespace
 
-engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const ClusterSpec& desired) {
+engine::OrErrors<CheckedPlan> checked_plan(const LoadedCluster& cluster,
+                                           const ClusterSpec& desired) {
   return replayed_plan(cluster, cluster.loaded.snapshot, desired);
 }
 
-engine::Answer response_for(const LoadedCluster& cluster, Planned planned) {
+engine::Answer response_for(const LoadedCluster& cluster, CheckedPlan planned) {
   engine::Response response{.plan = std::move(planned.plan),
                             .details = {to_brief(planned.simulation.steps)}};
-  if (!cluster.request.wants_state) return response;
+  response.edit = edit_facts(cluster, {&planned.simulation, 1}, *response.plan);
+  response.edit.spread = std::move(planned.spread);
+  if (!cluster.request.wants_state || cluster.request.discards(*response.plan)) return response;
   return with_state(std::move(response), cluster, {&cluster.loaded, 1}, {&planned.simulation, 1});
 }
 

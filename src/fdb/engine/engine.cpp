@@ -37,6 +37,7 @@ void apply_request(const engine::Request& request, PlannerOptions& options) {
 
   options.plan.assume_healthy = request.assume_healthy;
   options.plan.allow_unsafe = request.allow_unsafe;
+  options.plan.skips_remedies = request.is_trial;
   options.plan.rate_mib = request.rate_mib;
   options.plan.parallel = static_cast<int>(request.parallel);
   if (request.saved != nullptr && undo == nullptr &&
@@ -46,6 +47,7 @@ void apply_request(const engine::Request& request, PlannerOptions& options) {
 
 /// The object of the inputs and then its peers, each with its own desired state.
 engine::OrErrors<std::vector<Loaded>> load_with_peers(const engine::InputSet& inputs,
+                                                      const engine::Assignments& peer_sets,
                                                       const PlannerOptions& options) {
   LoadRequest request = options.load;
   request.has_peers = true;
@@ -53,7 +55,7 @@ engine::OrErrors<std::vector<Loaded>> load_with_peers(const engine::InputSet& in
   objects.push_back(load_inputs(inputs, request));
   std::vector<std::string> manifests = mapped(inputs.current, &operators::Source::name);
 
-  request.sets = options.peer_sets;
+  request.sets = peer_sets;
   request.is_peer = true;
   request.name.clear();
   request.name_space.clear();
@@ -91,13 +93,17 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
                                              const engine::Request& request,
                                              PlannerOptions options) {
   apply_request(request, options);
+  // An earlier stage has already replaced the operator.
+  if (inputs.is_predicted && options.load.operator_version.is_known())
+    options.load.running_operator = options.load.operator_version;
+
   if (inputs.peers.empty()) {
     auto loaded = load_inputs(inputs, options.load);
     if (!loaded) return tl::unexpected(loaded.error());
     return LoadedCluster{inputs, request, std::move(options), std::move(*loaded)};
   }
 
-  auto objects = load_with_peers(inputs, options);
+  auto objects = load_with_peers(inputs, request.peer_sets, options);
   if (!objects) return tl::unexpected(objects.error());
   Loaded own = std::move(objects->front());
   objects->erase(objects->begin());

@@ -17,7 +17,6 @@ struct PlannerOptions {
   LoadRequest load{};
   PlanOptions plan{};
   DrainSelection drain{};
-  std::vector<std::string> peer_sets{};
 };
 
 engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,

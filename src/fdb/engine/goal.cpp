@@ -19,46 +19,14 @@ namespace {
 using doc::flow_text;
 using operators::GoalChoice;
 
-/// Lets the monitor of one pod template read the labels of its node. --set cannot append to a list,
-/// so the assignment repeats the items that the list has.
-void add_node_watch(const doc::Tree& spec, std::string_view owner, GoalChoice& choice) {
-  const auto named = [](const auto& items, std::string_view name) {
-    return find_where(items, [&](const doc::Tree& one) { return text_at(one, {"name"}) == name; });
-  };
-  const std::string path = fmt::format("processes.{}.podTemplate.spec.containers", owner);
-  const std::string variable = R"({name: ENABLE_NODE_WATCH, value: "true"})";
-  const auto& containers =
-      items_of(spec.at({"processes", owner, "podTemplate", "spec", "containers"}));
-  const doc::Tree* server = named(containers, "foundationdb");
-  if (server == nullptr) {
-    auto items = mapped(containers, flow_text);
-    items.push_back("{name: foundationdb, env: [" + variable + "]}");
-    return choice.set.push_back(fmt::format("{}=[{}]", path, join(items, ", ")));
-  }
-  const auto& variables = items_of(server->find("env"));
-  const doc::Tree* old = named(variables, "ENABLE_NODE_WATCH");
-  if (old != nullptr && text_at(*old, {"value"}) == "true") return;
-  auto items = filtered(
-      variables, [&](const doc::Tree& one) { return &one != old; }, flow_text);
-  items.push_back(variable);
-  choice.set.push_back(fmt::format("{}[name=foundationdb].env=[{}]", path, join(items, ", ")));
-}
-
 /// Makes the availability zone of its node the zone ID of each process.
 GoalChoice zones_as_fault_domains(const Loaded& loaded) {
   const ClusterSpec& spec = loaded.desired;
   GoalChoice choice;
   if (spec.fault_domain.key != kube::kZoneLabel)
     choice.set.push_back(fmt::format("faultDomain.key={}", kube::kZoneLabel));
-  choice.set.emplace_back("faultDomain.valueFrom=$NODE_LABEL_TOPOLOGY_KUBERNETES_IO_ZONE");
-  if (spec.image_type == ImageType::Split) choice.set.emplace_back("imageType=unified");
-  const PerClass<int> pods = wanted_pods(spec);
-  std::set<std::string_view> owners;
-  for (std::size_t i = 0; i < kClassCount; ++i) {
-    if (pods[i] > 0)
-      owners.insert(spec.processes[i].pod_is_general ? "general" : name(class_at(i)));
-  }
-  for (const std::string_view owner : owners) add_node_watch(loaded.desired_spec, owner, choice);
+  choice.set.push_back(fmt::format("faultDomain.valueFrom={}", kZoneVariable));
+  append_all(choice.set, node_label_access(loaded));
   // No running pod reports the new variable, so the operator would delete them all as one zone.
   if (spec.automation.deletion_mode != Mode::ProcessGroup)
     choice.set.emplace_back("automationOptions.deletionMode=ProcessGroup");

@@ -237,10 +237,10 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& quest
 
   // The script of a roll runs analyze in any state, and only status prints steps.
   const PlanOptions& options = cluster.options.plan;
-  const engine::OrErrors<Planned> rest =
+  const engine::OrErrors<CheckedPlan> rest =
       question.has_progress
           ? checked_plan(cluster, loaded.desired)
-          : make_plan(snapshot, loaded.desired, options, loaded.desired_generation);
+          : CheckedPlan{make_plan(snapshot, loaded.desired, options, loaded.desired_generation)};
   if (!rest) return tl::unexpected(rest.error());
 
   World now = make_world(snapshot, loaded.desired, options);

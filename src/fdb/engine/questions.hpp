@@ -22,11 +22,26 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
                                              const engine::Request& request,
                                              PlannerOptions options);
 
+struct CheckedPlan : Planned {
+  operators::SpreadAdvice spread{};
+};
+
 /// Simulates, converts and replays. The result points to the cluster's snapshot.
-engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const ClusterSpec& desired);
+engine::OrErrors<CheckedPlan> checked_plan(const LoadedCluster& cluster,
+                                           const ClusterSpec& desired);
 
 /// Adds the next state if the request asks for it.
-engine::Answer response_for(const LoadedCluster& cluster, Planned planned);
+engine::Answer response_for(const LoadedCluster& cluster, CheckedPlan planned);
+
+/// The simulations are those of the cluster and its peers. They are needed only for a next state.
+engine::EditFacts edit_facts(const LoadedCluster& cluster, std::span<const Simulation> simulations,
+                             const plan::Plan& plan);
+
+/// What a process can substitute for the availability zone of its node, after node_label_access().
+inline constexpr std::string_view kZoneVariable = "$NODE_LABEL_TOPOLOGY_KUBERNETES_IO_ZONE";
+
+/// The assignments that let all processes read the labels of their nodes.
+engine::Assignments node_label_access(const Loaded& loaded);
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& edit);
 engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal);

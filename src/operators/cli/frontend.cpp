@@ -30,6 +30,7 @@ engine::OrErrors<cli::ParsedLine> Frontend::configure(const std::string& command
 engine::Request Frontend::edit_request() {
   const CommonSettings& common = settings();
   engine::Request request{.sets = common.sets,
+                          .peer_sets = peer_sets(),
                           .name = common.name,
                           .name_space = common.name_space,
                           .now = common.now,
@@ -37,7 +38,8 @@ engine::Request Frontend::edit_request() {
                           .allow_unsafe = common.allow_unsafe,
                           .rate_mib = common.rate_mib,
                           .parallel = common.parallel,
-                          .tool = std::string(program().tool)};
+                          .tool = std::string(program().tool),
+                          .command = common.command};
   if (!common.goals.empty()) request.question = parse_goal(common.goals).value();
   return request;
 }
@@ -47,9 +49,15 @@ engine::OrErrors<engine::Request> Frontend::request(std::string_view command) {
   const CommonSettings& common = settings();
   if (is_health_command(command) && common.format == cli::PlanFormat::Shell)
     return no_shell_form(program(), command);
+  for (const StageOptions& stage : common.later_stages) {
+    if (stage.desired.empty() && stage.sets.empty() && stage.peer_sets.empty())
+      return wrong_usage({std::string(program().usage_code), "--then",
+                          "a stage is empty; give its manifests or its --set after this option"});
+  }
 
   engine::Request request = edit_request();
   request.wants_state = !directories().state.empty();
+  request.wants_stages = !directories().stages.empty();
   request.stop_after = stop_after();
   request.options = recorded_options();
 
@@ -74,14 +82,25 @@ engine::OrErrors<InputSet> Frontend::read(const engine::Request& request) const 
   InputFiles given = files();
   given.takes_desired = !drain() && !request.asks<engine::Roll, engine::JoinPool>();
   // A goal edits one cluster, but its state must not lose the others.
-  given.takes_peers = request.asks<engine::Edit>() || request.wants_state;
+  given.takes_peers =
+      request.asks<engine::Edit>() || request.wants_state || !later_stages().empty();
 
   auto inputs = InputReader().read(given);
-  if (inputs) return std::move(*inputs);
+  if (inputs) return with_later_stages(std::move(*inputs));
 
   const Error& error = inputs.error();
   return refusal({std::string(program().file_code), error.place.file.empty() ? "--current" : "-",
                   error.message, error.place});
+}
+
+InputSet Frontend::with_later_stages(InputSet inputs) const {
+  InputReader reader;
+  for (const StageOptions& stage : later_stages()) {
+    const auto manifests =
+        mapped(stage.desired, [&](const std::string& path) { return reader.source(path); });
+    inputs.later_stages.push_back({manifests, stage.sets, stage.peer_sets});
+  }
+  return inputs;
 }
 
 engine::Answer Frontend::ask(const engine::Request& request) const {

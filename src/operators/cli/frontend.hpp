@@ -61,6 +61,8 @@ class Frontend {
 
   [[nodiscard]] engine::OrErrors<InputSet> read(const engine::Request& request) const;
 
+  /// Adds the edits that follow --then, as read() does.
+  [[nodiscard]] InputSet with_later_stages(InputSet inputs) const;
   /// Reads the files, and answers the request.
   [[nodiscard]] engine::Answer ask(const engine::Request& request) const;
 
@@ -70,6 +72,8 @@ class Frontend {
   [[nodiscard]] virtual engine::OrErrors<void> check_usage(std::string_view command) const = 0;
   [[nodiscard]] virtual Value recorded_options() const = 0;
   [[nodiscard]] virtual std::optional<std::int64_t> stop_after() const = 0;
+  [[nodiscard]] virtual std::vector<StageOptions> later_stages() const = 0;
+  [[nodiscard]] virtual Assignments peer_sets() const { return {}; }
   engine::Request edit_request();
 };
 

@@ -2,6 +2,8 @@
 #include "operators/cli/output.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/report/formats.hpp"
 #include "ballast/report/words.hpp"
@@ -12,7 +14,9 @@
 #include "report/checks.hpp"
 #include "report/text.hpp"
 #include "report/verdict.hpp"
+#include <algorithm>
 #include <array>
+#include <filesystem>
 #include <fmt/format.h>
 
 namespace ballast::operators {
@@ -52,6 +56,9 @@ void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& p
       streams.err_verbatim(line + "\n");  // It can hold commands.
     }
   }
+  if (plan.route && plan.blocked.empty())
+    streams.err_verbatim(fmt::format("{}: remedy: {} ({})\n", tool, visible(plan.route->text),
+                                     visible(plan.route->command)));
   for (const plan::Warning& warning : plan.warnings) {
     if (warning.severity == plan::Severity::Note && !is_verbose) continue;
     if (warning.severity != plan::Severity::Danger && only_dangers) continue;
@@ -111,6 +118,22 @@ Status write_saved_plan(const std::string& file, const engine::Response& respons
   return write_file(file, report::plan_to_json(response.plan.value()));
 }
 
+/// Whoever applies the whole directory would also apply the stages of an earlier run.
+std::vector<std::string> leftover_stages(const std::string& directory,
+                                         const engine::Files& written) {
+  std::vector<std::string> names;
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
+    const std::string name = entry.path().filename().string();
+    if (name.ends_with(".yaml") && !contains(written, name, &engine::Files::value_type::first))
+      names.push_back(name);
+  }
+  if (names.empty()) return {};
+  std::ranges::sort(names);
+  return {visible(fmt::format("{} also has manifests that are no stage of this plan: {}", directory,
+                              listed(names)))};
+}
+
 struct OutputFile {
   std::string option;
   const std::string& path;
@@ -142,6 +165,8 @@ engine::OrErrors<void> Output::write_directories(const engine::Response& respons
     if (const Status written = write_folder(directories_.stages, *response.stages); !written)
       return reject("--stages", written.error());
   }
+  if (response.plan && !directories_.stages.empty())
+    warn(leftover_stages(directories_.stages, response.stages.value_or(engine::Files())));
   if (response.state) {
     const auto warnings = replace_state(directories_.state, *response.state, response.input_names);
     if (!warnings) return reject("--write-state", warnings.error());

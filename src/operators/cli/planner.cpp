@@ -24,6 +24,7 @@
 #include "ballast/operators/cli/planner.hpp"
 #include "ballast/plan/estimate.hpp"
 #include "ballast/report/formats.hpp"
+#include "cli/option_table.hpp"
 #include "cli/options.hpp"
 #include "core/portable.hpp"
 #include "core/terminal_layout.hpp"
@@ -88,6 +89,10 @@ class Run {
     }
     if (parsed->wish != Wish::Run) return tell_of_itself(*parsed, words);
     start_output(planner_.program, *parsed, settings_, streams_);
+    std::vector<std::string> arguments;
+    if (const auto given = cli::scan_options(planner_.usage, planner_.options, words, arguments))
+      settings_.command = fmt::format("{} plan{}", planner_.program.tool,
+                                      repeated_options(*given, planner_.options));
     return command(parsed->arguments);
   }
 
@@ -146,6 +151,26 @@ class Run {
 };
 
 }  // namespace
+
+std::string repeated_options(const cli::GivenOptions& given,
+                             const std::vector<cli::Option>& options) {
+  constexpr auto kOmitted = std::to_array<std::string_view>(
+      {"goal", "peer-set", "set", "stages", "stop-after", "then", "write-state"});
+  std::string text;
+  bool is_later_stage = false;
+  for (const auto& [name, value] : given) {
+    is_later_stage = is_later_stage || name == "then";
+    const cli::Option* option = find_by(options, name, &cli::Option::name);
+    const bool is_output = option != nullptr && option->group == cli::kPlanOutputHeading;
+    if (is_output || contains(kOmitted, name) || (is_later_stage && name == "desired")) continue;
+
+    text += " --" + name;
+    if (value)
+      text += (option != nullptr && option->takes == cli::Takes::Value ? " " : "=") +
+              shell_word(*value);
+  }
+  return text;
+}
 
 void start_output(const Program& program, const cli::ParsedLine& parsed, CommonSettings& settings,
                   cli::Streams& streams) {

@@ -3,11 +3,16 @@
 #pragma once
 
 #include "ballast/operators/cli/planner.hpp"
+#include "cli/options.hpp"
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace ballast::operators {
+
+/// The options for CommonSettings::command, each after a space.
+std::string repeated_options(const cli::GivenOptions& given,
+                             const std::vector<cli::Option>& options);
 
 /// Prints the notes about the options, and directs the output as they say.
 void start_output(const Program& program, const cli::ParsedLine& parsed, CommonSettings& settings,

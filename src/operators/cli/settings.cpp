@@ -46,9 +46,14 @@ Status read_node_selector(std::string& into, cli::OptionValue value) {
   return kube::parse_selector(into).map([](const kube::Selector&) {});
 }
 
-Status read_goal(std::vector<std::string>& into, cli::OptionValue value) {
-  into.emplace_back(value.value_or(""));
-  return parse_goal(into).map([](const Goal&) {});
+cli::Binding goals(CommonSettings& s) {
+  const auto read = [&s](std::vector<std::string>& into, cli::OptionValue value) -> Status {
+    if (!s.later_stages.empty())
+      return fail("only the first stage can have a goal; give it before --then");
+    into.emplace_back(value.value_or(""));
+    return parse_goal(into).map([](const Goal&) {});
+  };
+  return cli::field::parsed(s.goals, "GOAL", "none", read);
 }
 
 /// The command line may repeat it, but a variable or a key of the configuration file is one name.
@@ -79,12 +84,22 @@ cli::OptionTable recorded_rows(CommonSettings& s) {
 
 }  // namespace
 
+cli::Binding for_stage(const cli::Binding& binding, CommonSettings& settings,
+                       std::vector<std::string>& first,
+                       std::vector<std::string> StageOptions::*later) {
+  return binding.then([&settings, &first, later] {
+    if (settings.later_stages.empty()) return;
+    (settings.later_stages.back().*later).push_back(first.back());
+    first.pop_back();
+  });
+}
+
 // clang-format off
 cli::OptionTable input_rows(CommonSettings& s, const InputHelp& help, const SubcommandRoles& roles) {
   return {
       {"current", "all hplan", cli::common(kStateHeading), InPlan::No, input_files(s.current), help.current},
-      {"desired", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::No, input_files(s.desired), help.desired},
-      {"set", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::Reapplied, assignments(s),
+      {"desired", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::No, for_stage(input_files(s.desired), s, s.desired, &StageOptions::desired), help.desired},
+      {"set", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::Reapplied, for_stage(assignments(s), s, s.sets, &StageOptions::sets),
        "change a field of the desired spec; repeatable"},
       {"kube", "all hplan", cli::common(kStateHeading), InPlan::No, cli::field::texts(s.kube, "FILE", "file"),
        fmt::format("output of kubectl get {} -o json; repeatable", help.kube)},
@@ -116,8 +131,10 @@ cli::OptionTable rule_rows(CommonSettings& s, const SubcommandRoles& roles) {
 cli::OptionTable goal_rows(CommonSettings& s) {
   return {
     // A plan also records the assignments that were found, so hplan only confirms the goal.
-    TableRow{"goal", "plan kubectl", cli::common(kStateHeading), InPlan::Reapplied, cli::field::parsed(s.goals, "GOAL", "none", read_goal).as_list(cli::ListKind::Repeated),
+    TableRow{"goal", "plan kubectl", cli::common(kStateHeading), InPlan::Reapplied, goals(s).as_list(cli::ListKind::Repeated),
      "find the edit for zone, hosts=N or data=FACTOR; repeatable"}.for_one_cluster(),
+    TableRow{"then", "plan hplan kubectl", cli::common(kStateHeading), InPlan::No, cli::field::action([&s] { s.later_stages.emplace_back(); }),
+     "start the next stage, which takes the edit that follows"}.for_one_cluster(),
   };
 }
 

@@ -20,7 +20,13 @@ struct SubcommandRoles {
   std::string health{};          ///< They report the health of the cluster.
 };
 
-/// --goal.
+/// For an option that `binding` appends to `first`. After --then, its value goes to that stage
+/// instead.
+cli::Binding for_stage(const cli::Binding& binding, CommonSettings& settings,
+                       std::vector<std::string>& first,
+                       std::vector<std::string> StageOptions::*later);
+
+/// --goal and --then.
 cli::OptionTable goal_rows(CommonSettings& settings);
 
 /// --selector and --max-nodes.

@@ -5,6 +5,7 @@
 #include "ballast/core/version.hpp"
 #include "ballast/kube/object.hpp"
 #include "operators/engine/comparison.hpp"
+#include "operators/engine/procedure.hpp"
 #include "operators/engine/recheck.hpp"
 #include "operators/input/evidence.hpp"
 #include "report/checks.hpp"
@@ -19,18 +20,10 @@ namespace {
 constexpr std::int64_t kOldInputHours = 2;
 
 bool is_old(const InputSet& inputs, const Request& request, std::optional<std::int64_t> collected) {
-  if (request.now || inputs.is_live || !collected) return false;
+  if (request.now || inputs.is_live || inputs.is_predicted || !collected) return false;
   // A time in the future comes from a wrong clock, which would hide the age of the inputs.
   return *collected < inputs.clock - kOldInputHours * 3600 ||
          *collected > inputs.clock + kOldInputHours * 3600;
-}
-
-/// A plan outlives the capture that it was made from, so it records that capture's assignments too.
-std::vector<std::string> captured_assignments(const InputSet& inputs) {
-  if (!inputs.capture) return {};
-  std::vector<std::string> assignments = inputs.capture->applied_sets;
-  append_all(assignments, inputs.capture->sets);
-  return assignments;
 }
 
 std::vector<std::string> source_names(const InputSet& inputs) {
@@ -39,12 +32,13 @@ std::vector<std::string> source_names(const InputSet& inputs) {
                               &inputs.volumes, &inputs.responses})
     append_all(names, mapped(*sources, &operators::Source::name));
   for (const InputSet& peer : inputs.peers) append_all(names, source_names(peer));
+  for (const operators::StageEdit& stage : inputs.later_stages)
+    append_all(names, mapped(stage.desired, &operators::Source::name));
   return names;
 }
 
 /// Records how the plan was asked for, so that hplan can ask again.
-void record_request(const Request& request, std::vector<std::string> assignments,
-                    plan::Plan& plan) {
+void record_request(const Request& request, const InputSet& inputs, plan::Plan& plan) {
   if (!request.tool.empty()) plan.tool = request.tool;
   plan.tool_version = kVersion;
   if (request.saved != nullptr) {
@@ -54,26 +48,21 @@ void record_request(const Request& request, std::vector<std::string> assignments
   const auto* options = request.options.get<ValueMap>();
   if (options == nullptr) return;
 
+  Assignments assignments = captured_assignments(inputs);
   append_all(assignments, request.sets);
   if (plan.goal) append_all(assignments, plan.goal->set);
   plan.options = Value::map();
   if (!assignments.empty()) plan.options.set("set", text_list(assignments));
   for (const auto& [name, value] : *options) {
-    if (name != "set") plan.options.set(name, value);
+    const bool is_of_first_stage = name == "peer_set" || name == "goal";
+    if (name != "set" && !(is_of_first_stage && inputs.is_predicted)) plan.options.set(name, value);
   }
+  if (!request.peer_sets.empty()) plan.options.set("peer_set", text_list(request.peer_sets));
 }
 
-}  // namespace
-
-tl::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::string>& problems) {
-  assert(!problems.empty());
-  return tl::unexpected(mapped(problems, [](const std::string& problem) {
-    return Diagnostic{"", "-", problem, {}, Fault::Internal};
-  }));
-}
-
-Answer judged_answer(InputSet inputs, Request request, std::string_view usage_code,
-                     const Simulator& simulate) {
+/// The answer for a single stage, whose fixes have not been tried yet.
+Answer judged_question(InputSet inputs, Request request, std::string_view usage_code,
+                       const Simulator& simulate) {
   // A plan that is checked against its own capture repeats these, but they must apply once.
   const std::vector<std::string> captured = captured_assignments(inputs);
   if (const auto [own, rest] = std::ranges::mismatch(request.sets, captured);
@@ -99,7 +88,7 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
 
   if (answer->state) answer->input_names = source_names(inputs);
   plan::Plan& plan = *answer->plan;
-  record_request(request, captured, plan);
+  record_request(request, inputs, plan);
   add_comparison(request, plan);
   if (request.comparison.looks_past_blocks) look_past_blocks(inputs, request, simulate, plan);
   if (request.saved != nullptr) answer->check = compare_with_saved(request, plan);
@@ -116,6 +105,36 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
     answer->state = std::move(doubted->state);
   }
   return answer;
+}
+
+}  // namespace
+
+Assignments captured_assignments(const InputSet& inputs) {
+  if (!inputs.capture) return {};
+  Assignments assignments = inputs.capture->applied_sets;
+  append_all(assignments, inputs.capture->sets);
+  return assignments;
+}
+
+Answer judged_answer(InputSet inputs, Request request, std::string_view usage_code,
+                     const Simulator& simulate) {
+  const Planner planner = [&](const Query& query) {
+    return judged_question(query.inputs, query.request, usage_code, simulate);
+  };
+  const Query query{std::move(inputs), std::move(request)};
+
+  const plan::Plan* saved = query.request.saved;
+  if (saved != nullptr && !saved->stages.empty()) return recheck_procedure(query, planner);
+  if (saved != nullptr && !query.inputs.later_stages.empty())
+    return rejection({"", "-", "--then cannot be used, because the saved plan has only one stage"});
+  return answer_stages(query, planner);
+}
+
+tl::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::string>& problems) {
+  assert(!problems.empty());
+  return tl::unexpected(mapped(problems, [](const std::string& problem) {
+    return Diagnostic{"", "-", problem, {}, Fault::Internal};
+  }));
 }
 
 Result<Response> answer_roll(operators::Pool pool, const Request& request) {

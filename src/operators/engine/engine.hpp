@@ -12,7 +12,8 @@
 // and judged_answer() adds these facts in the same way for both.
 //
 // Questions compose. A Response can hold the files of the next state, which are a complete input
-// for another question, and copies of an InputSet share their parsed documents.
+// for another question, and copies of an InputSet share their parsed documents. Procedures, routes
+// and the proof of each fix are built from such questions; see procedure.hpp.
 //
 // Two results concern several databases, and start from their Responses: answer_roll() and
 // share_capacity().
@@ -20,11 +21,13 @@
 
 #include "ballast/plan/plan.hpp"
 #include "ballast/report/formats.hpp"
+#include "operators/engine/edit.hpp"
 #include "operators/engine/goal.hpp"
 #include "operators/engine/health.hpp"
 #include "operators/input/sources.hpp"
 #include "operators/judge/waves.hpp"
 #include "operators/state/writer.hpp"
+#include "report/check_output.hpp"
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -88,7 +91,8 @@ struct Comparison {
 
 struct Request {
   Question question{};
-  std::vector<std::string> sets{};  ///< PATH=VALUE, on top of the desired state of the inputs
+  std::vector<std::string> sets{};       ///< PATH=VALUE, on top of the desired state of the inputs
+  std::vector<std::string> peer_sets{};  ///< the same for each peer
   std::string name{};
   std::string name_space{};
   std::optional<std::int64_t> now{};
@@ -99,6 +103,9 @@ struct Request {
 
   bool wants_state = false;                  ///< only for an edit or a goal
   std::optional<std::int64_t> stop_after{};  ///< the step after which that state is taken
+  bool wants_stages = false;                 ///< the manifests to apply
+  /// The engine only wants the verdict, and the next state if the edit is accepted.
+  bool is_trial = false;
   Comparison comparison{};
   /// The question was asked before, so an added object may exist and a drained node may be empty.
   bool may_have_begun = false;
@@ -107,6 +114,15 @@ struct Request {
 
   std::string tool{};  ///< if not empty, the plan names this program
   Value options{};     ///< what the plan records besides its assignments; null for nothing at all
+  /// Asks the question again, without `sets` and `peer_sets`. The command of a route starts with
+  /// it.
+  std::string command{};
+  bool command_omits_capture = false;  ///< it also lacks the assignments of the capture
+
+  /// Whether nobody needs more than the plan itself.
+  [[nodiscard]] bool discards(const plan::Plan& plan) const {
+    return is_trial && report::is_rejected(plan);
+  }
 
   template <class... Kinds>
   [[nodiscard]] bool asks() const {
@@ -133,8 +149,12 @@ struct Response {
 
   PlanDetails details{};
   std::optional<report::PlanCheck> check{};  ///< how Request::saved compares with today's plan
+  report::StageProgress progress{};          ///< if that is a procedure
+  EditFacts edit{};
   std::optional<operators::NextState> state{};
   std::vector<std::string> input_names{};  ///< of all that the state supersedes
+  /// A database may propose finer stages for one edit. The engine keeps only those that it has
+  /// planned.
   std::optional<Files> stages{};
   std::vector<std::string> file_warnings{};  ///< about what is left out of the output
   std::vector<Remark> notes{};               ///< about how the inputs were read
@@ -154,6 +174,9 @@ tl::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::strin
 
 /// Loads one database and simulates the question. For a Roll, it returns the pool.
 using Simulator = std::function<Answer(const InputSet&, const Request&)>;
+
+/// The assignments that a capture of the plugin has. A plan records them before its own.
+Assignments captured_assignments(const InputSet& inputs);
 
 /// The part of answer() that is the same for all databases. `usage_code` is the database's own.
 Answer judged_answer(InputSet inputs, Request request, std::string_view usage_code,

@@ -57,6 +57,15 @@ class Source {
 
 using Sources = std::vector<Source>;
 
+using Assignments = std::vector<std::string>;  ///< PATH=VALUE
+
+/// The edit of one stage. The assignments apply on top of the manifests.
+struct StageEdit {
+  Sources desired{};
+  Assignments sets{};
+  Assignments peer_sets{};
+};
+
 struct InputSet {
   Sources current{};
   Sources desired{};
@@ -78,6 +87,9 @@ struct InputSet {
   std::int64_t clock = 0;  ///< when the inputs were read, in seconds since the epoch
   /// When the last Kubernetes export was written. None if one of them is not a file.
   std::optional<std::int64_t> written_at{};
+
+  std::vector<StageEdit> later_stages{};
+  bool is_predicted = false;  ///< they are the result of an earlier stage
 
   [[nodiscard]] bool has_edit() const {
     return !desired.empty() || (capture && !capture->sets.empty());

@@ -40,7 +40,7 @@ std::vector<Remark> further_remarks(const std::vector<Remark>& recorded,
 /// The parsed inputs that the next state needs, and that a loader's result does not have otherwise.
 struct StateSource {
   StateRecord record{};
-  doc::Tree resource{};                ///< hfdb: as given, with the labels of --desired
+  doc::Tree resource{};  ///< hfdb: as given, with the labels and annotations of --desired
   std::vector<doc::Tree> objects{};    ///< of two copies, the later one counts
   std::vector<doc::Tree> responses{};  ///< of pd-ctl
 };

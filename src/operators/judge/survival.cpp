@@ -3,7 +3,6 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
 #include "doc/manifest.hpp"
 #include "kube/object.hpp"
@@ -107,10 +106,10 @@ void judge_survival(const Survival& survival, plan::Plan& plan) {
                    open->title)});
 }
 
-void judge_placements(const Placements& placements, plan::Plan& plan) {
+SpreadAdvice judge_placements(const Placements& placements, plan::Plan& plan) {
   if (placements.others.empty() || !plan.blocked.empty() ||
-      contains(plan.warnings, "W-SCHEDULER-CHOICE", &plan::Warning::code))
-    return;
+      contains(plan.warnings, kSchedulerChoice, &plan::Warning::code))
+    return {};
   const report::Review planned = report::review_of(plan);
   const report::Level level = std::max(planned.level, report::Level::Unchecked);
 
@@ -127,19 +126,19 @@ void judge_placements(const Placements& placements, plan::Plan& plan) {
     const plan::Warning* source =
         find_by((is_better ? plan : other_plan).warnings, finding->cause, &plan::Warning::code);
     const plan::Warning warning = source == nullptr ? plan::Warning() : *source;
-    const std::string advice = placements.advice(placement, warning);
+    SpreadAdvice advice = placements.advice(placement, warning);
     std::string text = fmt::format(
         "the result depends on the scheduler. Another choice of nodes {} this finding: {}{}{}",
         is_better ? "avoids" : "adds",
         source == nullptr ? finding->text : report::first_clause(warning.text),
-        advice.empty() ? "" : ". ", advice);
-    plan.warnings.push_back(
-        {"W-SCHEDULER-CHOICE", plan::Severity::Warning, std::move(text), {}, {}});
+        advice.text.empty() ? "" : ". ", advice.text);
+    plan.warnings.push_back({kSchedulerChoice, plan::Severity::Warning, std::move(text), {}, {}});
     if (!contains(plan.assumptions, "A-SCHEDULER-CHOICE", &plan::CodedText::code))
       plan.assumptions.push_back(
           {"A-SCHEDULER-CHOICE", "the scheduler spreads the pods as planned"});
-    return;
+    return advice;
   }
+  return {};
 }
 
 std::string spread_assignment(const std::string& path, const doc::Tree* given,
@@ -156,11 +155,6 @@ std::string spread_assignment(const std::string& path, const doc::Tree* given,
                         [&](const Tree& old) { return text_at(old, {"topologyKey"}) != key; });
   rules.push_back(std::move(rule));
   return path + "=" + doc::flow_text(Tree::list(std::move(rules)));
-}
-
-std::string set_options(const std::vector<std::string>& assignments) {
-  return joined(assignments, " ",
-                [](const std::string& assignment) { return "--set " + shell_quoted(assignment); });
 }
 
 }  // namespace ballast::operators

@@ -48,23 +48,28 @@ std::vector<plan::Warning> lost_survivals(const Survival& survival);
 /// totals.
 void judge_survival(const Survival& survival, plan::Plan& plan);
 
+inline constexpr const char* kSchedulerChoice = "W-SCHEDULER-CHOICE";
+
+/// How to prevent a placement. The rules are printed only after they have been planned.
+struct SpreadAdvice {
+  std::string text{};  ///< a sentence, if there are no rules
+  std::vector<std::string> rules{};
+  bool is_own_stage = false;  ///< the pods must have the rules before the edit
+};
+
 /// What a database supplies for judge_placements().
 struct Placements {
   std::vector<kube::OtherPlacement> others;
   std::function<plan::Plan(std::uint64_t strategy)> plan_with;
-  /// A sentence with the rule that prevents the placement, or nothing. The placements disagree on
-  /// the warning, which is empty if the finding has none.
-  std::function<std::string(const kube::OtherPlacement&, const plan::Warning&)> advice;
+  /// The placements disagree on the warning, which is empty if the finding has none.
+  std::function<SpreadAdvice(const kube::OtherPlacement&, const plan::Warning&)> advice;
 };
 
-void judge_placements(const Placements& placements, plan::Plan& plan);
+SpreadAdvice judge_placements(const Placements& placements, plan::Plan& plan);
 
 /// The assignment that adds a constraint for `key` to the list `given` at `path`. Without labels,
 /// it has the short format of a TidbCluster.
 std::string spread_assignment(const std::string& path, const doc::Tree* given,
                               const std::string& key, const kube::Labels& labels);
-
-/// The assignments as options for a shell.
-std::string set_options(const std::vector<std::string>& assignments);
 
 }  // namespace ballast::operators

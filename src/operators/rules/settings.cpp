@@ -263,9 +263,11 @@ UpgradeAdvice upgrade_path(Server server, std::string_view from, std::string_vie
     if (server_settings::is_within(*old, stop->from)) break;
     series = stop;
   }
+  const auto* via = server_settings::series_of(server, series->via);
   return {UpgradePath::NeedsIntermediate,
           fmt::format("{} does not document a direct {}; upgrade to {} first", product, step,
-                      series_text(series->via))};
+                      series_text(series->via)),
+          server_settings::release_text(via != nullptr ? via->newest : series->via)};
 }
 
 }  // namespace ballast::operators

@@ -68,7 +68,8 @@ enum class UpgradePath { Documented, NeedsIntermediate, Downgrade, Unknown, Late
 
 struct UpgradeAdvice {
   UpgradePath path = UpgradePath::Unknown;
-  std::string text;  ///< A clause for users.
+  std::string text;   ///< A clause for users.
+  std::string via{};  ///< With NeedsIntermediate, the newest known release of the first stop.
 };
 
 /// Whether the documented upgrade path allows this step. PD, TiKV and TiDB share one path.

@@ -268,6 +268,7 @@ class Loader {
       return;
     }
     profile(groups);
+    keep_assigned_objects(current, desired, request_.sets);
     const Documents unset = request_.sets.empty() ? Documents() : desired;
     apply_sets(desired, request_.sets, request_.object_name, errors_);
     result_.current_documents = std::move(current);

@@ -507,6 +507,23 @@ Status assign(Documents& side, const std::string& assignment, const std::string&
 
 }  // namespace
 
+void keep_assigned_objects(const Documents& current, Documents& desired,
+                           const std::vector<std::string>& assignments) {
+  if (current.kind != desired.kind) return;
+  for (const Tree& object : current.objects) {
+    const std::string name = object_name_of(object);
+    const bool is_name_taken =
+        contains(desired.objects, name, object_name_of) ||
+        (desired.kind != Documents::Kind::Groups && is_cluster_key(name, false));
+    const auto names_it = [&](const std::string& assignment) {
+      return assignment.starts_with(fmt::format("{}/{}.", kind_of_object(object), name)) ||
+             (!is_name_taken && assignment.starts_with(name + "."));
+    };
+    if (counterpart(desired, object) == nullptr && std::ranges::any_of(assignments, names_it))
+      desired.objects.push_back(object);
+  }
+}
+
 void apply_sets(Documents& side, const std::vector<std::string>& assignments,
                 const std::string& object_name, Diagnostics& errors) {
   for (const std::string& assignment : assignments) {

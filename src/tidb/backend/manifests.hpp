@@ -52,6 +52,11 @@ void select_cluster(Documents& current, Documents& desired, std::string name, st
 /// cluster, so an object that they omit is deleted. Any others leave the omitted objects alone.
 void apply_manifests(const Documents& current, Documents& desired, Diagnostics& errors);
 
+/// An object that the manifests omit stays if an assignment names it, so that it can be scaled in
+/// before its deletion.
+void keep_assigned_objects(const Documents& current, Documents& desired,
+                           const std::vector<std::string>& assignments);
+
 /// A copy of `side` in which equivalent spellings are equal: CRD defaults are filled in, zero
 /// values are dropped, quantities are canonical, and a v1 `config` is a mapping. `other` is the
 /// opposite side of the plan. A values file on either side disables all of this, because the chart

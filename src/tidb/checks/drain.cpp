@@ -562,7 +562,8 @@ Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::P
   };
   const auto advice = [](const kube::OtherPlacement& /*placement*/,
                          const plan::Warning& /*finding*/) {
-    return "When the nodes are back, check with status whether the pods must move again";
+    return operators::SpreadAdvice{
+        "When the nodes are back, check with status whether the pods must move again"};
   };
 
   DrainPlanner planner(input, *scope, head);

@@ -74,4 +74,7 @@ Assessment check_drain_margins(const Input& input, const PlacedStores& stores,
 void add_layout(const Input& input, std::span<const Line> lines, const PodNames& stopped,
                 plan::Plan& plan);
 
+/// For plan::Totals::growth.
+plan::Peak capacity_growth(const Input& input, std::span<const Line> lines);
+
 }  // namespace ballast::tidb

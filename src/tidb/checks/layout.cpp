@@ -25,7 +25,12 @@ Demand demand_of(const SetSpec& set) {
           set.storage_bytes.value_or(0) + sum_of(pod.claims, &kube::ClaimRequest::bytes)};
 }
 
-plan::Peak extra_capacity(const Input& input, std::span<const Line> lines) {
+struct CapacityChange {
+  plan::Peak most;
+  plan::Peak at_end;
+};
+
+CapacityChange capacity_change(const Input& input, std::span<const Line> lines) {
   constexpr std::size_t kDisk = 3;
   Demand now{};
   Demand most{};
@@ -55,7 +60,10 @@ plan::Peak extra_capacity(const Input& input, std::span<const Line> lines) {
       most[i] = std::max(most[i], now[i]);
     }
   }
-  return {most[0], most[1], {}, most[2], {}, most[kDisk], {}};
+  const auto peak_of = [](const Demand& sums) {
+    return plan::Peak{sums[0], sums[1], {}, sums[2], {}, sums[kDisk], {}};
+  };
+  return {peak_of(most), peak_of(now)};
 }
 
 /// Null unless the line has this fact.
@@ -221,7 +229,11 @@ void add_layout(const Input& input, std::span<const Line> lines,
   if (!lines.empty()) settled = settled_state(input, lines);
   if (plan.tolerance) plan.fault_domains = fault_domains_of(input, settled, plan.tolerance->level);
   if (settled) add_survival(input, *settled, plan);
-  plan.totals.extra = extra_capacity(input, lines);
+  plan.totals.extra = capacity_change(input, lines).most;
+}
+
+plan::Peak capacity_growth(const Input& input, std::span<const Line> lines) {
+  return capacity_change(input, lines).at_end;
 }
 
 }  // namespace ballast::tidb

@@ -6,18 +6,17 @@
 
 #include <algorithm>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
-#include "ballast/tidb/checks/replay.hpp"
 #include "ballast/tidb/model/components.hpp"
 #include "ballast/tidb/simulation/engine.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
-#include "report/verdict.hpp"
-#include "tidb/checks/survival.hpp"
+#include "kube/volume_binder.hpp"
 #include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
@@ -64,50 +63,25 @@ std::optional<operators::DeadEnd> dead_end_of(const Outcome& outcome) {
   return operators::DeadEnd{stuck->code, stuck->object};
 }
 
-std::vector<plan::Warning> reviewed_dangers(const Input& input, Outcome outcome) {
-  review(input, outcome);
-  append_all(outcome.warnings,
-             lost_survivals(survival_of(input, after_steps(input, outcome, outcome.steps.size()))));
-  return filtered(outcome.warnings,
-                  [](const auto& one) { return one.severity == Severity::Danger; });
-}
-
-/// A fix that gets the operator through can still cost Regions their protection, which only PD's
-/// forecast shows.
-void price_dangers(const Input& input, const Outcome& outcome, std::vector<Candidate>& candidates) {
-  if (!input.live.store_labels_known || candidates.empty()) return;
-  const auto known = reviewed_dangers(input, outcome);
-  for (auto& [remedy, apply] : candidates) {
-    if (remedy.loss >= Loss::Redundancy) continue;
-    Input changed = input;
-    apply(changed);
-    for (const plan::Warning& danger : reviewed_dangers(changed, plan_steps(changed))) {
-      if (contains(known, danger.code, &plan::Warning::code)) continue;
-      remedy.loss = Loss::Redundancy;
-      remedy.cost += fmt::format("{}not safe: {}", remedy.cost.empty() ? "" : "; ",
-                                 report::first_clause(danger.text));
-      break;
-    }
-  }
-}
-
 }  // namespace
 
-void add_remedies(const Input& input, Outcome& outcome) {
+std::vector<Candidate> propose_remedies(const Input& input, Outcome& outcome) {
   for (Line& step : outcome.steps) {
     if (step.action == Action::Blocked) step.cycle = cycle_of(input, step);
   }
   const Line* block = outcome.first_block();
-  if (block == nullptr) return;
+  if (block == nullptr) return {};
   std::vector<Candidate> candidates = candidates_for(input, *block);
-  price_dangers(input, outcome, candidates);
   outcome.remedies =
-      operators::tried_out(input, *dead_end_of(outcome), std::move(candidates),
+      operators::tried_out(input, *dead_end_of(outcome), candidates,
                            [](const Input& changed) { return dead_end_of(plan_steps(changed)); });
   for (const Remedy& remedy : outcome.remedies) {
     if (outcome.snippet.empty()) outcome.snippet = remedy.snippet;
   }
+  return candidates;
 }
+
+void add_remedies(const Input& input, Outcome& outcome) { propose_remedies(input, outcome); }
 
 Remedy& Candidates::add(std::string text, Price price, std::vector<std::string> set,
                         std::vector<std::string> commands, std::function<void(Input&)> apply) {
@@ -514,6 +488,17 @@ void uncordoned(Candidates& into, const Input& input) {
 void capacity_remedies(Candidates& into, const Input& input, const Line& block) {
   const BlockedSet at{input, block};
   if (block.code != "U-CAPACITY" || at.spec == nullptr) return;
+  const auto& cluster = input.live.scheduling;
+  if (const std::string& name = at.spec->storage_class;
+      cluster && kube::is_missing_class(*cluster, name)) {
+    into.add(kube::missing_class_advice(*cluster, name), {}, {}, {}, [name](Input& tried) {
+      auto objects = std::make_shared<kube::SchedulingState>(*tried.live.scheduling);
+      objects->classes.push_back({name, false, true});
+      tried.live.scheduling = std::move(objects);
+    });
+    return;
+  }
+
   uncordoned(into, input);
   more_nodes(into, input, *at.spec);
   new_set(into, input, *at.spec);

@@ -150,8 +150,8 @@ std::string spread_rule(const ClusterSpec& cluster, const SetSpec& set, const st
        {"pingcap.com/group", set.name}});
 }
 
-std::string spread_advice(const Input& input, const kube::OtherPlacement& placement,
-                          const plan::Warning& finding) {
+operators::SpreadAdvice spread_advice(const Input& input, const kube::OtherPlacement& placement,
+                                      const plan::Warning& finding) {
   const std::string& subject = finding.subject.name;
   std::vector<std::string> rules;
   bool needs_own_edit = false;
@@ -176,11 +176,10 @@ std::string spread_advice(const Input& input, const kube::OtherPlacement& placem
     rules.push_back(spread_rule(input.desired, set, key));
   }
   if (rules.empty())
-    return "To decide the placement, use one set for each zone, with an anti-affinity between the "
-           "hosts";
-  return fmt::format("To spread the pods, {}: {}",
-                     needs_own_edit ? "first roll out this edit alone" : "add",
-                     operators::set_options(rules));
+    return {.text =
+                "To decide the placement, use one set for each zone, with an anti-affinity between "
+                "the hosts"};
+  return {.rules = std::move(rules), .is_own_stage = needs_own_edit};
 }
 
 }  // namespace ballast::tidb

@@ -22,7 +22,7 @@ std::vector<kube::OtherPlacement> other_placements(const Input& input,
 std::string spread_rule(const ClusterSpec& cluster, const SetSpec& set, const std::string& key);
 
 /// For operators::Placements::advice.
-std::string spread_advice(const Input& input, const kube::OtherPlacement& placement,
-                          const plan::Warning& finding);
+operators::SpreadAdvice spread_advice(const Input& input, const kube::OtherPlacement& placement,
+                                      const plan::Warning& finding);
 
 }  // namespace ballast::tidb

@@ -32,8 +32,7 @@ class TidbFrontend final : public operators::Frontend {
   }
 
   [[nodiscard]] PlannerOptions options() const {
-    return {
-        .load = settings_.load, .plan = settings_.plan, .wants_stages = !settings_.stages.empty()};
+    return {.load = settings_.load, .plan = settings_.plan};
   }
 
   [[nodiscard]] operators::InputFiles files() const override {
@@ -88,6 +87,9 @@ class TidbFrontend final : public operators::Frontend {
     return cli::with_recorded(Value::map(), option_rows, settings_, cli::KeyStyle::Underscores);
   }
 
+  [[nodiscard]] std::vector<operators::StageOptions> later_stages() const override {
+    return settings_.later_stages;
+  }
   [[nodiscard]] std::optional<std::int64_t> stop_after() const override {
     return settings_.stop_after;
   }

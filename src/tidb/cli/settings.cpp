@@ -174,8 +174,8 @@ cli::OptionTable operator_rows(Settings& s) {
 cli::OptionTable file_rows(Settings& s) {
   using cli::kPlanOutputHeading;
   return {
-      TableRow{"stages", "plan", kPlanOutputHeading, InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
-       "also write one file per set that changes, to be applied in order"}.needing("current"),
+      TableRow{"stages", "plan kubectl", kPlanOutputHeading, InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
+       "also write the manifests to apply, one for each stage"}.for_one_cluster(),
       {"write-state", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::text(s.write_state, "DIR", "dir"),
        "also write the state after the plan, as input files for htidb"},
       TableRow{"stop-after", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::integer(s.stop_after, "N", {0, kMany}),

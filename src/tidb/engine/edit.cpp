@@ -4,12 +4,13 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/backend/writers.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
 #include "ballast/tidb/checks/replay.hpp"
 #include "ballast/tidb/simulation/engine.hpp"
 #include "ballast/tidb/simulation/review.hpp"
+#include "operators/engine/stage_files.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/operator_flags.hpp"
+#include "tidb/checks/remedies.hpp"
 #include "tidb/checks/survival.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/state/next_state.hpp"
@@ -59,7 +60,8 @@ engine::OrErrors<engine::Files> stage_files(const LoadedCluster& cluster, const 
             ? ""
             : "# kubectl apply deletes nothing. When the pods are gone, run: " + stage.command +
                   "\n";
-    files.emplace_back(stage.name + ".yaml", comment + doc::emit_yaml(stage.document));
+    files.emplace_back(stage.name + ".yaml",
+                       comment + doc::emit_yaml(engine::committed_manifest(stage.document)));
   }
   return files;
 }
@@ -75,26 +77,37 @@ void assume_expansion(const LoadedCluster& cluster, Outcome& outcome) {
       {"A-NO-REPLACEMENT", "the operator's feature gate VolumeReplacing is off"});
 }
 
+/// The plan of a changed input, without remedies.
+plan::Plan trial_plan(const Input& input) {
+  Outcome outcome = plan_steps(input);
+  review(input, outcome);
+  return plan_of(input, outcome, replay(input, outcome).weakest, Value::map());
+}
+
+/// For engine::EditFacts::manual_fixes.
+std::function<plan::Plan()> trial_of_remedy(const Input& input, const Candidate* candidate) {
+  if (candidate == nullptr) return nullptr;
+  return [changed = input, apply = candidate->apply]() mutable {
+    apply(changed);
+    return trial_plan(changed);
+  };
+}
+
 operators::Placements placements_of(const Input& input, const Outcome& outcome) {
   return {.others = other_placements(input, outcome.scheduler.get()),
           .plan_with =
               [&input](std::uint64_t strategy) {
                 Input placed = input;
                 placed.options.scheduler_strategy = strategy;
-                // Nobody reads the remedies of this plan.
-                Outcome other = plan_steps(placed);
-                review(placed, other);
-                return plan_of(placed, other, replay(placed, other).weakest, Value::map());
+                return trial_plan(placed);
               },
           .advice = std::bind_front(spread_advice, std::cref(input))};
 }
 
 engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& input,
                                  const Outcome& outcome, engine::Response& response) {
-  if (cluster.options.wants_stages &&
-      contains(input.desired.edits, Edit::Kind::Rejected, &Edit::kind)) {
-    response.file_warnings.emplace_back("no stages were written, because the edit is rejected");
-  } else if (cluster.options.wants_stages) {
+  if (cluster.request.wants_stages && input.current &&
+      !contains(input.desired.edits, Edit::Kind::Rejected, &Edit::kind)) {
     auto stages = stage_files(cluster, outcome);
     if (!stages) return tl::unexpected(stages.error());
     response.stages = std::move(*stages);
@@ -110,14 +123,17 @@ engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& inpu
 }  // namespace
 
 engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input& input) {
-  Outcome outcome = plan_cluster(input);
+  Outcome outcome = plan_steps(input);
+  std::vector<Candidate> candidates;
+  if (!cluster.request.is_trial) candidates = propose_remedies(input, outcome);
+  review(input, outcome);
   append_all(outcome.assumptions, cluster.plan_assumptions());
   assume_expansion(cluster, outcome);
   plan::ReplayReport report = replay(input, outcome);
   if (!report.problems.empty()) return engine::broken_plan(lines_of(report));
 
   plan::Plan plan = plan_of(input, outcome, std::move(report.weakest), Value::map());
-  return Planned{std::move(outcome), std::move(plan)};
+  return Planned{std::move(outcome), std::move(plan), std::move(candidates)};
 }
 
 bool is_creation(const plan::Plan& plan) {
@@ -131,7 +147,15 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
   if (!planned) return tl::unexpected(planned.error());
 
   const Outcome& outcome = planned->outcome;
-  judge_placements(placements_of(input, outcome), planned->plan);
+  engine::EditFacts facts = edit_facts(cluster, input, *planned);
+  if (cluster.request.discards(planned->plan))
+    return engine::Response{.plan = std::move(planned->plan), .edit = std::move(facts)};
+
+  facts.spread = judge_placements(placements_of(input, outcome), planned->plan);
+  const auto text_of_candidate = [](const Candidate& candidate) { return candidate.remedy.text; };
+  for (const Remedy& remedy : outcome.remedies)
+    facts.manual_fixes.push_back(
+        trial_of_remedy(input, find_by(planned->candidates, remedy.text, text_of_candidate)));
 
   engine::Response response{
       .details = {
@@ -140,6 +164,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
           .workaround = outcome.snippet,
           .free_capacity = outcome.leftovers}};
   response.plan = std::move(planned->plan);
+  response.edit = std::move(facts);
   if (const auto added = add_files(cluster, input, outcome, response); !added)
     return tl::unexpected(added.error());
   return response;

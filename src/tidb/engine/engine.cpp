@@ -46,6 +46,8 @@ void apply_request(const engine::InputSet& inputs, const engine::Request& reques
   load.saved_at = capture.now;
   load.is_one_capture = inputs.is_one_capture;
   load.is_accepted = inputs.is_accepted;
+  // Of RUNNING:RELEASE, an earlier stage has already started the second.
+  if (inputs.is_predicted) load.operator_version.erase(0, load.operator_version.find(':') + 1);
 }
 
 void apply_flags(const OperatorFlags& flags, PlanOptions& options) {

@@ -12,7 +12,6 @@ namespace ballast::tidb {
 struct PlannerOptions {
   LoadRequest load{};
   PlanOptions plan{};
-  bool wants_stages = false;
 };
 
 engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,

@@ -360,7 +360,8 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
   input.options.allow_unsafe = true;
   const auto planned = checked_plan(cluster, input);
   if (!planned) return tl::unexpected(planned.error());
-  const auto& [outcome, rest] = *planned;
+  const Outcome& outcome = planned->outcome;
+  const plan::Plan& rest = planned->plan;
 
   if (const auto old =
           engine::old_input_warning(cluster.inputs, cluster.request, cluster.loaded.collected,

@@ -2,6 +2,7 @@
 // The answer to each kind of question, for a cluster that has been loaded.
 #pragma once
 
+#include "ballast/tidb/checks/remedies.hpp"
 #include "tidb/engine/engine.hpp"
 #include "tidb/engine/to_plan.hpp"
 #include <vector>
@@ -29,10 +30,14 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
 struct Planned {
   Outcome outcome;
   plan::Plan plan;
+  std::vector<Candidate> candidates{};  ///< of the remedies
 };
 
 /// Simulates, replays and converts.
 engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input& input);
+
+engine::EditFacts edit_facts(const LoadedCluster& cluster, const Input& input,
+                             const Planned& planned);
 
 /// Whether the plan creates the cluster.
 bool is_creation(const plan::Plan& plan);

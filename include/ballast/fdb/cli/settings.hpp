@@ -29,6 +29,7 @@ struct Settings : operators::CommonSettings {
   std::string write_state;        ///< plan: directory for the state after a step
   std::optional<int> stop_after;  ///< plan: number of that step; nothing: the last
   bool is_temporary = false;      ///< drain: the nodes come back, so nothing is replaced
+  std::string stages{};           ///< plan: directory for the manifests
 };
 
 inline constexpr operators::Program kProgram{"hfdb", "F018", "F001"};

@@ -22,6 +22,13 @@ namespace ballast::operators {
 
 struct Results;
 
+/// The options between one --then and the next.
+struct StageOptions {
+  std::vector<std::string> desired{};  ///< files
+  std::vector<std::string> sets{};
+  std::vector<std::string> peer_sets{};
+};
+
 struct CommonSettings {
   std::vector<std::string> current;  ///< files
   std::vector<std::string> desired;  ///< files
@@ -57,6 +64,8 @@ struct CommonSettings {
   std::vector<std::string> goals{};            ///< plan: the values of --goal
   /// The long names of the options that a default has set for all subcommands at once.
   std::vector<std::string> inherited{};
+  std::vector<StageOptions> later_stages{};
+  std::string command{};  ///< the command line without its assignments, later stages and outputs
 
   [[nodiscard]] bool is_json() const { return format == cli::PlanFormat::Json; }
 };

@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/engine/procedure.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/kube/object.hpp"
+#include "ballast/plan/changes.hpp"
+#include "operators/engine/fixes.hpp"
+#include "operators/engine/route.hpp"
+#include "operators/engine/stage_files.hpp"
+#include "operators/input/state_record.hpp"
+#include "plan/procedure.hpp"
+#include <cassert>
+#include <fmt/format.h>
+
+namespace ballast::engine {
+namespace {
+
+void add_objects_of_kind(const operators::Source& objects,
+                         std::initializer_list<std::string_view> kinds, operators::Sources& role) {
+  operators::Source part = objects.with_only(kinds);
+  if (!part.documents() || !part.documents()->front().find("items")->items().empty())
+    role.push_back(std::move(part));
+}
+
+/// Gives the files of a state the roles that they would get in a directory.
+InputSet state_inputs(const operators::NextState& state, std::int64_t clock) {
+  InputSet inputs{.clock = clock, .is_predicted = true};
+  operators::Sources peers;
+  for (const auto& [name, text] : state.files) {
+    const operators::Source source("the predicted " + name, text);
+    if (name == "current.yaml" || name == "cluster.yaml") {
+      inputs.current.push_back(source);
+    } else if (name == "desired.yaml") {
+      inputs.desired.push_back(source);
+    } else if (name.starts_with(operators::kPeerFilePrefix)) {
+      peers.push_back(source);
+    } else if (name == "short-nodes.yaml") {
+      inputs.nodes.push_back(source);
+    } else if (name == "kube.json") {
+      inputs.kube.push_back(source);
+      add_objects_of_kind(source, {"Node"}, inputs.nodes);
+      add_objects_of_kind(source, {"PersistentVolume", "StorageClass"}, inputs.volumes);
+    } else {
+      inputs.responses.push_back(source);
+    }
+  }
+
+  inputs.peers = mapped(peers, [&](const operators::Source& manifest) {
+    InputSet peer = inputs;
+    peer.current = {manifest};
+    return peer;
+  });
+  return inputs;
+}
+
+/// The first column of the brief format is the number of the line.
+std::string renumbered_lines(const std::string& brief) {
+  std::string text;
+  int number = 0;
+  for (const std::string_view line : split(brief, '\n')) {
+    if (contains(line, '\t')) text += fmt::format("{}{}\n", ++number, line.substr(line.find('\t')));
+  }
+  return text;
+}
+
+void record_manifests(const Query& query, Response& stage) {
+  plan::Plan& plan = stage.plan.value();
+  Assignments assignments = captured_assignments(query.inputs);
+  append_all(assignments, query.request.sets);
+  append_all(assignments, query.request.peer_sets);
+  if (plan.goal) append_all(assignments, plan.goal->set);
+
+  if (plan.options.is_map() && !query.inputs.desired.empty() &&
+      has_other_changes(assignments, stage.edit, plan))
+    plan.options.set(kFromManifests, true);
+}
+
+/// Tries the fixes of the response, and returns the stages of its route if it has found one.
+std::vector<PlannedStage> add_fixes_and_route(const Query& query, const Planner& planner,
+                                              Response& response) {
+  if (!response.plan) return {};
+  prove_fixes(query, planner, response);
+  if (!query.request.asks<Edit>() || query.request.saved != nullptr) return {};
+
+  const auto is_improvement = [](const Detour& detour) { return !detour.avoids.empty(); };
+  const bool needs_route = report::is_rejected(*response.plan) ||
+                           std::ranges::any_of(response.edit.detours, is_improvement);
+  return needs_route ? add_route(query, planner, response) : std::vector<PlannedStage>();
+}
+
+/// Request::stop_after counts the steps of all stages.
+Answer state_after_step(std::span<const Query> queries, const plan::Plan& procedure,
+                        std::int64_t step, const Planner& planner) {
+  std::size_t index = 0;
+  while (index + 1 < queries.size() && plan::steps_before(procedure, index + 1) < step) ++index;
+
+  Query query = queries[index];
+  query.request.stop_after = step - plan::steps_before(procedure, index);
+  Answer answer = planner(query);
+  if (!answer) return errors_in_stage(index, answer.error());
+  return answer;
+}
+
+Answer answer_procedure(const Query& start, const Planner& planner) {
+  const std::vector<StageEdit>& later = start.inputs.later_stages;
+  std::vector<Query> queries{start};
+  std::vector<PlannedStage> stages;
+  std::vector<PlannedStage> route;
+  std::string brief;
+  Response response;
+  for (std::size_t index = 0; index < queries.size(); ++index) {
+    Query& query = queries.back();
+    query.request.wants_state = start.request.wants_state || index < later.size();
+    query.request.wants_stages = false;
+    query.request.stop_after.reset();
+    Answer answer = planner(query);
+    if (!answer) return errors_in_stage(index, answer.error());
+
+    record_manifests(query, *answer);
+    route = add_fixes_and_route(query, planner, *answer);
+    stages.push_back({answer->plan.value(), answer->edit});
+    brief += answer->details.brief.value_or("");
+    if (index == 0) response = {.input_names = answer->input_names, .notes = answer->notes};
+    if (start.request.wants_state) response.state = answer->state;
+    if (index == later.size() || report::review_of(*answer->plan).level == report::Level::Blocked)
+      break;
+
+    Query next = query.after(*answer).with_edit(later[index]);
+    next.inputs.later_stages.assign(later.begin() + std::ssize(stages), later.end());
+    queries.push_back(std::move(next));
+  }
+
+  response.plan = procedure_of(stages, later.size() + 1);
+  response.details.brief = renumbered_lines(brief);
+  if (start.request.stop_after) {
+    Answer stopped = state_after_step(queries, *response.plan, *start.request.stop_after, planner);
+    if (!stopped) return stopped;
+    response.state = std::move(stopped->state);
+  }
+
+  if (!start.request.wants_stages) return response;
+  if (!route.empty() && stages.size() > later.size()) {
+    stages.pop_back();
+    append_all(stages, route);
+  }
+  choose_stage_files(start, {manifest_files(stages)}, planner, response);
+  return response;
+}
+
+}  // namespace
+
+Query Query::with_edit(const StageEdit& edit) const {
+  Query query = edit.desired.empty() ? *this : without_edit();
+  query.request.sets = edit.sets;
+  query.request.peer_sets = edit.peer_sets;
+  if (edit.desired.empty()) return query;
+
+  query.inputs.desired = edit.desired;
+  for (InputSet& peer : query.inputs.peers) peer.desired = edit.desired;
+  query.request.command += " " + stage_options({.desired = edit.desired});
+  return query;
+}
+
+Query Query::without_edit() const {
+  Query query = *this;
+  query.request.question = Edit();
+  query.request.sets = query.request.peer_sets = {};
+  query.inputs.desired.clear();
+  query.inputs.is_accepted = false;
+  for (InputSet& peer : query.inputs.peers) peer.desired.clear();
+  if (auto& capture = query.inputs.capture) capture->sets = capture->applied_sets = {};
+  return query;
+}
+
+Query Query::as_trial(bool wants_state) const {
+  Query query = *this;
+  query.request.is_trial = true;
+  query.request.wants_state = wants_state;
+  query.request.wants_stages = false;
+  query.request.stop_after.reset();
+  query.request.comparison.looks_past_blocks = false;
+  return query;
+}
+
+Query Query::after(const Response& response) const {
+  const plan::Plan& plan = response.plan.value();
+  Query next{
+      state_inputs(response.state.value(), kube::parse_time(plan.now).value_or(inputs.clock)),
+      request};
+  next.request.question = Edit();
+  next.request.sets = next.request.peer_sets = {};
+  next.request.saved = nullptr;
+  next.request.comparison = {.premise = request.comparison.premise};
+  // The state has a time of its own, and only this database, whose main object may change.
+  next.request.now.reset();
+  next.request.name.clear();
+
+  StageEdit done{
+      .sets = request.command_omits_capture ? captured_assignments(inputs) : Assignments(),
+      .peer_sets = request.peer_sets};
+  append_all(done.sets, request.sets);
+  if (plan.goal) append_all(done.sets, plan.goal->set);
+  next.request.command =
+      fmt::format("{} --then", trimmed(request.command + " " + stage_options(done)));
+  next.request.command_omits_capture = false;
+  return next;
+}
+
+Answer answer_stages(const Query& query, const Planner& planner) {
+  if (!query.inputs.later_stages.empty()) return answer_procedure(query, planner);
+
+  Answer answer = planner(query);
+  if (!answer) return answer;
+  const std::vector<PlannedStage> route = add_fixes_and_route(query, planner, *answer);
+  if (!query.request.wants_stages || !answer->plan) return answer;
+
+  // The printed route comes first, unless the database's own stages reach the desired state and it
+  // does not.
+  std::vector<Files> choices{manifest_files(route), answer->stages.value_or(Files()),
+                             manifest_files({{*answer->plan, answer->edit}})};
+  if (answer->plan->route && answer->plan->route->end_differs) std::swap(choices[0], choices[1]);
+  choose_stage_files(query, choices, planner, *answer);
+  return answer;
+}
+
+plan::Plan procedure_of(std::span<const PlannedStage> stages, std::size_t count) {
+  assert(!stages.empty() && stages.size() <= count);
+  std::vector<plan::Plan> plans;
+  for (const PlannedStage& stage : stages)
+    plans.emplace_back(stage.plan).totals.growth = stage.edit.growth;
+  if (stages.size() < count)
+    plans.back().deferred.push_back(
+        {"LATER_STAGES",
+         fmt::format("{} after the blocked one", counted(count - stages.size(), "stage"))});
+
+  plan::Plan procedure = plan::join_stages(std::move(plans));
+  procedure.headline =
+      fmt::format("Change {} in {}.", plan::cluster_label(procedure), counted(count, "stage"));
+  if (const auto* options = procedure.stages.front().options.get<ValueMap>()) {
+    procedure.options = filtered(*options, [](const auto& option) {
+      return option.first != "set" && option.first != "peer_set" && option.first != kFromManifests;
+    });
+  }
+  return procedure;
+}
+
+tl::unexpected<std::vector<Diagnostic>> errors_in_stage(std::size_t index,
+                                                        std::vector<Diagnostic> errors) {
+  for (Diagnostic& error : errors) error.message += fmt::format(" (stage {})", index + 1);
+  return tl::unexpected(std::move(errors));
+}
+
+}  // namespace ballast::engine

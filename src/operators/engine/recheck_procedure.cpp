@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Checks a saved procedure against a cluster that may be in any of its stages.
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/report/summary.hpp"
+#include "ballast/report/words.hpp"
+#include "operators/engine/recheck.hpp"
+#include "plan/procedure.hpp"
+#include <algorithm>
+#include <fmt/format.h>
+
+namespace ballast::engine {
+namespace {
+
+Assignments recorded_assignments(const plan::Plan& stage, const char* option) {
+  const Value* value = stage.options.find(option);
+  const auto* list = value == nullptr ? nullptr : value->get<ValueList>();
+  if (list == nullptr) return {};
+  return mapped(*list,
+                [](const Value& item) { return item.is_string() ? *item.get<std::string>() : ""; });
+}
+
+/// A plan has the assignments of its stages, but the user must give their manifests again.
+OrErrors<std::vector<StageEdit>> saved_edits(const Query& query) {
+  const std::vector<plan::Plan>& stages = query.request.saved->stages;
+  std::vector<StageEdit> edits{{query.inputs.desired, query.request.sets, query.request.peer_sets}};
+  append_all(edits, query.inputs.later_stages);
+  edits.resize(stages.size());
+
+  for (std::size_t i = 0; i < stages.size(); ++i) {
+    StageEdit& edit = edits[i];
+    if (edit.sets.empty()) edit.sets = recorded_assignments(stages[i], "set");
+    if (edit.peer_sets.empty()) edit.peer_sets = recorded_assignments(stages[i], "peer_set");
+    if (stages[i].options.find(kFromManifests) == nullptr) {
+      edit.desired.clear();
+    } else if (edit.desired.empty()) {
+      return rejection({"", "-",
+                        fmt::format("stage {} was planned from manifests. Give them again with "
+                                    "--desired, and start each later stage with --then",
+                                    i + 1)});
+    }
+  }
+  return edits;
+}
+
+bool has_work_left(const plan::Plan& plan) {
+  // The last pod of a stage needs no further step of the operator while it starts.
+  const auto is_pod_away = [](const auto& finding) { return finding.code == "W-POD-AWAY"; };
+  if (std::ranges::any_of(plan.notes, is_pod_away) ||
+      std::ranges::any_of(plan.warnings, is_pod_away))
+    return true;
+
+  return !plan.blocked.empty() || plan.result == plan::Outcome::Skipped ||
+         std::ranges::any_of(plan.steps, [](const plan::Step& step) {
+           return step.action != "wait" && !report::is_bookkeeping(step.action);
+         });
+}
+
+/// An operator gives new pods random names, so a later stage cannot be compared name by name.
+bool changes_more_pods(const plan::Plan& today, const plan::Plan& saved) {
+  using plan::Totals;
+  constexpr std::array kCounts{&Totals::added, &Totals::removed, &Totals::replaced,
+                               &Totals::restarted, &Totals::recreated};
+  return std::ranges::any_of(kCounts, [&](const auto count) {
+    return (today.totals.*count).value_or(0) > (saved.totals.*count).value_or(0);
+  });
+}
+
+class ProcedureCheck {
+ public:
+  ProcedureCheck(const Query& query, std::vector<StageEdit> edits, const Planner& planner)
+      : saved_(*query.request.saved),
+        question_(query.request.question),
+        edits_(std::move(edits)),
+        planner_(planner),
+        today_(query.without_edit()) {
+    today_.request.saved = nullptr;
+    // A state in the middle of a plan has the applied spec as its desired one.
+    if (edits_.front().desired.empty() &&
+        std::ranges::any_of(query.inputs.desired, operators::is_tidb_state))
+      today_.inputs.desired = query.inputs.desired;
+  }
+
+  Answer run() {
+    const Answer idle = planner_(today_.as_trial());
+    if (!idle) return tl::unexpected(idle.error());
+    using State = report::StageProgress::State;
+    report::StageProgress progress{.applied = applied_stages(*idle)};
+    if (progress.applied > 0 && !idle->edit.shows_progress) progress.state = State::Unknown;
+    if (progress.applied > 0 && has_work_left(idle->plan.value())) progress.state = State::Running;
+    check_.fingerprint = idle->plan.value().fingerprint;
+
+    Query query = today_;
+    for (std::size_t i = 0; i < edits_.size(); ++i) {
+      if (i + 1 < progress.applied) {
+        add_finished(i, *idle->plan);
+        continue;
+      }
+      const bool is_applied = i < progress.applied;
+      if (!is_applied) query = query.with_edit(edits_[i]);
+      // The next stage starts from the real cluster if it can.
+      query.request.wants_state =
+          i + 1 < edits_.size() && (!is_applied || progress.state == State::Running);
+      const Answer answer = add_remaining(i, query, is_applied);
+      if (!answer) return errors_in_stage(i, answer.error());
+
+      if (report::review_of(rest_.back().plan).level == report::Level::Blocked) break;
+      if (query.request.wants_state) query = query.after(*answer);
+    }
+
+    check_.weakest = plan::weakest_moments(saved_, {});
+    return Response{
+        .plan = procedure_of(rest_, edits_.size()), .check = check_, .progress = progress};
+  }
+
+ private:
+  /// Whether the first `count` edits together leave the cluster's spec as it is.
+  [[nodiscard]] bool has_edits(std::size_t count, const Response& idle) const {
+    StageEdit all;
+    for (const StageEdit& edit : std::span(edits_).first(count)) {
+      if (!edit.desired.empty()) all = {.desired = edit.desired};
+      append_all(all.sets, edit.sets);
+      append_all(all.peer_sets, edit.peer_sets);
+    }
+    const Answer edited = planner_(today_.with_edit(all).as_trial());
+    if (!edited) return false;
+
+    // An operator may store the same values in another spelling.
+    const plan::Plan& plan = edited->plan.value();
+    const auto is_deleted = [](const EditedObject& object) { return object.manifest.is_null(); };
+    return !has_other_changes({}, edited->edit, plan) ||
+           (plan.fingerprint == idle.plan.value().fingerprint &&
+            plan.differences == idle.plan->differences &&
+            std::ranges::none_of(edited->edit.objects, is_deleted));
+  }
+
+  [[nodiscard]] std::size_t applied_stages(const Response& idle) const {
+    std::size_t applied = edits_.size();
+    while (applied > 0 && !has_edits(applied, idle)) --applied;
+
+    // If a stage reverts earlier ones, only the pods can show that these have run.
+    const plan::Plan& today = idle.plan.value();
+    for (std::size_t first = 0; first + 1 < applied; ++first) {
+      const auto stages = std::span(saved_.stages).subspan(first, applied - first);
+      if (!plan::net_differences(stages.first(1)).empty() &&
+          plan::net_differences(stages).empty() && !has_work_left(today) &&
+          !has_other_names(stages.front().objects, today.objects))
+        return first;
+    }
+    return applied;
+  }
+
+  static bool has_other_names(const Value& planned, const Value& found) {
+    return std::ranges::any_of(plan::find_object_drift(planned, found),
+                               [](const plan::Drift& drift) { return drift.figure.empty(); });
+  }
+
+  void add_finished(std::size_t index, const plan::Plan& today) {
+    const plan::Plan& stage = saved_.stages[index];
+    plan::Plan done;
+    done.system = today.system;
+    for (const auto text : {&plan::Plan::tool, &plan::Plan::tool_version, &plan::Plan::profile,
+                            &plan::Plan::now, &plan::Plan::fingerprint})
+      done.*text = today.*text;
+    done.cluster = today.cluster;
+    done.before = today.before;
+    done.options = stage.options;
+    done.headline = "Finished.";
+
+    const std::vector<int> made = mapped(stage.steps, &plan::Step::n);
+    rest_.push_back({.plan = report::with_past_harm(stage, made, std::move(done))});
+    for (const int step : made) check_.made.push_back(plan::steps_before(saved_, index) + step);
+  }
+
+  Answer add_remaining(std::size_t index, Query query, bool is_applied) {
+    const plan::Plan& stage = saved_.stages[index];
+    if (index == 0) query.request.question = question_;
+    if (index == 0 || is_applied) query.request.saved = &stage;
+    Answer answer = planner_(query);
+    if (!answer) return answer;
+    plan::Plan& today = answer->plan.value();
+    today.options = stage.options;
+    // A fix would change the procedure, which needs a new plan.
+    for (plan::Blocked& block : today.blocked) block.remedies.clear();
+
+    const report::PlanCheck own = answer->check.value_or(report::PlanCheck());
+    const int offset = plan::steps_before(saved_, index);
+    if (index == 0) {
+      check_ = own;
+    } else if (changes_more_pods(today, stage)) {
+      check_.end_drifts.push_back({"", fmt::format("stage {}", index + 1), "work",
+                                   report::verdict_of(stage).effort,
+                                   report::verdict_of(today).effort});
+    } else {
+      std::erase_if(today.warnings,
+                    [](const plan::Warning& warning) { return warning.code == "NOT_PLANNED"; });
+      for (const int step : own.made) check_.made.push_back(offset + step);
+    }
+    rest_.push_back({today, answer->edit});
+    return answer;
+  }
+
+  const plan::Plan& saved_;
+  Question question_;
+  std::vector<StageEdit> edits_;
+  const Planner& planner_;
+  Query today_;  ///< without an edit
+
+  std::vector<PlannedStage> rest_;
+  report::PlanCheck check_;
+};
+
+}  // namespace
+
+Answer recheck_procedure(const Query& query, const Planner& planner) {
+  if (query.request.asks<Undo>())
+    return rejection({"", "-",
+                      "a procedure has no single edit to undo; plan the old values on the current "
+                      "cluster, with --then if they need several stages"});
+  auto edits = saved_edits(query);
+  if (!edits) return tl::unexpected(edits.error());
+  return ProcedureCheck(query, std::move(*edits), planner).run();
+}
+
+}  // namespace ballast::engine

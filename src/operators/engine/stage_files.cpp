@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/engine/stage_files.hpp"
+#include "ballast/core/collect.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
+#include "ballast/kube/object.hpp"
+#include "ballast/report/words.hpp"
+#include "operators/input/state_record.hpp"
+#include <fmt/format.h>
+
+namespace ballast::engine {
+namespace {
+
+/// The comment that says what applying the file leaves to do.
+std::string manual_steps(const PlannedStage& stage) {
+  std::string text;
+  for (const EditedObject& object : stage.edit.objects) {
+    if (object.manifest.is_null())
+      text += fmt::format("# kubectl apply deletes nothing. Delete {} yourself.\n",
+                          report::one_line(trimmed(object.prefix, ".")));
+  }
+  if (const auto& goal = stage.plan.goal) {
+    for (const std::string& command : goal->commands)
+      text += fmt::format("# When the operator has finished, run: {}\n", report::one_line(command));
+  }
+  return text;
+}
+
+/// Why the files must not be written; empty if they may.
+std::string obstacle_to(const Files& files, Query query, const Planner& planner) {
+  for (const auto& [name, text] : files) {
+    const bool is_last = name == files.back().first;
+    query = query.with_edit({.desired = {{name, text}}}).as_trial(!is_last);
+    const Answer answer = planner(query);
+    if (!answer) return "a manifest would be invalid: " + to_string(answer.error().front());
+    if (report::is_rejected(answer->plan.value()))
+      return fmt::format("{} would get the verdict {}", name, report::short_verdict(*answer->plan));
+    if (!is_last) query = query.after(*answer);
+  }
+  return "";
+}
+
+}  // namespace
+
+doc::Tree committed_manifest(doc::Tree object) {
+  if (doc::Tree* items = object.find("items"); items != nullptr && items->is_list())
+    items->items() = mapped(items->items(), committed_manifest);
+  if (object.at({"metadata", "name"}) == nullptr) return object;
+  operators::Diagnostics reported_by_loader;
+  operators::take_state_record({&object, 1}, "", reported_by_loader);
+  object.erase("status");
+
+  doc::Tree& metadata = map_at(object, "metadata");
+  map_at(metadata, "annotations").erase(kube::kLastApplied);
+  std::erase_if(metadata.entries(), [](const doc::Tree::Entry& entry) {
+    const auto& [key, value] = entry;
+    if (key == "labels" || key == "annotations") return value.entries().empty();
+    return key != "name" && key != "namespace";
+  });
+  return object;
+}
+
+Files manifest_files(const std::vector<PlannedStage>& stages) {
+  Files files;
+  for (const PlannedStage& stage : stages) {
+    if (report::is_rejected(stage.plan)) return {};
+    const auto manifests = filtered(
+        stage.edit.objects, [](const EditedObject& object) { return !object.manifest.is_null(); },
+        [](const EditedObject& object) {
+          return doc::emit_yaml(committed_manifest(object.manifest));
+        });
+    files.emplace_back(fmt::format("{:02}-stage.yaml", files.size() + 1),
+                       manual_steps(stage) + join(manifests, "---\n"));
+  }
+  return files;
+}
+
+void choose_stage_files(const Query& query, const std::vector<Files>& choices,
+                        const Planner& planner, Response& response) {
+  std::string obstacle;
+  for (const Files& files : choices) {
+    if (files.empty()) continue;
+    obstacle = obstacle_to(files, query, planner);
+    if (!obstacle.empty()) continue;
+    response.stages = files;
+    return;
+  }
+
+  const plan::Plan& plan = response.plan.value();
+  if (report::is_rejected(plan) && !plan.route) obstacle = "the edit is rejected";
+  response.stages.reset();
+  response.file_warnings.push_back("no stages were written, because " + obstacle);
+}
+
+}  // namespace ballast::engine

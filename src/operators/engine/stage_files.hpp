@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The manifests that --stages writes.
+#pragma once
+
+#include <vector>
+
+#include "operators/engine/procedure.hpp"
+
+namespace ballast::engine {
+
+/// An object or a List without its status, and without what the API server or a controller has
+/// added.
+doc::Tree committed_manifest(doc::Tree object);
+
+/// One file for each stage, with all objects of the database. Empty if a stage is rejected.
+Files manifest_files(const std::vector<PlannedStage>& stages);
+
+/// Sets Response::stages to the first choice whose files are accepted when they are planned one
+/// after the other. If there is none, the response gets a warning instead.
+void choose_stage_files(const Query& query, const std::vector<Files>& choices,
+                        const Planner& planner, Response& response);
+
+}  // namespace ballast::engine
