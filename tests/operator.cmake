@@ -60,6 +60,8 @@ ballast_script_test(operator/coverage operator operator/coverage_test.py --bin "
 ballast_script_test(operator/summaries operator scripts/summaries.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/directories operator operator/directories_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/samples operator operator/samples_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/stages operator operator/stages_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/routes operator operator/laws/routes.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/survival operator operator/survival_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/intermediate-states operator operator/intermediate_states_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/evidence operator operator/evidence_test.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -208,6 +208,23 @@ class Plugin(Questions):
         self.ask(PLUGIN, "plan", "-n", "db", "--", BILLING, status=2)
         self.ask(PLUGIN, "roll", "-A", env={"BALLAST_FAIL_ON": "dagner"}, status=1)
 
+    def test_stages_of_manifests_and_assignments(self):
+        cluster, _ = self.serve("htidb")
+        cluster["spec"]["tidb"]["replicas"] = 4
+        (self.directory / "next.json").write_text(json.dumps(cluster))
+        words = [PLUGIN, "plan", "-n", "db", "--set=tidb.replicas=2", "--then", "-f", "next.json", "--stages=stages", "--json"]
+        stages = json.loads(self.ask(*words).stdout)["stages"]
+        self.assertEqual([(one["totals"].get("removed", 0), one["totals"].get("added", 0)) for one in stages], [(1, 0), (0, 2)])
+        self.assertEqual(len(list((self.directory / "stages").iterdir())), 2)
+
+    def test_a_route_can_be_pasted(self):
+        self.serve("hfdb")
+        route = json.loads(self.ask(PLUGIN, "plan", "-n", "db", "--set=version=7.4.5", "--set=storageServersPerPod=2", "--json").stdout)["route"]
+        words = shlex.split(route["command"])
+        self.assertEqual(words[:2], ["kubectl", "ballast"])
+        stages = json.loads(self.ask(PLUGIN, *words[2:], "--json", status=0).stdout)["stages"]
+        self.assertEqual([one["verdict"] for one in stages], [one["verdict"] for one in route["stages"]])
+
     def test_order_of_options(self):
         self.serve("htidb")
         options = ["--goal=hosts=1", f"--save-plan={self.plan}"]

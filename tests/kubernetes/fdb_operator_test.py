@@ -50,6 +50,10 @@ def run_edits(options, installation, directory):
         lines, faults = run_roll(trial)
         print(f"{'FAILED' if faults else 'passed'}: roll with {options.roll} redundancy", *lines, *faults, sep="\n  ", flush=True)
         return 1 if faults else 0
+    if options.route:
+        lines, differences = trial.run_route()
+        print(f"{'DIFFERS' if differences else 'matches'}: route", *lines, *differences, sep="\n  ", flush=True)
+        return 1 if differences else 0
     names, matches = dict.fromkeys(options.edit or EDITS), 0
     for name in names:
         lines, differences = trial.run_edit(name)
@@ -70,6 +74,7 @@ def parse_options():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--edit", action="append", choices=EDITS, help="make only this edit; repeatable")
     parser.add_argument("--roll", choices=["double", "triple"], help="instead of the edits, roll all nodes of a database with this redundancy")
+    parser.add_argument("--route", action="store_true", help="instead of the edits, follow the route to a rejected edit")
     parser.add_argument("--release", default="2.33.0", help="the operator's release, which the plugin reads from the image tag (default: %(default)s)")
     parser.add_argument("--keep", action="store_true", help="keep the logs, the plans and their inputs")
     parser.add_argument("--inside", type=pathlib.Path, help=argparse.SUPPRESS)

@@ -54,7 +54,7 @@ def start_operator(server, binary, log, flags=()):
 def run_trial(trial, options):
     results = []
     try:
-        for result in trial.run(options.edits, options.moments):
+        for result in trial.run_route() if options.route else trial.run(options.edits, options.moments):
             results.append(result)
             if result.differences or options.verbose:
                 head = f"{'DIFFERS' if result.differences else 'matches'}: {trial.site.namespace} {result.name}: {result.description}"
@@ -116,6 +116,7 @@ def parse_options():
     parser.add_argument("--seeds", type=int, default=3, help="the number of seeds")
     parser.add_argument("--edits", type=int, default=3, help="the number of edits for each seed")
     parser.add_argument("--moments", type=int, default=1, help="also plan at this many random moments of each rollout")
+    parser.add_argument("--route", action="store_true", help="instead of the edits, follow the route to smaller volumes")
     parser.add_argument("--keep", action="store_true", help="keep the logs, the plans and their inputs")
     parser.add_argument("--verbose", action="store_true", help="also print what matches")
     parser.add_argument("--inside", type=pathlib.Path, help=argparse.SUPPRESS)

@@ -17,6 +17,7 @@ class Sample:
     epoch: bytes  # Every recovery changes it.
     exclusions: set
     connection_string: str
+    regions: dict
 
 
 class Client:
@@ -45,7 +46,7 @@ class Client:
         epoch = b"".join(transaction.read(b"\xff/globals/lastEpochEnd").values())  # A new database lacks this key.
         (connection_string,) = transaction.read(b"\xff/coordinators").values()
         exclusions = {name.split(b"/")[3].decode() for name in transaction.read(b"\xff/conf/excluded") if name.count(b"/") == 3}
-        return epoch, exclusions, connection_string.decode()
+        return epoch, exclusions, connection_string.decode(), transaction.read(b"\xff/conf/regions")
 
     def lost_keys(self):
         expected, stored = dict(self.committed), {}

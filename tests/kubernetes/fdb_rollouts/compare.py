@@ -6,7 +6,7 @@ import itertools
 from .manifests import REMOVAL_INTERVAL_SECONDS
 
 VERBS = {"create-pod": "create", "delete-pod": "delete", "delete-process-group-resources": "delete", "kill-processes": "restart",
-         "exclude": "exclude", "include": "include", "change-coordinators": "coordinators"}
+         "exclude": "exclude", "include": "include", "change-coordinators": "coordinators", "configure-database": "configure"}
 ROUND_SECONDS = REMOVAL_INTERVAL_SECONDS / 2
 CAUSE_SECONDS = 5  # A recovery belongs to an action if it starts no later than this after it.
 STALL_SECONDS = 30  # This is more than "a few seconds", even on a busy machine.
@@ -19,7 +19,7 @@ def pausing_steps(plan):
 def planned(plan):
     """Returns (verb, groups, whether the plan announces a recovery) for each step that can be observed."""
     pausing = pausing_steps(plan)
-    return [(VERBS[step["action"]], [one["name"] for one in (step["subject"], *step.get("targets", []))], step["n"] in pausing)
+    return [(VERBS[step["action"]], [one["name"] for one in (step["subject"], *step.get("targets", [])) if one["kind"] != "cluster"], step["n"] in pausing)
             for step in plan["steps"] if step["action"] in VERBS]
 
 

@@ -65,3 +65,5 @@ def convert_density(spec, _groups):
 
 
 EDITS = {"knob": change_knob, "replacement": replace_log, "shrink": shrink, "density": convert_density}
+# The processes have no data center yet, so the region needs a stage of its own.
+REJECTED_EDIT = ["databaseConfiguration.regions=[{datacenters: [{id: dc1, priority: 1}]}]", "processCounts.storage=5"]

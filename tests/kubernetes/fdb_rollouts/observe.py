@@ -64,6 +64,8 @@ def database_events(samples, addresses):
         for verb, groups in (("exclude", new - old), ("include", old - new)):
             if groups:
                 yield Event(after.time, verb, sorted(groups))
+        if before.regions != after.regions:
+            yield Event(after.time, "configure", [])
         if before.connection_string != after.connection_string:
             yield Event(after.time, "coordinators", sorted(map(group_of, re.findall(r"[@,]([^.]+)", after.connection_string))))
 

@@ -3,6 +3,7 @@
 import json
 import time
 
+from routes import Route
 from server import documents, wait_for
 
 from fdb_binding import Database
@@ -76,12 +77,29 @@ class Trial:
         assert (inputs / "status.json").exists(), f"the plugin did not get the status of the database:\n{done.stdout}"
         return json.loads(file.read_text())
 
+    def addresses(self):
+        return observe.groups_by_address(self.server.list("Pod", manifests.NAMESPACE, selector="foundationdb.org/fdb-cluster-name"))
+
     def run_edit(self, name):
         """Returns the lines that describe the run, and its differences from the plan."""
-        addresses = observe.groups_by_address(self.server.list("Pod", manifests.NAMESPACE, selector="foundationdb.org/fdb-cluster-name"))
+        manifests.EDITS[name](self.manifest["spec"], set(self.addresses().values()))
+        return self.follow(name, self.plan(name))
+
+    def run_route(self):
+        """Returns the same as run_edit(). Each stage is compared with the plan that was made before the first."""
+        route = Route(self.server, self.directory, [manifests.NAME, "-n", manifests.NAMESPACE], manifests.REJECTED_EDIT)
+        lines, differences = [route.command], route.check(0, "finished")
+        # No rule vouches for locality_dcid, which the first stage adds and the second removes.
+        for number, (stage, file) in enumerate(zip(route.stages, route.files, strict=True), 1):
+            (self.manifest,) = documents(file.read_text())
+            described, different = self.follow(f"stage-{number}", stage, "unchecked")
+            lines += described
+            differences += different + route.check(number, "finished")
+        return lines, differences
+
+    def follow(self, name, plan, verdict="safe"):
+        addresses = self.addresses()
         groups = set(addresses.values())
-        manifests.EDITS[name](self.manifest["spec"], groups)
-        plan = self.plan(name)
         start, first_sample = time.time(), len(self.client.samples) - 1
         self.apply()
         seconds = time.time() - start
@@ -91,7 +109,7 @@ class Trial:
         actions, pauses = compare.rounds(one for one in events if one.time >= start), observe.pauses(samples)
         assert actions, f"the edit '{name}' had no effect"
         differences = [*compare.order_differences(plan, actions, groups), *compare.pause_differences(plan, actions, pauses, start)]
-        if plan["verdict"] != "safe":
+        if plan["verdict"] != verdict:
             differences.append(f"the edit is harmless, but the verdict is '{plan['verdict']}'")
         minimum = plan["totals"].get("seconds_at_least", 0)
         if seconds < minimum:

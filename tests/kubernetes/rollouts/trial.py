@@ -4,6 +4,7 @@ import dataclasses
 import json
 import random
 
+from routes import Route
 from server import resource
 
 from . import compare
@@ -98,6 +99,25 @@ class Trial:
             yield Result("moment", moment, description, following, compare.differences(restarts, following))
         for cluster in clusters_before - self.history.clusters.keys():
             self.clean_up_after(cluster)
+
+    def run_route(self):
+        """Volumes cannot shrink, so the stores must move to a new set."""
+        self.install()
+        route = Route(self.server, self.directory, ["shop", "-n", self.site.namespace, "--no-nodes"], ["tikv.requests.storage=95Gi"])
+        faults = route.check(0, "finished")
+        for number, (stage, file) in enumerate(zip(route.stages, route.files, strict=True), 1):
+            expected, whole_sets = compare.planned(stage | {"kind": "plan"}, list(self.site.objects["Pod"]))
+            self.site.events.clear()
+            self.deployer.run("kubectl", "apply", "-f", file)
+            self.site.wait(lambda: self.site.work)
+            faults += route.check(number, "running")
+            while self.site.has_work():
+                self.site.advance()
+
+            actual = compare.observed(self.site.events)
+            faults += route.check(number, "finished") + compare.differences(expected, actual, whole_sets)
+            yield Result("edit", f"stage-{number}", route.command, actual, faults)
+            faults = []
 
     def run(self, edit_count, moment_count):
         self.install()

@@ -204,6 +204,17 @@ def demanding_edits(case: Case) -> list[Edit]:
     return case.edits + [one for one in case.all_edits if one.name in ("much-cpu", "deep-scale-in") and one not in case.edits]
 
 
+def fixes(case: Case, _draw: Random) -> Iterator[Trial]:
+    """A printed --set gets the verdict that its fix announces."""
+    for edit in demanding_edits(case):
+        answer = case.ask(plan(edit))
+        for fix in [fix for block in answer.blocks for fix in block.get("remedies", [])]:
+            if fix.get("set") and not fix.get("commands") and "blocked_by" not in fix:
+                fixed = case.ask(plan(edit), None, *(f"--set={assignment}" for assignment in fix["set"]))
+                is_announced = fixed.verdict == "unsafe" and "not safe" in fix["text"]
+                yield Trial(fixed.level < STOP or is_announced, f"{edit.name}: the fix for {answer} gives {fixed}", (answer, fixed))
+
+
 def with_nodes(case: Case, counts: dict[str, int]) -> Path:
     cluster = build(case.shape)
     for zone, count in counts.items():
@@ -356,6 +367,6 @@ def sequence(case: Case, _draw: Random) -> Iterator[Trial]:
 
 LAWS: list[Law] = [
     order, names, manifest, formats, applied, fault, fewer_inputs, extra_edit, more_nodes, tolerance, safe_end,
-    promise, pods_fit, added_nodes, stepwise, goal_reached, goal_cheapest, progress, undo,
+    promise, pods_fit, fixes, added_nodes, stepwise, goal_reached, goal_cheapest, progress, undo,
     state_complete, state_settled, sequence,
 ]

@@ -1,0 +1,107 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""Compares the route search with an enumeration, on rejected combinations of two or three edits.
+
+The enumeration plans every order and grouping of the edits with --write-state. Each printed route is followed twice: as its command, and as the
+files of --stages. Half of the combinations are given as a manifest.
+"""
+import argparse
+import itertools
+import json
+import shlex
+import sys
+import tempfile
+from collections import Counter
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
+import harness
+from laws.trials import STOP, Case, Question, plan
+
+
+def has_accepted_order(case, edits, inputs=None):
+    if case.ask(plan(*edits), inputs).level < STOP:
+        return True
+    firsts = (first for size in range(1, len(edits)) for first in itertools.combinations(edits, size))
+    return any(case.ask(plan(*first), inputs).level < STOP
+               and has_accepted_order(case, [edit for edit in edits if edit not in first], case.state(plan(*first), inputs)) for first in firsts)
+
+
+def rejected_combinations(case, most):
+    """Most combinations have an edit that no order can save. Those whose edits pass alone come first, because they test the search."""
+    draw = case.random("combinations")
+    active = [edit for edit in case.all_edits if edit.kind != "idle"]
+    harmless = [edit for edit in active if case.ask(plan(edit)).level < STOP]
+    found = []
+    for edits in [harmless] * 12 + [active] * 12:
+        chosen = draw.sample(edits, min(len(edits), draw.choice([2, 3])))
+        paths = [path for edit in chosen for path in edit.values]
+        if len(found) < most and len(paths) == len(set(paths)) and case.ask(plan(*chosen)).verdict in ("blocked", "unsafe"):
+            found.append(chosen)
+    return found
+
+
+def question_for(case, edits, as_manifest):
+    if not as_manifest or any(edit.adds_object for edit in edits):
+        return plan(*edits)
+    resource = case.cluster.files()["cluster"]
+    for edit in edits:
+        resource = edit.applied_to(resource)
+    return Question(plan(*edits).name, ["plan", "--desired", case.save("desired.json", json.dumps(resource))])
+
+
+def fault_of_route(case, question, route, directory):
+    pasted = case.run(*shlex.split(route["command"]), "--json")
+    verdicts = [stage["verdict"] for stage in pasted.document.get("stages", [])]
+    if verdicts != [stage["verdict"] for stage in route["stages"]] or pasted.level == STOP:
+        return f"its command gives {pasted}, with the stages {verdicts}"
+
+    state, files = None, sorted(directory.glob("*.yaml"))
+    for file in files:
+        stage = Question(file.name, ["plan", f"--desired={file}"])
+        if case.ask(stage, state).level == STOP:
+            return f"{file.name} gives {case.ask(stage, state)}"
+        state = case.state(stage, state)
+    if not files:
+        return "no file is written"
+
+    again = Question("again", [word.replace("--set=+", "--set=") for word in question.words])
+    if not route["end_differs"] and (rest := case.ask(again, state).document.get("differences")):
+        return f"its end differs from the request: {rest}"
+    return None
+
+
+def judge(case, edits, counts):
+    question, directory = question_for(case, edits, counts["rejected"] % 2), case.new_path("stages")
+    route = case.ask(question, None, f"--stages={directory}").document.get("route")
+    has_order = has_accepted_order(case, edits)
+    counts.update(rejected=1, orders=has_order, found=has_order and bool(route), routes=bool(route))
+    if has_order and not route:
+        print(f"MISSED {case.key}: {question.name}", flush=True)
+    if fault := route and fault_of_route(case, question, route, directory):
+        counts["broken"] += 1
+        print(f"BROKEN {case.key}: {question.name}: {fault}\n  {route['command']}", flush=True)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--count", type=int, default=12, help="of rejected combinations")
+    parser.add_argument("--keep", type=Path, help="a new directory for the clusters")
+    options = harness.parse_args(parser)
+
+    counts, number = Counter(), 0
+    with tempfile.TemporaryDirectory() as work:
+        while counts["rejected"] < options.count:
+            case = Case(Path(options.keep or work, str(number)), ["fdb", "tidb"][number % 2], options.seed, number)
+            for edits in rejected_combinations(case, min(4, options.count - counts["rejected"])):
+                judge(case, edits, counts)
+            number += 1
+    print(f"{counts['rejected']} rejected combinations. {counts['orders']} have an accepted order, and {counts['found']} of these get a route. "
+          f"{counts['broken']} of all {counts['routes']} routes fail.")
+    return 0 if counts["found"] >= 0.95 * counts["orders"] > 0 and not counts["broken"] else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

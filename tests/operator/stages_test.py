@@ -1,0 +1,284 @@
+#!/usr/bin/env python3
+# SPDX-License-Identifier: BSD-2-Clause
+"""Procedures of several edits, the routes to rejected edits, and the files and checks of both."""
+
+import json
+import pathlib
+import shlex
+import sys
+
+import jsonschema
+import yaml
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import fdb_procedures_test as manual
+import fdb_sites
+import harness
+from laws.clusters import Shape
+from laws.trials import build
+from survival_test import Clusters
+
+DATA = pathlib.Path(__file__).resolve().parents[2] / "data"
+BILLING, ORDERS = DATA / "tidb/billing", DATA / "fdb/orders"
+REJECTED = ("unsafe", "blocked")
+SHRINK = ["--set=tikv.replicas=3", "--set=tikv.requests.storage=1600Gi"]
+
+
+def verdicts(plan):
+    return [stage["verdict"] for stage in plan["stages"]]
+
+
+def assignments(route):
+    return [stage["set"] for stage in route["stages"]]
+
+
+class Stages(Clusters):
+    def save(self, *documents):
+        path = self.new_directory() / "file.yaml"
+        path.write_text(yaml.safe_dump_all(documents))
+        return path
+
+    def accepted(self, plan, count):
+        self.assertEqual(len(plan["stages"]), count, plan["assessment"])
+        self.assertNotIn(plan["verdict"], REJECTED, plan["assessment"])
+        return plan
+
+    def route(self, inputs, *words):
+        """The edit must be rejected, and both the command and the files of its route must pass."""
+        directory = self.new_directory()
+        plan = self.ask(inputs, "plan", *words, "--stages", directory)
+        self.assertIn(plan["verdict"], REJECTED)
+        self.assertIn("route", list(plan), plan["assessment"])
+        route = plan["route"]
+        self.assertNotIn(harness.plan(*shlex.split(route["command"]))["verdict"], REJECTED)
+        self.assertIn(route["command"], harness.run(f"h{self.db}", "plan", "--current", inputs, *words, status=(0, 3)).stdout)
+
+        self.assertGreaterEqual(len(list(directory.iterdir())), len(route["stages"]))
+        for file in sorted(directory.iterdir()):
+            self.assertNotRegex(file.read_text(), r"(?m)^status:|uid:|resourceVersion|generation:|last-applied|ballast/")
+            self.assertNotIn(self.ask(inputs, "plan", "--desired", file)["verdict"], REJECTED)
+            inputs = self.state(inputs, "--desired", file)
+        return route
+
+    def ask(self, inputs, command, *words):
+        return harness.plan(f"h{self.db}", command, "--current", inputs, *words)
+
+    def saved(self, inputs, *words):
+        path = self.new_directory() / "plan.json"
+        self.ask(inputs, "plan", *words, "--save-plan", path)
+        return path
+
+    def progress(self, saved, inputs, *words, status=0):
+        stage = harness.plan("hplan", "check", saved, "--current", inputs, *words, status=status)["stage"]
+        return stage["applied"], stage["state"], stage["next_may_start"]
+
+    def check_progress(self, inputs, first, second):
+        words = [first, "--then", second]
+        saved = self.saved(inputs, *words)
+        steps = len(json.loads(saved.read_text())["stages"][0]["steps"])
+        self.assertEqual(self.progress(saved, inputs), (0, "finished", True))
+        self.assertEqual(self.progress(saved, self.state(inputs, *words, "--stop-after=1")), (1, "running", False))
+        self.assertEqual(self.progress(saved, self.state(inputs, first)), (1, "finished", True))
+        self.assertEqual(self.progress(saved, self.state(inputs, *words, f"--stop-after={steps + 1}")), (2, "running", False))
+        self.assertEqual(self.progress(saved, self.state(inputs, *words)), (2, "finished", False))
+
+
+class Tidb(Stages):
+    db = "tidb"
+
+    def half_full(self):
+        return self.write(domain="zone", fill=0.55)
+
+    def manifest(self, **tikv):
+        cluster = build(Shape("tidb", domain="zone")).files()["cluster"]
+        del cluster["status"]
+        cluster["spec"]["tikv"] |= tikv
+        return cluster
+
+    def test_a_stage_is_the_plan_on_the_written_state(self):
+        plan = self.ask(BILLING, "plan", "--set=tikv.replicas=9", "--then", "--set=version=v8.5.6")
+        alone = self.ask(self.state(BILLING, "--set=tikv.replicas=9"), "plan", "--set=version=v8.5.6")
+        for key in ("steps", "verdict", "checks"):
+            self.assertEqual(plan["stages"][1][key], alone[key])
+        self.assertEqual([step["n"] for step in plan["steps"]], list(range(1, 4 + len(alone["steps"]))))
+
+    def test_the_peak_counts_what_earlier_stages_keep(self):
+        for counts, peak in (((3, 5), 3), ((5, 2, 4), 3)):
+            words = " --then ".join(f"--set=tidb.replicas={count}" for count in counts).split()
+            self.assertEqual(self.ask(self.half_full(), "plan", *words)["totals"]["extra"]["pods"], peak)
+
+    def test_the_worst_stage_decides_and_a_block_ends_the_plan(self):
+        directory = self.new_directory()
+        plan = self.ask(BILLING, "plan", "--set=tidb.replicas=4", "--then", "--set=tikv.replicas=2", "--then", "--set=version=v8.5.6", "--stages", directory)
+        self.assertEqual((plan["verdict"], verdicts(plan)), ("blocked", ["safe", "blocked"]))
+        self.assertEqual(list(directory.iterdir()), [])
+        plan = self.ask(BILLING, "plan", "--set=version=v7.5.6", "--then", "--set=tidb.replicas=4")
+        self.assertEqual((plan["verdict"], verdicts(plan)), ("unsafe", ["unsafe", "unchecked"]))
+
+    def test_every_format_and_a_saved_plan(self):
+        words = ["--set=tidb.env=[{name: PASSWORD, value: correct-horse}]", "--then", "--set=tidb.env[0].value=battery-staple", "--set=tikv.replicas=9"]
+        saved = self.saved(BILLING, *words)
+        for options in (["--format=text"], ["--format=shell"], ["--format=html"], ["--format=markdown"], ["--format=markdown", "--summary"]):
+            text = harness.run("htidb", "plan", "--current", BILLING, *words, *options).stdout
+            self.assertIn("Stage 2", text)
+            self.assertEqual(text, harness.run("hplan", "show", saved, *options).stdout)
+        self.assertNotRegex(text, "horse|staple")
+        lines = harness.run("htidb", "plan", "--current", BILLING, *words, "--format=brief").stdout.splitlines()
+        self.assertEqual([int(line.split()[0]) for line in lines], [step["n"] for step in json.loads(saved.read_text())["steps"]])
+
+    def test_an_edited_procedure_is_not_safe(self):
+        saved = self.saved(BILLING, "--set=tidb.replicas=4", "--then", "--set=version=v8.5.6")
+        self.assertEqual(harness.plan("hplan", "show", saved)["verdict"], "safe")
+        saved.write_text(saved.read_text().replace("v8.5.6", "v8.5.7"))
+        self.assertNotEqual(harness.plan("hplan", "show", saved)["verdict"], "safe")
+
+    def test_errors_name_their_stage(self):
+        start = ["htidb", "plan", "--current", BILLING, "--set=tikv.replicas=9", "--then"]
+        self.assertIn("a stage is empty", harness.run(*start, status=2).stderr)
+        self.assertIn("(stage 2)", harness.run(*start, "--set=tikv.replikas=3", status=1).stderr)
+
+    def test_two_upgrades_and_a_new_set(self):
+        self.accepted(self.ask(BILLING, "plan", "--set=version=v8.5.6", "--then", "--set=version=v8.5.7"), 2)
+        self.accepted(self.ask(BILLING, "plan", "--set=+big.tikv.requests.storage=1Ti", "--then", "--set=tikv.replicas=0"), 2)
+
+    def test_a_clone_takes_over(self):
+        inputs = self.write(zones=1, spares=12)
+        original = json.loads((inputs / "cluster.json").read_text())
+        clone = {key: original[key] for key in ("apiVersion", "kind", "spec")} | {"metadata": {"name": "clone", "namespace": original["metadata"]["namespace"]}}
+        joining = clone | {"spec": clone["spec"] | {"cluster": {"name": "shop"}}}
+        plan = self.ask(inputs, "plan", "--desired", self.save(joining), "--then", "--set=tidb.replicas=0", "--then", "--set=tikv.replicas=0",
+                        "--then", "--set=pd.replicas=0", "--then", "--desired", self.save(clone))
+        self.accepted(plan, 5)
+
+    def test_volumes_grow_before_stores_leave(self):
+        route = self.route(self.half_full(), *SHRINK)
+        self.assertEqual((assignments(route), route["end_differs"]), ([["tikv.requests.storage=1600Gi"], ["tikv.replicas=3"]], False))
+
+    def test_the_first_stage_holds_back_a_change_of_the_manifest(self):
+        manifest = self.manifest(replicas=3)
+        manifest["spec"]["tikv"]["requests"]["storage"] = "1600Gi"
+        self.assertEqual(assignments(self.route(self.half_full(), "--desired", self.save(manifest))), [["tikv.replicas=6"], ["tikv.replicas=3"]])
+
+    def test_a_comment_has_no_value_of_a_route(self):
+        text = harness.run("htidb", "plan", "--current", self.half_full(), *SHRINK, "--set=tidb.env=[{name: PASSWORD, value: hunter}]",
+                           "--format=markdown", "--summary", status=3).stdout
+        self.assertIn("use 2 stages", text)
+        self.assertNotIn("hunter", text)
+
+    def test_an_intermediate_release(self):
+        inputs = self.half_full()
+        version = json.loads((inputs / "cluster.json").read_text())["spec"]["version"]
+        for file in inputs.iterdir():
+            file.write_text(file.read_text().replace(version[1:], "5.4.3"))
+        self.assertEqual(assignments(self.route(inputs, "--set=version=v8.5.6")), [["version=v8.1.2"], ["version=v8.5.6"]])
+
+    def test_smaller_volumes_need_a_new_set(self):
+        route = self.route(BILLING, "--set=tikv.requests.storage=400Gi")
+        self.assertEqual((assignments(route)[1], route["end_differs"]), (["tikv.replicas=0"], True))
+
+    def test_a_set_is_emptied_before_its_deletion(self):
+        inputs = self.state(self.write(domain="zone"), "--set=+big.tikv.replicas=3")
+        self.assertEqual(assignments(self.route(inputs, "--desired", self.save(self.manifest()))), [["big.tikv.replicas=0"]])
+
+    def test_no_order_saves_a_downgrade(self):
+        directory = self.new_directory()
+        self.assertNotIn("route", self.ask(BILLING, "plan", "--set=version=v7.5.6", "--set=tidb.replicas=4", "--stages", directory))
+        self.assertEqual(list(directory.iterdir()), [])
+
+    def test_a_fix_that_lacks_space_says_so(self):
+        fixes = self.ask(self.half_full(), "plan", "--set=tikv.replicas=2")["blocked"][0]["remedies"]
+        self.assertEqual([fix.get("blocked_by") for fix in fixes if fix.get("set") == ["tikv.replicas=3"]], ["W-DRAIN-NO-ROOM"])
+
+    def test_a_misspelt_class(self):
+        (fix,) = self.ask(BILLING, "plan", "--set=+big.tikv.storageClassName=disk")["blocked"][0]["remedies"]
+        self.assertIn("the nearest is disks", fix["text"])
+
+    def test_progress(self):
+        self.check_progress(BILLING, "--set=tikv.replicas=9", "--set=version=v8.5.6")
+
+    def test_a_stage_runs_until_its_last_pod_has_started(self):
+        inputs, first = self.half_full(), "--set=tidb.replicas=3"
+        saved, state = self.saved(inputs, first, "--then", "--set=tikv.replicas=9"), self.state(inputs, first)
+        objects = json.loads((state / "kube.json").read_text())
+        (pod,) = (one for one in objects["items"] if one["kind"] == "Pod" and one["metadata"]["name"].endswith("-tidb-2"))
+        pod["metadata"]["creationTimestamp"] = json.loads(saved.read_text())["now"]
+        pod["status"] = {"phase": "Running", "conditions": [{"type": "Ready", "status": "False"}]}
+        (state / "kube.json").write_text(json.dumps(objects))
+        self.assertEqual(self.progress(saved, state), (1, "running", False))
+
+    def test_the_json_follows_the_schemas(self):
+        saved = self.saved(BILLING, "--set=tikv.replicas=9", "--then", "--set=version=v8.5.6")
+        for name, document in [("plan", json.loads(saved.read_text())), ("plan", self.ask(self.half_full(), "plan", *SHRINK)),
+                               ("check", harness.plan("hplan", "check", saved, "--current", BILLING))]:
+            self.assertTrue({"stages", "route", "stage"} & set(document))
+            jsonschema.validate(document, json.loads((DATA / f"{name}.schema.json").read_text()))
+
+    def test_a_stage_that_reverts_another_has_not_run_at_the_start(self):
+        inputs = self.half_full()
+        self.assertEqual(self.progress(self.saved(inputs, "--set=tidb.replicas=4", "--then", "--set=tidb.replicas=2"), inputs), (0, "finished", True))
+
+    def test_the_next_stage_must_still_fit(self):
+        first = "--set=tidb.replicas=3"
+        saved = self.saved(self.write(domain="zone"), first, "--then", "--set=tikv.replicas=3")
+        self.assertEqual(self.progress(saved, self.state(self.half_full(), first), status=3), (1, "finished", False))
+
+    def test_a_check_needs_the_manifests_and_the_pods(self):
+        inputs, first, later = self.half_full(), "--set=tidb.replicas=3", ["--then", "--desired", self.save(self.manifest(replicas=9))]
+        saved, state = self.saved(inputs, first, *later), self.state(inputs, first)
+        self.assertIn("stage 2 was planned from manifests", harness.run("hplan", "check", saved, "--current", state, status=1).stderr)
+        self.assertEqual(self.progress(saved, state, *later), (1, "finished", True))
+        self.assertEqual(self.progress(saved, state / "current.yaml", *later, status=(0, 3)), (1, "unknown", False))
+
+
+class Fdb(Stages):
+    db = "fdb"
+
+    def test_two_upgrades(self):
+        self.assertEqual(verdicts(self.ask(ORDERS, "plan", "--set=version=7.3.79", "--then", "--set=version=7.4.5")), ["safe", "safe"])
+
+    def test_a_region_is_added_with_the_peers(self):
+        program, words = harness.program("hfdb"), []
+        for settings in ({"regions": manual.regions(1, -1)}, {"usable_regions": 2}, {"regions": manual.regions(1, 0)}):
+            peers = manual.peers_set(**settings)
+            words += ["--then", *peers, *(word.replace("--peer-set", "--set") for word in peers)]
+        done = fdb_sites.run(program, fdb_sites.database_files(program, manual.BEFORE_REGIONS), "plan", *words[1:], "--json")
+        self.assertNotIn("unchanged", verdicts(self.accepted(json.loads(done.stdout), 3)))
+
+    def test_an_upgrade_goes_alone(self):
+        route = self.route(ORDERS, "--set=version=7.4.5", "--set=storageServersPerPod=2")
+        self.assertEqual(assignments(route), [["storageServersPerPod=2"], ["version=7.4.5"]])
+
+    def test_localities_come_first(self):
+        inputs = self.write(hosts=12, data_pods=9, voters=9, is_unified=True, has_zone_rule=True)
+        for edit, field in (("redundancy_mode=three_data_hall", "dataHall"), ("regions=[{datacenters: [{id: dc1, priority: 1}]}]", "customParameters")):
+            route = self.route(inputs, f"--set=databaseConfiguration.{edit}")
+            self.assertEqual((assignments(route)[0][0].split("=")[0].split(".")[-1], route["end_differs"]), (field, True))
+
+    def test_fewer_replacements_fit_on_the_spare_nodes(self):
+        route = self.ask(self.write(has_host_rule=True, spares=3), "plan", "--set=storageServersPerPod=2")["route"]
+        self.assertNotIn("pods-pending", json.dumps(self.accepted(harness.plan(*shlex.split(route["command"])), 2)))
+        limit = "automationOptions.maxConcurrentReplacements"
+        self.assertEqual(assignments(route), [["storageServersPerPod=2", f"{limit}=2"], [f"{limit}=null"]])
+
+    def test_no_route_postpones_a_guard(self):
+        for guard in ("buggify.blockRemoval=[storage-1]", "automationOptions.removalMode=None"):
+            plan = self.ask(ORDERS, "plan", "--set=processGroupsToRemove=[storage-1]", f"--set={guard}")
+            self.assertEqual((plan["verdict"], plan.get("route")), ("blocked", None))
+
+    def test_a_goal_is_checked_and_written(self):
+        directory = self.new_directory()
+        goal = self.ask(ORDERS, "plan", "--goal=zone", "--stages", directory)
+        self.assertNotIn("unchecked", [difference["coverage"] for difference in goal["differences"]])
+        self.expect(goal, "caution", "pod-permissions")
+        self.assertEqual(self.ask(ORDERS, "plan", "--desired", directory / "01-stage.yaml")["steps"], goal["steps"])
+
+    def test_a_misspelt_class(self):
+        (fix,) = self.ask(ORDERS, "plan", "--set=processes.general.volumeClaimTemplate.spec.storageClassName=disk")["blocked"][0]["remedies"]
+        self.assertIn("the nearest is disks", fix["text"])
+
+    def test_progress(self):
+        self.check_progress(ORDERS, "--set=storageServersPerPod=2", "--set=version=7.4.5")
+
+
+if __name__ == "__main__":
+    harness.main()
