@@ -74,9 +74,12 @@ void check_downtime(Findings& found) {
   note_master_reboot(found);
   const plan::Downtime downtime = plan::downtime_of(found.plan);
   if (downtime.names.empty()) {
+    // An interrupted step may have left an instance down.
+    const bool is_resumed = contains(found.plan.warnings, "PARTLY_DONE", &plan::Warning::code);
+    const char* none = is_resumed ? "no step shuts an instance down" : "no instance is shut down";
     found.pass(std::ranges::any_of(found.plan.steps, is_unknown_migration)
                    ? "no instance restarts unless it has always_failover"
-                   : "no instance is shut down");
+                   : none);
     return;
   }
   // The risks of these steps fail the check through the table of codes.

@@ -17,6 +17,7 @@
 #include "ballast/report/summary.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
+#include "ganeti/driver/plan_check.hpp"
 #include "report/check_output.hpp"
 #include "tools/hplan_diff.hpp"
 #include "tools/hplan_operators.hpp"
@@ -156,7 +157,8 @@ class Run {
     }
     if (command == "check") {
       const auto rest = ganeti::cli::remaining_plan(plan, *scene, wishes_.made, false);
-      return print_check(plan, ganeti::cli::check_plan(plan, *scene), rest ? *rest : dead_end());
+      return print_check(plan, ganeti::cli::check_plan_from(plan, *scene, wishes_.made),
+                         rest ? *rest : dead_end());
     }
     if (command == "after") return print_after(plan, *scene);
     auto derived = command == "resume"

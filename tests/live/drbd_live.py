@@ -12,7 +12,7 @@ import sys
 import time
 from functools import partial
 
-from drbd import allocation, crash, disks, drain, guide, rebalance
+from drbd import allocation, crash, disks, drain, guide, rebalance, resume
 from drbd.cluster import DIRECTORY, Cluster, Failure
 
 SCENARIOS = {
@@ -21,6 +21,7 @@ SCENARIOS = {
        for event in (drain.manual_migration, drain.killed, drain.power_cut)},
     "crash": crash.recover,
     "disks": disks.change,
+    "resume": resume.interrupt_tier_moves,
     "guide-source": partial(guide.follow, guide.install_programs),
     "guide-package": partial(guide.follow, guide.install_package),
     "allocation": allocation.allocate,

@@ -22,6 +22,7 @@
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/ganeti/planning/move_step.hpp"
 #include "ballast/ganeti/planning/replay.hpp"
+#include "ballast/ganeti/planning/tier_step.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ballast/plan/drift.hpp"
 #include "ballast/plan/replay.hpp"
@@ -232,15 +233,22 @@ OrExit<PlanScene> load_recorded_scene(const plan::Plan& plan, const Settings& se
 }
 
 report::PlanCheck check_plan(const plan::Plan& plan, const PlanScene& scene) {
-  const Snapshot& snapshot = scene.snapshot;
+  return check_plan_from(plan, scene, 0);
+}
+
+report::PlanCheck check_plan_from(const plan::Plan& plan, PlanScene scene, int made) {
+  Snapshot& snapshot = scene.snapshot;
   report::PlanCheck check;
   check.fingerprint = scene.fingerprint;
-  const PlanProgress progress = progress_of(snapshot.cluster, snapshot.state, plan);
+  const Continuation next =
+      continuation_of(snapshot.cluster, snapshot.state, plan,
+                      progress_of(snapshot.cluster, snapshot.state, plan), made);
+  const PlanProgress& progress = next.progress;
   check.drifts = plan::find_drift(plan.before, summary_without(plan, scene, progress.is_done));
   check.objects = object_drift(plan, scene, progress.is_done);
-  check.problems = unsynced_steps(plan, scene, progress.is_done);
+  check.problems = unsynced_steps(plan, scene, next);
   check.sync_unknown = unconfirmed_copies(plan, scene, progress.is_done);
-  plan::Plan left = plan;
+  plan::Plan left = next.plan;
   for (std::size_t i = 0; i < progress.is_done.size(); ++i) {
     if (!progress.is_done[i]) continue;
     if (!contains(check.problems, plan.steps[i].n, &plan::StepProblem::step))
@@ -249,10 +257,19 @@ report::PlanCheck check_plan(const plan::Plan& plan, const PlanScene& scene) {
   }
   PlanState state = state_of(scene, plan);
   ScoredState scored(state, scene);
-  const bool is_same = plan.fingerprint == scene.fingerprint;
+  // A plan for several groups has no score, and each of its steps records that of its group.
+  const bool is_same = plan.fingerprint == scene.fingerprint && plan.score;
   RestState rest(is_same ? static_cast<plan::ReplayState&>(scored) : state, progress.is_done);
   plan::ReplayReport replayed = plan::replay(left, rest);
   append_all(check.problems, replayed.problems);
+  for (const int n : next.interrupted) {
+    const auto index = static_cast<std::size_t>(n) - 1;
+    if (left.steps[index].commands == plan.steps[index].commands ||
+        contains(check.problems, n, &plan::StepProblem::step))
+      continue;
+    check.problems.push_back(
+        {n, {plan::ProblemKind::OtherState, "is partly done; hplan resume finishes it"}});
+  }
   std::ranges::stable_sort(check.problems, {}, &plan::StepProblem::step);
   check.weakest = plan::weakest_moments(left, std::move(replayed.weakest));
   return check;
@@ -295,7 +312,8 @@ Result<std::vector<MirrorFault>> read_mirror_faults(const plan::Plan& plan, cons
 }
 
 std::vector<plan::StepProblem> unsynced_steps(const plan::Plan& plan, const PlanScene& scene,
-                                              const std::vector<bool>& is_done) {
+                                              const Continuation& rest) {
+  const std::vector<bool>& is_done = rest.progress.is_done;
   std::vector<plan::StepProblem> problems;
   if (!scene.mirror_faults) return problems;
   for (const MirrorFault& fault : *scene.mirror_faults) {
@@ -303,6 +321,7 @@ std::vector<plan::StepProblem> unsynced_steps(const plan::Plan& plan, const Plan
     for (std::size_t i = 0; i < plan.steps.size(); ++i) {
       const plan::Step& step = plan.steps[i];
       if (step.subject.name != fault.instance || !ends_mirrored(step)) continue;
+      if (is_tier_change(step.action) && contains(rest.interrupted, step.n)) continue;
       const bool is_halfway = last == nullptr && fault.kind != MirrorFault::Kind::NodeOffline &&
                               !is_at_some(plan, scene, step, &plan::Step::from);
       if (is_done[i] || is_halfway) last = &step;

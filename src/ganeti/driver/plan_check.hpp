@@ -8,8 +8,12 @@
 #include "ballast/ganeti/driver/output.hpp"
 #include "ballast/ganeti/driver/plan_check.hpp"
 #include "ballast/plan/plan.hpp"
+#include "ganeti/planning/remainder.hpp"
 
 namespace ballast::ganeti::cli {
+
+/// check_plan() if the steps up to the number `made` are known not to be interrupted.
+report::PlanCheck check_plan_from(const plan::Plan& plan, PlanScene scene, int made);
 
 // A step whose instance is on its new nodes is done only if the instance's mirror is in sync.
 
@@ -17,10 +21,10 @@ namespace ballast::ganeti::cli {
 Result<std::vector<MirrorFault>> read_mirror_faults(const plan::Plan& plan, const PlanScene& scene,
                                                     const SourceSettings& source);
 
-/// For each instance with a mirror fault, the last of its steps in `is_done`, or its first step if
-/// it has stopped halfway.
+/// For each instance with a mirror fault, the last of its finished steps, or its first step if
+/// it has stopped halfway. An interrupted tier move waits for its mirror after the start instead.
 std::vector<plan::StepProblem> unsynced_steps(const plan::Plan& plan, const PlanScene& scene,
-                                              const std::vector<bool>& is_done);
+                                              const Continuation& rest);
 
 /// The numbers of the steps in `is_done` that copy disks, if the scene does not know the mirrors.
 std::vector<int> unconfirmed_copies(const plan::Plan& plan, const PlanScene& scene,

@@ -57,7 +57,8 @@ std::vector<plan::StepProblem> complete(plan::Plan& plan, const PlanScene& scene
   });
   plan.result = plan::outcome_of(plan);
   std::erase_if(plan.warnings, [](const plan::Warning& old) {
-    return old.code == "LEFT_ON_OFFLINE" || old.code == "LONG_OUTAGE" || old.code == "STAYS_DOWN";
+    return old.code == "LEFT_ON_OFFLINE" || old.code == "LONG_OUTAGE" || old.code == "STAYS_DOWN" ||
+           old.code == "PARTLY_DONE";
   });
   if (const auto down = still_down_warning(state.cluster(), state.state(), scene.part))
     plan.warnings.insert(plan.warnings.begin(), *down);
@@ -99,7 +100,14 @@ std::string nothing_made_text(const plan::Plan& plan) {
          "steps are done";
 }
 
-Rest rest_after(const plan::Plan& plan, const std::vector<bool>& is_done) {
+Continuation continue_in(Snapshot& snapshot, const plan::Plan& plan, int made) {
+  return continuation_of(snapshot.cluster, snapshot.state, plan,
+                         progress_of(snapshot.cluster, snapshot.state, plan, made), made);
+}
+
+Rest rest_after(const Continuation& next) {
+  const plan::Plan& plan = next.plan;
+  const std::vector<bool>& is_done = next.progress.is_done;
   Rest rest{plan, {}, {}};
   std::vector<bool> keep;
   for (const plan::Step& step : plan.steps) {
@@ -114,8 +122,10 @@ Rest rest_after(const plan::Plan& plan, const std::vector<bool>& is_done) {
   });
   const std::string_view renumbered =
       rest.numbers.empty() ? "" : ". The others are numbered from 1 again";
+  const std::string none =
+      next.interrupted.empty() ? nothing_made_text(plan) : "no step is complete yet";
   rest.plan.notes.push_back(
-      {"RESUMED", rest.done.empty() ? nothing_made_text(plan)
+      {"RESUMED", rest.done.empty() ? none
                                     : fmt::format("these steps of the saved plan are done: {}{}",
                                                   fmt::join(rest.done, ", "), renumbered)});
   return rest;
@@ -326,6 +336,43 @@ void withdraw_room(plan::Plan& rest) {
        {}});
 }
 
+bool is_down_for(const Cluster& cluster, const plan::Step& step) {
+  const auto index = resolve_name(cluster.instances, step.subject.name);
+  return index && awaits_start(cluster.instances[*index], step);
+}
+
+/// A step must not be skipped if that leaves its instance shut down.
+std::vector<plan::StepProblem> unskippable(const plan::Plan& saved, const Cluster& cluster,
+                                           const std::vector<plan::StepProblem>& left_out) {
+  std::vector<plan::StepProblem> problems;
+  for (plan::StepProblem one : left_out) {
+    const plan::Step& step = saved.steps[static_cast<std::size_t>(one.step) - 1];
+    if (!is_down_for(cluster, step)) continue;
+    one.problem.text += fmt::format(
+        ". {} is shut down; start it, or continue the plan's script with --resume-from {}",
+        step.subject.name, step.n);
+    problems.push_back(std::move(one));
+  }
+  return problems;
+}
+
+plan::Warning partly_done(const Cluster& cluster, const plan::Step& step, std::string_view advice) {
+  return {"PARTLY_DONE",
+          plan::Severity::Warning,
+          fmt::format("step {} of the saved plan is partly done, and {} is {}. {}", step.n,
+                      step.subject.name,
+                      is_down_for(cluster, step) ? "shut down" : "not at its target yet", advice),
+          {},
+          step.subject};
+}
+
+/// A snapshot does not show who has stopped an instance.
+std::string finishing_advice(const plan::Step& remainder) {
+  if (remainder.action != kStart) return "This plan finishes the step";
+  return fmt::format("This plan starts it; if it was stopped on purpose, add --made {}",
+                     remainder.n);
+}
+
 void set_headline(std::string_view start, const plan::Plan& saved, plan::Plan& derived) {
   if (derived.steps.empty()) return;
   const std::string part =
@@ -343,23 +390,33 @@ void set_headline(std::string_view start, const plan::Plan& saved, plan::Plan& d
 
 PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, int made,
                               bool is_strict) {
-  const Start start{scene.snapshot.cluster, scene.snapshot.state};
-  PlanProgress progress = progress_of(start.cluster, start.state, plan, made);
+  PlanScene ready = scene;
+  Continuation next = continue_in(ready.snapshot, plan, made);
+  const Start start{ready.snapshot.cluster, ready.snapshot.state};
+  PlanProgress& progress = next.progress;
   if (is_strict && !progress.problems.empty()) return tl::unexpected(std::move(progress.problems));
-  if (auto unsynced = unsynced_steps(plan, scene, progress.is_done); !unsynced.empty())
+  if (auto unsynced = unsynced_steps(plan, scene, next); !unsynced.empty())
     return tl::unexpected(std::move(unsynced));
-  Rest rest = rest_after(plan, progress.is_done);
+  Rest rest = rest_after(next);
   std::vector<plan::StepProblem> left_out;
-  if (!is_strict) left_out = leave_out_what_fails(rest, scene);
+  if (!is_strict) left_out = leave_out_what_fails(rest, ready);
+  if (auto down = unskippable(plan, scene.snapshot.cluster, left_out); !down.empty())
+    return tl::unexpected(std::move(down));
   if (!left_out.empty() && rest.plan.steps.empty()) return tl::unexpected(std::move(left_out));
   replace_removals(rest.plan, scene);
   auto problems = complete(rest.plan, scene, start, scene.force);
   if (!problems.empty()) return tl::unexpected(renamed(std::move(problems), rest.numbers));
   std::ranges::stable_sort(left_out, {}, &plan::StepProblem::step);
   tell_left_out(plan, left_out, rest.plan);
+  for (const int n : next.interrupted) {
+    const auto index = static_cast<std::size_t>(n) - 1;
+    if (!contains(rest.numbers, n)) continue;
+    rest.plan.warnings.push_back(partly_done(scene.snapshot.cluster, plan.steps[index],
+                                             finishing_advice(next.plan.steps[index])));
+  }
   if (rest.plan.score) {
     tell_worth(plan, rest.plan);
-    Worth(scene, rest.plan);
+    Worth(ready, rest.plan);
   }
   renew_health_warning(plan, rest.plan);
   if (plan.fingerprint != scene.fingerprint) withdraw_room(rest.plan);
@@ -429,16 +486,22 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
                             : "Undo the saved plan: revert",
                plan, *back);
   warn_of_soft_limits(start, scene.part, *back);
+  Snapshot scratch = scene.snapshot;
+  const Continuation next = continue_in(scratch, plan, made_steps);
+  for (const int n : next.interrupted) {
+    back->warnings.push_back(partly_done(cluster, plan.steps[static_cast<std::size_t>(n) - 1],
+                                         "This plan does not fix that, but hplan resume does"));
+  }
   return back;
 }
 
 tl::expected<Snapshot, std::vector<plan::StepProblem>> snapshot_after(const plan::Plan& plan,
                                                                       const PlanScene& scene,
                                                                       int made) {
-  const Snapshot& now = scene.snapshot;
-  PlanProgress progress = progress_of(now.cluster, now.state, plan, made);
-  if (!progress.problems.empty()) return tl::unexpected(std::move(progress.problems));
-  Rest rest = rest_after(plan, progress.is_done);
+  Snapshot now = scene.snapshot;
+  Continuation next = continue_in(now, plan, made);
+  if (!next.progress.problems.empty()) return tl::unexpected(std::move(next.progress.problems));
+  Rest rest = rest_after(next);
   PlanState state(now.cluster, now.state, scene.part.nodes, scene.force, rest.plan);
   auto report = plan::replay(rest.plan, state);
   if (!report.problems.empty())

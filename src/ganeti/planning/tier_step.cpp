@@ -20,6 +20,7 @@
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/plan.hpp"
 #include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/remainder.hpp"
 
 namespace ballast::ganeti {
 
@@ -239,6 +240,10 @@ constexpr std::string_view kCopyName = "ballast-copy";
 /// exceeds by the temporary disk, must not stop it. Ganeti still checks the allowed templates.
 constexpr std::string_view kIgnorePolicy = "--ignore-ipolicy";
 
+plan::Command startup_of(const Instance& instance) {
+  return gnt::run("gnt-instance startup " + shell_operand(instance.name));
+}
+
 class TierScriptWriter {
  public:
   TierScriptWriter(const Cluster& cluster, InstanceId id, const Placement& before,
@@ -271,9 +276,14 @@ class TierScriptWriter {
     }
     for (const std::size_t disk : route_.copied_disks) add_copy(disk);
     if (route_.converts_to_target) add(gnt::run(conversion(), script_.is_done));
-    if (is_restarted()) add(gnt::run("gnt-instance startup " + name_));
+    if (is_restarted()) add(startup_of(instance_));
     if (!after_.secondary.is_none()) add(gnt::wait_until(mirrors_in_sync(cluster_, {id_})));
     return std::move(script_);
+  }
+
+  TierScript write_from_copy() {
+    if (!route_.copied_disks.empty()) begun_disk_ = route_.copied_disks.front();
+    return write();
   }
 
  private:
@@ -343,7 +353,13 @@ class TierScriptWriter {
   }
 
   void add_checks() {
-    const bool copies = !route_.copied_disks.empty();
+    if (begun_disk_) {
+      add(gnt::check(field_is(fmt::format("disk.count,disk.name/{}", *begun_disk_ + 1),
+                              fmt::format("{}:{}", data_disks(instance_).size() + 1, kCopyName)),
+                     fmt::format("disk {} of {} is the unfinished copy, named {}", *begun_disk_ + 1,
+                                 instance_.name, kCopyName)));
+    }
+    const bool copies = !route_.copied_disks.empty() && !begun_disk_;
     if (copies) {
       // A snapshot that does not list disks shows their total as one disk.
       const std::size_t count = data_disks(instance_).size();
@@ -436,7 +452,8 @@ class TierScriptWriter {
     const auto if_needed = [&](const std::string& command) {
       return may_be_there ? fmt::format("{} || {{ {}; }}", is_moved(disk), command) : command;
     };
-    add(gnt::run(if_needed(add_disk(disk)), has_copy + " || " + is_moved(disk)));
+    if (disk != begun_disk_)
+      add(gnt::run(if_needed(add_disk(disk)), has_copy + " || " + is_moved(disk)));
     add(gnt::run(if_needed(replace_disk(disk)),
                  fmt::format("! {} && {}", has_copy, is_moved(disk))));
   }
@@ -450,6 +467,7 @@ class TierScriptWriter {
   const Tier& tier_;
   bool keeps_secondary_;
   TierRoute route_;
+  std::optional<std::size_t> begun_disk_;  ///< An earlier run has added its replacement.
   TierScript script_;
 };
 
@@ -458,6 +476,21 @@ class TierScriptWriter {
 TierScript tier_script(const Cluster& cluster, InstanceId instance, const Placement& before,
                        const Placement& after, const Tier& tier) {
   return TierScriptWriter(cluster, instance, before, after, tier).write();
+}
+
+std::vector<plan::Command> commands_from_copy(const Cluster& cluster, InstanceId id,
+                                              const Placement& before, const Placement& after,
+                                              const Tier& tier) {
+  return TierScriptWriter(cluster, id, before, after, tier).write_from_copy().commands;
+}
+
+bool awaits_start(const Instance& instance, const plan::Step& step) {
+  // A start that has failed leaves the instance marked as up. One that had crashed before it was
+  // planned has no "stopped_bytes".
+  const bool has_failed =
+      instance.status == InstanceStatus::ErrorDown && step.system.find("stopped_bytes") != nullptr;
+  return is_tier_change(step.action) && contains(step.commands, startup_of(instance)) &&
+         (instance.status == InstanceStatus::AdminDown || has_failed);
 }
 
 }  // namespace ballast::ganeti
