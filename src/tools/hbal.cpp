@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // hbal: the moves that balance a Ganeti cluster.
 #include "ballast/ganeti/driver/hbal.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/backend/text.hpp"
@@ -12,8 +13,10 @@
 
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/hbal.hpp"
+#include "ganeti/driver/hbal_groups.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/planning/goals.hpp"
+#include "ganeti/planning/move_costs.hpp"
 #include "tools/ganeti_tools.hpp"
 
 #include <fmt/format.h>
@@ -122,25 +125,44 @@ OrExit<void> print_plan(const ganeti::Snapshot& snapshot, const ganeti::Part& pa
   return {};
 }
 
-Exit deliver(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
-             const BalanceReport& report, const HbalSettings& settings, Output& output) {
-  warn_of_unfinished_drain(snapshot.cluster, report.result().state, part, settings, output);
+using Steps = std::vector<ganeti::BalanceStep>;
+
+/// The steps are the same in every format, so they fit into --max-time only as -X runs them.
+void warn_of_slow_script(const ganeti::Cluster& cluster, const Steps& steps,
+                         const OutputSettings& how, const SearchWish& wish, Output& output) {
+  if (!wish.max_seconds || (how.format != cli::PlanFormat::Shell && !how.commands_file)) return;
+  const auto seconds = static_cast<std::int64_t>(
+      sum_of(ganeti::move_tasks(cluster, steps, how.rate_mib), &plan::Task::seconds));
+  if (seconds <= *wish.max_seconds) return;
+  output.note(fmt::format(
+      "hbal: warning: the script runs one step at a time and takes about {}, but --max-time is {}. "
+      "{}\n",
+      duration_text(seconds), duration_text(*wish.max_seconds),
+      how.parallel > 1
+          ? "Add --parallel=1 to plan for a script."
+          : "Steps without a transfer overlap even with --parallel=1, so lower --max-time."));
+}
+
+Exit deliver(const ganeti::Snapshot& snapshot, const ganeti::Part& part, const Steps& steps,
+             const std::function<plan::Plan()>& describe, const HbalSettings& settings,
+             const SearchWish& wish, Output& output) {
+  warn_of_slow_script(snapshot.cluster, steps, settings.output, wish, output);
   // find_plan has replayed the steps. Files such as --save-plan are written before the first job.
-  const Exit planned = deliver_plan(
-      snapshot, part, settings, is_forced(snapshot.cluster, settings),
-      [&] { return report.plan(); }, output);
+  const Exit planned = deliver_plan(snapshot, part, settings, is_forced(snapshot.cluster, settings),
+                                    describe, output);
   if (!settings.execute || !settings.source.luxi_socket || !may_execute(planned, settings))
     return planned;
   // An empty plan is executed too: after a failed copy, nothing is left to move, but a mirror is
   // degraded.
   const auto execute = settings.tool.by_dependencies ? execute_by_dependencies : execute_balancing;
-  const Exit executed =
-      execute(snapshot, report.result().steps, settings.tool.first_job_group, settings, output);
+  const Exit executed = execute(snapshot, steps, settings.tool.first_job_group, settings, output);
   return executed == ballast::cli::kDone ? planned : executed;
 }
 
-Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
-                   const HbalSettings& settings, const SearchWish& wish, Output& output) {
+/// Finds the plan of a group, and prints its text. `earlier` are the steps of other groups.
+OrExit<BalanceReport> plan_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
+                                 const Steps& earlier, const HbalSettings& settings,
+                                 const SearchWish& wish, Output& output) {
   const ganeti::Cluster& cluster = snapshot.cluster;
   const std::string broken =
       fitted(breach_lines("Rules that are broken:\n", cluster, snapshot.state, part));
@@ -152,38 +174,71 @@ Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
   if (auto listed =
           print_listings(cluster, snapshot.state, part, settings.output, "Initial", output);
       !listed) {
-    return listed.error();
+    return tl::unexpected(listed.error());
   }
   const InitialScore initial(snapshot, part);
   if (has_preamble(settings)) output.say(initial.text(settings.output.verbosity));
   if (settings.tool.explained_instance) {
     const auto explained = explain_instance(snapshot, part, settings, output);
-    if (!explained) return explained.error();
+    if (!explained) return tl::unexpected(explained.error());
     if (!has_preamble(settings) && !broken.empty()) output.say("\n" + broken);
-    return ballast::cli::kDone;
+    return tl::unexpected(ballast::cli::kDone);
   }
   if (!wish.has_other_aim() && !cluster.is_recovering && broken.empty() &&
       initial.is_good_enough(settings.balance) && !settings.balance.non_redundant_moves &&
       (!wish.minimized || ganeti::meets_goals(cluster, snapshot.state, part))) {
     output.say(initial.nothing_to_do(settings.balance));
-    return deliver(snapshot, part,
-                   BalanceReport(snapshot, part, initial.unchanged(snapshot), settings), settings,
-                   output);
+    return BalanceReport(snapshot, part, initial.unchanged(snapshot), settings);
   }
-  auto found = find_plan(snapshot, part, settings, wish, output);
-  if (!found) return found.error();
+  auto found = find_plan_after(earlier, snapshot, part, settings, wish, output);
+  if (!found) return tl::unexpected(found.error());
   BalanceReport report(snapshot, part, found->result, settings);
   report.add_options(shaping_options(wish));
   report.add_findings(found->notes, found->blocked);
   if (auto printed = print_plan(snapshot, part, report, *found, settings, output); !printed)
-    return printed.error();
+    return tl::unexpected(printed.error());
   if (settings.execute && !settings.source.luxi_socket && !report.result().steps.empty()) {
     const Exit status = output.fail_with("hbal: Execution of commands possible only on LUXI");
     // Ganeti's tests compare this error exactly, so scripts do not get the hint.
     output.hint("-X needs -L on the master node; -C prints the commands instead");
-    return status;
+    return tl::unexpected(status);
   }
-  return deliver(snapshot, part, report, settings, output);
+  return report;
+}
+
+Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,
+                   const HbalSettings& settings, const SearchWish& wish, Output& output) {
+  const auto report = plan_group(snapshot, part, {}, settings, wish, output);
+  if (!report) return report.error();
+  warn_of_unfinished_drain(snapshot.cluster, report->result().state, part, settings, output);
+  const auto describe = [&] { return report->plan(); };
+  return deliver(snapshot, part, report->result().steps, describe, settings, wish, output);
+}
+
+Exit balance_groups(const ganeti::Snapshot& snapshot, const std::vector<ganeti::Part>& groups,
+                    const HbalSettings& settings, const SearchWish& wish, Output& output) {
+  ganeti::Snapshot now = snapshot;
+  Steps steps;
+  std::vector<plan::Plan> plans;
+  for (const ganeti::Part& part : groups) {
+    output.say("\n");
+    const auto report = plan_group(now, part, steps, settings, wish, output);
+    if (!report) return report.error();
+    warn_of_unfinished_drain(now.cluster, report->result().state, part, settings, output);
+    plans.push_back(report->plan());
+    append_all(steps, report->result().steps);
+    // A placement rule can tie instances of different groups.
+    now.state = report->result().state;
+  }
+
+  if (!steps.empty()) {
+    output.say(
+        fmt::format("\nAll node groups: {}, about {}.\n", counted(steps.size(), "step"),
+                    duration_text(seconds_of(now.cluster, steps, window_of(settings, wish)))));
+  }
+  const auto describe = [&] { return joined_plan(snapshot, groups, plans); };
+  return deliver(snapshot, ganeti::whole_part(now.cluster), steps, describe, settings, wish,
+                 output);
 }
 
 /// Each of these is one question; a second one would be left without an answer.
@@ -235,6 +290,10 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   }
   if (auto presented = present_cluster(*snapshot, settings, wish, output); !presented)
     return presented.error();
+  if (const auto groups = groups_to_join(*snapshot, settings, wish); !groups.empty()) {
+    measure_copy_rates(*snapshot, settings);
+    return balance_groups(*snapshot, groups, settings, wish, output);
+  }
   const auto part = choose_group(*snapshot, settings.group, output);
   if (!part) return part.error();
   // Even without a crashed node, -X must not report success while an instance is down.

@@ -292,6 +292,15 @@ class ByDependencies(MasterTest):
                 self.assertRegex(done.stdout, r"(?s)\n0 of (\d+) steps done, about .* left\n.*\n\1 of \1 steps done\n")
                 self.assertRegex(done.stdout, r"\nJob \d+ moves \w")
 
+    def test_one_run_covers_all_node_groups(self):
+        master = two_halves()
+        master.groups["uuid-b"] = {"name": "second", "diskparams": {}}
+        for name in ("b1", "b2", "b3"):
+            master.nodes[name]["group.uuid"] = "uuid-b"
+        self.succeed("hbal", "-X", "-O", "a2", "-O", "b2", "--minimize=cost", "--search-steps=2000", "--max-time=4h", "--format=brief",
+                     "--quiet-if-nothing", master=master)
+        self.assertEqual({tuple(sorted(nodes)) for nodes in master.places().values()}, {("a1", "a3"), ("b1", "b3")})
+
     def test_a_slow_copy_holds_up_only_its_nodes(self):
         master = two_halves()
         meanwhile = self.hold(master, "a-db0")

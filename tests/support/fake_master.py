@@ -71,7 +71,7 @@ class FakeMaster:
         own = 4096
         live = {"mtotal": 65536, "mnode": own + guests if self.hypervisor == "kvm" else own, "mfree": 65536 - own - guests, "ctotal": 16,
                 "cnos": 1, "dtotal": node["groups"][DEFAULT_GROUP], "dfree": self.free(name, DEFAULT_GROUP)}
-        return {"name": name, "offline": node["offline"], "drained": node["drained"], "vm_capable": True, "group.uuid": "uuid-a",
+        return {"name": name, "offline": node["offline"], "drained": node["drained"], "vm_capable": True, "group.uuid": node.get("group.uuid", "uuid-a"),
                 "tags": node["tags"], "ndp/spindle_count": 12, "ndp/exclusive_storage": False, "ndp/cpu_speed": 1.0,
                 **(live if node["responds"] and not node["offline"] else {}), **node["fields"]}
 

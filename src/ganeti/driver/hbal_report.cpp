@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
+#include <cmath>
 #include <set>
 
 #include "ballast/core/collect.hpp"
@@ -20,6 +22,7 @@
 #include "ballast/ganeti/planning/move_step.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/options.hpp"
+#include "ganeti/optimizer/uneven_units.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti::cli {
@@ -35,6 +38,31 @@ std::string totals_line(std::string_view label, const Cluster& cluster, const St
   }
   return fmt::format("{}mem={} disk={}\n", label, static_cast<std::int64_t>(memory),
                      static_cast<std::int64_t>(disk));
+}
+
+/// An empty plan does not mean that the storage units are even, or have free space.
+void note_unit_usage(const Snapshot& snapshot, const Part& part, bool has_searched,
+                     plan::Plan& plan) {
+  const Cluster& cluster = snapshot.cluster;
+  const std::vector<UnitSpread> spreads = unit_spreads(cluster, snapshot.state, part);
+  if (spreads.empty()) return;
+  const auto usage = [&](double share, NodeId node) {
+    // Like the summary of a plan with steps, this rounds down.
+    return fmt::format("{} % on {}", fixed(std::floor(100 * share + 1e-9), 0), cluster[node].alias);
+  };
+
+  const UnitSpread& fullest = *std::ranges::max_element(spreads, {}, &UnitSpread::most);
+  plan.notes.push_back({"FULLEST_UNIT", fmt::format("the fullest storage unit is {}, with {}",
+                                                    to_string(cluster[fullest.unit]),
+                                                    usage(fullest.most, fullest.fullest))});
+  for (const UnitSpread& one : spreads) {
+    if (!kUneven.is_reached_by(one)) continue;
+    const std::string unit = to_string(cluster[one.unit]);
+    plan.notes.push_back(
+        {"UNEVEN_UNIT", fmt::format("{} ranges from {} to {}; try {}", unit,
+                                    usage(one.least, one.emptiest), usage(one.most, one.fullest),
+                                    has_searched ? "--only-storage " + unit : "--minimize=data")});
+  }
 }
 
 }  // namespace
@@ -156,6 +184,12 @@ plan::Plan BalanceReport::plan() const {
     warn_of_staying(snapshot_.cluster, result_.state, part_, plan);
   }
   plan.notes.insert(plan.notes.end(), notes_.begin(), notes_.end());
+  // The other tasks do not aim at balance.
+  const auto has_option = [&](const char* name) { return more_options_.find(name) != nullptr; };
+  if (plan.steps.empty() && !settings_.balance.evacuation &&
+      std::ranges::none_of(
+          std::array{"recover", "repair", "make-room", "only-above", "only-storage"}, has_option))
+    note_unit_usage(snapshot_, part_, has_option("search") || has_option("minimize"), plan);
   add_breaches(snapshot_.cluster, snapshot_.state, result_.state, part_, plan);
   if (!blocked_.empty()) {
     plan.blocked.insert(plan.blocked.end(), blocked_.begin(), blocked_.end());

@@ -28,6 +28,7 @@
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/minimize.hpp"
+#include "ganeti/optimizer/uneven_units.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/planning/recovery.hpp"
@@ -47,6 +48,9 @@ constexpr const char* kCutShort =
     "The time limit ended the greedy search, so this plan is incomplete. Run hbal again after it, "
     "or "
     "raise --search=SECONDS";
+
+constexpr const char* kEvensUnits =
+    "This plan evens out a storage unit, so it may copy more than the greedy plan.";
 
 const char* no_time_text(const ImproveResult& improved) {
   return improved.is_cut_short ? kCutShort : kNotSearched;
@@ -169,8 +173,14 @@ FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& pa
     options.seen = [&](double score, std::int64_t trials) {
       progress.search(score, trials, wish.improve);
     };
+    // The other half of the time is for the ordinary search, in case this one fails.
+    ImproveOptions exchanges = options;
+    exchanges.seconds /= 2;
+    exchanges.max_data_mib = wish.improve.max_data_mib;
+    const auto evened = even_out_beyond_greedy(
+        {snapshot.cluster, start, part, settings.balance, false, {}, {}}, window, exchanges, clock);
     ImproveResult improved =
-        improve(snapshot.cluster, start, part, settings.balance, options, clock);
+        evened ? *evened : improve(snapshot.cluster, start, part, settings.balance, options, clock);
     fit_into(snapshot.cluster, start, part, settings.balance, window, improved.plan);
     improved.figures.score = improved.plan.score_after;
     improved.figures.breaches = price_of_breaches(snapshot.cluster, improved.plan.state);
@@ -182,6 +192,10 @@ FoundPlan search_on(const Snapshot& snapshot, const State& start, const Part& pa
     if (improved.had_no_time) notes.push_back({"NOT_SEARCHED", no_time_text(improved)});
     if (wish.explains_bound) notes.push_back(bound_note(snapshot.cluster, improved));
     std::string comparison = comparison_of(snapshot.cluster, improved, wish);
+    if (evened) {
+      notes.push_back({"UNITS_EVENED", kEvensUnits});
+      comparison = fmt::format("{}\n{}", kEvensUnits, comparison);
+    }
     FoundPlan found;
     found.result = std::move(improved.plan);
     found.remark = window_text(snapshot.cluster, found.result.steps, window);
@@ -733,7 +747,9 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
                                100 * kLeastGainShare));
     found.is_settled = whole.steps.empty();
   }
-  if (found.is_settled || (whole.steps.empty() && greedy.steps.empty())) return found;
+  if (best.evens_units) add_note("UNITS_EVENED", kEvensUnits);
+  if (found.is_settled || best.evens_units || (whole.steps.empty() && greedy.steps.empty()))
+    return found;
   HbalSettings by_job_sets = settings;
   by_job_sets.tool.by_dependencies = false;
   by_job_sets.output.parallel = plan::kAllTransfers;

@@ -19,6 +19,7 @@
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
+#include "ganeti/optimizer/uneven_units.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {
@@ -31,6 +32,7 @@ constexpr std::int64_t kTrialsForEachInstance = 25'000;
 constexpr std::int64_t kLongStart = 1'000'000;
 constexpr std::int64_t kMostTrials = 6'000'000;
 constexpr std::int64_t kTrialsWithRestarts = 4'000'000;
+constexpr std::int64_t kExchangeTrials = 10'000;  // for each instance
 constexpr std::int64_t kBisections = 4;
 constexpr double kLeastGainOfStart = 0.01;
 constexpr double kShareOfLastSearch = 0.9;
@@ -475,6 +477,32 @@ Minimization worthwhile_plan(const OrderTask& task, const BalanceResult& harmles
   return {trimmer.best.plan, true};
 }
 
+/// The cheapest plan that evens out the storage units which `stalled` leaves uneven.
+std::optional<Minimization> evening_plan(const OrderTask& task, const BalanceResult& stalled,
+                                         Minimized what, const Window& window,
+                                         const ImproveOptions& search, const Pacing& pacing) {
+  const bool weighs_cost = what == Minimized::Cost;
+  ImproveOptions exchanges = search;
+  exchanges.bound_work = 0;
+  if (search.trials <= 0)
+    exchanges.trials = std::min(kMostTrials, kExchangeTrials * std::ssize(task.part.instances));
+  const auto found = even_out_units(task, stalled.state, weighs_cost ? kUnevenAndFilling : kUneven,
+                                    window, exchanges, pacing.clock);
+  if (!found || !fixes_as_much(task, found->plan.state, stalled.state)) return std::nullopt;
+
+  // That search knows no harm, so the walks may have to find another way to its result.
+  const BalanceResult& even = found->plan;
+  const bool is_harmless = steps_within(task, even.steps, Harm::None) == even.steps.size();
+  const Minimized goal = weighs_cost ? Minimized::Data : what;
+  Minimizer minimizer{task, goal, window, pacing, even, is_harmless ? even : stalled};
+  const bool is_reached =
+      minimizer.run(std::lerp(even.score_after, stalled.score_after, kForgoneShare), search);
+  if (is_reached && is_within(task.cluster, minimizer.best.plan.steps, window))
+    return Minimization{.plan = minimizer.best.plan, .is_better = true, .evens_units = true};
+  if (!is_harmless) return std::nullopt;
+  return Minimization{.plan = even, .is_better = true, .evens_units = true};
+}
+
 /// The harmless plan of the instances whose disks can be copied within the window.
 BalanceResult without_long_copies(const OrderTask& task, const Window& window) {
   Cluster cluster = task.cluster;
@@ -549,6 +577,10 @@ Minimization minimize_within(const OrderTask& task, const BalanceResult& greedy,
                           : cheapest_plan(guarded, greedy, harmless, what, window, search, pacing);
   if (what == Minimized::Cost)
     best = refilling_plan(guarded, harmless, std::move(best), window, search, pacing);
+  const bool is_good_enough = best.plan.score_after - greedy.lower_bound < task.options.min_score;
+  // A unit has little weight in the score, so a small gain does not mean that the units are even.
+  if (total_copied_mib(task.cluster, best.plan.steps) == 0 && !is_good_enough)
+    best = evening_plan(guarded, best.plan, what, window, search, pacing).value_or(best);
   if (!is_within(task.cluster, best.plan.steps, window))
     best = best_in_time(guarded, harmless, std::move(best), what, window, search, pacing);
   assert(steps_within(task, best.plan.steps, Harm::DeepensN1) == best.plan.steps.size());
