@@ -13,6 +13,7 @@ ballast_script_test(structure/document-schemas structure support/check_documents
 ballast_script_test(plan/report_in_browser browser browser/report_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/run scripts scripts/run.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/ganeti scripts scripts/ganeti_scripts.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(scripts/resumed scripts scripts/resumed.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/failed-calls scripts scripts/failed_calls.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/long_runs scripts scripts/long_runs.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/cron scripts scripts/cron.py --bin "${CMAKE_BINARY_DIR}/bin")
@@ -36,6 +37,7 @@ ballast_script_test(sources/storage-from sources sources/storage_from.py --bin "
 ballast_script_test(sources/storage-metadata sources sources/storage_metadata.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/inputs-stay sources sources/inputs_stay.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/storage-jobs sources sources/storage_jobs.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(ganeti/routine ganeti ganeti/routine.py --bin "${CMAKE_BINARY_DIR}/bin")
 # Tables and models of their own; longer with BALLAST_LONG=1.
 foreach(name ganeti/small_clusters ganeti/rules_matrix ganeti/hostile_names ganeti/allocator_agreement ganeti/doctor_remedies ganeti/search_quality ganeti/minimize ganeti/harm ganeti/recovery ganeti/goals ganeti/disks model/replay_plans model/mutants model/random_mutants)
   get_filename_component(label "${name}" DIRECTORY)

@@ -10,6 +10,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/facts.hpp"
@@ -35,6 +36,7 @@ struct ScriptHead {
   std::string tools;          ///< programs without which no gate can be read, by blanks
   bool submits_jobs = false;  ///< the script runs Ganeti commands instead of watching an operator
   bool copies_disks = false;  ///< some step gives a DRBD instance a new secondary node
+  std::int64_t window_seconds = 0;  ///< of --max-time; 0: none
 };
 
 /// Options (--resume-from, --timeout, --interval), and the functions begin, require, failed,
@@ -77,10 +79,34 @@ constexpr std::string_view kRemovalGuard =
     "echo 'To get a script without the removal: hplan resume --shell -t SNAPSHOT PLAN.json' >&2\n"
     "exit 1\n";
 
+std::int64_t bounded_fact(const Value& facts, std::string_view key) {
+  const Value* fact = facts.find(key);
+  return fact == nullptr ? 0 : std::clamp<std::int64_t>(number_in(*fact), 0, kLongestEstimate);
+}
+
+std::int64_t estimate_of(const plan::Step& step) {
+  return std::clamp<std::int64_t>(step.cost.seconds_at_least.value_or(0), 0, kLongestEstimate);
+}
+
+/// A Ganeti plan is timed for parallel jobs, which the script does not submit.
+plan::Plan with_serial_time(plan::Plan plan) {
+  const std::int64_t seconds = sum_of(plan.steps, estimate_of);
+  if (seconds <= plan.totals.seconds_at_least.value_or(seconds)) return plan;
+  plan.totals.seconds_at_least = seconds;
+  if (plan::CodedText* time = find_by(plan.assumptions, "TIME", &plan::CodedText::code)) {
+    time->text =
+        "the total is the sum of the steps' times, because this script runs one step at a time; "
+        "slow disks or networks make it longer";
+  }
+  return plan;
+}
+
 class ScriptPrinter {
  public:
   explicit ScriptPrinter(const plan::Plan& plan)
-      : plan_(plan), is_watch_(has_operator(plan.system)) {}
+      : plan_(plan),
+        is_watch_(has_operator(plan.system)),
+        window_seconds_(bounded_fact(plan.options, "max-time")) {}
 
   std::string run() {
     print_head();
@@ -161,7 +187,15 @@ class ScriptPrinter {
     head.tools = tools();
     head.submits_jobs = !is_watch_;
     head.copies_disks = !is_watch_ && std::ranges::any_of(plan_.steps, copies_to_mirror);
+    head.window_seconds = window_seconds_;
     out_ += script_functions(head);
+    if (const std::int64_t seconds = sum_of(plan_.steps, estimate_of);
+        window_seconds_ > 0 && seconds > window_seconds_) {
+      line(
+          fmt::format("[ \"$resumed\" = yes ] || echo 'Warning: the steps take about {}, but this "
+                      "script stops after {} (--max-time).' >&2",
+                      duration_text(seconds), duration_text(window_seconds_)));
+    }
   }
 
   /// Programs that read gates.
@@ -188,8 +222,22 @@ class ScriptPrinter {
     for (std::size_t i = range.first; i < range.last; ++i) {
       // The steps before this one may have taken hours.
       if (i > range.first && !is_watch_) print_checks(plan_.steps[i], plan_.steps[i].n - 1);
+      if (window_seconds_ > 0) print_window_check(i);
       print_step(plan_.steps[i]);
     }
+  }
+
+  /// The script must not stop between the moves of instances that a rule keeps together.
+  void print_window_check(std::size_t index) {
+    const std::vector<plan::Step>& steps = plan_.steps;
+    const auto continues = [&](std::size_t i) {
+      return bounded_fact(steps[i - 1].system, "joined") > 1;
+    };
+    if (index == 0 || continues(index)) return;
+    std::int64_t seconds = estimate_of(steps[index]);
+    for (std::size_t i = index + 1; i < steps.size() && continues(i); ++i)
+      seconds += estimate_of(steps[i]);
+    line(fmt::format("keep_window {} {}", steps[index].n, seconds));
   }
 
   /// The checks describe the state before the step. A resumed step may have left that state, which
@@ -355,13 +403,17 @@ class ScriptPrinter {
 
   const plan::Plan& plan_;
   bool is_watch_;
+  std::int64_t window_seconds_;
   std::int64_t more_seconds_ = 0;  ///< that steps without a gate take, before the next one
   std::string out_;
 };
 
 }  // namespace
 
-std::string plan_to_shell(const plan::Plan& plan) { return ScriptPrinter(plan).run(); }
+std::string plan_to_shell(const plan::Plan& plan) {
+  if (plan.system != plan::System::Ganeti) return ScriptPrinter(plan).run();
+  return ScriptPrinter(with_serial_time(plan)).run();
+}
 
 namespace {
 
@@ -429,6 +481,18 @@ trap 'stopped "$step" 129' HUP
 trap 'stopped "$step" 130' INT
 trap 'stopped "$step" 143' TERM
 )";
+
+/// The first step of a run always starts, so that every run makes progress.
+constexpr std::string_view kWindow = R"sh(started=$(date +%s)
+# keep_window STEP SECONDS: exits with 4 if STEP, which takes about SECONDS, would end after the window
+keep_window() {
+  spent=$(($(date +%s) - started))
+  if [ "$1" -le "$first" ] || [ $((spent + $2)) -le "$window" ]; then return 0; fi
+  echo "step $1 takes about $2 s, and $spent s of the window of $window s (--max-time) have passed." >&2
+  echo "stopped after $(($1 - 1)) of $steps steps. To continue in the next window: sh $0 --resume-from $1" >&2
+  exit 4
+}
+)sh";
 
 /// A plan's command lines, also those of earlier releases, use pipes, negations and substitutions,
 /// all of which lose the status of a program. So an alias sends every program through `call`, which
@@ -608,6 +672,7 @@ std::string script_functions(const ScriptHead& head) {
         "done\n";
   }
   text += kFunctions;
+  if (head.window_seconds > 0) text += fmt::format("window={}\n{}", head.window_seconds, kWindow);
   if (!head.has_gates && !head.submits_jobs) return text;
 
   text += kQueries;

@@ -56,6 +56,15 @@ def scratch_directory():
     return tempfile.TemporaryDirectory(dir="/dev/shm" if is_usable else None)
 
 
+def install_stand_ins(folder):
+    (folder / "bin").mkdir()
+    for name in ("gnt-instance", "gnt-node", "gnt-cluster", "gnt-job", "socat", "sleep"):
+        (folder / "bin" / name).write_text(STAND_IN)
+        (folder / "bin" / name).chmod(0o755)
+    os.mkfifo(folder / "request")
+    os.mkfifo(folder / "reply")
+
+
 def script_environment(folder, stand_ins):
     """Without a locale to load, the many short programs of a script start faster."""
     return {"PATH": f"{stand_ins}:{os.defpath}:{os.environ['PATH']}", "FAKE": str(folder), "TMPDIR": str(folder)}
@@ -351,12 +360,7 @@ def main():
     problems, scripts = [], 0
     with scratch_directory() as scratch:
         folder = pathlib.Path(scratch)
-        (folder / "bin").mkdir()
-        for name in ("gnt-instance", "gnt-node", "gnt-cluster", "gnt-job", "socat", "sleep"):
-            (folder / "bin" / name).write_text(STAND_IN)
-            (folder / "bin" / name).chmod(0o755)
-        os.mkfifo(folder / "request")
-        os.mkfifo(folder / "reply")
+        install_stand_ins(folder)
         for name, command in PLANS.items():
             if arguments.only not in name:
                 continue
