@@ -33,6 +33,11 @@ constexpr std::int64_t kLongStart = 1'000'000;
 constexpr std::int64_t kMostTrials = 6'000'000;
 constexpr std::int64_t kTrialsWithRestarts = 4'000'000;
 constexpr std::int64_t kExchangeTrials = 10'000;  // for each instance
+/// A thorough start takes about half a CPU second, and a few of them shorten a plan by about a
+/// tenth.
+constexpr std::int64_t kThoroughTrials = 400'000;
+constexpr std::int64_t kThoroughTrialsForEachInstance = 12'500;
+constexpr std::int64_t kPlanSecondsForEachThoroughStart = 2700;
 constexpr std::int64_t kBisections = 4;
 constexpr double kLeastGainOfStart = 0.01;
 constexpr double kShareOfLastSearch = 0.9;
@@ -130,9 +135,10 @@ struct SearchEffort {
   std::int64_t least_trials;  ///< of one start
   std::int64_t most_starts;
   std::int64_t idle_starts;  ///< The search ends after this many starts in a row without a gain.
+  std::int64_t most_thorough_starts;
 };
-constexpr SearchEffort kEffortForCost{20'000, 3, 2};  // That plan takes up to five searches.
-constexpr SearchEffort kEffortForScore{60'000, 8, 4};
+constexpr SearchEffort kEffortForCost{20'000, 3, 2, 0};  // That plan takes up to five searches.
+constexpr SearchEffort kEffortForScore{60'000, 8, 4, 6};
 
 /// The trials of one start. The walk of a small group soon ends in a local optimum.
 std::int64_t default_trials(const Part& part, const SearchEffort& effort) {
@@ -288,7 +294,8 @@ struct Minimizer {
                  fixes_as_much(task, harmless.state, reference.state);
     if (is_reached && harmless.steps.empty() && goal != Minimized::Cost) return true;
     std::int64_t starts = 1;
-    if (search.trials <= 0) {
+    const bool has_default_effort = search.trials <= 0;
+    if (has_default_effort) {
       search.trials = default_trials(task.part, pacing.effort);
       has_short_starts = search.trials < kLongStart;
       starts = std::clamp<std::int64_t>(kTrialsWithRestarts / search.trials, 1,
@@ -296,19 +303,46 @@ struct Minimizer {
     }
     const Minimized other = goal == Minimized::Time ? Minimized::Data : Minimized::Time;
     const double end = std::lerp(pacing.progress.done, 1.0, share);
+    const bool may_go_on = has_default_effort && pacing.effort.most_thorough_starts > 0 &&
+                           search.trials < thorough_trials();
+    const double end_of_starts = may_go_on ? std::lerp(pacing.progress.done, end, 0.25) : end;
     for (std::int64_t start = 0, idle = 0; start < starts && idle < pacing.effort.idle_starts;
          ++start) {
       const double before =
           is_reached ? cost_of(best.plan).first : std::numeric_limits<double>::infinity();
       const double until =
-          std::lerp(pacing.progress.done, end, 1 / static_cast<double>(starts - start));
+          std::lerp(pacing.progress.done, end_of_starts, 1 / static_cast<double>(starts - start));
       run_stages(start % 2 == 0 || goal == Minimized::Cost ? goal : other, score, search, until);
       idle =
           is_reached && cost_of(best.plan).first < (1 - kLeastGainOfStart) * before ? 0 : idle + 1;
       if (start % 2 == 1 || goal == Minimized::Cost) ++search.seed;
     }
+    if (may_go_on && is_reached) run_thoroughly(score, search, end);
     pacing.progress.done = end;
     return is_reached;
+  }
+
+  [[nodiscard]] std::int64_t thorough_trials() const {
+    return std::min(kThoroughTrials,
+                    kThoroughTrialsForEachInstance * std::ssize(task.part.instances));
+  }
+
+  /// Short walks miss the best plans. What longer ones can save grows with the time that the plan
+  /// takes, and so does their number. A plan that the window will cut in half is not worth them.
+  void run_thoroughly(double score, ImproveOptions search, double done_after) {
+    const std::int64_t seconds = seconds_of(task.cluster, best.plan.steps, window);
+    if (window.seconds && seconds / 2 > *window.seconds) return;
+    has_short_starts = false;
+    search.trials = thorough_trials();
+    // Runs with adjacent seeds would otherwise share most of these walks.
+    search.seed *= 100;
+    for (std::int64_t left = std::min(seconds / kPlanSecondsForEachThoroughStart,
+                                      pacing.effort.most_thorough_starts);
+         left > 0; --left) {
+      ++search.seed;
+      run_stages(goal, score, search,
+                 std::lerp(pacing.progress.done, done_after, 1 / static_cast<double>(left)));
+    }
   }
 
   /// Replaces `best` with each plan that is cheaper, or the first to reach the score.
