@@ -37,7 +37,7 @@ constexpr std::int64_t kExchangeTrials = 10'000;  // for each instance
 /// tenth.
 constexpr std::int64_t kThoroughTrials = 400'000;
 constexpr std::int64_t kThoroughTrialsForEachInstance = 12'500;
-constexpr std::int64_t kPlanSecondsForEachThoroughStart = 2700;
+constexpr std::int64_t kPlanSecondsForEachThoroughStart = 3600;
 constexpr std::int64_t kBisections = 4;
 constexpr double kLeastGainOfStart = 0.01;
 constexpr double kShareOfLastSearch = 0.9;
@@ -138,7 +138,7 @@ struct SearchEffort {
   std::int64_t most_thorough_starts;
 };
 constexpr SearchEffort kEffortForCost{20'000, 3, 2, 0};  // That plan takes up to five searches.
-constexpr SearchEffort kEffortForScore{60'000, 8, 4, 6};
+constexpr SearchEffort kEffortForScore{60'000, 8, 4, 4};
 
 /// The trials of one start. The walk of a small group soon ends in a local optimum.
 std::int64_t default_trials(const Part& part, const SearchEffort& effort) {

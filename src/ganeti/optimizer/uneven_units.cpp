@@ -17,12 +17,10 @@ namespace {
 
 /// A disk leaves, another one takes its place, and a migration restores the number of primaries.
 constexpr double kStepsForEachDisk = 3;
-/// A step, and a copy of average size, each cost this share of what a step is expected to gain.
-constexpr double kExchangePrice = 0.15;
 /// The plan must remove this share of a unit's excess, or free that share of its fullest node.
 constexpr double kLeastRelief = 0.15;
 constexpr double kLeastFall = 0.05;
-constexpr int kAttemptsForWindow = 3;
+constexpr int kAttemptsForWindow = 6;
 
 /// The final state of the greedy plan, if that ends for lack of moves, and copies nothing or gains
 /// little.
@@ -51,7 +49,8 @@ std::vector<UnitSpread> units_to_even(const OrderTask& task, const State& state,
 }
 
 void set_exchange_budget(const OrderTask& task, const State& stalled,
-                         const std::vector<UnitSpread>& uneven, ImproveOptions& search) {
+                         const std::vector<UnitSpread>& uneven, double price_share,
+                         ImproveOptions& search) {
   const Cluster& cluster = task.cluster;
   const double steps = kStepsForEachDisk * std::ceil(sum_of(uneven, &UnitSpread::excess_disks));
   const auto is_moved = [&](InstanceId id) { return stalled[id] != task.start[id]; };
@@ -59,7 +58,7 @@ void set_exchange_budget(const OrderTask& task, const State& stalled,
 
   // The score has the mean of the units' deviations, and a deviation is about twice the excess.
   const auto units = static_cast<double>(scored_units(cluster, task.part.nodes).size());
-  const double price = kExchangePrice * 2 * sum_of(uneven, &UnitSpread::excess) / units / steps;
+  const double price = price_share * 2 * sum_of(uneven, &UnitSpread::excess) / units / steps;
   const auto gib = filtered(
       task.part.instances, [&](InstanceId id) { return has_secondary(cluster[id].disk_template); },
       [&](InstanceId id) { return static_cast<double>(cluster[id].disk_mib) / 1024; });
@@ -113,7 +112,7 @@ std::optional<ImproveResult> even_out_units(const OrderTask& task, const State& 
   const std::vector<UnitSpread> uneven = units_to_even(task, stalled, threshold);
   if (uneven.empty()) return std::nullopt;
 
-  set_exchange_budget(task, stalled, uneven, search);
+  set_exchange_budget(task, stalled, uneven, threshold.price, search);
   const double worst =
       full_score(cluster, stalled, task.part.nodes) + price_of_breaches(cluster, stalled);
   const auto is_relieved = [&](const UnitSpread& after) {
@@ -134,7 +133,7 @@ std::optional<ImproveResult> even_out_units(const OrderTask& task, const State& 
     const auto seconds = static_cast<double>(seconds_of(cluster, found.plan.steps, window));
     const double share = window.seconds ? static_cast<double>(*window.seconds) / seconds : 0.5;
     search.max_data_mib =
-        std::llround(std::min(0.9, share) * static_cast<double>(found.figures.copied_mib));
+        std::llround(std::min(0.85, share) * static_cast<double>(found.figures.copied_mib));
   }
   return std::nullopt;
 }

@@ -30,19 +30,21 @@ struct UnitSpread {
 /// Empty without storage lists.
 std::vector<UnitSpread> unit_spreads(const Cluster& cluster, const State& state, const Part& part);
 
-/// From which shares on a unit is worth copying disks for.
+/// When a unit is worth copying disks for.
 struct Unevenness {
   double most;
   double difference;
+  /// A step, and a copy of average size, each cost this share of what a step is expected to gain.
+  double price;
 
   [[nodiscard]] bool is_reached_by(const UnitSpread& spread) const {
     return spread.excess_disks > 0 && spread.most >= most &&
            spread.most - spread.least >= difference;
   }
 };
-inline constexpr Unevenness kUneven{.most = 0, .difference = 0.2};
-/// A nightly job must not copy for a unit that is far from full.
-inline constexpr Unevenness kUnevenAndFilling{.most = 0.85, .difference = 0.3};
+inline constexpr Unevenness kUneven{.most = 0, .difference = 0.2, .price = 0.15};
+/// A nightly job must not copy for a unit that is far from full, or for the last few points.
+inline constexpr Unevenness kUnevenAndFilling{.most = 0.85, .difference = 0.3, .price = 0.5};
 
 /// `stalled` is the final state of the plan that would be used otherwise. The result fits into the
 /// window, scores no worse, and evens out a unit that is uneven in that state.
