@@ -91,7 +91,9 @@ std::int64_t estimate_of(const plan::Step& step) {
 /// A Ganeti plan is timed for parallel jobs, which the script does not submit.
 plan::Plan with_serial_time(plan::Plan plan) {
   const std::int64_t seconds = sum_of(plan.steps, estimate_of);
-  if (seconds <= plan.totals.seconds_at_least.value_or(seconds)) return plan;
+  // The time of each step is rounded up.
+  if (seconds - std::ssize(plan.steps) <= plan.totals.seconds_at_least.value_or(seconds))
+    return plan;
   plan.totals.seconds_at_least = seconds;
   if (plan::CodedText* time = find_by(plan.assumptions, "TIME", &plan::CodedText::code)) {
     time->text =
