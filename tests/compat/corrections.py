@@ -19,4 +19,7 @@ CORRECTED = {
        for fact in ("code .checks[[]].result = failed", "key .checks[[]].origin: string")},
     "*-92a1ade0: htidb plan * --goal hosts=2 --json: lost: code .warnings[[]].code = W-GOAL-PLACEMENT":
         "That release warned without trying other placements. The edit now reaches the goal with each plausible one.",
+    **{f"*-a4a716e5: hbal -t two-tiers.data --minimize=cost --json: lost: code {fact}":
+       "That release saw nothing to do although a volume group was 87 % full on one node and empty on another."
+       for fact in (".notes[[]].code = SMALL_GAIN", ".result = no_change")},
 }

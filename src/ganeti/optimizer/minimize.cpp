@@ -37,7 +37,7 @@ constexpr std::int64_t kExchangeTrials = 10'000;  // for each instance
 /// tenth.
 constexpr std::int64_t kThoroughTrials = 400'000;
 constexpr std::int64_t kThoroughTrialsForEachInstance = 12'500;
-constexpr std::int64_t kPlanSecondsForEachThoroughStart = 3600;
+constexpr std::int64_t kPlanSecondsForEachThoroughStart = 2700;
 constexpr std::int64_t kBisections = 4;
 constexpr double kLeastGainOfStart = 0.01;
 constexpr double kShareOfLastSearch = 0.9;
@@ -138,7 +138,7 @@ struct SearchEffort {
   std::int64_t most_thorough_starts;
 };
 constexpr SearchEffort kEffortForCost{20'000, 3, 2, 0};  // That plan takes up to five searches.
-constexpr SearchEffort kEffortForScore{60'000, 8, 4, 4};
+constexpr SearchEffort kEffortForScore{60'000, 8, 4, 6};
 
 /// The trials of one start. The walk of a small group soon ends in a local optimum.
 std::int64_t default_trials(const Part& part, const SearchEffort& effort) {
@@ -294,6 +294,7 @@ struct Minimizer {
                  fixes_as_much(task, harmless.state, reference.state);
     if (is_reached && harmless.steps.empty() && goal != Minimized::Cost) return true;
     std::int64_t starts = 1;
+    const ImproveOptions given = search;
     const bool has_default_effort = search.trials <= 0;
     if (has_default_effort) {
       search.trials = default_trials(task.part, pacing.effort);
@@ -317,7 +318,7 @@ struct Minimizer {
           is_reached && cost_of(best.plan).first < (1 - kLeastGainOfStart) * before ? 0 : idle + 1;
       if (start % 2 == 1 || goal == Minimized::Cost) ++search.seed;
     }
-    if (may_go_on && is_reached) run_thoroughly(score, search, end);
+    if (may_go_on && is_reached) run_thoroughly(score, given, end);
     pacing.progress.done = end;
     return is_reached;
   }
@@ -340,7 +341,8 @@ struct Minimizer {
                                       pacing.effort.most_thorough_starts);
          left > 0; --left) {
       ++search.seed;
-      run_stages(goal, score, search,
+      // Both goals choose among the same walks, so that neither finds the other's best plan alone.
+      run_stages(Minimized::Time, score, search,
                  std::lerp(pacing.progress.done, done_after, 1 / static_cast<double>(left)));
     }
   }
@@ -520,8 +522,11 @@ std::optional<Minimization> evening_plan(const OrderTask& task, const BalanceRes
   exchanges.bound_work = 0;
   if (search.trials <= 0)
     exchanges.trials = std::min(kMostTrials, kExchangeTrials * std::ssize(task.part.instances));
-  const auto found = even_out_units(task, stalled.state, weighs_cost ? kUnevenAndFilling : kUneven,
-                                    window, exchanges, pacing.clock);
+  // A plan that gains enough by migrations alone takes minutes, and copies would take hours.
+  const bool needs_urgency = weighs_cost || gains_enough(stalled);
+  const auto found =
+      even_out_units(task, stalled.state, needs_urgency ? kUnevenAndFilling : kUneven, window,
+                     exchanges, pacing.clock);
   if (!found || !fixes_as_much(task, found->plan.state, stalled.state)) return std::nullopt;
 
   // That search knows no harm, so the walks may have to find another way to its result.

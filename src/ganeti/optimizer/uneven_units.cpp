@@ -20,7 +20,9 @@ constexpr double kStepsForEachDisk = 3;
 /// The plan must remove this share of a unit's excess, or free that share of its fullest node.
 constexpr double kLeastRelief = 0.15;
 constexpr double kLeastFall = 0.05;
-constexpr int kAttemptsForWindow = 6;
+/// A unit that ends this far below the threshold will not reach it again soon.
+constexpr double kHysteresis = 0.1;
+constexpr int kDataBudgets = 6;
 
 /// The final state of the greedy plan, if that ends for lack of moves, and copies nothing or gains
 /// little.
@@ -121,13 +123,24 @@ std::optional<ImproveResult> even_out_units(const OrderTask& task, const State& 
     return after.excess <= (1 - kLeastRelief) * before->excess ||
            after.most <= before->most - kLeastFall;
   };
-  for (int attempt = 0; attempt < kAttemptsForWindow; ++attempt) {
+  const auto is_settled = [&](const UnitSpread& after) {
+    return !contains(uneven, after.unit, &UnitSpread::unit) ||
+           after.most <= threshold.most - kHysteresis;
+  };
+
+  std::optional<ImproveResult> best;
+  for (int attempt = 0; attempt < kDataBudgets; ++attempt) {
     ImproveResult found = improve(cluster, task.start, task.part, task.options, search, clock);
-    if (found.figures.value() > worst ||
-        std::ranges::none_of(unit_spreads(cluster, found.plan.state, task.part), is_relieved))
-      break;
+    const std::vector<UnitSpread> after = unit_spreads(cluster, found.plan.state, task.part);
+    if (found.figures.value() > worst || std::ranges::none_of(after, is_relieved)) break;
     found.left_out.clear();
-    if (is_within(cluster, found.plan.steps, window)) return found;
+    if (is_within(cluster, found.plan.steps, window)) {
+      if (!std::ranges::all_of(after, is_settled)) return best.value_or(found);
+      // Less copying may be enough too.
+      search.max_data_mib = found.figures.copied_mib / 2;
+      best = std::move(found);
+      continue;
+    }
 
     // Half of an exchange raises the score, so the plan cannot simply be cut.
     const auto seconds = static_cast<double>(seconds_of(cluster, found.plan.steps, window));
@@ -135,7 +148,7 @@ std::optional<ImproveResult> even_out_units(const OrderTask& task, const State& 
     search.max_data_mib =
         std::llround(std::min(0.85, share) * static_cast<double>(found.figures.copied_mib));
   }
-  return std::nullopt;
+  return best;
 }
 
 std::optional<ImproveResult> even_out_beyond_greedy(const OrderTask& task, const Window& window,
