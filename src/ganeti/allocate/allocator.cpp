@@ -16,7 +16,7 @@
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/ganeti/model/verbose.hpp"
 #include "ganeti/allocate/evacuate.hpp"
-#include "ganeti/allocate/pairs.hpp"
+#include "ganeti/allocate/placer.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -116,7 +116,7 @@ class Answering {
     }
     engine_.is_dedicated = false;
     if (watch_.mirroring) watch_.mirroring(scope_, wanted, candidates);
-    const Solution solution = search_pairs(scope_, wanted, candidates, engine_);
+    const Solution solution = search_candidates(scope_, wanted, candidates, engine_);
     answer_.info = describe(cluster_, solution);
     if (!solution.chosen) {
       scope_.states[primary.index()] = before;
@@ -412,21 +412,28 @@ Outcome<Solution> search_nodes(const ScopedCluster& scope, std::span<const NodeI
 }
 
 /// Best policy first, then metric; of equals the highest group.
-std::optional<std::size_t> best_of(const Cluster& cluster, const std::vector<Tried>& tried) {
+std::optional<std::size_t> best_of(const ScopedCluster& scope, const std::vector<Tried>& tried) {
+  const Cluster& cluster = *scope.cluster;
   std::vector<std::size_t> valid;
   for (std::size_t i = tried.size(); i-- > 0;) {
     const bool is_usable = cluster[tried[i].group].alloc_policy != AllocPolicy::Unallocable;
     if (is_usable && tried[i].outcome && tried[i].outcome->chosen) valid.push_back(i);
   }
   if (valid.empty()) return std::nullopt;
+  const auto rank = [&](const Record& record) {
+    return Placer(cluster, view_of(scope), scope.nodes, *record.instance).rank(record.placement);
+  };
   const auto order = reference_order(valid.size(), [&](std::size_t a, std::size_t b) {
     const Tried& first = tried[valid[a]];
     const Tried& second = tried[valid[b]];
     const AllocPolicy policy = cluster[first.group].alloc_policy;
     const AllocPolicy other = cluster[second.group].alloc_policy;
-    return policy != other
-               ? policy > other
-               : is_greater(first.outcome->chosen->metric, second.outcome->chosen->metric);
+    if (policy != other) return policy > other;
+    const Chosen& ours = *first.outcome->chosen;
+    const Chosen& theirs = *second.outcome->chosen;
+    if (cluster.has_storage && !ours.metric.is_dedicated)
+      return rank(ours.record) > rank(theirs.record);
+    return is_greater(ours.metric, theirs.metric);
   });
   return valid[order.front()];
 }
@@ -477,7 +484,7 @@ Outcome<GroupChoice> choose_group(const ScopedCluster& scope, const WantedInstan
     }
   }
   for (const Tried& one : tried) messages.push_back(group_text(cluster, one.group, one.outcome));
-  if (const auto best = best_of(cluster, tried)) {
+  if (const auto best = best_of(scope, tried)) {
     return GroupChoice{tried[*best].group, std::move(*tried[*best].outcome), std::move(messages)};
   }
   if (groups.empty() && !options.is_dedicated)

@@ -16,6 +16,7 @@
 #include "ballast/ganeti/model/refusal.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ganeti/allocate/pairs.hpp"
+#include "ganeti/allocate/placer.hpp"
 #include "ganeti/balance/limits.hpp"
 
 namespace ballast::ganeti::alloc {
@@ -92,11 +93,65 @@ Outcome<Candidates> candidates_of(const ScopedCluster& scope, std::span<const No
   return candidates;
 }
 
+namespace {
+
+/// The allowed candidate that the Placer ranks first, with its score.
+std::optional<Chosen> chosen_by_placer(const ScopedCluster& before, const Record& wanted,
+                                       const Candidates& candidates, const EngineOptions& options) {
+  const NewOnShared pool(before, wanted);
+  const ScopedCluster& scope = pool.scope();
+  std::optional<CapacityTest> test;
+  if (options.capacity_checks) test.emplace(scope);
+
+  Record record;
+  NodeState first;
+  NodeState second;
+  std::vector<ChangedNode> changes;
+  const auto fits = [&](const Placement& at) {
+    record = wanted;
+    changes = {{at.primary, &first}};
+    if (pool.place(record, at.primary, at.secondary, options.force, first)) return false;
+    record.is_new = wanted.is_new;
+    if (at.secondary.is_none()) return true;
+    changes.push_back({at.secondary, &second});
+    return !place_secondary(scope, record, at.primary, at.secondary, options.force_secondary,
+                            second);
+  };
+  const auto is_allowed = [&](const Placement& at) {
+    return fits(at) && (!test || test->holds({changes, &record}));
+  };
+
+  const auto primaries = filtered(candidates.primaries, [&](NodeId node) {
+    return fits({node, {}});
+  });
+  const auto secondaries = filtered(
+      candidates.secondaries, [&](NodeId node) { return !(*scope.cluster)[node].is_offline; });
+  const Placer placer(*scope.cluster, view_of(before), before.nodes, *wanted.instance);
+  const auto best = candidates.is_pair ? placer.best_pair(primaries, secondaries, is_allowed)
+                                       : placer.best_node(primaries, is_allowed);
+  if (!best || !fits(*best)) return std::nullopt;
+
+  Chosen chosen{{}, record, mapped(changes, &ChangedNode::node), {}};
+  chosen.metric.score = ScoreSheet(*scope.cluster, scope.states, scope.nodes).total_with(changes) +
+                        price_of_change(scope, wanted, {}, record.placement);
+  for (const auto& [node, state] : changes) chosen.states.emplace_back(node, *state);
+  pool.add_others(best->primary, chosen.states);
+  return chosen;
+}
+
+}  // namespace
+
 Solution search_candidates(const ScopedCluster& scope, const Record& wanted,
                            const Candidates& candidates, const EngineOptions& options) {
   if (options.is_dedicated) return search_dedicated(scope, wanted, candidates, options);
-  return candidates.is_pair ? search_pairs(scope, wanted, candidates, options)
-                            : search_singles(scope, wanted, candidates.primaries, options);
+  // Every response has the counts of this search, whoever chooses.
+  Solution solution = candidates.is_pair
+                          ? search_pairs(scope, wanted, candidates, options)
+                          : search_singles(scope, wanted, candidates.primaries, options);
+  if (!solution.chosen || !scope.cluster->has_storage) return solution;
+  if (auto chosen = chosen_by_placer(scope, wanted, candidates, options))
+    solution.chosen = std::move(chosen);
+  return solution;
 }
 
 void accept(ScopedCluster& scope, StateStore& store, const Chosen& chosen) {

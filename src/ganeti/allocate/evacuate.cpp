@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <map>
 #include <optional>
 #include <set>
 #include <span>
@@ -20,6 +21,7 @@
 #include "ballast/ganeti/model/placement_rules.hpp"
 #include "ganeti/allocate/engine.hpp"
 #include "ganeti/allocate/pairs.hpp"
+#include "ganeti/allocate/placer.hpp"
 
 namespace ballast::ganeti::alloc {
 
@@ -53,6 +55,36 @@ std::optional<std::vector<TargetPair>> promising_pairs(const ScopedCluster& scop
                                                        std::span<const NodeId> targets,
                                                        const ScoreSheet& sheet, bool force);
 
+namespace {
+
+Placer placer_for(const ScopedCluster& scope, const Record& record) {
+  return {*scope.cluster, view_of(scope), scope.nodes, *record.instance, record.placement};
+}
+
+/// The pair of targets that the Placer ranks first; none if no pair is possible.
+std::optional<TargetPair> placed_pair(const ScopedCluster& scope, const Record& record,
+                                      const Evacuator::Plan& plan) {
+  const auto targets = filtered(plan.targets, [&](NodeId node) {
+    NodeState after = scope[node];
+    return !add_secondary(*scope.cluster, node, after, record.ref(), NodeId(), Checks::Hard);
+  });
+
+  // The pairs of one primary are asked about in a row.
+  NodeId primary;
+  Outcome<Halfway> half = tl::unexpected(Text());
+  const auto best = placer_for(scope, record).best_pair(targets, targets, [&](const Placement& at) {
+    if (std::exchange(primary, at.primary) != at.primary)
+      half = move_primary(scope, record, primary, plan.force);
+    if (!half) return false;
+    Halfway rest = *half;
+    return !replace_secondary(rest.overlay, rest.record, at.secondary, plan.force);
+  });
+  if (!best) return std::nullopt;
+  return TargetPair(best->primary, best->secondary);
+}
+
+}  // namespace
+
 Outcome<Evacuator::Moved> Evacuator::fail_over_only(const Record& record, const Plan& plan) {
   Overlay overlay(scope_);
   Moved moved{record, {}, {{move_kind(record), NodeId()}}};
@@ -72,6 +104,9 @@ Outcome<Evacuator::Moved> Evacuator::move_half(const Record& record, const Plan&
   };
   const ScoreSheet table(*scope_.cluster, scope_.states, nodes_of_group(scope_, plan.group));
   const Running base = table.running();
+  std::optional<Placer> placer;
+  if (scope_.cluster->has_storage) placer.emplace(placer_for(scope_, record));
+  std::map<PlacementRank, std::size_t> ranked;
   Screen screen;
   std::string failures;
   FailReason last_reason = FailReason::Internal;
@@ -84,6 +119,10 @@ Outcome<Evacuator::Moved> Evacuator::move_half(const Record& record, const Plan&
       last_reason = no->reason;
       continue;
     }
+    if (placer) {
+      ranked[placer->rank(moved.placement)] = i;
+      continue;
+    }
     Running running = base;
     for (const auto& [node, state] : overlay.changed()) {
       if (table.has(node)) running.update(*scope_.cluster, node, scope_[node], state);
@@ -93,7 +132,8 @@ Outcome<Evacuator::Moved> Evacuator::move_half(const Record& record, const Plan&
   std::optional<Moved> best;
   double best_score = 0;
   const bool has_prices = scope_.cluster->rules.has_prices();
-  const auto finalists = plan.one_by_one || has_prices ? std::nullopt : screen.finalists();
+  auto finalists = plan.one_by_one || has_prices ? std::nullopt : screen.finalists();
+  if (!ranked.empty()) finalists = std::vector{ranked.begin()->second};
   for (std::size_t i = 0; i < plan.targets.size(); ++i) {
     if (finalists && !std::ranges::binary_search(*finalists, i)) continue;
     const NodeId target = plan.targets[i];
@@ -143,9 +183,13 @@ Outcome<Evacuator::Moved> Evacuator::move_both(const Record& record, const Plan&
       best = Moved{moved, overlay.changed(), std::move(job)};
     }
   };
-  const auto pairs = plan.one_by_one || has_reserves(*scope_.cluster, scope_)
-                         ? std::nullopt
-                         : promising_pairs(scope_, record, plan.targets, table, plan.force);
+  std::optional<std::vector<TargetPair>> pairs;
+  if (scope_.cluster->has_storage) {
+    pairs.emplace();
+    if (const auto pair = placed_pair(scope_, record, plan)) pairs->push_back(*pair);
+  } else if (!plan.one_by_one && !has_reserves(*scope_.cluster, scope_)) {
+    pairs = promising_pairs(scope_, record, plan.targets, table, plan.force);
+  }
   if (pairs && !pairs->empty()) {
     for (const auto& [primary, secondary] : *pairs) try_pairs(primary, {secondary});
   } else if (pairs && plan.targets.size() > 1) {
@@ -403,26 +447,29 @@ bool Evacuator::move_together(const std::vector<Leaving>& set) {
   const Record& first = initial_.at(set.front().instance.value());
   const Plan& plan = set.front().plan;
   const std::vector<NodeId> scored = nodes_of_group(scope_, plan.group);
+  const bool is_ranked = scope_.cluster->has_storage;
   NodeId best;
-  double best_score = 0;
+  PlacementRank least;
   for (const NodeId target :
        goes_to_mirror(first, plan) ? std::vector{first.placement.secondary} : plan.targets) {
     Trial trial(scope_);
     double price = 0;
+    PlacementRank rank;
     const bool all_go = std::ranges::all_of(set, [&](Leaving one) {
       one.plan.primary = target;
       const Record record = joined(one.instance);
       const auto moved = move_to(record, one.plan);
       if (!moved) return false;
       price += price_of_change(scope_, record, record.placement, moved->record.placement);
+      if (is_ranked) rank = rank + placer_for(scope_, record).rank(moved->record.placement);
       trial.make(*moved);
       return true;
     });
     if (!all_go) continue;
-    const double score = ScoreSheet(*scope_.cluster, scope_.states, scored).total() + price;
-    if (!best.is_none() && !(score < best_score)) continue;
+    if (!is_ranked) rank.cost = ScoreSheet(*scope_.cluster, scope_.states, scored).total() + price;
+    if (!best.is_none() && !(rank < least)) continue;
     best = target;
-    best_score = score;
+    least = rank;
   }
   if (best.is_none()) return false;
   auto left = static_cast<std::int32_t>(set.size());

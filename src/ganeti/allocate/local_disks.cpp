@@ -9,6 +9,7 @@
 #include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/allocate/placer.hpp"
 #include "ganeti/model/node_ops.hpp"
 
 namespace ballast::ganeti {
@@ -52,6 +53,12 @@ class LocalDiskPacker {
     const InstanceId id = instances_[index];
     const State& state = trial_.state();
     std::vector<NodeId> targets = roomiest_first(cluster_, state, part_);
+    if (cluster_.has_storage) {
+      const Placer placer(cluster_, view_of(state), targets, cluster_[id], state[id]);
+      std::multimap<PlacementRank, NodeId> ranked;
+      for (const NodeId node : targets) ranked.emplace(placer.rank({node, {}}), node);
+      targets = mapped(ranked, [](const auto& entry) { return entry.second; });
+    }
     if (!targets.empty())
       std::rotate(targets.begin(), targets.begin() + std::ptrdiff_t(variant_ % targets.size()),
                   targets.end());
@@ -167,14 +174,19 @@ void search_leaving_room(const Cluster& cluster, const State& start, const Part&
   }
 }
 
+bool may_move_local_disks(const Instance& instance, const BalanceOptions& options) {
+  return options.non_redundant_moves && options.disk_moves && options.instance_moves &&
+         !instance.is_excluded && instance.auto_balance;
+}
+
 void append_non_redundant_moves(const Cluster& cluster, const Part& part,
                                 const BalanceOptions& options, BalanceResult& plan,
                                 const std::function<bool(const std::vector<BalanceStep>&)>& fits) {
-  if (!options.non_redundant_moves || !options.disk_moves || !options.instance_moves) return;
+  if (!options.non_redundant_moves) return;
   for (const auto& [id, move] : non_redundant_moves(cluster, plan.state, part)) {
     if (std::ssize(plan.steps) == options.max_length) return;
     auto effect = evaluate(cluster, plan.state, id, move, options.ignore_soft_errors);
-    if (!effect || cluster[id].is_excluded || !cluster[id].auto_balance) continue;
+    if (!effect || !may_move_local_disks(cluster[id], options)) continue;
     plan.steps.push_back({id, move, plan.state[id], effect->placement});
     if (fits && !fits(plan.steps)) {
       plan.steps.pop_back();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The plain and file instances of a drain. No search moves them, because they are down while their
-// disks are copied, but they compete with the mirrors for space. So they are packed apart from the
-// search. If a search leaves them no room, it runs again with their room as a reserve, which
-// restricts its moves and leaves the scores as they are.
+// The plain and file instances of a drain. No balancing moves them, because they are down while
+// their disks are copied, but they compete with the mirrors for space. So they are packed apart
+// from the search. If a search leaves them no room, it runs again with their room as a reserve,
+// which restricts its moves and leaves the scores as they are.
 #pragma once
 
 #include <functional>
@@ -27,6 +27,9 @@ MoveSequence non_redundant_moves(const Cluster& cluster, const State& state, con
 void search_leaving_room(const Cluster& cluster, const State& start, const Part& part,
                          const std::function<State(const Cluster&, const State&)>& search,
                          const std::function<void(State)>& keep);
+
+/// Whether the options let a plan move this one of them.
+bool may_move_local_disks(const Instance& instance, const BalanceOptions& options);
 
 /// Appends their moves to the plan, as far as the options and `fits` allow.
 void append_non_redundant_moves(

@@ -181,6 +181,8 @@ class CapacityFinder {
     Pair pair;
     double score;
   };
+  /// With storage units, the Placer chooses, and the classes only say where the instance fits.
+  [[nodiscard]] std::optional<Pair> find_by_placer(const NodeFilter& filter);
   [[nodiscard]] std::optional<Pair> find_pair();
   /// Offers the pairs of these classes whose bounds are not above `best`. Both are sorted by bound.
   void offer_classes(std::span<const BoundedClass> primaries,

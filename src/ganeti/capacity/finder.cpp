@@ -10,6 +10,7 @@
 #include <iterator>
 #include <limits>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/node_ops.hpp"
@@ -54,14 +55,16 @@ bool CapacityFinder::is_usable() {
   const Instance& instance = wanted_->of(cluster_[candidates_.front().primary].group);
   const bool is_shared =
       takes_shared_storage(cluster_, instance) && !instance.disks.front().unit.is_none();
-  return running().is_finite() && !is_shared;
+  return !is_shared && (cluster_.has_storage || running().is_finite());
 }
 
 Attempt CapacityFinder::attempt(bool with_failures) {
   found_infinite_ = !is_usable();
   Attempt found;
   std::optional<Pair> best;
-  if (!found_infinite_ && is_pair_) {
+  if (!found_infinite_ && cluster_.has_storage) {
+    best = find_by_placer({});
+  } else if (!found_infinite_ && is_pair_) {
     best = find_pair();
   } else if (!found_infinite_) {
     if (const auto node = find_single({})) best = Pair(*node, NodeId());
@@ -71,6 +74,25 @@ Attempt CapacityFinder::attempt(bool with_failures) {
     is_pair_ ? count_pair_failures(found.failures) : count_single_failures(found.failures);
   if (best) found.placed = placed_on(best->first, best->second);
   return found;
+}
+
+std::optional<CapacityFinder::Pair> CapacityFinder::find_by_placer(const NodeFilter& filter) {
+  std::vector<NodeId> primaries;
+  std::vector<NodeId> secondaries;
+  for (const ClassId id : classes_.live()) {
+    if (classes_.as_primary(id).fits()) append_all(primaries, classes_.members(id));
+    if (is_pair_ && (has_negative_memory_ || classes_.as_secondary(id, 0).fits()))
+      append_all(secondaries, classes_.members(id));
+  }
+
+  const auto is_allowed = [&](const Placement& at) {
+    if (!is_pair_) return !filter || filter(at.primary);
+    const std::int64_t peer_mib = peer_memory(state_[at.secondary], at.primary);
+    return classes_.as_secondary(classes_.of(at.secondary), peer_mib).fits();
+  };
+  const auto best = best_placement(cluster_, state_, *wanted_, primaries, secondaries, is_allowed);
+  if (!best) return std::nullopt;
+  return Pair(best->primary, best->secondary);
 }
 
 Placed CapacityFinder::placed_on(NodeId primary, NodeId secondary) const {
@@ -271,6 +293,10 @@ std::vector<NodeId> CapacityFinder::rank_singles(const NodeFilter& filter) {
 }
 
 std::optional<NodeId> CapacityFinder::find_single(const NodeFilter& filter) {
+  if (cluster_.has_storage) {
+    const auto best = find_by_placer(filter);
+    return best ? std::optional(best->first) : std::nullopt;
+  }
   std::vector<BoundedClass> fitting = screen_singles(filter);
   if (fitting.empty()) return std::nullopt;
   std::iter_swap(fitting.begin(), std::ranges::min_element(fitting, {}, &BoundedClass::bound));
@@ -369,6 +395,10 @@ std::optional<Attempt> CapacityFinder::attempt_accepted(const std::function<Verd
   if (node && !accept && judge(*node) == Verdict::Unknown) return std::nullopt;
   for (; node && !passes(*node); node = find_single(is_open)) {
     // One ranking serves many rejections, whereas each exact choice looks at all classes.
+    if (cluster_.has_storage) {
+      (void)find_by_placer([&](NodeId next) { return is_open(next) && passes(next); });
+      continue;
+    }
     for (const NodeId next : rank_singles(is_open)) {
       if (passes(next)) break;
     }

@@ -3,13 +3,16 @@
 
 #include <cmath>
 #include <map>
+#include <numeric>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/ganeti/allocate/allocator.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/node_ops.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/ganeti/score/sheet.hpp"
 #include "ganeti/allocate/pairs.hpp"
+#include "ganeti/allocate/placer.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {
@@ -40,14 +43,25 @@ Instance instance_of(const CapacityOptions& options, const InstanceSize& size) {
 /// The new instance in one group, where it may take its size from a shared pool.
 struct GroupScores {
   GroupScores(const ScopedCluster& scope, const Record& record)
-      : pool(scope, record), sheet(*scope.cluster, pool.scope().states, scope.nodes) {}
+      : pool(scope, record),
+        sheet(*scope.cluster, pool.scope().states, scope.nodes),
+        placer(*scope.cluster, view_of(scope), scope.nodes, *record.instance) {}
 
   NewOnShared pool;
   ScoreSheet sheet;
+  Placer placer;
 };
 
 Record record_on(const Cluster& cluster, const Wanted& wanted, NodeId primary) {
   return {wanted.id, &wanted.of(cluster[primary].group), {}, true};
+}
+
+/// Like order_of(), for ranks.
+std::vector<std::size_t> order_by_rank(const std::vector<PlacementRank>& ranks) {
+  std::vector<std::size_t> order(ranks.size());
+  std::iota(order.rbegin(), order.rend(), 0);
+  std::ranges::stable_sort(order, {}, [&](std::size_t i) { return ranks[i]; });
+  return order;
 }
 
 Attempt place_single(const ScopedCluster& scope, const Wanted& wanted,
@@ -57,6 +71,7 @@ Attempt place_single(const ScopedCluster& scope, const Wanted& wanted,
   std::map<GroupId, GroupScores> groups;
   std::vector<Placed> fitting;
   std::vector<double> scores;
+  std::vector<PlacementRank> ranks;
   for (const CapacityCandidate& candidate : candidates) {
     const NodeId node = candidate.primary;
     Record record = record_on(cluster, wanted, node);
@@ -67,11 +82,15 @@ Attempt place_single(const ScopedCluster& scope, const Wanted& wanted,
       continue;
     }
     const ChangedNode change{node, &after};
-    scores.push_back(group.sheet.total_with(std::span(&change, 1)));
+    if (cluster.has_storage) {
+      ranks.push_back(group.placer.rank(record.placement));
+    } else {
+      scores.push_back(group.sheet.total_with(std::span(&change, 1)));
+    }
     fitting.push_back({record.placement, {}});
     fitting.back().states.emplace_back(node, std::move(after));
   }
-  for (const std::size_t i : order_of(scores)) {
+  for (const std::size_t i : cluster.has_storage ? order_by_rank(ranks) : order_of(scores)) {
     Placed placed = std::move(fitting[i]);
     const NodeId node = placed.placement.primary;
     groups.at(cluster[node].group).pool.add_others(node, placed.states);
@@ -134,12 +153,51 @@ MaybeRefusal put_secondary(const Cluster& cluster, NodeId node, const NodeState&
       [&](NodeId) -> const NodeState& { return before; }, after);
 }
 
+std::optional<Placement> best_placement(const Cluster& cluster, const State& state,
+                                        const Wanted& wanted, std::span<const NodeId> primaries,
+                                        std::span<const NodeId> secondaries,
+                                        const Placer::Filter& is_allowed) {
+  const auto nodes =
+      filtered(node_ids(cluster), [&](NodeId id) { return !cluster[id].is_offline; });
+  std::optional<Placement> best;
+  PlacementRank least;
+  for (const GroupId group : group_ids(cluster)) {
+    const auto is_member = [&](NodeId id) { return cluster[id].group == group; };
+    const auto firsts = filtered(primaries, is_member);
+    if (firsts.empty()) continue;
+
+    const Placer placer(cluster, view_of(state), nodes, wanted.of(group));
+    const auto found = has_secondary(wanted.of(group).disk_template)
+                           ? placer.best_pair(firsts, filtered(secondaries, is_member), is_allowed)
+                           : placer.best_node(firsts, is_allowed);
+    if (!found) continue;
+    const PlacementRank rank = placer.rank(*found);
+    if (best && std::tie(least, found->primary) < std::tie(rank, best->primary)) continue;
+    best = found;
+    least = rank;
+  }
+  return best;
+}
+
 Attempt place_one_by_one(const Cluster& cluster, const State& state, const Wanted& wanted,
                          std::span<const CapacityCandidate> candidates, const Acceptance& accept) {
   const bool is_pair = !candidates.empty() && !candidates.front().secondaries.empty();
   ScopedCluster scope{&cluster, whole_part(cluster).nodes, {}, {}};
   for (const NodeState& node : state.nodes) scope.states.push_back(&node);
-  return (is_pair ? place_pair : place_single)(scope, wanted, candidates, accept);
+  if (!is_pair) return place_single(scope, wanted, candidates, accept);
+  Attempt attempt = place_pair(scope, wanted, candidates, accept);
+  if (!attempt.placed || !cluster.has_storage) return attempt;
+
+  const auto placed_at = [&](const Placement& at) {
+    return place_pair(scope, wanted, std::vector{CapacityCandidate{at.primary, {at.secondary}}},
+                      accept)
+        .placed;
+  };
+  const auto nodes = mapped(candidates, &CapacityCandidate::primary);
+  const auto is_allowed = [&](const Placement& at) { return placed_at(at).has_value(); };
+  if (const auto best = best_placement(cluster, state, wanted, nodes, nodes, is_allowed))
+    attempt.placed = placed_at(*best);
+  return attempt;
 }
 
 }  // namespace ballast::ganeti::alloc

@@ -11,6 +11,7 @@
 
 #include "ballast/ganeti/capacity/capacity.hpp"
 #include "ballast/ganeti/model/node_ops.hpp"
+#include "ganeti/allocate/placer.hpp"
 
 namespace ballast::ganeti::alloc {
 
@@ -50,6 +51,13 @@ MaybeRefusal put_primary(const Cluster& cluster, const NodeState& before, const 
 /// The same for its secondary.
 MaybeRefusal put_secondary(const Cluster& cluster, NodeId node, const NodeState& before,
                            const InstanceRef& ref, NodeState& after);
+
+/// The allowed placement that the Placer ranks first in any group. It is a pair if the instance is
+/// mirrored.
+std::optional<Placement> best_placement(const Cluster& cluster, const State& state,
+                                        const Wanted& wanted, std::span<const NodeId> primaries,
+                                        std::span<const NodeId> secondaries,
+                                        const Placer::Filter& is_allowed);
 
 /// No acceptance: the first of the ranking is taken. Candidates without secondaries are single
 /// nodes.

@@ -305,7 +305,13 @@ std::string explanation_table(const Cluster& cluster, const Instance& wanted,
                           one.refusal->node.is_none() ? "" : cluster[one.refusal->node].name,
                           verdict_text(cluster, wanted, one)});
   }
-  return fitted_table(table, "");
+  const auto is_scored = [](const CandidateVerdict& one) { return !one.refusal && !one.dedicated; };
+  const bool is_ranked =
+      cluster.has_storage && std::ranges::count_if(explanation.candidates, is_scored) > 1;
+  return fitted_table(table, "") +
+         (is_ranked
+              ? "With storage units, the goals and free capacity decide instead of the score.\n"
+              : "");
 }
 
 namespace {

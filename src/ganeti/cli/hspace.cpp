@@ -17,6 +17,7 @@
 #include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "core/terminal_layout.hpp"
+#include "ganeti/capacity/repack.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/driver/sources.hpp"
 
@@ -342,6 +343,7 @@ struct NodeTrial {
   std::size_t added = 0;
   std::size_t placed = 0;
   CapacityWhy why{RunKind::Standard, {}, false, {}};
+  std::size_t repacked = 0;  ///< of `placed`, those that fit only in another arrangement
 };
 
 OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, std::size_t added,
@@ -360,6 +362,12 @@ OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, 
   }
   trial.placed = run->filled.placed();
   trial.why.is_suppressed = run->is_suppressed;
+  if (snapshot.cluster.has_storage && has_secondary(options.disk_template) && !run->is_suppressed &&
+      std::cmp_less(trial.placed, options.max_length) &&
+      fits_repacked(*run, options, *planner.candidates())) {
+    trial.repacked = static_cast<std::size_t>(options.max_length) - trial.placed;
+    trial.placed += trial.repacked;
+  }
   if (std::cmp_less(trial.placed, options.max_length))
     trial.why.nodes = planner.why_full(*run).value_or(std::vector<FullNode>());
   // If the new nodes lack a unit, the limits of the others are not what decides.
@@ -409,6 +417,11 @@ Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
     headline += fmt::format(" With {}, {} {}; the limit is {}.", counted(too_few.added, "new node"),
                             too_few.placed, of_count(too_few.placed, "fits", "fit"), resource);
     if (!too_few.why.nodes.empty()) findings.why.push_back(too_few.why);
+  }
+  if (last.repacked > 0) {
+    headline += fmt::format(
+        " The fit is tight: for the last {}, earlier ones may have to move (hbal --make-room).",
+        counted(last.repacked, "instance"));
   }
   if (const auto failing = std::ranges::count_if(whole_part(snapshot.cluster).nodes,
                                                  [&](NodeId node) {

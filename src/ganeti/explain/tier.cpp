@@ -17,6 +17,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/allocate/emptying.hpp"
+#include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
@@ -27,6 +28,7 @@
 #include "ballast/ganeti/planning/tier_step.hpp"
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/select.hpp"
+#include "ganeti/allocate/placer.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -226,7 +228,7 @@ class TierMover {
     if (!result.hindrance.empty()) return result;
     result.refusal = check_tier(cluster_, state_, id, *wanted, NodeId());
     if (!result.refusal && has_secondary(wanted->disk_template))
-      result.refusal = choose_secondary(id, result.after);
+      result.refusal = place_mirror(id, result.after);
     const Tier tier = tier_with(id, result.after.secondary);
     const TierRoute route = tier_route(
         cluster_, cluster_[id], tier,
@@ -251,8 +253,8 @@ class TierMover {
     return *target_(cluster_[id], state_[id], secondary);
   }
 
-  /// The node that holds its mirror, else the one with the most room.
-  MaybeRefusal choose_secondary(InstanceId id, Placement& after) const {
+  /// A mirror stays if it fits, unless the move would fill a unit there and need not elsewhere.
+  MaybeRefusal place_mirror(InstanceId id, Placement& after) const {
     const Placement& before = state_[id];
     // A new secondary comes with a conversion, which only a disk that changes its unit justifies.
     if (const Tier kept = tier_with(id, before.secondary);
@@ -261,24 +263,39 @@ class TierMover {
       after.secondary = before.secondary;
       return check_tier(cluster_, state_, id, kept, after.secondary);
     }
-    MaybeRefusal last;
-    double best = -1;
-    for (const NodeId node : node_ids(cluster_)) {
-      if (node == before.primary || cluster_[node].is_offline ||
-          cluster_[node].group != cluster_[before.primary].group)
-        continue;
-      if (const auto no = check_tier(cluster_, state_, id, tier_with(id, node), node)) {
-        last = no;
-        continue;
+
+    const MoveEffect gone = if_gone(cluster_, state_, id);
+    const NodeView without = [&](NodeId node) -> const NodeState& {
+      for (const MoveEffect::Changed& changed : changed_nodes(gone)) {
+        if (changed.node == node) return changed.state;
       }
-      const double room = node == before.secondary ? 2 : state_[node].disk_fraction;
-      if (room <= best) continue;
-      best = room;
-      after.secondary = node;
+      return state_[node];
+    };
+    const auto online =
+        filtered(node_ids(cluster_), [&](NodeId node) { return !cluster_[node].is_offline; });
+    Instance moved = cluster_[id];
+    put_on_tier(moved, tier_with(id, NodeId()));
+    const Placer placer(cluster_, without, online, moved);
+
+    Refusal last{FailReason::Disk, Rule::NotMirrored, before.primary, -1, {}, 0, 0};
+    std::map<NodeId, PlacementRank> ranks;
+    for (const NodeId node : online) {
+      if (node == before.primary || cluster_[node].group != cluster_[before.primary].group)
+        continue;
+      const MaybeRefusal no = check_tier(cluster_, state_, id, tier_with(id, node), node);
+      if (!no) ranks[node] = placer.rank({before.primary, node});
+      last = no.value_or(last);
     }
-    if (best >= 0) return std::nullopt;
-    if (last) return last;
-    return Refusal{FailReason::Disk, Rule::NotMirrored, before.primary, -1, {}, 0, 0};
+    if (ranks.empty()) return last;
+
+    const auto best =
+        std::ranges::min_element(ranks, {}, [](const auto& one) { return one.second; });
+    const PlacementRank now = Placer(cluster_, without, online, cluster_[id]).rank(before);
+    const bool stays =
+        ranks.contains(before.secondary) &&
+        ranks[before.secondary].full_units <= std::max(now.full_units, best->second.full_units);
+    after.secondary = stays ? before.secondary : best->first;
+    return std::nullopt;
   }
 
   Cluster cluster_;
@@ -312,6 +329,18 @@ std::string headline_of(const plan::Plan& plan, const std::string& tier, std::si
   if (!plan.blocked.empty()) text += fmt::format("; {} cannot move", plan.blocked.size());
   if (stopped > 0) text += fmt::format(". {} is copied during downtime", size_text(stopped));
   return text + ".";
+}
+
+/// A sentence that starts with a space; empty if every mirror stays on its node.
+std::string replaced_mirrors(const Cluster& cluster, const std::vector<TierMove>& moves) {
+  std::vector<std::string> texts;
+  for (const TierMove& move : moves) {
+    const NodeId from = move.before.secondary;
+    const NodeId to = move.after.secondary;
+    if (move.why.empty() && !from.is_none() && !to.is_none() && from != to)
+      texts.push_back(fmt::format("{} (to {})", cluster[move.instance].alias, cluster[to].alias));
+  }
+  return texts.empty() ? "" : fmt::format(" The secondary node changes for {}.", listed(texts, 3));
 }
 
 std::vector<TierMove> with_tiers(const Cluster& cluster, const TierWish& wish,
@@ -537,7 +566,7 @@ plan::Plan requested_plan(const Cluster& cluster, const State& state, const Tier
   plan.result = plan::outcome_of(plan);
   plan.totals.bytes = 0;
   plan::renumber(plan);
-  plan.headline = headline_of(plan, tier, moves.size());
+  plan.headline = headline_of(plan, tier, moves.size()) + replaced_mirrors(cluster, moves);
   plan.warnings = requested_warnings(cluster, state, request, moves);
   (void)fill_states(plan, cluster, state, part, false);
   return plan;

@@ -59,7 +59,7 @@ MaybeRefusal check_primary(const Cluster& cluster, const NodeState& now, Instanc
   NodeState after = now;
   // Ganeti applies the admission check of new disks to the primary only if they enter LVM.
   const InstanceRef ref{InstanceId(), &added, {primary, NodeId(), 0}, !stays_in_lvm};
-  if (auto no = add_primary(cluster, primary, after, ref, Checks::Hard)) return no;
+  if (auto no = add_primary(cluster, primary, after, ref, Checks::Disks)) return no;
   if (auto no = check_reserve(cluster, primary, now, after)) return no;
   for (Disk& disk : added.disks) {
     if (disk.taken_mib == 0) disk.unit = StorageKeyId();
@@ -71,8 +71,17 @@ MaybeRefusal check_secondary(const Cluster& cluster, const NodeState& now, const
                              const Placement& after, bool is_new, const NodeView& view) {
   NodeState mirrored = now;
   const InstanceRef ref{InstanceId(), &disks, after, is_new};
-  if (auto no = add_secondary(cluster, after.secondary, mirrored, ref, after.primary, Checks::All))
+  if (!is_new && cluster.has_storage) {
+    // A mirror that stays needs only space.
+    const Node& node = cluster[after.secondary];
+    for (const FreeFigure& figure : {kRealFigure, kShadowFigure}) {
+      if (auto no = fit_units(node, after.secondary, mirrored, ref, figure)) return no;
+      if (auto no = check_taken_units(node, after.secondary, mirrored, ref, figure)) return no;
+    }
+  } else if (auto no = add_secondary(cluster, after.secondary, mirrored, ref, after.primary,
+                                     Checks::All)) {
     return no;
+  }
   // A node that already fails N+1 passes the check above, but it must not get worse.
   if (mirrored.fails_n1 && mirrored.reserved_mem > now.reserved_mem) {
     return refusal(FailReason::Mem, Rule::NPlusOne, after.secondary, mirrored.reserved_mem,

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ganeti/capacity/repack.hpp"
+
+#include <cassert>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/random.hpp"
+#include "ballast/ganeti/model/move_trials.hpp"
+#include "ganeti/capacity/place.hpp"
+
+namespace ballast::ganeti {
+namespace {
+
+class Repacker {
+ public:
+  Repacker(const CapacityRun& run, const CapacityOptions& options,
+           std::span<const CapacityCandidate> candidates)
+      : cluster_(run.filled.cluster),
+        wanted_(cluster_, options, run.last_size),
+        nodes_(mapped(candidates, &CapacityCandidate::primary)),
+        trial_(run.filled.state) {
+    const std::size_t end = cluster_.instances.size();
+    for (std::size_t i = end - run.filled.placed(); i < end; ++i)
+      placed_.push_back({InstanceId(i), &cluster_.instances[i], run.filled.state.placements[i]});
+  }
+
+  bool reaches(std::size_t count) {
+    if (placed_.empty() || !has_space_for(count - placed_.size())) return false;
+    while (placed_.size() < count && work_ > 0) {
+      std::vector<InstanceRef> before = placed_;
+      for (std::size_t n = 1 + random_.index(kMostTakenOut); n > 0 && !placed_.empty(); --n)
+        take_one_out();
+      while (put_one_in()) {
+      }
+
+      if (placed_.size() < before.size()) {
+        trial_.back_to(0);
+        placed_ = std::move(before);
+      }
+      trial_.forget();
+    }
+    return placed_.size() >= count;
+  }
+
+ private:
+  static constexpr std::size_t kMostTakenOut = 3;
+
+  [[nodiscard]] InstanceRef new_at(NodeId primary, NodeId secondary) const {
+    return {InstanceId(), &wanted_.of(cluster_[primary].group), {primary, secondary}, true};
+  }
+
+  /// No arrangement changes the number of disks that still fit.
+  [[nodiscard]] bool has_space_for(std::size_t count) const {
+    std::size_t halves = 0;
+    for (const NodeId node : nodes_) {
+      NodeState state = trial_.state()[node];
+      while (halves < 2 * count &&
+             !add_secondary(cluster_, node, state, new_at(node, {}), {}, Checks::Hard))
+        ++halves;
+    }
+    return halves == 2 * count;
+  }
+
+  void take_one_out() {
+    std::swap(placed_[random_.index(placed_.size())], placed_.back());
+    const InstanceRef& one = placed_.back();
+    for (const NodeId node : {one.placement.primary, one.placement.secondary}) {
+      NodeState state = trial_.state()[node];
+      (node == one.placement.primary ? remove_primary : remove_secondary)(cluster_, node, state,
+                                                                          one);
+      trial_.replace(node, std::move(state));
+    }
+    placed_.pop_back();
+  }
+
+  bool put_one_in() {
+    const State& state = trial_.state();
+    NodeState first;
+    NodeState second;
+    random_.shuffle(nodes_);
+    const auto open = filtered(nodes_, [&](NodeId node) {
+      return !alloc::put_secondary(cluster_, node, state[node], new_at(node, {}), second);
+    });
+    work_ -= 2 * std::ssize(nodes_);
+
+    random_.shuffle(nodes_);
+    for (const NodeId primary : nodes_) {
+      if (alloc::put_primary(cluster_, state[primary], new_at(primary, {}), first)) continue;
+      for (const NodeId secondary : open) {
+        --work_;
+        const InstanceRef one = new_at(primary, secondary);
+        if (secondary == primary || cluster_[secondary].group != cluster_[primary].group ||
+            alloc::put_secondary(cluster_, secondary, state[secondary], one, second))
+          continue;
+        trial_.replace(primary, std::move(first));
+        trial_.replace(secondary, std::move(second));
+        placed_.push_back(one);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  const Cluster& cluster_;
+  alloc::Wanted wanted_;
+  std::vector<NodeId> nodes_;
+  TrialState trial_;
+  std::vector<InstanceRef> placed_;
+  Random random_{1};
+  std::int64_t work_ = 500'000;  ///< in tried nodes; it takes a fraction of a second
+};
+
+}  // namespace
+
+bool fits_repacked(const CapacityRun& run, const CapacityOptions& options,
+                   std::span<const CapacityCandidate> candidates) {
+  const auto count = static_cast<std::size_t>(options.max_length);
+  assert(has_secondary(options.disk_template) && run.filled.placed() < count);
+  // Another arrangement gains a few instances at best.
+  if (count - run.filled.placed() > std::min(2 + count / 4, candidates.size())) return false;
+  return Repacker(run, options, candidates).reaches(count);
+}
+
+}  // namespace ballast::ganeti
