@@ -195,6 +195,7 @@ OrExit<BalanceReport> plan_group(const ganeti::Snapshot& snapshot, const ganeti:
   BalanceReport report(snapshot, part, found->result, settings);
   report.add_options(shaping_options(wish));
   report.add_findings(found->notes, found->blocked);
+  report.add_warnings(found->warnings);
   if (auto printed = print_plan(snapshot, part, report, *found, settings, output); !printed)
     return tl::unexpected(printed.error());
   if (settings.execute && !settings.source.luxi_socket && !report.result().steps.empty()) {
@@ -250,7 +251,7 @@ std::string too_many_aims(const HbalSettings& settings, const SearchWish& wish) 
   if (wish.recover) aims.emplace_back("--recover");
   if (wish.repair) aims.emplace_back("--repair");
   if (!wish.only_above.empty()) aims.emplace_back("--only-above");
-  if (!aims.empty() && settings.balance.non_redundant_moves)
+  if (!aims.empty() && !wish.repair && settings.balance.non_redundant_moves)
     aims.emplace_back("--move-non-redundant");
   if (wish.asks_for_search()) aims.emplace_back(wish.minimized ? "--minimize" : "--search");
   if (aims.size() < 2) return "";

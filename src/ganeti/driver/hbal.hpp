@@ -121,6 +121,10 @@ void measure_copy_rates(Snapshot& snapshot, const Settings& settings);
 /// How the plan runs, and the limits on its time and on the data of each node.
 Window window_of(const HbalSettings& settings, const SearchWish& wish);
 
+/// The plan of --repair with these steps, and what they leave unfixed.
+FoundPlan described_repair(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                           BalanceResult steps);
+
 /// The steps of a recovery, and then those that fix broken rules.
 BalanceResult urgent_steps(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
                            bool with_mirrors);

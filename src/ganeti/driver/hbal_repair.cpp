@@ -133,10 +133,16 @@ std::string to_string(const Thresholds& thresholds) {
 }
 
 FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings) {
+  return described_repair(snapshot, part, settings,
+                          repair_goals({snapshot.cluster, part, settings.balance}, snapshot.state));
+}
+
+FoundPlan described_repair(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                           BalanceResult steps) {
   const Cluster& cluster = snapshot.cluster;
   const RepairTask task{cluster, part, settings.balance};
   const std::int64_t before = count_violations(task, snapshot.state);
-  FoundPlan found{repair_goals(task, snapshot.state), ""};
+  FoundPlan found{std::move(steps), ""};
   found.heading = "Looking for the fewest moves that fix all broken rules...\n";
   if (before == 0) {
     const std::string text = "No rule is broken.";

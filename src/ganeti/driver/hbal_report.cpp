@@ -190,6 +190,7 @@ plan::Plan BalanceReport::plan() const {
       std::ranges::none_of(
           std::array{"recover", "repair", "make-room", "only-above", "only-storage"}, has_option))
     note_unit_usage(snapshot_, part_, has_option("search") || has_option("minimize"), plan);
+  append_all(plan.warnings, warnings_);
   add_breaches(snapshot_.cluster, snapshot_.state, result_.state, part_, plan);
   if (!blocked_.empty()) {
     plan.blocked.insert(plan.blocked.end(), blocked_.begin(), blocked_.end());
@@ -226,7 +227,8 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
         result_.state[InstanceId(*resolve_name(cluster.instances, shortage->subject.name))];
     const Node& node = cluster[cluster[at.primary].is_offline ? at.primary : at.secondary];
     shortage->remedies.push_back(
-        {fmt::format("add capacity; --explain node={} says how much the whole drain needs",
+        {fmt::format("try --repair instead of -E, which also moves other instances, or add "
+                     "capacity; --explain node={} says what the whole drain needs",
                      node.alias),
          {},
          {}});

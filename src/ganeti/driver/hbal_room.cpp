@@ -236,15 +236,25 @@ FoundPlan growth_plan(const Cluster& cluster, const Cluster& grown, InstanceId i
       keeps_n1 ? "and the group keeps N+1" : "but the group fails N+1 (see hcheck --doctor)");
   if (const auto left = left_after_growth(cluster, id, grown[id], room.grown); !left.empty())
     text += fmt::format(" That leaves {}.", join(left, ", "));
-  for (const NodeId node : touched_nodes(room.grown[id], room.grown[id])) {
-    if (const std::string full = space_goal(grown)->describe(node, room.grown[node]); !full.empty())
-      text += fmt::format(" Then {}.", full);
+
+  std::string remark = text;
+  std::vector<plan::Warning> warnings;
+  const std::vector<Violation> before = full_units(cluster, room.plan.state, part);
+  for (const Violation& full : full_units(grown, room.grown, part)) {
+    const auto is_same = [&](const Violation& old) {
+      return old.node == full.node && old.unit == full.unit && old.amount >= full.amount;
+    };
+    if (std::ranges::any_of(before, is_same)) continue;
+    remark += fmt::format(" Then {}.", full.text);
+    warnings.push_back(
+        {"GROWTH_FILLS_UNIT", plan::Severity::Warning, full.text + " after the growth", {}, {}});
   }
-  return {std::move(room.plan),
-          fmt::format("{}\nTo grow it, run:\n  {}\n", text, join(commands, "\n  ")),
-          fits_already,
-          "Looking for moves that let the instance grow...\n",
-          {{"ROOM", text}, {"GROW_COMMAND", join(commands, " && ")}}};
+  return {.result = std::move(room.plan),
+          .remark = fmt::format("{}\nTo grow it, run:\n  {}\n", remark, join(commands, "\n  ")),
+          .is_settled = fits_already,
+          .heading = "Looking for moves that let the instance grow...\n",
+          .notes = {{"ROOM", text}, {"GROW_COMMAND", join(commands, " && ")}},
+          .warnings = std::move(warnings)};
 }
 
 Result<FoundPlan> room_to_grow(const Snapshot& snapshot, const Part& part,

@@ -23,12 +23,14 @@
 #include "ballast/ganeti/planning/replay.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ganeti/allocate/local_disks.hpp"
+#include "ganeti/allocate/placer.hpp"
 #include "ganeti/backend/master.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/minimize.hpp"
 #include "ganeti/optimizer/uneven_units.hpp"
+#include "ganeti/planning/drain.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/planning/recovery.hpp"
@@ -382,7 +384,8 @@ BalanceResult routine_repair(const Cluster& cluster, const BalanceResult& first,
 /// The violations that the score does not count.
 std::size_t unscored_violations(const Cluster& cluster, const State& state, const Part& part) {
   return sum_of(goal_table(), [&](const GoalRow& goal) {
-    return goal.rank == GoalRank::Placement ? 0 : goal.violations(cluster, state, part).size();
+    const bool is_scored = goal.rank == GoalRank::Placement || goal.rank == GoalRank::Location;
+    return is_scored ? 0 : goal.violations(cluster, state, part).size();
   });
 }
 
@@ -509,8 +512,13 @@ void add_local_disk_moves(const Cluster& cluster, const Part& part, const HbalSe
   if (!found.remark.empty())
     found.remark.insert(0, "Without the moves of non-redundant instances:\n");
   found.is_settled = false;
-  for (BalanceStep& step : std::span(steps).subspan(searched)) {
+}
+
+void describe_local_disk_moves(const Cluster& cluster, const HbalSettings& settings,
+                               FoundPlan& found) {
+  for (BalanceStep& step : found.result.steps) {
     const Instance& instance = cluster[step.instance];
+    if (!is_copied_whole(instance, step.move.kind)) continue;
     step.purpose = fmt::format("leaves {}, which is drained", cluster[step.before.primary].alias);
     if (!instance.is_running()) continue;
     const MoveTime time =
@@ -523,9 +531,9 @@ void add_local_disk_moves(const Cluster& cluster, const Part& part, const HbalSe
   }
 }
 
-OrExit<FoundPlan> plan_quietly(const Snapshot& snapshot, const Part& part,
-                               const HbalSettings& settings, const SearchWish& wish,
-                               Output& output) {
+OrExit<FoundPlan> plan_leaving_room(const Snapshot& snapshot, const Part& part,
+                                    const HbalSettings& settings, const SearchWish& wish,
+                                    Output& output) {
   Progress progress(output, most_steps(part, settings.balance));
   if (!provides_for_local_disks(snapshot, part, settings, wish))
     return plan_for_aim(snapshot, part, settings, wish, progress, output);
@@ -544,6 +552,33 @@ OrExit<FoundPlan> plan_quietly(const Snapshot& snapshot, const Part& part,
   if (!last) return last;
   add_local_disk_moves(snapshot.cluster, part, settings, wish, best);
   return best;
+}
+
+/// Whether this is a drain whose plan need not be that of htools.
+bool is_own_drain(const Cluster& cluster, const HbalSettings& settings, const SearchWish& wish) {
+  return settings.balance.evacuation && !wish.has_other_aim() && wish.stop_at_percent >= 100 &&
+         (cluster.has_storage || wish.is_wanted || settings.balance.non_redundant_moves);
+}
+
+OrExit<FoundPlan> plan_quietly(const Snapshot& snapshot, const Part& part,
+                               const HbalSettings& settings, const SearchWish& wish,
+                               Output& output) {
+  const Cluster& cluster = snapshot.cluster;
+  OrExit<FoundPlan> found = plan_leaving_room(snapshot, part, settings, wish, output);
+  if (!found) return found;
+
+  if (is_own_drain(cluster, settings, wish)) {
+    const auto fits = [&](const auto& steps) {
+      return keeps_limits(cluster, steps, settings, wish);
+    };
+    const DrainTask task{cluster, snapshot.state, part, settings.balance, wish.is_wanted, fits};
+    if (auto better = better_drain(task, found->result))
+      found = FoundPlan{*better, window_text(cluster, better->steps, window_of(settings, wish))};
+  }
+  if (wish.repair && settings.balance.non_redundant_moves)
+    found = described_repair(snapshot, part, settings, std::move(found->result));
+  describe_local_disk_moves(cluster, settings, *found);
+  return found;
 }
 
 /// The other formats have these as warnings, and the text has its own list of broken rules.
@@ -569,6 +604,7 @@ OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
       output.hint(cause);
   }
   const bool is_aloud = are_steps_final(snapshot.cluster, settings, wish) && output.is_text() &&
+                        !is_own_drain(snapshot.cluster, settings, wish) &&
                         !provides_for_local_disks(snapshot, part, settings, wish);
   OrExit<FoundPlan> found = is_aloud ? plan_aloud(snapshot, part, settings, output)
                                      : plan_quietly(snapshot, part, settings, wish, output);
@@ -631,6 +667,42 @@ std::string reservations(const Minimization& found, const BalanceResult& greedy,
   }
   if (has_goal && !is_goal_met) text += " No plan that reaches --min-score was found.";
   return text;
+}
+
+/// Gives the steps the scores that they have from `start`.
+void rescore(const Cluster& cluster, const State& start, const Part& part, BalanceResult& plan) {
+  plan.state = start;
+  plan.score_after = plan.score_before = full_score(cluster, start, part.nodes);
+  for (BalanceStep& step : plan.steps) {
+    apply(plan.state, step.instance,
+          *evaluate_unchecked(cluster, plan.state, step.instance, step.move));
+    plan.score_after = step.score = full_score(cluster, plan.state, part.nodes);
+  }
+}
+
+/// The online nodes that a plan leaves empty, and the MiB that it copies.
+using Drawbacks = std::pair<std::int64_t, std::int64_t>;
+Drawbacks drawbacks(const Cluster& cluster, const Part& part, const Minimization& found) {
+  const auto is_empty = [&](NodeId node) {
+    const NodeState& end = found.plan.state[node];
+    return !cluster[node].is_offline && end.primaries.empty() && end.secondaries.empty();
+  };
+  return {std::ranges::count_if(part.nodes, is_empty), total_copied_mib(cluster, found.plan.steps)};
+}
+
+/// --minimize must match the drain that hbal makes without it. The walks cannot follow one that
+/// moves an instance again after it has left the drained nodes.
+BalanceResult reference_drain(const Cluster& cluster, const State& start, const Part& part,
+                              BalanceOptions options, const BalanceResult& greedy) {
+  options.non_redundant_moves = false;
+  const auto is_direct = [&](const std::vector<BalanceStep>& steps) {
+    return std::ranges::all_of(steps, [&](const BalanceStep& step) {
+      const Placement& from = step.before;
+      return cluster[from.primary].is_offline ||
+             (!from.secondary.is_none() && cluster[from.secondary].is_offline);
+    });
+  };
+  return better_drain({cluster, start, part, options, false, is_direct}, greedy).value_or(greedy);
 }
 
 /// The steps of hbal without --minimize.
@@ -717,14 +789,37 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
                          const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
                          Progress& progress) {
   const BalanceOptions& options = settings.balance;
-  const BalanceResult greedy = balance_until(
+  BalanceResult greedy = balance_until(
       cluster, urgent.state, part, options,
       [&](const BalanceStep& step, std::size_t) { progress.step(step.score); },
       when_output_closes(settings));
+  if (options.evacuation && cluster.has_storage)
+    greedy = reference_drain(cluster, urgent.state, part, options, greedy);
   const Window window = window_of(settings, wish);
-  const Minimization best = minimize_within({cluster, urgent.state, part, options, false, {}, {}},
-                                            greedy, wish.minimized.value_or(Minimized::Time),
-                                            window, wish.improve, clock, progress.minimizing());
+  const auto minimize_from = [&](const State& start, const BalanceResult& reference) {
+    return minimize_within({cluster, start, part, options, false, {}, {}}, reference,
+                           wish.minimized.value_or(Minimized::Time), window, wish.improve, clock,
+                           progress.minimizing());
+  };
+  // The other goals, and --min-score, are defined by the printed score.
+  std::optional<State> sized;
+  if (wish.minimized == Minimized::Cost && options.min_score <= BalanceOptions{}.min_score)
+    sized = with_loads_by_size(cluster, urgent.state, part);
+  Minimization best = sized ? minimize_from(*sized, balance(cluster, *sized, part, options))
+                            : minimize_from(urgent.state, greedy);
+  if (sized) {
+    rescore(cluster, urgent.state, part, best.plan);
+    // The offsets favour today's counts. That can keep a node empty, or force an exchange of disks
+    // although a single copy would do.
+    if (drawbacks(cluster, part, best) != Drawbacks{}) {
+      Minimization plain = minimize_from(urgent.state, greedy);
+      if (drawbacks(cluster, part, plain) < drawbacks(cluster, part, best) &&
+          (plain.evens_units || !best.evens_units) &&
+          !is_nearer_to_goals({cluster, part, options, true}, best.plan.state, plain.plan.state))
+        best = std::move(plain);
+    }
+  }
+
   const BalanceResult whole = after_steps(urgent, best.plan);
   FoundPlan found{best.plan, ""};
   const auto add_note = [&](const char* code, const std::string& text) {
@@ -737,6 +832,9 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
     const std::string rate = measured_rate(cluster, whole.steps.front().before.primary);
     if (!rate.empty()) found.remark += fmt::format("The times assume {}.\n", rate);
   }
+  if (sized && best.plan.score_after > best.plan.score_before)
+    add_note("LOAD_BY_SIZE",
+             "The score rises, because it ignores that larger nodes should hold more instances.");
   const bool weighs_cost = wish.minimized == Minimized::Cost;
   if (best.skips_balance && !best.is_cut_short) {
     add_note("SMALL_GAIN",

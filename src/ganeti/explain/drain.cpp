@@ -29,7 +29,9 @@
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/explain/explain.hpp"
 #include "ganeti/model/node_ops.hpp"
+#include "ganeti/planning/drain.hpp"
 #include "ganeti/planning/recovery.hpp"
+#include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -163,17 +165,46 @@ Additions additions_for(Cluster cluster, State start, State end, const Part& par
   return {};
 }
 
+/// The state after hbal -E.
+State drained(const Cluster& cluster, const State& start, const Part& part,
+              const BalanceOptions& options) {
+  const BalanceResult greedy = balance(cluster, start, part, options);
+  if (!cluster.has_storage) return greedy.state;
+  return better_drain({cluster, start, part, options}, greedy).value_or(greedy).state;
+}
+
+/// Empty unless --repair moves everything off the node that the drain leaves there and may move.
+std::string repair_advice(const Cluster& cluster, const State& start, const State& end,
+                          const Part& part, BalanceOptions options, NodeId node) {
+  const auto is_done = [&](const State& state) {
+    return std::ranges::none_of(part.instances, [&](InstanceId id) {
+      return uses(state[id], node) && is_considered(cluster, state, options, id);
+    });
+  };
+  if (is_done(end)) return "";
+
+  for (const auto& [is_evacuation, advice] :
+       {std::pair(true, "add --repair to -E"),
+        std::pair(false, "use --repair instead of -E, which also moves other instances")}) {
+    options.evacuation = is_evacuation;
+    if (is_done(repair_goals({cluster, part, options}, start).state))
+      return fmt::format("Fix: {}. That needs no further hardware.\n", advice);
+  }
+  return "";
+}
+
 std::string fix_text(const Cluster& cluster, const State& state, const State& end, const Part& part,
                      const BalanceOptions& options, NodeId node) {
+  std::string text = repair_advice(cluster, state, end, part, options, node);
   const Additions additions = additions_for(cluster, state, end, part, options, node);
-  if (additions.empty()) return "";
+  if (additions.empty()) return text;
   const bool has_unmovable = std::ranges::any_of(part.instances, [&](InstanceId id) {
     return uses(state[id], node) && !is_considered(cluster, state, options, id);
   });
-  std::string text = fmt::format(
-      "Fix: with {}, the drain of {} {}:\n",
-      additions.size() == 1 ? "this addition" : "all of these additions", cluster[node].alias,
-      has_unmovable ? "leaves only what balancing cannot move" : "is complete");
+  text += fmt::format("Fix: with {}, the drain of {} {}:\n",
+                      additions.size() == 1 ? "this addition" : "all of these additions",
+                      cluster[node].alias,
+                      has_unmovable ? "leaves only what balancing cannot move" : "is complete");
   for (const auto& [key, mib] : additions) {
     text += fmt::format("  - add {} MiB ({} GiB) of {} to {}\n", mib, mib / kMibPerGib, key.second,
                         cluster[key.first].alias);
@@ -186,7 +217,7 @@ std::string fix_text(const Cluster& cluster, const State& state, const State& en
 std::string drain_fix_text(const Cluster& cluster, const State& state, const Part& part,
                            BalanceOptions options, NodeId node) {
   options.evacuation = true;
-  const State end = balance(cluster, state, part, options).state;
+  const State end = drained(cluster, state, part, options);
   return fix_text(cluster, state, end, part, options, node);
 }
 
@@ -199,7 +230,7 @@ std::string drain_explanation_text(const Cluster& cluster, const State& state, c
                                    BalanceOptions options, NodeId node) {
   assert(cluster[node].is_offline);
   options.evacuation = true;
-  const State end = balance(cluster, state, part, options).state;
+  const State end = drained(cluster, state, part, options);
   const auto on_node = [&](const State& at) {
     return filtered(part.instances, [&](InstanceId id) { return uses(at[id], node); });
   };

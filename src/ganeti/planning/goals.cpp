@@ -21,6 +21,7 @@
 #include "ballast/plan/ganeti_metrics.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/model/placement_rules.hpp"
+#include "ganeti/planning/locations.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -460,18 +461,6 @@ class SpaceGoal final : public Goal {
 
 using Violations = std::vector<Violation>;
 
-Violations full_units(const Cluster& cluster, const State& state, const Part& part) {
-  Violations found;
-  for (const NodeId node : part.nodes) {
-    for_each_full_unit(
-        cluster, node, state[node], [&](StorageKeyId unit, double share, bool is_shared) {
-          if (!is_shared || !contains(found, unit, &Violation::unit))
-            found.push_back({node, fullness_text(cluster, node, unit, share), share, unit});
-        });
-  }
-  return found;
-}
-
 Violations unevacuated_instances(const Cluster& cluster, const State& state, const Part& part) {
   return filtered(
       part.instances, [&](InstanceId id) { return is_left_behind(cluster, state, id); },
@@ -544,6 +533,7 @@ constexpr auto kGoals = std::to_array<GoalRow>({
     {GoalRank::Placement, "RATIO_EXCEEDED", false, "", exceeded_limits<false>},
     {GoalRank::Takeover, "NO_TAKEOVER_NOW", true, "node-not-evacuable", failed_takeovers},
     {GoalRank::Space, "NEARLY_FULL", false, "unit-nearly-full", full_units},
+    {GoalRank::Location, "LOCATION_CONFLICT", false, "", location_conflicts},
 });
 
 /// The steps that give the node of the violation a new role for their instance, or change its disks
@@ -554,6 +544,7 @@ std::vector<int> steps_onto(const plan::Plan& plan, const Cluster& cluster,
   const auto causes = mapped(violation.instances, [&](InstanceId id) { return cluster[id].name; });
   const auto arrives = [&](const plan::Step& step) {
     if (!causes.empty() && !contains(causes, step.subject.name)) return false;
+    if (!violation.identity.empty()) return true;
     return std::ranges::any_of(std::array{"primary", "secondary"}, [&](const char* role) {
       const Value* from = step.from.find(role);
       const Value* to = step.to.find(role);
@@ -565,6 +556,18 @@ std::vector<int> steps_onto(const plan::Plan& plan, const Cluster& cluster,
 }
 
 }  // namespace
+
+Violations full_units(const Cluster& cluster, const State& state, const Part& part) {
+  Violations found;
+  for (const NodeId node : part.nodes) {
+    for_each_full_unit(
+        cluster, node, state[node], [&](StorageKeyId unit, double share, bool is_shared) {
+          if (!is_shared || !contains(found, unit, &Violation::unit))
+            found.push_back({node, fullness_text(cluster, node, unit, share), share, unit});
+        });
+  }
+  return found;
+}
 
 std::span<const GoalRow> goal_table() { return kGoals; }
 
@@ -580,13 +583,16 @@ void warn_of_unmet_goals(const Cluster& cluster, const State& start, const Clust
     std::erase_if(plan.warnings, [&](const auto& old) { return old.code == goal.warning; });
     const Violations left = goal.violations(end_cluster, end, part);
     if (left.empty()) continue;
-    std::map<std::pair<NodeId, StorageKeyId>, double> growth;
-    for (const Violation& one : left) growth[{one.node, one.unit}] += one.amount;
+    const auto key = [](const Violation& one) {
+      return std::tuple(one.identity.empty() ? one.node : NodeId(), one.unit, one.identity);
+    };
+    std::map<std::tuple<NodeId, StorageKeyId, std::string>, double> growth;
+    for (const Violation& one : left) growth[key(one)] += one.amount;
     for (const Violation& one : goal.violations(cluster, start, part))
-      growth[{one.node, one.unit}] -= one.amount;
+      growth[key(one)] -= one.amount;
     for (const Violation& one : left) {
       // The verdict blames the plan for a warning that names steps.
-      const bool is_worse = growth[{one.node, one.unit}] > 1e-9;
+      const bool is_worse = growth[key(one)] > 1e-9;
       plan.warnings.push_back({std::string(goal.warning),
                                plan::Severity::Warning,
                                one.text,

@@ -2,8 +2,8 @@
 // The goals of a node group, as one table. The verdict of every plan, hplan check, the mail from
 // cron and the doctor report its violations. hbal --repair and --minimize fix them, or name them.
 //
-// The goals have three ranks, and a repair gives up a lower one only for a higher one. Those of the
-// first and the last rank are sums over nodes, so mend() repairs them at any size. A takeover
+// The goals have four ranks, and a repair gives up a lower one only for a higher one. Most
+// are sums over nodes or instances, so mend() repairs them at any size. A takeover
 // depends on the free memory of all nodes, and needs the beam search of search.hpp.
 #pragma once
 
@@ -21,7 +21,8 @@ namespace ballast::ganeti {
 enum class GoalRank : std::uint8_t {
   Placement,  ///< repair_goal() measures these.
   Takeover,
-  Space,  ///< space_goal() measures this.
+  Space,     ///< space_goal() measures this.
+  Location,  ///< location_goal() measures this.
 };
 
 struct Violation {
@@ -30,6 +31,8 @@ struct Violation {
   double amount = 1;  ///< It grows if the violation gets worse.
   StorageKeyId unit{};
   std::vector<InstanceId> instances{};  ///< that cause it; empty: all on the node
+  /// Set if the violation is not tied to `node`. It is the same in every state that has it.
+  std::string identity{};
 };
 
 struct GoalRow {
@@ -56,6 +59,9 @@ Takeovers::Stranded beyond_n_plus_one(Takeovers::Stranded stranded, const State&
 
 /// No local storage unit that holds a disk is nearly full.
 std::unique_ptr<Goal> space_goal(const Cluster& cluster);
+
+/// Each nearly full unit, with its used share as the amount.
+std::vector<Violation> full_units(const Cluster& cluster, const State& state, const Part& part);
 
 /// What the move adds to the deficit of that goal.
 Deficit added_fullness(const Cluster& cluster, const State& state, const MoveEffect& effect);

@@ -16,6 +16,7 @@
 #include "ballast/ganeti/model/placement_rules.hpp"
 #include "ballast/ganeti/planning/repair.hpp"
 #include "ganeti/planning/goals.hpp"
+#include "ganeti/planning/locations.hpp"
 #include "ganeti/planning/search.hpp"
 
 namespace ballast::ganeti {
@@ -371,6 +372,7 @@ class GoalRepair {
         placement_(repair_goal(cluster_, task.part,
                                task.is_routine ? RepairScope::Unpriced : RepairScope::Everything)),
         space_(space_goal(cluster_)),
+        locations_(location_goal(cluster_, task.part)),
         hosts_(target_nodes(cluster_, task.part)),
         estimate_(cluster_, hosts_) {}
 
@@ -394,6 +396,7 @@ class GoalRepair {
       };
       if (rank(other) < rank(way)) way = other;
     }
+    append_all(way, separate_locations(end_of(start, way), way.size()));
     return described(start, way);
   }
 
@@ -477,15 +480,32 @@ class GoalRepair {
     return task_.is_routine ? keeping_takeovers(placing_, start, way) : way;
   }
 
-  Way free_space(const State& start, std::size_t made) {
+  /// Repairs a goal of a lower rank with the steps that are left, and keeps the goals of `kept`.
+  Way mended_below(const std::vector<const MendTask*>& kept, const Goal& goal, const State& start,
+                   std::size_t made) {
     BalanceOptions options = task_.options;
     if (options.max_length >= 0) options.max_length -= static_cast<std::int64_t>(made);
-    const auto keeps_placement = [&](const State& state, InstanceId id, const MoveEffect& effect) {
-      const auto change = placing_.change(state, id, effect);
-      return change && !is_less({}, *change);
+    const auto keeps_them = [&](const State& state, InstanceId id, const MoveEffect& effect) {
+      return std::ranges::all_of(kept, [&](const MendTask* higher) {
+        const auto change = higher->change(state, id, effect);
+        return change && !is_less({}, *change);
+      });
     };
-    const MendTask task{cluster_, task_.part, options, *space_, keeps_placement};
+    const MendTask task{cluster_, task_.part, options, goal, keeps_them};
     return keeping_takeovers(task, start, mended(task, start));
+  }
+
+  /// A location conflict is accepted only if that frees more.
+  Way free_space(const State& start, std::size_t made) {
+    Way way = mended_below({&placing_}, *space_, start, made);
+    const State end = end_of(start, way);
+    if (!is_less(separating_.total(start), separating_.total(end))) return way;
+    Way other = mended_below({&placing_, &separating_}, *space_, start, made);
+    return is_less(freeing_.total(end), freeing_.total(end_of(start, other))) ? way : other;
+  }
+
+  Way separate_locations(const State& start, std::size_t made) {
+    return mended_below({&placing_, &freeing_}, *locations_, start, made);
   }
 
   [[nodiscard]] bool needs_beam(const State& state) const {
@@ -539,6 +559,8 @@ class GoalRepair {
     for (BalanceStep& step : plan.steps) {
       step.purpose = placement_->purpose(step.instance, state, step.after);
       if (step.purpose.empty()) step.purpose = space_->purpose(step.instance, state, step.after);
+      if (step.purpose.empty())
+        step.purpose = locations_->purpose(step.instance, state, step.after);
       const std::int64_t shortage =
           step.purpose.empty() ? estimate_.shortage_mib(state, hosts_) : 0;
       make(state, {step.instance, step.move});
@@ -556,11 +578,13 @@ class GoalRepair {
   const Cluster& cluster_;
   std::unique_ptr<Goal> placement_;
   std::unique_ptr<Goal> space_;
+  std::unique_ptr<Goal> locations_;
   std::vector<NodeId> hosts_;
   TakeoverEstimate estimate_;
   MendTask placing_{cluster_, task_.part, task_.options, *placement_,
                     std::bind_front(&GoalRepair::may_make, this)};
   MendTask freeing_{cluster_, task_.part, task_.options, *space_};
+  MendTask separating_{cluster_, task_.part, task_.options, *locations_};
   bool is_cut_ = false;  ///< keeping_takeovers() has dropped a repair.
 };
 
@@ -568,6 +592,9 @@ std::string why_unrepaired(const RepairTask& task, const State& state, GoalRank 
                            const Violation& violation) {
   const std::string_view limited =
       task.options.max_length >= 0 ? " within the limits of the plan" : "";
+  if (rank == GoalRank::Location)
+    return fmt::format("no moves to another location were found{} that keep the other goals",
+                       limited);
   if (rank == GoalRank::Space) {
     return fmt::format(
         "no moves were found{} that free enough; add space, or move disks with hcheck --what-if "
@@ -593,7 +620,8 @@ bool is_nearer_to_goals(const RepairTask& task, const State& state, const State&
   // The score weighs the size of a violation of the first rank, but not how full a unit is.
   const auto distance = [&](const State& one) {
     const auto [counts, amounts] = repair.distance(one);
-    return std::pair(counts, amounts.second);
+    return std::tuple(counts, amounts.second,
+                      location_goal(task.cluster, task.part)->of_whole(one).count);
   };
   return distance(state) < distance(other);
 }

@@ -85,6 +85,7 @@ class BalanceReport {
     notes_ = std::move(notes);
     blocked_ = std::move(blocked);
   }
+  void add_warnings(std::vector<plan::Warning> warnings) { warnings_ = std::move(warnings); }
   [[nodiscard]] const BalanceResult& result() const { return result_; }
   /// One text per step, newline included; with storage units verbose runs say which unit was the
   /// reason.
@@ -111,6 +112,7 @@ class BalanceReport {
   std::vector<plan::CodedText> notes_;
   std::vector<plan::Blocked> blocked_;
   std::vector<std::vector<std::size_t>> job_sets_;
+  std::vector<plan::Warning> warnings_;
 };
 
 /// What --explain says about one instance of the group; an error names the instance that is not
@@ -172,6 +174,7 @@ struct FoundPlan {
   std::vector<plan::CodedText> notes{};  ///< for the plan
   std::vector<plan::Blocked> blocked{};  ///< what could not be done
   bool is_said = false;  ///< heading and steps were replayed and printed as they were found
+  std::vector<plan::Warning> warnings{};  ///< about what follows the steps
 };
 
 /// Searches and replays; a step that breaks a rule is an error, and is never shown.
