@@ -30,7 +30,7 @@ arm64_packages=(g++-aarch64-linux-gnu=command:aarch64-linux-gnu-g++ qemu-user=co
 release_packages=(mmdebstrap=command:mmdebstrap umoci=command:umoci git=command:git jq=command:jq)
 drbd_cluster_packages=(qemu-system-x86=command:qemu-system-x86_64 qemu-utils=command:qemu-img debootstrap=file:/usr/sbin/debootstrap
   iproute2=file:/sbin/ip openssh-client=command:ssh e2fsprogs=file:/sbin/mke2fs binutils=command:strip "${deb_packages[@]}")
-bench_packages=("$htools_package" hyperfine=command:hyperfine python3=command:python3)
+bench_packages=("$htools_package" hyperfine=command:hyperfine python3=command:python3 python3-scipy=python:scipy)
 
 is_present() {
   local probe=${1#*=} directory

@@ -137,8 +137,10 @@ class Questions:
 
     def why_full(self):
         if self.rule.name in ("excluded", "forbidden", "reserve"):
+            # With larger disks, mirrors can fill the node, and its memory reserve is then not what limits it.
+            sizes = [*SIZES, "--standard-alloc=2g,2g,1"] if self.rule.name == "reserve" else SIZES
             for more in ([], ["--thorough"], ["--no-worse"]):
-                yield from self.named_in_all_forms("hspace", *self.source, *SIZES, "--explain", *more)
+                yield from self.named_in_all_forms("hspace", *self.source, *sizes, "--explain", *more)
 
     def state_of_record(self):
         """A text file tells the record and adds up: neither option changes what rules make of it."""
