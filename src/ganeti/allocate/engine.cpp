@@ -222,15 +222,15 @@ std::vector<double> screened_scores(const ScopedCluster& scope,
   if (is_exact) return mapped(successes, exact);
   std::vector<double> scores;
   const Running base = table.running();
-  Screen screen;
+  Shortlist shortlist;
   for (std::size_t i = 0; i < successes.size(); ++i) {
     Running running = base;
     running.update(cluster, successes[i].node, scope[successes[i].node], successes[i].state);
     const Running::Estimate estimate = running.estimate();
     scores.push_back(estimate.score);
-    screen.offer(i, estimate);
+    shortlist.offer(i, estimate);
   }
-  if (const auto finalists = screen.finalists()) {
+  if (const auto finalists = shortlist.finalists()) {
     for (const std::size_t i : *finalists) scores[i] = exact(successes[i]);
     return scores;
   }
@@ -289,7 +289,7 @@ Solution search_singles(const ScopedCluster& before, const Record& wanted,
   return solution;
 }
 
-void Screen::offer(std::size_t candidate, Running::Estimate of) {
+void Shortlist::offer(std::size_t candidate, Running::Estimate of) {
   const auto [score, error] = of;
   if (!std::isfinite(score) || !std::isfinite(error)) {
     is_blind_ = true;
@@ -300,7 +300,7 @@ void Screen::offer(std::size_t candidate, Running::Estimate of) {
   entries_.push_back({candidate, score - error});
 }
 
-std::optional<std::vector<std::size_t>> Screen::finalists() const {
+std::optional<std::vector<std::size_t>> Shortlist::finalists() const {
   if (is_blind_) return std::nullopt;
   return filtered(
       entries_, [&](const Entry& entry) { return entry.lowest <= limit_; }, &Entry::candidate);

@@ -12,7 +12,7 @@
 
 namespace ballast::ganeti::alloc {
 
-class Screen {
+class Shortlist {
  public:
   void offer(std::size_t candidate, Running::Estimate of);
   /// Offers above it are dropped: some candidate's exact score is not above.

@@ -107,7 +107,7 @@ Outcome<Evacuator::Moved> Evacuator::move_half(const Record& record, const Plan&
   std::optional<Placer> placer;
   if (scope_.cluster->has_storage) placer.emplace(placer_for(scope_, record));
   std::map<PlacementRank, std::size_t> ranked;
-  Screen screen;
+  Shortlist shortlist;
   std::string failures;
   FailReason last_reason = FailReason::Internal;
   for (std::size_t i = 0; i < plan.targets.size(); ++i) {
@@ -127,12 +127,12 @@ Outcome<Evacuator::Moved> Evacuator::move_half(const Record& record, const Plan&
     for (const auto& [node, state] : overlay.changed()) {
       if (table.has(node)) running.update(*scope_.cluster, node, scope_[node], state);
     }
-    screen.offer(i, running.estimate());
+    shortlist.offer(i, running.estimate());
   }
   std::optional<Moved> best;
   double best_score = 0;
   const bool has_prices = scope_.cluster->rules.has_prices();
-  auto finalists = plan.one_by_one || has_prices ? std::nullopt : screen.finalists();
+  auto finalists = plan.one_by_one || has_prices ? std::nullopt : shortlist.finalists();
   if (!ranked.empty()) finalists = std::vector{ranked.begin()->second};
   for (std::size_t i = 0; i < plan.targets.size(); ++i) {
     if (finalists && !std::ranges::binary_search(*finalists, i)) continue;
@@ -295,22 +295,22 @@ std::optional<std::vector<TargetPair>> promising_pairs(const ScopedCluster& scop
   if (!scan.is_usable()) return std::nullopt;
   std::vector<BoundedClass> primaries = scan.primaries();
   std::ranges::sort(primaries, {}, &BoundedClass::bound);
-  Screen screen;
+  Shortlist shortlist;
   for (const BoundedClass& primary : primaries) {
-    if (scan.least(primary) > screen.limit()) break;
+    if (scan.least(primary) > shortlist.limit()) break;
     const NodeId node = targets[primary.id];
     if (!move_primary(scope, record, node, force)) continue;
     arrive(node, after);
     Running running = left;
     running.update(cluster, node, scope[node], after);
-    scan.scan(primary, running, screen.limit(), PairScan::Twins::All,
+    scan.scan(primary, running, shortlist.limit(), PairScan::Twins::All,
               [&](std::size_t secondary, const Running& with) {
                 const auto [score, error] = with.estimate();
                 // The second error allows for the roundings on the way.
-                screen.offer(primary.id * targets.size() + secondary, {score, 2 * error});
+                shortlist.offer(primary.id * targets.size() + secondary, {score, 2 * error});
               });
   }
-  auto finalists = screen.finalists();
+  auto finalists = shortlist.finalists();
   if (!finalists) return std::nullopt;
   std::ranges::sort(*finalists);
   std::vector<TargetPair> pairs;
