@@ -13,27 +13,6 @@ void shift_step(std::optional<int>& step, int offset) {
   if (step) *step += offset;
 }
 
-/// Renumbers a stage, so that its steps and phases follow those of the earlier ones.
-Plan continuing(Plan stage, const Totals& earlier) {
-  const auto offset = static_cast<int>(earlier.steps);
-  for (Step& step : stage.steps) {
-    step.n += offset;
-    step.phase += static_cast<int>(earlier.phases);
-    for (Wait& wait : step.waits_for) shift_step(wait.step, offset);
-    for (Unprotected& exposure : step.unprotected) shift_step(exposure.until_step, offset);
-  }
-
-  for (Warning& warning : stage.warnings) {
-    for (int& step : warning.steps) step += offset;
-  }
-  for (Blocked& block : stage.blocked) shift_step(block.step, offset);
-  for (Weakest& margin : stage.weakest) {
-    if (offset > 0) margin.step = margin.step.value_or(0) + offset;
-  }
-  if (stage.totals.peak) shift_step(stage.totals.peak->step, offset);
-  return stage;
-}
-
 void add_stage_totals(const Totals& stage, Totals& sum) {
   const auto expected = [](const Totals& totals) {
     return totals.seconds_expected.value_or(totals.seconds_at_least.value_or(0));
@@ -145,6 +124,26 @@ int steps_before(const Plan& procedure, std::size_t count) {
   assert(count <= procedure.stages.size());
   return sum_of(std::span(procedure.stages).first(count),
                 [](const Plan& stage) { return static_cast<int>(stage.steps.size()); });
+}
+
+Plan continuing(Plan plan, const Totals& earlier) {
+  const auto offset = static_cast<int>(earlier.steps);
+  for (Step& step : plan.steps) {
+    step.n += offset;
+    step.phase += static_cast<int>(earlier.phases);
+    for (Wait& wait : step.waits_for) shift_step(wait.step, offset);
+    for (Unprotected& exposure : step.unprotected) shift_step(exposure.until_step, offset);
+  }
+
+  for (Warning& warning : plan.warnings) {
+    for (int& step : warning.steps) step += offset;
+  }
+  for (Blocked& block : plan.blocked) shift_step(block.step, offset);
+  for (Weakest& margin : plan.weakest) {
+    if (offset > 0) margin.step = margin.step.value_or(0) + offset;
+  }
+  if (plan.totals.peak) shift_step(plan.totals.peak->step, offset);
+  return plan;
 }
 
 Plan join_stages(std::vector<Plan> stages) {

@@ -18,6 +18,9 @@ namespace ballast::plan {
 /// The first step of each later stage waits for this gate, which the user opens.
 inline constexpr std::string_view kStageGate = "stage";
 
+/// Renumbers a plan, so that its steps and phases follow the earlier ones.
+Plan continuing(Plan plan, const Totals& earlier);
+
 /// There must be at least one stage. The caller supplies the headline and the options.
 Plan join_stages(std::vector<Plan> stages);
 

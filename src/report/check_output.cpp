@@ -539,7 +539,7 @@ bool Recheck::has_new_danger() const {
 }
 
 std::string_view Recheck::stage_obstacle() const {
-  if (progress_.state == StageProgress::State::Running) return "the operator has steps left";
+  if (progress_.state == StageProgress::State::Running) return "steps are left, or a pod is away";
   if (progress_.state == StageProgress::State::Unknown)
     return "the inputs lack the pods or the database's status";
   if (has_new_danger() || now_.level >= Level::Unsafe)

@@ -15,30 +15,20 @@
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/planning/goals.hpp"
+#include "plan/procedure.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
 
 void append_group(plan::Plan& all, plan::Plan more, const std::string& group) {
-  const auto steps = static_cast<int>(all.steps.size());
-  const int phases = all.steps.empty() ? 0 : all.steps.back().phase;
-  const auto shift = [&](std::optional<int>& n) {
-    if (n) *n += steps;
-  };
-  for (plan::Step& step : more.steps) {
-    step.n += steps;
-    step.phase += phases;
-    for (plan::Wait& wait : step.waits_for) shift(wait.step);
-    for (plan::Unprotected& loss : step.unprotected) shift(loss.until_step);
-  }
-  for (plan::Blocked& blocked : more.blocked) shift(blocked.step);
+  plan::Totals earlier;
+  earlier.steps = std::ssize(all.steps);
+  earlier.phases = all.steps.empty() ? 0 : all.steps.back().phase;
+  more = plan::continuing(std::move(more), earlier);
   append_all(all.steps, more.steps);
   append_all(all.blocked, more.blocked);
 
-  for (plan::Warning& warning : more.warnings) {
-    for (int& n : warning.steps) n += steps;
-    append_once(all.warnings, warning);
-  }
+  for (const plan::Warning& warning : more.warnings) append_once(all.warnings, warning);
   for (const plan::CodedText& one : more.assumptions) append_once(all.assumptions, one);
   for (const auto list : {&plan::Plan::notes, &plan::Plan::deferred, &plan::Plan::later}) {
     for (const plan::CodedText& one : more.*list)
