@@ -7,6 +7,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
@@ -16,10 +17,10 @@
 namespace ballast::ganeti {
 namespace {
 
-constexpr double kAssumedLoadWeight = 0.2;
-constexpr double kMeasuredLoadWeight = 4;
+constexpr double kAssumedLoadCharge = 0.2;
+constexpr double kMeasuredLoadCharge = 4;
 /// A mirror that fits below the secondary's reserve still uses up some of the slack of its pair.
-constexpr double kPeerWeight = 0.05;
+constexpr double kPeerCharge = 0.05;
 /// A node that lacks a storage unit may hold as little as this share of the average load.
 constexpr double kSizeWithoutUnit = 0.5;
 
@@ -180,7 +181,7 @@ PlacementRank Placer::resource_rank(NodeId id, std::optional<std::int64_t> peer_
     if (peer_mib && need.kind == Kind::Memory) {
       const double reserve = as_double(std::max<std::int64_t>(0, *peer_mib)) + need.amount;
       added = std::max(0.0, reserve - as_double(state.reserved_mem));
-      charged = added + kPeerWeight * reserve;
+      charged = added + kPeerCharge * reserve;
     }
     const double used = supply.used + added;
     rank.cost += need.price * charged * congestion(used / supply.total);
@@ -201,7 +202,7 @@ PlacementRank Placer::resource_rank(NodeId id, std::optional<std::int64_t> peer_
   };
   double load = share(&Load::disk);
   if (!peer_mib) load += (share(&Load::cpu) + share(&Load::mem) + share(&Load::net)) / 3;
-  rank.cost += load * (is_load_assumed_ ? kAssumedLoadWeight / size : kMeasuredLoadWeight);
+  rank.cost += load * (is_load_assumed_ ? kAssumedLoadCharge / size : kMeasuredLoadCharge);
   // A snapshot can have values that are not numbers, and sorting needs a total order.
   if (!std::isfinite(rank.cost)) rank.cost = kInfinity;
   return rank;

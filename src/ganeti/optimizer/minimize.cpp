@@ -306,7 +306,7 @@ struct Minimizer {
     const double end = std::lerp(pacing.progress.done, 1.0, share);
     const bool may_go_on = has_default_effort && pacing.effort.most_thorough_starts > 0 &&
                            search.trials < thorough_trials();
-    const double end_of_starts = may_go_on ? std::lerp(pacing.progress.done, end, 0.25) : end;
+    const double end_of_starts = may_go_on ? std::lerp(pacing.progress.done, end, 0.2) : end;
     for (std::int64_t start = 0, idle = 0; start < starts && idle < pacing.effort.idle_starts;
          ++start) {
       const double before =

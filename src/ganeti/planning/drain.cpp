@@ -171,7 +171,7 @@ class DrainPacker {
   static constexpr std::size_t kMostDetourTargets = 8;
   static constexpr double kWeightOfRound = 2e-4;
   /// These are in the unit of PlacementRank::cost.
-  static constexpr double kMigrationCost = 0.25;
+  static constexpr double kMigrationCost = 0.3;
   static constexpr double kInterruptionCost = 100;
 
   /// One move, and a second one if both nodes change.
@@ -458,7 +458,8 @@ std::optional<BalanceResult> better_drain(const DrainTask& task, const BalanceRe
     if (still_running(plan) > still_running(known)) return;
     const DrainFaults faults = judge.faults_after(plan);
     if (faults > fewest ||
-        (faults == fewest && (!wins_tie || judge.toll_of(plan) > judge.toll_of(known))))
+        (faults == fewest &&
+         (!wins_tie || judge.toll_of(plan) > judge.toll_of(best ? *best : known))))
       return;
     // An optimized plan puts N+1 during its steps before every goal but the drain itself.
     if (task.is_optimized && faults.left == fewest.left && faults.without_n1 == fewest.without_n1 &&
@@ -468,7 +469,9 @@ std::optional<BalanceResult> better_drain(const DrainTask& task, const BalanceRe
     best = std::move(plan);
   };
   offer(packed_plan(task, judge), prefers_placer);
-  if (judge.is_clean(fewest)) return best;
+  // The packer stops at its first clean plan, even if that copies an instance twice.
+  const bool has_detour = best && std::ssize(best->steps) > judge.faults_in(task.start).left;
+  if (judge.is_clean(fewest) && !has_detour) return best;
 
   const auto has_source = [&](const State& state, InstanceId id, Move move) {
     return copied_mib(cluster, id, move) == 0 ||
@@ -477,7 +480,7 @@ std::optional<BalanceResult> better_drain(const DrainTask& task, const BalanceRe
   BalanceResult repaired =
       repair_goals({cluster, task.part, options, true, has_source}, task.start);
   append_non_redundant_moves(cluster, task.part, options, repaired);
-  offer(std::move(repaired), false);
+  offer(std::move(repaired), has_detour);
   return best;
 }
 
