@@ -173,6 +173,10 @@ Plan join_stages(std::vector<Plan> stages) {
     add_stage_totals(stage.totals, procedure.totals);
   }
 
+  const auto lacks_bytes = [](const Plan& stage) {
+    return !stage.steps.empty() && !stage.totals.bytes;
+  };
+  if (std::ranges::any_of(stages, lacks_bytes)) procedure.totals.bytes.reset();
   procedure.totals.extra = peak_of_stages(stages);
   procedure.differences = net_differences(stages);
   procedure.stages = std::move(stages);

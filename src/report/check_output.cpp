@@ -541,7 +541,7 @@ bool Recheck::has_new_danger() const {
 std::string_view Recheck::stage_obstacle() const {
   if (progress_.state == StageProgress::State::Running) return "steps are left, or a pod is away";
   if (progress_.state == StageProgress::State::Unknown)
-    return "the inputs lack the pods or the database's status";
+    return "the inputs do not show how far the procedure has come";
   if (has_new_danger() || now_.level >= Level::Unsafe)
     return "the remaining stages are blocked or not safe";
   if (!steps_.holds()) return "the cluster differs from the plan";
@@ -559,6 +559,8 @@ std::string Recheck::stage_headline() const {
                          ? "No stage has started."
                          : fmt::format("Stage {} of {} {}.", applied, saved_.stages.size(),
                                        kStates.at(static_cast<std::size_t>(progress_.state)));
+  if (applied == 0 && progress_.state == StageProgress::State::Unknown)
+    text = "The cluster has its original spec, which a later stage restores.";
   if (applied == saved_.stages.size()) return text;
 
   const std::string_view obstacle = stage_obstacle();

@@ -365,10 +365,6 @@ bool has_copy_times(const plan::Plan& plan) {
 }
 
 bool has_uncounted_bytes(const plan::Plan& plan) {
-  const auto lacks_total = [](const plan::Plan& stage) {
-    return !stage.steps.empty() && !stage.totals.bytes;
-  };
-  if (std::ranges::any_of(plan.stages, lacks_total)) return true;
   // htidb leaves out the bytes of a step if the size of its store was not given, and those that PD
   // moves to new stores in the background.
   return plan.system == plan::System::Tidb &&

@@ -27,4 +27,4 @@ class Route:
         done = self.server.run("hplan", "check", self.directory / "route.json", "--current", inputs, "--json")
         expected = {"applied": applied, "count": len(self.stages), "state": state, "next_may_start": state == "finished" and applied < len(self.stages)}
         found = json.loads(done.stdout).get("stage")
-        return [] if (done.returncode, found) == (0, expected) else [f"hplan check exits with {done.returncode} and reports {found}; expected {expected}"]
+        return [] if (done.returncode, found) == (0, expected) else [f"hplan check exits with {done.returncode} and reports {found}; expected {expected}\n{done.stderr}"]

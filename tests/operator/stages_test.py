@@ -217,6 +217,13 @@ class Tidb(Stages):
         inputs = self.half_full()
         self.assertEqual(self.progress(self.saved(inputs, "--set=tidb.replicas=4", "--then", "--set=tidb.replicas=2"), inputs), (0, "finished", True))
 
+    def test_a_misspelled_class_of_a_running_set(self):
+        self.assertIn("the nearest is disks", json.dumps(self.ask(BILLING, "plan", "--set=tikv.storageClassName=diks")["warnings"]))
+
+    def test_a_finished_round_trip_does_not_start_again(self):
+        words = ["--set=tikv.replicas=9", "--then", "--set=tikv.replicas=6"]
+        self.assertEqual(self.progress(self.saved(BILLING, *words), self.state(BILLING, *words), status=(0, 3)), (0, "unknown", False))
+
     def test_the_next_stage_must_still_fit(self):
         first = "--set=tidb.replicas=3"
         saved = self.saved(self.write(domain="zone"), first, "--then", "--set=tikv.replicas=3")
@@ -227,14 +234,26 @@ class Tidb(Stages):
         saved, state = self.saved(inputs, first, *later), self.state(inputs, first)
         self.assertIn("stage 2 was planned from manifests", harness.run("hplan", "check", saved, "--current", state, status=1).stderr)
         self.assertEqual(self.progress(saved, state, *later), (1, "finished", True))
+        for other in (["--then", "--desired", self.save(self.manifest())], [*later, "--set=tikv.replicas=6"]):
+            self.assertIn("with another edit", harness.run("hplan", "check", saved, "--current", state, *other, status=1).stderr)
         self.assertEqual(self.progress(saved, state / "current.yaml", *later, status=(0, 3)), (1, "unknown", False))
 
 
 class Fdb(Stages):
     db = "fdb"
 
+    def test_a_paused_operator_gets_all_stages_at_once(self):
+        first, second = ["--set=skip=true", "--set=storageServersPerPod=2"], "--set=version=7.4.5"
+        self.assertNotIn("route", list(self.ask(ORDERS, "plan", *first, second)))
+        self.assertIn("is paused", harness.run("hfdb", "plan", "--current", ORDERS, *first, "--then", second, status=1).stderr)
+
     def test_two_upgrades(self):
         self.assertEqual(verdicts(self.ask(ORDERS, "plan", "--set=version=7.3.79", "--then", "--set=version=7.4.5")), ["safe", "safe"])
+
+    def test_a_paused_operator_gets_all_stages_at_once(self):
+        first, second = ["--set=skip=true", "--set=storageServersPerPod=2"], "--set=version=7.4.5"
+        self.assertNotIn("route", list(self.ask(ORDERS, "plan", *first, second)))
+        self.assertIn("is paused", harness.run("hfdb", "plan", "--current", ORDERS, *first, "--then", second, status=1).stderr)
 
     def test_a_region_is_added_with_the_peers(self):
         program, words = harness.program("hfdb"), []
@@ -275,6 +294,10 @@ class Fdb(Stages):
     def test_a_misspelt_class(self):
         (fix,) = self.ask(ORDERS, "plan", "--set=processes.general.volumeClaimTemplate.spec.storageClassName=disk")["blocked"][0]["remedies"]
         self.assertIn("the nearest is disks", fix["text"])
+
+    def test_an_unknown_amount_of_data_has_no_total(self):
+        plan = self.ask(ORDERS / "cluster.yaml", "plan", "--set=processCounts.stateless=12", "--then", "--set=storageServersPerPod=2")
+        self.assertEqual([one["totals"].get("bytes") for one in (*plan["stages"], plan)], [0, None, None])
 
     def test_progress(self):
         self.check_progress(ORDERS, "--set=storageServersPerPod=2", "--set=version=7.4.5")

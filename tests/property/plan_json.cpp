@@ -15,8 +15,20 @@ using namespace ballast;
 
 namespace {
 
+/// Every third plan is a procedure, whose only stage has a route.
+plan::Plan random_plan(std::uint64_t seed, int steps) {
+  plan::Plan plan = test::PlanGenerator(seed).plan(steps);
+  if (seed % 3 != 0) return plan;
+
+  plan::Plan stage = plan;
+  stage.totals.growth = plan.totals.extra;
+  stage.route = {plan.headline, {{{plan.tool}, {plan.now}, "safe"}}, plan.profile, seed % 2 == 0};
+  plan.stages = {stage};
+  return plan;
+}
+
 bool survives(std::uint64_t seed, int steps) {
-  const plan::Plan plan = test::PlanGenerator(seed).plan(steps);
+  const plan::Plan plan = random_plan(seed, steps);
   const std::string text = report::plan_to_json(plan);
   const auto read = report::plan_from_json(text, "plan.json");
   if (!read) {
@@ -33,7 +45,7 @@ int main(int argc, char** argv) {
     return index < argc ? std::strtoull(argv[index], nullptr, 10) : otherwise;
   };
   if (argc > 1 && std::string_view(argv[1]) == "--print") {
-    const auto plan = test::PlanGenerator(number(2, 1)).plan(static_cast<int>(number(3, 8)));
+    const auto plan = random_plan(number(2, 1), static_cast<int>(number(3, 8)));
     std::fputs(report::plan_to_json(plan).c_str(), stdout);
     return 0;
   }

@@ -142,7 +142,9 @@ class OperatorV1(Case):
         self.assertEqual(pod_steps(self.plan("olap.tiflash.replicas=1", current=objects)), [("scale-in", "olap-tiflash-1")])
 
     def test_each_stage_upgrades_one_component(self):
-        self.plan("version=v8.5.2", words=["--stages", "stages"])
+        # Pump and TiProxy need versions that exist, because no stage of a rejected edit is written.
+        current = edited(edited(whole_cluster(), "spec.version", "v8.1.1"), "spec.tiproxy.version", "v1.3.0")
+        self.plan("version=v8.1.2", "tiproxy.version=v1.3.1", words=["--stages", "stages"], current=current)
         stages = sorted((self.htidb.directory / "stages").glob("*.yaml"))
         self.assertEqual(len(stages), len(V1_ORDER))
         for before, after, component in zip(["current", *stages], stages, V1_ORDER, strict=False):

@@ -213,8 +213,8 @@ class Table : RemedyContext {
     const int tolerance = desired.redundancy().fault_tolerance;
     remove_groups(
         is_full
-            ? fmt::format("remove without exclusion; the data is fully "
-                          "replicated and the fault tolerance is {}",
+            ? fmt::format("remove without exclusion; the data is fully replicated and the fault "
+                          "tolerance is {}",
                           tolerance)
             : "remove without exclusion, but only if you know that the data is fully replicated",
         "processGroupsToRemoveWithoutExclusion", dead_end.targets,

@@ -133,7 +133,7 @@ cli::OptionTable goal_rows(CommonSettings& s) {
     // A plan also records the assignments that were found, so hplan only confirms the goal.
     TableRow{"goal", "plan kubectl", cli::common(kStateHeading), InPlan::Reapplied, goals(s).as_list(cli::ListKind::Repeated),
      "find the edit for zone, hosts=N or data=FACTOR; repeatable"}.for_one_cluster(),
-    TableRow{"then", "plan hplan kubectl", cli::common(kStateHeading), InPlan::No, cli::field::action([&s] { s.later_stages.emplace_back(); }),
+    TableRow{"then", "plan hplan kubectl", kStateHeading, InPlan::No, cli::field::action([&s] { s.later_stages.emplace_back(); }),
      "start the next stage, which takes the edit that follows"}.for_one_cluster(),
   };
 }

@@ -2,6 +2,8 @@
 #include "operators/engine/procedure.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/sha256.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/plan/changes.hpp"
@@ -73,7 +75,9 @@ void record_manifests(const Query& query, Response& stage) {
 
   if (plan.options.is_map() && !query.inputs.desired.empty() &&
       has_other_changes(assignments, stage.edit, plan))
-    plan.options.set(kFromManifests, true);
+    plan.options.set(kFromManifests, query.inputs.capture
+                                         ? Value(true)
+                                         : Value(manifest_digest(query.inputs.desired)));
 }
 
 /// Tries the fixes of the response, and returns the stages of its route if it has found one.
@@ -125,6 +129,10 @@ Answer answer_procedure(const Query& start, const Planner& planner) {
     if (start.request.wants_state) response.state = answer->state;
     if (index == later.size() || report::review_of(*answer->plan).level == report::Level::Blocked)
       break;
+    if (is_postponed(*answer->plan))
+      return errors_in_stage(index, {{"", "--then",
+                                      "the cluster is paused, so this stage would run together "
+                                      "with the next; join them, or resume the cluster first"}});
 
     Query next = query.after(*answer).with_edit(later[index]);
     next.inputs.later_stages.assign(later.begin() + std::ssize(stages), later.end());
@@ -249,6 +257,19 @@ tl::unexpected<std::vector<Diagnostic>> errors_in_stage(std::size_t index,
                                                         std::vector<Diagnostic> errors) {
   for (Diagnostic& error : errors) error.message += fmt::format(" (stage {})", index + 1);
   return tl::unexpected(std::move(errors));
+}
+
+std::string manifest_digest(const operators::Sources& manifests) {
+  std::string text;
+  for (const operators::Source& manifest : manifests) {
+    if (!manifest.documents()) continue;
+    for (const doc::Tree& document : *manifest.documents()) text += doc::emit_json(document);
+  }
+  return sha256_hex(text);
+}
+
+bool is_postponed(const plan::Plan& stage) {
+  return !stage.steps.empty() && contains(stage.warnings, "W-PAUSED", &plan::Warning::code);
 }
 
 }  // namespace ballast::engine

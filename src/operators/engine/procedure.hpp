@@ -20,7 +20,8 @@ namespace ballast::engine {
 
 using operators::StageEdit;
 
-/// A stage has this option if its assignments alone do not repeat its edit.
+/// A stage has this option if its assignments alone do not repeat its edit. The value is the
+/// manifest_digest(), or true if the API server has rewritten the manifests.
 inline constexpr const char* kFromManifests = "from_manifests";
 
 /// Both arguments of a planner.
@@ -55,5 +56,11 @@ plan::Plan procedure_of(std::span<const PlannedStage> stages, std::size_t count)
 /// Says in which stage, counted from 0, the errors are.
 tl::unexpected<std::vector<Diagnostic>> errors_in_stage(std::size_t index,
                                                         std::vector<Diagnostic> errors);
+
+/// Identifies the manifests, whatever their file names, comments and layout are.
+std::string manifest_digest(const operators::Sources& manifests);
+
+/// Whether the steps wait until the cluster is resumed, so that they run together with later edits.
+bool is_postponed(const plan::Plan& stage);
 
 }  // namespace ballast::engine

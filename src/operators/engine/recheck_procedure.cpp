@@ -31,16 +31,30 @@ OrErrors<std::vector<StageEdit>> saved_edits(const Query& query) {
 
   for (std::size_t i = 0; i < stages.size(); ++i) {
     StageEdit& edit = edits[i];
-    if (edit.sets.empty()) edit.sets = recorded_assignments(stages[i], "set");
-    if (edit.peer_sets.empty()) edit.peer_sets = recorded_assignments(stages[i], "peer_set");
-    if (stages[i].options.find(kFromManifests) == nullptr) {
+    bool is_same = true;
+    for (const auto& [option, given] :
+         {std::pair("set", &edit.sets), std::pair("peer_set", &edit.peer_sets)}) {
+      Assignments recorded = recorded_assignments(stages[i], option);
+      is_same = is_same && (given->empty() || *given == recorded);
+      *given = std::move(recorded);
+    }
+
+    const Value* digest = stages[i].options.find(kFromManifests);
+    if (digest == nullptr) {
       edit.desired.clear();
     } else if (edit.desired.empty()) {
       return rejection({"", "-",
                         fmt::format("stage {} was planned from manifests. Give them again with "
                                     "--desired, and start each later stage with --then",
                                     i + 1)});
+    } else if (digest->is_string()) {
+      is_same = is_same && *digest == Value(manifest_digest(edit.desired));
     }
+    if (!is_same)
+      return rejection({"", "-",
+                        fmt::format("stage {} was planned with another edit than the given one. "
+                                    "Give the same files, or make a new plan",
+                                    i + 1)});
   }
   return edits;
 }
@@ -87,7 +101,7 @@ class ProcedureCheck {
     const Answer idle = planner_(today_.as_trial());
     if (!idle) return tl::unexpected(idle.error());
     using State = report::StageProgress::State;
-    report::StageProgress progress{.applied = applied_stages(*idle)};
+    report::StageProgress progress = applied_stages(*idle);
     if (progress.applied > 0 && !idle->edit.shows_progress) progress.state = State::Unknown;
     if (progress.applied > 0 && has_work_left(idle->plan.value())) progress.state = State::Running;
     check_.fingerprint = idle->plan.value().fingerprint;
@@ -136,20 +150,31 @@ class ProcedureCheck {
             std::ranges::none_of(edited->edit.objects, is_deleted));
   }
 
-  [[nodiscard]] std::size_t applied_stages(const Response& idle) const {
+  [[nodiscard]] report::StageProgress applied_stages(const Response& idle) const {
     std::size_t applied = edits_.size();
     while (applied > 0 && !has_edits(applied, idle)) --applied;
 
-    // If a stage reverts earlier ones, only the pods can show that these have run.
+    // If a stage reverts earlier ones, only new pods show that these have run, and only the very
+    // same snapshot shows that they have not.
+    using State = report::StageProgress::State;
     const plan::Plan& today = idle.plan.value();
     for (std::size_t first = 0; first + 1 < applied; ++first) {
       const auto stages = std::span(saved_.stages).subspan(first, applied - first);
       if (!plan::net_differences(stages.first(1)).empty() &&
           plan::net_differences(stages).empty() && !has_work_left(today) &&
           !has_other_names(stages.front().objects, today.objects))
-        return first;
+        return {first, is_snapshot_of(first) ? State::Finished : State::Unknown};
     }
-    return applied;
+    return {.applied = applied};
+  }
+
+  /// A fingerprint can cover the desired state too, so the stage is planned again.
+  [[nodiscard]] bool is_snapshot_of(std::size_t index) const {
+    const plan::Plan& stage = saved_.stages[index];
+    const Answer again = planner_(today_.with_edit(edits_[index]).as_trial());
+    if (!again) return false;
+    const plan::Plan& today = again->plan.value();
+    return today.fingerprint == stage.fingerprint && today.now == stage.now;
   }
 
   static bool has_other_names(const Value& planned, const Value& found) {

@@ -175,7 +175,7 @@ class RouteSearch {
              });
     };
     return review.level < report::Level::Unsafe && stage.result != plan::Outcome::Skipped &&
-           std::ranges::none_of(review.by_cause, is_new_danger);
+           !is_postponed(stage) && std::ranges::none_of(review.by_cause, is_new_danger);
   }
 
   void finish(const Division& division, const Node& node) {

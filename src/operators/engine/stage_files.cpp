@@ -35,7 +35,9 @@ std::string obstacle_to(const Files& files, Query query, const Planner& planner)
     if (!answer) return "a manifest would be invalid: " + to_string(answer.error().front());
     if (report::is_rejected(answer->plan.value()))
       return fmt::format("{} would get the verdict {}", name, report::short_verdict(*answer->plan));
-    if (!is_last) query = query.after(*answer);
+    if (is_last) break;
+    if (is_postponed(*answer->plan)) return "the cluster is paused";
+    query = query.after(*answer);
   }
   return "";
 }

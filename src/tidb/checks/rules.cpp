@@ -20,6 +20,7 @@
 #include "ballast/tidb/simulation/input.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "core/notations.hpp"
+#include "kube/volume_binder.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/checks/set_edit.hpp"
 
@@ -285,9 +286,10 @@ void unknown_storage_class(const SetEdit& edit, RuleFindings& found) {
         contains(live.scheduling->classes, name, &kube::StorageClass::name) ||
         contains(live.volumes, name, &Volume::storage_class))
       continue;
-    found.add(fmt::format(
-        "the StorageClass {} does not exist, so a later scale-out or failover gets no volume",
-        name));
+    found.add(
+        fmt::format("the StorageClass {} does not exist, so a later scale-out or failover gets no "
+                    "volume. To avoid that, {}",
+                    name, kube::missing_class_advice(*live.scheduling, name)));
   }
 }
 

@@ -19,6 +19,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
 import harness
 from laws.trials import STOP, Case, Question, plan
 
+ANCHORS = {"fdb": "minor-upgrade", "tidb": "larger-disks"}
+
 
 def has_accepted_order(case, edits, inputs=None):
     if case.ask(plan(*edits), inputs).level < STOP:
@@ -28,18 +30,23 @@ def has_accepted_order(case, edits, inputs=None):
                and has_accepted_order(case, [edit for edit in edits if edit not in first], case.state(plan(*first), inputs)) for first in firsts)
 
 
-def rejected_combinations(case, most):
-    """Most combinations have an edit that no order can save. Those whose edits pass alone come first, because they test the search."""
+def rejected_combinations(case):
+    """No order saves most random combinations. So most are drawn around an edit that often needs a stage of its own, from the edits that may follow it."""
     draw = case.random("combinations")
     active = [edit for edit in case.all_edits if edit.kind != "idle"]
-    harmless = [edit for edit in active if case.ask(plan(edit)).level < STOP]
-    found = []
-    for edits in [harmless] * 12 + [active] * 12:
-        chosen = draw.sample(edits, min(len(edits), draw.choice([2, 3])))
-        paths = [path for edit in chosen for path in edit.values]
-        if len(found) < most and len(paths) == len(set(paths)) and case.ask(plan(*chosen)).verdict in ("blocked", "unsafe"):
-            found.append(chosen)
-    return found
+    routine = [edit for edit in active if edit.kind == "routine"]
+
+    def is_rejected(edits):
+        paths = [path for edit in edits for path in edit.values]
+        return len(paths) == len(set(paths)) and case.ask(plan(*edits)).verdict in ("blocked", "unsafe")
+
+    (anchor,) = (edit for edit in active if edit.name == ANCHORS[case.db])
+    partners = draw.sample(active, len(active)) if case.ask(plan(anchor)).level < STOP else []
+    for partner in partners:
+        if is_rejected([anchor, partner]) and case.ask(plan(partner), case.state(plan(anchor))).level < STOP:
+            yield [partner, anchor]
+            yield from filter(is_rejected, (draw.sample([anchor, partner, third], 3) for third in draw.sample(routine, 3)))
+    yield from filter(is_rejected, (draw.sample(active, size) for size in (2, 3, 3)))
 
 
 def question_for(case, edits, as_manifest):
@@ -87,7 +94,7 @@ def judge(case, edits, counts):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--count", type=int, default=12, help="of rejected combinations")
+    parser.add_argument("--count", type=int, default=8, help="of rejected combinations")
     parser.add_argument("--keep", type=Path, help="a new directory for the clusters")
     options = harness.parse_args(parser)
 
@@ -95,7 +102,7 @@ def main():
     with tempfile.TemporaryDirectory() as work:
         while counts["rejected"] < options.count:
             case = Case(Path(options.keep or work, str(number)), ["fdb", "tidb"][number % 2], options.seed, number)
-            for edits in rejected_combinations(case, min(4, options.count - counts["rejected"])):
+            for edits in itertools.islice(rejected_combinations(case), options.count - counts["rejected"]):
                 judge(case, edits, counts)
             number += 1
     print(f"{counts['rejected']} rejected combinations. {counts['orders']} have an accepted order, and {counts['found']} of these get a route. "
