@@ -43,8 +43,8 @@ struct Options : repo::Request {
   std::string operator_release;  ///< the last one of --operator-version
   Planners planners;
   std::string question;  ///< of a roll's script
-  std::string
-      repeated;  ///< the options with which the command of a route starts, each after a space
+  /// The options with which the command of a route starts, each after a space.
+  std::string repeated;
 
   [[nodiscard]] bool is_roll() const { return command == "roll"; }
   [[nodiscard]] bool wants_one_cluster() const {

@@ -84,9 +84,19 @@ std::vector<RemarkLine> goal_lines(const plan::GoalEdit& goal) {
   return lines;
 }
 
-std::vector<RemarkLine> remedy_lines(const plan::Blocked& blocked) {
+std::vector<plan::Remedy> fixes_of(const plan::Plan& plan, const plan::Blocked& blocked) {
+  std::vector<plan::Remedy> fixes = blocked.remedies;
+  if (plan.route && blocked == plan.blocked.front()) {
+    plan::Remedy route{plan.route->text, {}, {}};
+    if (!plan.route->command.empty()) route.commands.push_back(plan.route->command);
+    fixes.insert(fixes.begin(), std::move(route));
+  }
+  return fixes;
+}
+
+std::vector<RemarkLine> remedy_lines(const std::vector<plan::Remedy>& fixes) {
   std::vector<RemarkLine> lines;
-  for (const plan::Remedy& remedy : blocked.remedies) {
+  for (const plan::Remedy& remedy : fixes) {
     lines.push_back({remedy_text(remedy)});
     for (const std::string& set : remedy.set) lines.push_back({"--set " + shell_word(set), true});
     for (const std::string& command : remedy.commands) lines.push_back({command, true});

@@ -127,7 +127,7 @@ std::string_view command_word(plan::System system, plan::CommandUse use) {
 std::vector<std::string> blocked_lines(const plan::Blocked& blocked) {
   std::vector<std::string> lines;
   if (!blocked.cycle.empty()) lines.push_back(deadlock_text(blocked));
-  for (const RemarkLine& line : remedy_lines(blocked))
+  for (const RemarkLine& line : remedy_lines(blocked.remedies))
     lines.push_back((line.is_command ? "  " : "") + line.text);
   return lines;
 }

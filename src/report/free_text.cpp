@@ -40,16 +40,6 @@ std::size_t end_of_path(std::string_view assignment) {
   return equals;
 }
 
-/// The command of a route also repeats the user's options and earlier stages, whose values cannot
-/// be told apart any more.
-void withhold_route_command(plan::Plan& plan) {
-  if (!plan.route) return;
-  for (plan::Blocked& blocked : plan.blocked) {
-    for (plan::Remedy& remedy : blocked.remedies) std::erase(remedy.commands, plan.route->command);
-  }
-  plan.route->command.clear();
-}
-
 }  // namespace
 
 bool FreeText::add(const std::string& path, const Value& value) {
@@ -169,7 +159,9 @@ plan::Plan FreeText::for_comment(plan::Plan plan) const {
   all.hides_all_quotes_ = true;
   for (plan::Plan& stage : plan.stages) all.withhold_changes(stage);
   all.withhold_changes(plan);
-  withhold_route_command(plan);
+  // The command of a route also repeats the user's options and earlier stages, whose values cannot
+  // be told apart any more.
+  if (plan.route) plan.route->command.clear();
   for (const char* key : {"name", "namespace"}) {
     if (const Value* name = plan.cluster.find(key)) all.add("metadata.name", *name);
   }

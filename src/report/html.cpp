@@ -213,7 +213,7 @@ class HtmlPrinter {
       if (!blocked.gate.empty()) lines.push_back("Precondition: " + blocked.gate);
       if (!blocked.cycle.empty()) lines.push_back(deadlock_text(blocked));
       for (const std::string& line : lines) text += "<div>" + html_text(line) + "</div>";
-      text += joined(remedy_lines(blocked), "", remark_line);
+      text += joined(remedy_lines(fixes_of(plan_, blocked)), "", remark_line);
       boxes.push_back({"danger", blocked.code, std::move(text)});
     }
     out_ += "<h2 id=\"blocked\">Why the plan is blocked</h2>\n" + html_boxes(boxes);

@@ -125,7 +125,8 @@ class MarkdownPrinter {
     for (const plan::Blocked& blocked : plan_.blocked) {
       item(blocked_text(blocked));
       if (!blocked.cycle.empty()) item(deadlock_text(blocked), 2);
-      for (const RemarkLine& one : remedy_lines(blocked)) item(one.text, one.is_command ? 4 : 2);
+      for (const RemarkLine& one : remedy_lines(fixes_of(plan_, blocked)))
+        item(one.text, one.is_command ? 4 : 2);
     }
   }
 

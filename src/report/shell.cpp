@@ -24,6 +24,7 @@
 #include "report/pool.hpp"
 #include "report/procedure.hpp"
 #include "report/system_table.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::report {
 
@@ -384,7 +385,9 @@ class ScriptPrinter {
     line("");
     for (const plan::Blocked& blocked : plan_.blocked) {
       line(fmt::format("echo {} >&2", quoted_line("blocked: " + blocked_text(blocked))));
-      for (const std::string& text : blocked_lines(blocked)) comment(text);
+      plan::Blocked with_route = blocked;
+      with_route.remedies = fixes_of(plan_, blocked);
+      for (const std::string& text : blocked_lines(with_route)) comment(text);
     }
     // The script cannot see the effect of a change that the planner could not predict.
     std::string notice = plan::incomplete_notice(plan_);

@@ -268,7 +268,7 @@ class Summariser {
       // An unmet requirement and its fixes already say what the chain of waits says.
       const bool is_explained = blocked.required.is_string() && !blocked.remedies.empty();
       if (!blocked.cycle.empty() && !is_explained) remark.lines.push_back({deadlock_text(blocked)});
-      append_all(remark.lines, remedy_lines(blocked));
+      append_all(remark.lines, remedy_lines(fixes_of(plan_, blocked)));
       // Instances that stay for different reasons need different fixes.
       groups.add(blocked.code + " " + blocked.gate, std::move(remark));
     }

@@ -251,7 +251,7 @@ class TextPrinter {
     for (const plan::Blocked& blocked : plan_.blocked) {
       line(2, blocked_text(blocked), Ink::Alarm);
       if (!blocked.cycle.empty()) line(6, deadlock_text(blocked));
-      for (const RemarkLine& one : remedy_lines(blocked))
+      for (const RemarkLine& one : remedy_lines(fixes_of(plan_, blocked)))
         line(one.is_command ? 8 : 6, Line{one.text, Ink::Plain, one.is_command});
     }
   }

@@ -99,8 +99,12 @@ std::string member_noun(std::string_view component);
 /// "Deadlock: a needs b, which needs a". The cycle must not be empty.
 std::string deadlock_text(const plan::Blocked& blocked);
 
-/// Each fix of a block, followed by its settings and commands.
-std::vector<RemarkLine> remedy_lines(const plan::Blocked& blocked);
+/// The fixes to print for one of the plan's blocks. A route comes first. It is not stored among the
+/// remedies, because programs apply the `set` of the first one.
+std::vector<plan::Remedy> fixes_of(const plan::Plan& plan, const plan::Blocked& blocked);
+
+/// Each fix, followed by its settings and commands.
+std::vector<RemarkLine> remedy_lines(const std::vector<plan::Remedy>& fixes);
 
 /// The assignments and the commands that reach a goal.
 std::vector<RemarkLine> goal_lines(const plan::GoalEdit& goal);

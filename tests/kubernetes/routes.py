@@ -21,10 +21,15 @@ class Route:
         return json.loads(done.stdout)
 
     def check(self, applied, state):
-        """Returns how `hplan check` differs from this progress. It must accept the cluster as it is now."""
+        """Returns how `hplan check` differs from this progress. It must accept the cluster between two stages."""
         inputs = self.directory / f"stage-{applied}-{state}"
         self.ask("kubectl", "ballast", "plan", *self.cluster, "--save", inputs)
         done = self.server.run("hplan", "check", self.directory / "route.json", "--current", inputs, "--json")
         expected = {"applied": applied, "count": len(self.stages), "state": state, "next_may_start": state == "finished" and applied < len(self.stages)}
         found = json.loads(done.stdout).get("stage")
-        return [] if (done.returncode, found) == (0, expected) else [f"hplan check exits with {done.returncode} and reports {found}; expected {expected}\n{done.stderr}"]
+
+        # A store that is still starting does not count, so a later stage that needs it is blocked until then.
+        statuses = (0, 3) if state == "running" else (0,)
+        if done.returncode in statuses and found == expected:
+            return []
+        return [f"hplan check exits with {done.returncode} and reports {found}; expected {expected}"]

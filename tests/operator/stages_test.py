@@ -274,10 +274,12 @@ class Fdb(Stages):
             self.assertEqual((assignments(route)[0][0].split("=")[0].split(".")[-1], route["end_differs"]), (field, True))
 
     def test_fewer_replacements_fit_on_the_spare_nodes(self):
-        route = self.ask(self.write(has_host_rule=True, spares=3), "plan", "--set=storageServersPerPod=2")["route"]
+        inputs = self.write(has_host_rule=True, spares=3)
+        route = self.ask(inputs, "plan", "--set=storageServersPerPod=2")["route"]
         self.assertNotIn("pods-pending", json.dumps(self.accepted(harness.plan(*shlex.split(route["command"])), 2)))
         limit = "automationOptions.maxConcurrentReplacements"
-        self.assertEqual(assignments(route), [["storageServersPerPod=2", f"{limit}=2"], [f"{limit}=null"]])
+        self.assertEqual(assignments(route), [["storageServersPerPod=2", f"{limit}=1"], [f"{limit}=null"]])
+        self.assertIn("pods-pending", json.dumps(self.ask(inputs, "plan", "--set=storageServersPerPod=2", f"--set={limit}=2")))
 
     def test_no_route_postpones_a_guard(self):
         for guard in ("buggify.blockRemoval=[storage-1]", "automationOptions.removalMode=None"):

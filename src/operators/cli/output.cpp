@@ -49,7 +49,7 @@ void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& p
   }
   for (const plan::Blocked& blocked : plan.blocked) {
     streams.err(fmt::format("{}: blocked: {}: {}\n", tool, blocked.code, blocked.text));
-    for (const plan::Remedy& remedy : blocked.remedies) {
+    for (const plan::Remedy& remedy : report::fixes_of(plan, blocked)) {
       std::string line = fmt::format("{}: remedy: {}", tool, remedy.text);
       for (const std::string& set : remedy.set) line += " (--set '" + set + "')";
       for (const std::string& command : remedy.commands) line += " (" + command + ")";

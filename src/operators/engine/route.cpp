@@ -5,6 +5,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/changes.hpp"
+#include "core/strings.hpp"
 #include "operators/engine/route_parts.hpp"
 #include "report/verdict.hpp"
 #include <algorithm>
@@ -250,12 +251,7 @@ std::vector<PlannedStage> add_route(const Query& query, const Planner& planner,
     route.stages.push_back(
         {leg.edit.sets, leg.edit.peer_sets, std::string(report::verdict_word(leg.level))});
 
-  plan::Plan& plan = rejected.plan.value();
-  if (!plan.blocked.empty()) {
-    std::vector<plan::Remedy>& fixes = plan.blocked.front().remedies;
-    fixes.insert(fixes.begin(), {route.text, {}, {route.command}});
-  }
-  plan.route = std::move(route);
+  rejected.plan.value().route = std::move(route);
   return mapped(found->legs, [](const RouteLeg& leg) { return *leg.stage; });
 }
 
