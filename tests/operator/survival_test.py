@@ -115,6 +115,11 @@ class Tidb(Clusters):
         self.expect(self.ask(self.write(**shape, has_local_disks=True), "drain", "--node=node-02"), "safe", "W-STAYS-PENDING")
         self.expect(self.ask(self.write(**shape), "drain", "--node=node-02"), "caution", "W-SINGLE-HOST")
 
+    def test_a_drained_pod_moves_to_an_unknown_zone(self):
+        cluster = build(Shape("tidb", domain="zone", hosts=3, spares=1, data_pods=3))
+        del cluster.find("Node", "node-03")["metadata"]["labels"][ZONE]
+        self.expect(self.ask(self.write(cluster), "drain", "--node=node-01"), "unchecked", "A-SURVIVAL-PLACES")
+
     def test_every_state_of_an_unsafe_edit_is_in_doubt(self):
         state = self.state(self.write(domain="zone"), "--set=tikv.config.storage.block-cache.capacity=900GB", "--stop-after=3")
         self.assertIn("A-UNSAFE-STATE", json.dumps(self.ask(state, "plan")["assumptions"]))

@@ -92,7 +92,10 @@ void judge_survival(const Survival& survival, plan::Plan& plan) {
   append_all(plan.warnings, filtered(lost_survivals(survival), [&](const plan::Warning& warning) {
                return plan.blocked.empty() || warning.severity == plan::Severity::Danger;
              }));
+  add_open_survival(survival, plan);
+}
 
+void add_open_survival(const Survival& survival, plan::Plan& plan) {
   // Other checks ask for the state, and for the nodes if pods start.
   const bool is_asked_for = survival.has_nodes ? !survival.has_state : plan.totals.added > 0;
   const SurvivalChange* open = find_where(survival.changes, [&](const SurvivalChange& change) {

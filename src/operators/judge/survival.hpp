@@ -44,8 +44,10 @@ struct Survival {
 
 std::vector<plan::Warning> lost_survivals(const Survival& survival);
 
-/// Adds the losses, and an open check for those that the inputs could hide. The plan must have its
-/// totals.
+/// Adds an open check if the inputs could hide a loss.
+void add_open_survival(const Survival& survival, plan::Plan& plan);
+
+/// Adds the losses and the open check. The plan must have its totals.
 void judge_survival(const Survival& survival, plan::Plan& plan);
 
 inline constexpr const char* kSchedulerChoice = "W-SCHEDULER-CHOICE";

@@ -511,6 +511,7 @@ class DrainPlanner {
       warning.text += ". When the nodes are back, delete the pods that have moved, one at a time";
       plan_.warnings.push_back(std::move(warning));
     }
+    add_open_survival(survival, plan_);
   }
 
   void add_instructions() {
