@@ -110,16 +110,21 @@ foreach(seed 7300146 7300224 8400159)
   set_tests_properties(property/fdb_edits-${seed} PROPERTIES LABELS property)
 endforeach()
 
+# In seed 66, an excluded server is down while another restarts. In 71, a server is excluded while new pods start.
+# Seed 65 has the outage that every run needs.
+add_test(NAME property/fdb_assessments-65 COMMAND "${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/property_fdb_assessments" 7 65)
+set_tests_properties(property/fdb_assessments-65 PROPERTIES LABELS property)
+
 # CTest starts with the highest COST. The quick tests come first, and then the others from the longest to the shortest.
 get_directory_property(quick_tests TESTS)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tiers.tsv)
 file(STRINGS tiers.tsv rows)
 list(FILTER rows EXCLUDE REGEX "^#|^(build|quick)\t[0-9]+$")
 foreach(row IN LISTS rows)
-  string(REGEX MATCH "^(slow|sweep)\t([0-9]+)\t(.+)$" matched "${row}")
+  string(REGEX MATCH "^(slow|control-plane|sweep)\t([0-9]+)\t(.+)$" matched "${row}")
   set(name "${CMAKE_MATCH_3}")
   if(NOT matched)
-    message(FATAL_ERROR "tests/tiers.tsv: \"${row}\": expected slow or sweep, the seconds and a test, separated by tabs")
+    message(FATAL_ERROR "tests/tiers.tsv: \"${row}\": expected the tier (slow, control-plane or sweep), the seconds and a test, separated by tabs")
   elseif(NOT name IN_LIST quick_tests)
     message(FATAL_ERROR "tests/tiers.tsv: no test is named ${name}, or it has two rows")
   endif()

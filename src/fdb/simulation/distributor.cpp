@@ -387,7 +387,17 @@ namespace {
 
 /// What the stored bytes say about the replicas. The status calls the data healthy until the
 /// distributor reacts to a failure, which takes a minute and may never happen.
-enum class ByteCount : std::uint8_t { Short, Inconclusive, Complete };
+enum class ByteCount : std::uint8_t {
+  Short,
+  ShortOfIncluded,  ///< the servers that are down and not excluded account for what is missing
+  Inconclusive,
+  Complete,
+};
+
+/// The operator records a group's zone when one of its processes first reports.
+bool has_run(const Member& group) {
+  return !group.addresses.empty() && !(group.pod_created && group.fault_domain.empty());
+}
 
 /// `missing` is the number of servers whose loss the count must be able to show.
 ByteCount count_bytes(const World& world, const ReplicaPool& pool, const Workers& workers,
@@ -406,7 +416,14 @@ ByteCount count_bytes(const World& world, const ReplicaPool& pool, const Workers
     stored += static_cast<double>(worker.process->stored_bytes.value_or(0));
     ++servers;
   }
-  if (stored < kShort * needed) return ByteCount::Short;
+  if (stored < kShort * needed) {
+    const auto down = std::ranges::count_if(workers, [&](const Worker& one) {
+      return one.process == nullptr && one.process_class == ProcessClass::Storage &&
+             pool.admits(one) && has_run(*one.member) && !has_exclusion(world.db, *one.member);
+    });
+    const double on_down = stored / std::max(1, servers) * static_cast<double>(down);
+    return stored + on_down < kShort * needed ? ByteCount::Short : ByteCount::ShortOfIncluded;
+  }
   // All replicas of a shard have the same sample of its bytes, so at rest the sums can be
   // identical.
   if (stored == needed && world.db.moving_bytes == 0) return ByteCount::Complete;
@@ -450,25 +467,24 @@ void find_stranded_data(World& world) {
   const bool logs_hold_data = std::ranges::any_of(workers, [](const Worker& worker) {
     return worker.holds_data && is_log_class(worker.process_class);
   });
+  const bool is_short = bytes < ByteCount::Inconclusive;
   const bool looks_healthy = db.is_given && db.data_is_healthy && bytes != ByteCount::Short &&
                              (db.replicas_remaining || db.reports_healthy);
   for (Member& group : world.groups) {
     const bool may_hold = group.process_class == ProcessClass::Storage ||
                           (logs_hold_data && is_log_class(group.process_class));
-    // The operator records a group's zone when one of its processes first reports.
-    const bool has_run =
-        !group.addresses.empty() && !(group.pod_created && group.fault_domain.empty());
     const bool is_emptied = group.excluded && !group.exclusion_skipped;
     const bool is_restored =
         looks_healthy && (bytes == ByteCount::Complete || is_emptied_by_exclusion(db, group));
-    if (!may_hold || !has_run || missing_of(group) <= 0 || is_emptied || is_restored) continue;
-    group.has_unverified_data = looks_healthy && may_be_noticed(world, group);
+    if (!may_hold || !has_run(group) || missing_of(group) <= 0 || is_emptied || is_restored)
+      continue;
+    group.has_unverified_data = looks_healthy && !is_short && may_be_noticed(world, group);
     group.has_stranded_data = !group.has_unverified_data;
   }
   // The status omits a server that is down, so only the bytes show one of another cluster object.
-  world.lacks_foreign_replica = bytes == ByteCount::Short && db.data_is_healthy &&
-                                db.moving_bytes == 0 && db.replicas_remaining &&
-                                !db.foreign.empty() && world.spec.shares_database() &&
+  world.lacks_foreign_replica = is_short && db.data_is_healthy && db.moving_bytes == 0 &&
+                                db.replicas_remaining && !db.foreign.empty() &&
+                                world.spec.shares_database() &&
                                 std::ranges::none_of(world.groups, &Member::has_stranded_data);
 }
 

@@ -491,7 +491,12 @@ bool verify_exclusions(World& world, Removals& work) {
   for (Member* group : confirmed) {
     if (group->processes.empty()) has_moved |= std::exchange(group->has_stranded_data, false);
   }
-  if (has_moved) spread_data(world);
+  // Copying takes far longer than the start of a pod, so the new pods get their share.
+  const bool awaits_servers = std::ranges::any_of(world.groups, [](const Member& group) {
+    return group.pod_created && group.process_class == ProcessClass::Storage;
+  });
+  world.spread_pending |= has_moved && awaits_servers;
+  if (has_moved && !awaits_servers) spread_data(world);
   for (Member* group : confirmed) {
     if (!group->excluded) {
       group->excluded = world.now;

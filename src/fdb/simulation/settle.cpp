@@ -274,7 +274,8 @@ bool settle(World& world) {
   NewZones zones(world);
   for (const std::size_t i : world.pass.is_quiet ? world.departing() : world.awake())
     settle_group(world, zones, world.groups[i], may_drain, events);
-  if (may_drain && (events.drained || events.refilled || changes_replicas(world)))
+  if (std::exchange(world.spread_pending, false) ||
+      (may_drain && (events.drained || events.refilled || changes_replicas(world))))
     spread_data(world);
   if (recovers && !world.pass.is_quiet) recruit_roles(world);
   if (events.killed) finish_upgrade(world);

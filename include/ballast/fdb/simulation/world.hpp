@@ -154,7 +154,8 @@ struct World : operators::Journal<operators::Log<TraceStep>> {
   bool pods_changed = true;       ///< since the densities and images in use were counted
   bool recovery_pending = false;  ///< a configure of this pass causes a recovery afterwards
   bool replication_pending = false;
-  PerClass<ClassSizes> sizes{};      ///< of the snapshot's pods, for pods that start
+  bool spread_pending = false;   ///< data has moved in this pass, also to pods that are starting
+  PerClass<ClassSizes> sizes{};  ///< of the snapshot's pods, for pods that start
   bool has_estimated_sizes = false;  ///< some servers got a share of the database's sum
   bool is_upgrading = false;         ///< incompatible, servers still run the old version
   bool has_peers = false;            ///< the other objects of the database are planned as well
