@@ -130,28 +130,34 @@ void FreeText::withhold_changes(plan::Plan& plan) {
   for (plan::Step& step : plan.steps) std::ranges::for_each(step.changes, withhold);
 }
 
+template <class ProposedEdit>
+void FreeText::withhold_edit(ProposedEdit& edit) const {
+  edit.text = withheld(edit.text);
+
+  // A command needs its quotes, and is of no use without its values.
+  FreeText known = *this;
+  known.hides_all_quotes_ = false;
+  std::erase_if(edit.commands,
+                [&](const std::string& command) { return known.withheld(command) != command; });
+
+  // An assignment to a list repeats the items that the list has, even if they do not change.
+  for (std::string& assignment : edit.set) {
+    const std::size_t equals = end_of_path(assignment);
+    const std::string path = "spec." + assignment.substr(0, equals);
+    if (is_typed_value(path, trimmed(std::string_view(assignment).substr(equals + 1), "\"'[]")))
+      continue;
+    assignment.replace(equals + 1, std::string::npos, kWithheld);
+    edit.commands.clear();
+  }
+}
+
 void FreeText::withhold_block(plan::Blocked& blocked) const {
   for (std::string* text : {&blocked.text, &blocked.cause, blocked.required.get<std::string>(),
                             blocked.observed.get<std::string>()}) {
     if (text != nullptr) *text = withheld(*text);
   }
 
-  // A command needs its quotes, and is of no use without its values.
-  FreeText known = *this;
-  known.hides_all_quotes_ = false;
-  for (plan::Remedy& remedy : blocked.remedies) {
-    remedy.text = withheld(remedy.text);
-    std::erase_if(remedy.commands,
-                  [&](const std::string& command) { return known.withheld(command) != command; });
-    for (std::string& assignment : remedy.set) {
-      const std::size_t equals = end_of_path(assignment);
-      const std::string path = "spec." + assignment.substr(0, equals);
-      if (is_typed_value(path, trimmed(std::string_view(assignment).substr(equals + 1), "\"'[]")))
-        continue;
-      assignment.replace(equals + 1, std::string::npos, kWithheld);
-      remedy.commands.clear();
-    }
-  }
+  for (plan::Remedy& remedy : blocked.remedies) withhold_edit(remedy);
 }
 
 plan::Plan FreeText::for_comment(plan::Plan plan) const {
@@ -171,6 +177,7 @@ plan::Plan FreeText::for_comment(plan::Plan plan) const {
   };
   plan.headline = all.withheld(plan.headline);
   if (plan.route) plan.route->text = all.withheld(plan.route->text);
+  if (plan.goal) all.withhold_edit(*plan.goal);
   for (plan::Plan& stage : plan.stages) stage = all.for_comment(std::move(stage));
   withhold_texts(plan.warnings);
   for (auto* list : {&plan.assumptions, &plan.notes, &plan.deferred, &plan.later})

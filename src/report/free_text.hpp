@@ -32,6 +32,9 @@ class FreeText {
  private:
   [[nodiscard]] bool hides_quote(std::string_view quote) const;
   void withhold_changes(plan::Plan& plan);
+  /// Takes a plan::Remedy or a plan::GoalEdit.
+  template <class ProposedEdit>
+  void withhold_edit(ProposedEdit& edit) const;
   void withhold_block(plan::Blocked& blocked) const;
 
   std::set<std::string, std::greater<>> texts_;  ///< a text comes before its own beginning

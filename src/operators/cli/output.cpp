@@ -51,7 +51,7 @@ void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& p
     streams.err(fmt::format("{}: blocked: {}: {}\n", tool, blocked.code, blocked.text));
     for (const plan::Remedy& remedy : report::fixes_of(plan, blocked)) {
       std::string line = fmt::format("{}: remedy: {}", tool, remedy.text);
-      for (const std::string& set : remedy.set) line += " (--set '" + set + "')";
+      for (const std::string& set : remedy.set) line += " (--set " + shell_word(set) + ")";
       for (const std::string& command : remedy.commands) line += " (" + command + ")";
       streams.err_verbatim(line + "\n");  // It can hold commands.
     }
