@@ -66,6 +66,11 @@ class Allocation(unittest.TestCase):
         found = plan("hspace", cluster, "--nodes-for=12", "--add-node=a", "--disk-template=drbd", "--standard-alloc=100g@ssd,1g,1")
         self.assertEqual(found["summary"]["nodes_to_add"], 0)
 
+    def test_a_count_of_nodes_says_if_it_fills_their_units(self):
+        for size, is_full in ((102, True), (200, False)):
+            text = run("hspace", Cluster(nodes(a=size, b=size)), "--nodes-for=2", "--add-node=a", "--disk-template=drbd", "--standard-alloc=50g@ssd,1g,1")
+            self.assertEqual("95 % full on 2 nodes" in " ".join(text.split()), is_full, text)
+
 
 class Drain(unittest.TestCase):
     def tight(self):
@@ -104,6 +109,10 @@ class Drain(unittest.TestCase):
         repair = plan("hbal", cluster, "-O", "x", "--repair", "--move-non-redundant")
         cluster.follow(repair)
         self.assertEqual((repair["blocked"], cluster.free("x", "ssd")), ([], 1000 * GIB))
+
+    def test_a_repair_that_is_not_enough_is_named_too(self):
+        cluster = Cluster(nodes(a=1000, b=60, x=1000), {"db": on("ax", 100)})
+        self.assertRegex(run("hbal", cluster, "-O", "x", "--explain", "node=x"), r"(?s)--repair does not.*add \d+ MiB")
 
 
 class TierMove(unittest.TestCase):

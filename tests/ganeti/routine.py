@@ -76,6 +76,15 @@ class Routine(unittest.TestCase):
                 self.assertLess(plan["score"]["after"], plan["score"]["before"])
                 self.assertLessEqual(plan["totals"][total], most)
 
+    def test_cron_reports_an_exchange_that_exceeds_its_window(self):
+        quiet = ("--minimize=cost", "--max-time=1m", BRIEFLY, "--format=brief", "--quiet-if-nothing")
+        self.assertIn("--max-time", harness.run(*self.cluster(x=UNEVEN), *quiet).stderr)
+        self.assertEqual(harness.run(*self.cluster(ssd_gib=120, x=UNEVEN), *quiet).stderr, "")
+
+    def test_a_disk_on_a_missing_unit_is_reported(self):
+        plan = harness.plan(*self.cluster(x=[*EVEN, ("ab", 10, "sdd")]))
+        self.assertEqual([one["code"] for one in plan["warnings"] if "x8" in one["text"] and "drbd8/sdd" in one["text"]][-1:], ["STORAGE_DATA"])
+
     def test_cron_copies_nothing_for_a_unit_with_free_space(self):
         hbal = self.cluster(ssd_gib=120, x=UNEVEN)
         self.assertEqual(harness.plan(*hbal, *CRON)["steps"], [])

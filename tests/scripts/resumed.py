@@ -126,7 +126,9 @@ class Interrupted(ScriptTest):
 
         one.disks = [Disk("ssd", 1024, "db")]
         self.assertEqual(json.loads(self.hplan("resume", plan, now, "--made", "1"))["steps"], [])
-        self.assertIn("db is shut down", self.hplan("undo", plan, now))
+        undo = self.hplan("undo", plan, now)
+        self.assertIn("db is shut down", undo)
+        self.assertEqual(json.loads(undo)["verdict"], "caution")
 
 
 class Window(ScriptTest):

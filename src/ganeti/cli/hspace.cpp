@@ -20,6 +20,7 @@
 #include "ganeti/capacity/repack.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/driver/sources.hpp"
+#include "ganeti/planning/goals.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -343,7 +344,8 @@ struct NodeTrial {
   std::size_t added = 0;
   std::size_t placed = 0;
   CapacityWhy why{RunKind::Standard, {}, false, {}};
-  std::size_t repacked = 0;  ///< of `placed`, those that fit only in another arrangement
+  std::size_t repacked = 0;     ///< of `placed`, those that fit only in another arrangement
+  std::int64_t full_nodes = 0;  ///< on which a storage unit ends nearly full
 };
 
 OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, std::size_t added,
@@ -362,6 +364,12 @@ OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, 
   }
   trial.placed = run->filled.placed();
   trial.why.is_suppressed = run->is_suppressed;
+  if (const FilledCluster& end = run->filled; end.cluster.has_storage) {
+    const auto space = space_goal(end.cluster);
+    trial.full_nodes = std::ranges::count_if(whole_part(end.cluster).nodes, [&](NodeId node) {
+      return !end.cluster[node].is_offline && space->of_node(node, end.state[node]).count > 0;
+    });
+  }
   if (snapshot.cluster.has_storage && has_secondary(options.disk_template) && !run->is_suppressed &&
       std::cmp_less(trial.placed, options.max_length) &&
       fits_repacked(*run, options, *planner.candidates())) {
@@ -422,6 +430,9 @@ Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
     headline += fmt::format(
         " The fit is tight: for the last {}, earlier ones may have to move (hbal --make-room).",
         counted(last.repacked, "instance"));
+  } else if (is_enough && last.full_nodes > 0) {
+    headline += fmt::format(" Afterwards, a storage unit is at least {} % full on {}.",
+                            kNearlyFullPercent, counted(last.full_nodes, "node"));
   }
   if (const auto failing = std::ranges::count_if(whole_part(snapshot.cluster).nodes,
                                                  [&](NodeId node) {

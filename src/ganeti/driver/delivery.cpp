@@ -147,15 +147,18 @@ Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& se
       output.note(fmt::format("{}: {} {}\n", output.role(), verdict.assessment,
                               fmt::join(verdict.details, " ")));
     }
-    unfixed = unmet_goals(*plan, output);
+    // A broken rule with a penalty has a warning too, but is not worth a mail.
+    if (how.quiet_if_nothing && !meets_goals(snapshot.cluster, snapshot.state, part))
+      unfixed = unmet_goals(*plan, output);
+    if (const auto* postponed = find_by(plan->warnings, "EVENING_POSTPONED", &plan::Warning::code))
+      unfixed += fmt::format("{}: warning: {}\n", output.role(), postponed->text);
     if (const auto written = write_files(*plan, how, output); !written) return written.error();
     const ballast::cli::PlanStyle style{.verbose = how.verbosity > 1, .summary = how.summary};
     if (!output.is_text()) output.document(ballast::cli::display_plan(*plan, how.format, style));
   }
   if (how.quiet_if_nothing && !has_steps && !is_blocked && !fails) {
     keep_only_input_warnings(snapshot, output);
-    // A broken rule with a penalty has a warning too, but is not worth a mail.
-    if (!meets_goals(snapshot.cluster, snapshot.state, part)) output.note(unfixed);
+    if (!unfixed.empty()) output.note(unfixed);
   }
   if (fails) return ballast::cli::kBlocked;
   if (!is_detailed) return ballast::cli::kDone;

@@ -59,9 +59,10 @@ void note_unit_usage(const Snapshot& snapshot, const Part& part, bool has_search
     if (!kUneven.is_reached_by(one)) continue;
     const std::string unit = to_string(cluster[one.unit]);
     plan.notes.push_back(
-        {"UNEVEN_UNIT", fmt::format("{} ranges from {} to {}; try {}", unit,
-                                    usage(one.least, one.emptiest), usage(one.most, one.fullest),
-                                    has_searched ? "--only-storage " + unit : "--minimize=data")});
+        {"UNEVEN_UNIT",
+         fmt::format("{} ranges from {} to {}; try {}", unit, usage(one.least, one.emptiest),
+                     usage(one.most, one.fullest),
+                     has_searched ? "--only-storage " + unit + " instead" : "--minimize=data")});
   }
 }
 

@@ -846,6 +846,13 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
     found.is_settled = whole.steps.empty();
   }
   if (best.evens_units) add_note("UNITS_EVENED", kEvensUnits);
+  if (best.postpones_evening) {
+    const std::string text =
+        "a storage unit stays uneven, because the copies that would relieve it exceed --max-time "
+        "or --max-per-node; run the command without these limits";
+    found.warnings.push_back({"EVENING_POSTPONED", plan::Severity::Warning, text, {}, {}});
+    found.remark += fmt::format("Warning: {}.\n", text);
+  }
   if (found.is_settled || best.evens_units || (whole.steps.empty() && greedy.steps.empty()))
     return found;
   HbalSettings by_job_sets = settings;

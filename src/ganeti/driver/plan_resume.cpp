@@ -444,7 +444,16 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
 PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int made_steps) {
   const Cluster& cluster = scene.snapshot.cluster;
   PlanProgress progress = progress_of(cluster, scene.snapshot.state, plan, made_steps);
-  if (!progress.problems.empty()) return tl::unexpected(std::move(progress.problems));
+  Snapshot scratch = scene.snapshot;
+  const Continuation next = continue_in(scratch, plan, made_steps);
+  if (!progress.problems.empty()) {
+    if (!next.interrupted.empty())
+      progress.problems.push_back(
+          {next.interrupted.front(),
+           {plan::ProblemKind::OtherState, "is partly done; finish it with hplan resume first"}});
+    return tl::unexpected(std::move(progress.problems));
+  }
+
   const bool is_untouched = std::ranges::none_of(progress.is_done, [](bool done) { return done; });
   Start start{cluster, scene.snapshot.state};
   plan::Plan made = plan;
@@ -486,11 +495,11 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
                             : "Undo the saved plan: revert",
                plan, *back);
   warn_of_soft_limits(start, scene.part, *back);
-  Snapshot scratch = scene.snapshot;
-  const Continuation next = continue_in(scratch, plan, made_steps);
   for (const int n : next.interrupted) {
-    back->warnings.push_back(partly_done(cluster, plan.steps[static_cast<std::size_t>(n) - 1],
-                                         "This plan does not fix that, but hplan resume does"));
+    plan::Warning warning = partly_done(cluster, plan.steps[static_cast<std::size_t>(n) - 1],
+                                        "This plan does not fix that, but hplan resume does");
+    warning.code = "STAYS_PARTLY_DONE";
+    back->warnings.push_back(std::move(warning));
   }
   return back;
 }

@@ -173,7 +173,7 @@ State drained(const Cluster& cluster, const State& start, const Part& part,
   return better_drain({cluster, start, part, options}, greedy).value_or(greedy).state;
 }
 
-/// Empty unless --repair moves everything off the node that the drain leaves there and may move.
+/// Whether --repair moves everything off the node that the drain leaves there and may move.
 std::string repair_advice(const Cluster& cluster, const State& start, const State& end,
                           const Part& part, BalanceOptions options, NodeId node) {
   const auto is_done = [&](const State& state) {
@@ -190,7 +190,7 @@ std::string repair_advice(const Cluster& cluster, const State& start, const Stat
     if (is_done(repair_goals({cluster, part, options}, start).state))
       return fmt::format("Fix: {}. That needs no further hardware.\n", advice);
   }
-  return "";
+  return "--repair does not empty the node either.\n";
 }
 
 std::string fix_text(const Cluster& cluster, const State& state, const State& end, const Part& part,

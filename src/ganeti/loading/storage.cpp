@@ -11,6 +11,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/error.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/snapshot.hpp"
@@ -274,6 +275,28 @@ void warn_unknown_units(const Cluster& cluster, Lines& lines) {
                   alternative, listed(names)));
 }
 
+void warn_missing_units(const Snapshot& snapshot, Lines& lines) {
+  const Cluster& cluster = snapshot.cluster;
+  const auto lacks = [&](NodeId node, const Disk& disk) {
+    return !node.is_none() && !cluster[node].is_offline && !cluster[node].units.empty() &&
+           find_unit(cluster[node], disk.unit) == nullptr;
+  };
+
+  NameList names;
+  for (const InstanceId id : instance_ids(cluster)) {
+    const Placement& at = snapshot.state[id];
+    const Disk* disk = find_where(cluster[id].disks, [&](const Disk& candidate) {
+      return !candidate.unit.is_none() && !candidate.is_unit_found &&
+             (lacks(at.primary, candidate) || lacks(at.secondary, candidate));
+    });
+    if (disk != nullptr)
+      names.push_back(fmt::format("{} ({})", cluster[id].name, to_string(cluster[disk->unit])));
+  }
+  if (!names.empty())
+    lines.push_back("these instances have a disk on a storage unit that their node lacks: " +
+                    listed(names));
+}
+
 /// Free space plus what the instances on the node take must not be above the total.
 void warn_overfull(const Snapshot& snapshot, Lines& lines) {
   const Cluster& cluster = snapshot.cluster;
@@ -317,6 +340,7 @@ std::vector<std::string> storage_warnings(const Snapshot& snapshot) {
   warn_volume_groups(snapshot, lines);
   warn_disk_sums(snapshot.cluster, lines);
   warn_unknown_units(snapshot.cluster, lines);
+  warn_missing_units(snapshot, lines);
   warn_overfull(snapshot, lines);
   return lines;
 }

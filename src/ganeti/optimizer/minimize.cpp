@@ -514,9 +514,11 @@ Minimization worthwhile_plan(const OrderTask& task, const BalanceResult& harmles
 }
 
 /// The cheapest plan that evens out the storage units which `stalled` leaves uneven.
-std::optional<Minimization> evening_plan(const OrderTask& task, const BalanceResult& stalled,
-                                         Minimized what, const Window& window,
-                                         const ImproveOptions& search, const Pacing& pacing) {
+tl::expected<Minimization, NotEvened> evening_plan(const OrderTask& task,
+                                                   const BalanceResult& stalled, Minimized what,
+                                                   const Window& window,
+                                                   const ImproveOptions& search,
+                                                   const Pacing& pacing) {
   const bool weighs_cost = what == Minimized::Cost;
   ImproveOptions exchanges = search;
   exchanges.bound_work = 0;
@@ -527,7 +529,9 @@ std::optional<Minimization> evening_plan(const OrderTask& task, const BalanceRes
   const auto found =
       even_out_units(task, stalled.state, needs_urgency ? kUnevenAndFilling : kUneven, window,
                      exchanges, pacing.clock);
-  if (!found || !fixes_as_much(task, found->plan.state, stalled.state)) return std::nullopt;
+  if (!found) return tl::unexpected(found.error());
+  if (!fixes_as_much(task, found->plan.state, stalled.state))
+    return tl::unexpected(NotEvened::NoExchange);
 
   // That search knows no harm, so the walks may have to find another way to its result.
   const BalanceResult& even = found->plan;
@@ -538,7 +542,7 @@ std::optional<Minimization> evening_plan(const OrderTask& task, const BalanceRes
       minimizer.run(std::lerp(even.score_after, stalled.score_after, kForgoneShare), search);
   if (is_reached && is_within(task.cluster, minimizer.best.plan.steps, window))
     return Minimization{.plan = minimizer.best.plan, .is_better = true, .evens_units = true};
-  if (!is_harmless) return std::nullopt;
+  if (!is_harmless) return tl::unexpected(NotEvened::NoExchange);
   return Minimization{.plan = even, .is_better = true, .evens_units = true};
 }
 
@@ -618,8 +622,11 @@ Minimization minimize_within(const OrderTask& task, const BalanceResult& greedy,
     best = refilling_plan(guarded, harmless, std::move(best), window, search, pacing);
   const bool is_good_enough = best.plan.score_after - greedy.lower_bound < task.options.min_score;
   // A unit has little weight in the score, so a small gain does not mean that the units are even.
-  if (total_copied_mib(task.cluster, best.plan.steps) == 0 && !is_good_enough)
-    best = evening_plan(guarded, best.plan, what, window, search, pacing).value_or(best);
+  if (total_copied_mib(task.cluster, best.plan.steps) == 0 && !is_good_enough) {
+    const auto evened = evening_plan(guarded, best.plan, what, window, search, pacing);
+    best = evened.value_or(best);
+    best.postpones_evening = !evened && evened.error() == NotEvened::ExceedsWindow;
+  }
   if (!is_within(task.cluster, best.plan.steps, window))
     best = best_in_time(guarded, harmless, std::move(best), what, window, search, pacing);
   assert(steps_within(task, best.plan.steps, Harm::DeepensN1) == best.plan.steps.size());

@@ -19,10 +19,11 @@ inline constexpr double kLeastGainShare = 0.05;
 
 struct Minimization {
   BalanceResult plan;
-  bool is_better = false;      ///< Otherwise these are greedy steps, in a better order.
-  bool skips_balance = false;  ///< It only repairs, because of kLeastGainShare.
-  bool is_cut_short = false;   ///< The whole plan does not fit into the window.
-  bool evens_units = false;    ///< It copies disks because a storage unit is uneven.
+  bool is_better = false;          ///< Otherwise these are greedy steps, in a better order.
+  bool skips_balance = false;      ///< It only repairs, because of kLeastGainShare.
+  bool is_cut_short = false;       ///< The whole plan does not fit into the window.
+  bool evens_units = false;        ///< It copies disks because a storage unit is uneven.
+  bool postpones_evening = false;  ///< Those copies do not fit into the window.
 };
 
 /// How far all searches of a run have come. It is not known in advance how many follow, so each

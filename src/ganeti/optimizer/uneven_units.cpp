@@ -107,12 +107,12 @@ std::vector<UnitSpread> unit_spreads(const Cluster& cluster, const State& state,
   return spreads;
 }
 
-std::optional<ImproveResult> even_out_units(const OrderTask& task, const State& stalled,
-                                            Unevenness threshold, const Window& window,
-                                            ImproveOptions search, const Clock& clock) {
+tl::expected<ImproveResult, NotEvened> even_out_units(const OrderTask& task, const State& stalled,
+                                                      Unevenness threshold, const Window& window,
+                                                      ImproveOptions search, const Clock& clock) {
   const Cluster& cluster = task.cluster;
   const std::vector<UnitSpread> uneven = units_to_even(task, stalled, threshold);
-  if (uneven.empty()) return std::nullopt;
+  if (uneven.empty()) return tl::unexpected(NotEvened::NoExchange);
 
   set_exchange_budget(task, stalled, uneven, threshold.price, search);
   const double worst =
@@ -128,7 +128,7 @@ std::optional<ImproveResult> even_out_units(const OrderTask& task, const State& 
            after.most <= threshold.most - kHysteresis;
   };
 
-  std::optional<ImproveResult> best;
+  tl::expected<ImproveResult, NotEvened> best = tl::unexpected(NotEvened::NoExchange);
   for (int attempt = 0; attempt < kDataBudgets; ++attempt) {
     ImproveResult found = improve(cluster, task.start, task.part, task.options, search, clock);
     const std::vector<UnitSpread> after = unit_spreads(cluster, found.plan.state, task.part);
@@ -142,6 +142,7 @@ std::optional<ImproveResult> even_out_units(const OrderTask& task, const State& 
       continue;
     }
 
+    if (!best) best = tl::unexpected(NotEvened::ExceedsWindow);
     // Half of an exchange raises the score, so the plan cannot simply be cut.
     const auto seconds = static_cast<double>(seconds_of(cluster, found.plan.steps, window));
     const double share = window.seconds ? static_cast<double>(*window.seconds) / seconds : 0.5;
@@ -158,7 +159,9 @@ std::optional<ImproveResult> even_out_beyond_greedy(const OrderTask& task, const
   const auto stalled =
       stalled_state(task, [&] { return search.trials <= 0 && clock() >= search.seconds; });
   if (!stalled) return std::nullopt;
-  return even_out_units(task, *stalled, kUneven, window, search, clock);
+  auto evened = even_out_units(task, *stalled, kUneven, window, search, clock);
+  if (!evened) return std::nullopt;
+  return std::move(*evened);
 }
 
 }  // namespace ballast::ganeti

@@ -7,7 +7,9 @@
 // data that must leave the fuller nodes.
 #pragma once
 
+#include <cstdint>
 #include <optional>
+#include <tl/expected.hpp>
 #include <vector>
 
 #include "ballast/ganeti/optimizer/improve.hpp"
@@ -46,11 +48,13 @@ inline constexpr Unevenness kUneven{.most = 0, .difference = 0.2, .price = 0.15}
 /// A nightly job must not copy for a unit that is far from full, or for the last few points.
 inline constexpr Unevenness kUnevenAndFilling{.most = 0.85, .difference = 0.3, .price = 0.5};
 
+enum class NotEvened : std::uint8_t { NoExchange, ExceedsWindow };
+
 /// `stalled` is the final state of the plan that would be used otherwise. The result fits into the
 /// window, scores no worse, and evens out a unit that is uneven in that state.
-std::optional<ImproveResult> even_out_units(const OrderTask& task, const State& stalled,
-                                            Unevenness threshold, const Window& window,
-                                            ImproveOptions search, const Clock& clock);
+tl::expected<ImproveResult, NotEvened> even_out_units(const OrderTask& task, const State& stalled,
+                                                      Unevenness threshold, const Window& window,
+                                                      ImproveOptions search, const Clock& clock);
 
 /// The same for --search, if the greedy plan copies nothing or gains little.
 std::optional<ImproveResult> even_out_beyond_greedy(const OrderTask& task, const Window& window,
