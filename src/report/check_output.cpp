@@ -539,7 +539,8 @@ bool Recheck::has_new_danger() const {
 }
 
 std::string_view Recheck::stage_obstacle() const {
-  if (progress_.state == StageProgress::State::Running) return "steps are left, or a pod is away";
+  if (progress_.state == StageProgress::State::Running)
+    return "steps or commands are left, or a pod is away";
   if (progress_.state == StageProgress::State::Unknown)
     return "the inputs do not show how far the procedure has come";
   if (has_new_danger() || now_.level >= Level::Unsafe)

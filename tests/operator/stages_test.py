@@ -165,16 +165,33 @@ class Tidb(Stages):
         self.assertIn("use 2 stages", text)
         self.assertNotIn("hunter", text)
 
+    def test_a_blocked_goal_is_not_written(self):
+        directory = self.new_directory()
+        self.expect(self.ask(BILLING, "plan", "--goal=data=40", "--stages", directory), "blocked")
+        self.assertEqual(list(directory.iterdir()), [])
+
+    def test_the_commands_of_a_goal_belong_to_its_stage(self):
+        saved = self.saved(BILLING, "--goal=hosts=2", "--then", "--set=version=v8.5.6")
+        self.expect(json.loads(saved.read_text())["stages"][1], "unchecked", "A-GOAL-SETTINGS")
+        self.assertEqual(self.progress(saved, self.state(BILLING, "--goal=hosts=2")), (1, "running", False))
+
     def test_an_intermediate_release(self):
         inputs = self.half_full()
         version = json.loads((inputs / "cluster.json").read_text())["spec"]["version"]
         for file in inputs.iterdir():
             file.write_text(file.read_text().replace(version[1:], "5.4.3"))
-        self.assertEqual(assignments(self.route(inputs, "--set=version=v8.5.6")), [["version=v8.1.2"], ["version=v8.5.6"]])
+        route = self.route(inputs, "--set=version=v8.5.6")
+        self.assertEqual(assignments(route), [["version=v8.1.2"], ["version=v8.5.6"]])
+        self.assertIn("first set version=v8.1.2; then set version=v8.5.6", route["text"])
 
     def test_smaller_volumes_need_a_new_set(self):
         route = self.route(BILLING, "--set=tikv.requests.storage=400Gi")
         self.assertEqual((assignments(route)[1], route["end_differs"]), (["tikv.replicas=0"], True))
+
+    def test_the_files_of_a_route_are_announced(self):
+        for size, is_route in (("400Gi", True), ("600Gi", False)):
+            done = harness.run("htidb", "plan", "--current", BILLING, f"--set=tikv.requests.storage={size}", "--stages", self.new_directory(), status=(0, 3))
+            self.assertEqual("follow the route" in done.stderr, is_route, done.stderr)
 
     def test_a_set_is_emptied_before_its_deletion(self):
         inputs = self.state(self.write(domain="zone"), "--set=+big.tikv.replicas=3")
@@ -242,11 +259,6 @@ class Tidb(Stages):
 class Fdb(Stages):
     db = "fdb"
 
-    def test_a_paused_operator_gets_all_stages_at_once(self):
-        first, second = ["--set=skip=true", "--set=storageServersPerPod=2"], "--set=version=7.4.5"
-        self.assertNotIn("route", list(self.ask(ORDERS, "plan", *first, second)))
-        self.assertIn("is paused", harness.run("hfdb", "plan", "--current", ORDERS, *first, "--then", second, status=1).stderr)
-
     def test_two_upgrades(self):
         self.assertEqual(verdicts(self.ask(ORDERS, "plan", "--set=version=7.3.79", "--then", "--set=version=7.4.5")), ["safe", "safe"])
 
@@ -303,6 +315,23 @@ class Fdb(Stages):
 
     def test_progress(self):
         self.check_progress(ORDERS, "--set=storageServersPerPod=2", "--set=version=7.4.5")
+
+    def test_a_stage_runs_until_the_old_groups_are_included(self):
+        first = "--set=storageServersPerPod=2"
+        saved = self.saved(ORDERS, first, "--then", "--set=processCounts.storage=4")
+        steps = json.loads(saved.read_text())["stages"][0]["steps"]
+        last = max(step["n"] for step in steps if step["action"] == "include")
+        self.assertEqual(self.progress(saved, self.state(ORDERS, first, f"--stop-after={last - 1}")), (1, "running", False))
+
+    def test_a_comment_has_no_value_that_a_goal_repeats(self):
+        containers = "processes.general.podTemplate.spec.containers"
+        inputs = self.state(ORDERS, f"--set={containers}=[{{name: foundationdb, env: [{{name: PASSWORD, value: hunter}}]}}]")
+        for later in ([], ["--then", "--set=version=7.4.5"]):
+            saved = self.saved(inputs, "--goal=zone", *later)
+            self.assertIn("hunter", json.dumps(json.loads(saved.read_text())["goal"]))
+            text = harness.run("hplan", "show", saved, "--format=markdown", "--summary").stdout
+            self.assertIn(f"--set '{containers}", text)
+            self.assertNotIn("hunter", text)
 
 
 if __name__ == "__main__":

@@ -60,6 +60,21 @@ void record_request(const Request& request, const InputSet& inputs, plan::Plan& 
   if (!request.peer_sets.empty()) plan.options.set("peer_set", text_list(request.peer_sets));
 }
 
+/// What the state after the plan does not show.
+std::vector<Remark> doubts_about_state(const Request& request, const plan::Plan& plan) {
+  std::vector<Remark> doubts;
+  // The steps do not show all harm, such as a pod that runs out of memory.
+  const bool has_begun = request.stop_after != 0 && (!plan.steps.empty() || plan.blocked.empty());
+  if (has_begun &&
+      contains(report::review_of(plan).checks, report::Level::Unsafe, report::check_level))
+    doubts.push_back(
+        {"A-UNSAFE-STATE", "the database has survived an earlier edit that was not safe"});
+  if (plan.goal && !plan.goal->commands.empty() && !request.stop_after)
+    doubts.push_back(
+        {"A-GOAL-SETTINGS", "the commands of an earlier goal do not affect this result"});
+  return doubts;
+}
+
 /// The answer for a single stage, whose fixes have not been tried yet.
 Answer judged_question(InputSet inputs, Request request, std::string_view usage_code,
                        const Simulator& simulate) {
@@ -93,13 +108,10 @@ Answer judged_question(InputSet inputs, Request request, std::string_view usage_
   if (request.comparison.looks_past_blocks) look_past_blocks(inputs, request, simulate, plan);
   if (request.saved != nullptr) answer->check = compare_with_saved(request, plan);
 
-  // The steps do not show all harm, such as a pod that runs out of memory. A state keeps the
-  // assumptions of its inputs, so no later answer can be "Safe" or "healthy".
-  const bool has_begun = request.stop_after != 0 && (!plan.steps.empty() || plan.blocked.empty());
-  if (answer->state && has_begun &&
-      contains(report::review_of(plan).checks, report::Level::Unsafe, report::check_level)) {
-    append_once(inputs.assumptions,
-                {"A-UNSAFE-STATE", "the database has survived an earlier edit that was not safe"});
+  // A state keeps the assumptions of its inputs, so no later answer can be "Safe" or "healthy".
+  const auto doubts = answer->state ? doubts_about_state(request, plan) : std::vector<Remark>();
+  if (!doubts.empty()) {
+    for (const Remark& doubt : doubts) append_once(inputs.assumptions, doubt);
     Answer doubted = simulate(inputs, request);
     if (!doubted) return doubted;
     answer->state = std::move(doubted->state);

@@ -7,6 +7,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/plan/changes.hpp"
+#include "core/strings.hpp"
 #include "operators/engine/fixes.hpp"
 #include "operators/engine/route.hpp"
 #include "operators/engine/stage_files.hpp"
@@ -152,7 +153,7 @@ Answer answer_procedure(const Query& start, const Planner& planner) {
     stages.pop_back();
     append_all(stages, route);
   }
-  choose_stage_files(start, {manifest_files(stages)}, planner, response);
+  choose_stage_files(start, {{manifest_files(stages), !route.empty()}}, planner, response);
   return response;
 }
 
@@ -225,9 +226,12 @@ Answer answer_stages(const Query& query, const Planner& planner) {
 
   // The printed route comes first, unless the database's own stages reach the desired state and it
   // does not.
-  std::vector<Files> choices{manifest_files(route), answer->stages.value_or(Files()),
-                             manifest_files({{*answer->plan, answer->edit}})};
+  std::vector<StageChoice> choices{{manifest_files(route), true},
+                                   {answer->stages.value_or(Files())},
+                                   {manifest_files({{*answer->plan, answer->edit}})}};
   if (answer->plan->route && answer->plan->route->end_differs) std::swap(choices[0], choices[1]);
+  // Accepted stages of its edit would still not reach a goal that is blocked.
+  if (query.request.asks<Goal>() && report::is_rejected(*answer->plan)) choices.clear();
   choose_stage_files(query, choices, planner, *answer);
   return answer;
 }

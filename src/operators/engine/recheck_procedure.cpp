@@ -4,10 +4,11 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/report/summary.hpp"
+#include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "operators/engine/recheck.hpp"
 #include "plan/procedure.hpp"
+#include "report/checks.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 
@@ -66,10 +67,7 @@ bool has_work_left(const plan::Plan& plan) {
       std::ranges::any_of(plan.warnings, is_pod_away))
     return true;
 
-  return !plan.blocked.empty() || plan.result == plan::Outcome::Skipped ||
-         std::ranges::any_of(plan.steps, [](const plan::Step& step) {
-           return step.action != "wait" && !report::is_bookkeeping(step.action);
-         });
+  return !plan.blocked.empty() || plan.result == plan::Outcome::Skipped || !plan.steps.empty();
 }
 
 /// An operator gives new pods random names, so a later stage cannot be compared name by name.
@@ -120,7 +118,10 @@ class ProcedureCheck {
       const Answer answer = add_remaining(i, query, is_applied);
       if (!answer) return errors_in_stage(i, answer.error());
 
-      if (report::review_of(rest_.back().plan).level == report::Level::Blocked) break;
+      // The plan keeps only those commands of a goal that have not taken effect.
+      const plan::Plan& rest = rest_.back().plan;
+      if (is_applied && rest.goal && !rest.goal->commands.empty()) progress.state = State::Running;
+      if (report::review_of(rest).level == report::Level::Blocked) break;
       if (query.request.wants_state) query = query.after(*answer);
     }
 

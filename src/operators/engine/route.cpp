@@ -6,6 +6,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/changes.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "operators/engine/route_parts.hpp"
 #include "report/verdict.hpp"
 #include <algorithm>
@@ -71,10 +72,22 @@ std::vector<PartSet> next_stages(const Division& division, PartSet done) {
   return stages;
 }
 
-/// It names no value, so a pull request's comment can show it.
+/// Empty if the part does not assign the field, or if the value is free text.
+std::string typed_value_in(const EditPart& part, const std::string& path) {
+  std::string value;
+  for (const Assignments* sets : {&part.manifest_sets, &part.sets, &part.peer_sets}) {
+    for (const std::string& assignment : *sets) {
+      if (assignment.starts_with(path + "=")) value = assignment.substr(path.size() + 1);
+    }
+  }
+  return is_typed_value("spec." + path, value) ? value : "";
+}
+
+/// It has no free text of the manifest, so a pull request's comment can show it.
 std::string stage_text(const Division& division, PartSet stage) {
   std::vector<std::string> clauses;
   std::vector<std::string> objects;
+  std::vector<std::string> assignments;
   std::vector<std::string> fields;
   for (std::size_t i = 0; i < division.parts.size(); ++i) {
     if ((stage >> i & 1U) == 0) continue;
@@ -87,12 +100,19 @@ std::string stage_text(const Division& division, PartSet stage) {
         objects.push_back(path);
         clauses.push_back(fmt::format(
             "{} {}", part.kind == PartKind::Reduction ? "scale in" : "add", trimmed(path, ".")));
+        continue;
+      }
+
+      const std::string field = plan::short_path(path.starts_with("spec.") ? path : "spec." + path);
+      if (const std::string value = typed_value_in(part, path); !value.empty()) {
+        append_once(assignments, fmt::format("{}={}", field, value));
       } else {
-        append_once(fields, plan::short_path(path.starts_with("spec.") ? path : "spec." + path));
+        append_once(fields, field);
       }
     }
   }
 
+  if (!assignments.empty()) clauses.push_back("set " + listed(assignments, 4));
   if (!fields.empty()) clauses.push_back("change " + listed(fields, 4));
   return report::joined_with_and(clauses);
 }

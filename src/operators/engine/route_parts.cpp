@@ -5,6 +5,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "core/strings.hpp"
 #include <algorithm>
 #include <cassert>
 #include <fmt/format.h>

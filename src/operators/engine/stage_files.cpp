@@ -5,6 +5,7 @@
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/report/words.hpp"
+#include "core/strings.hpp"
 #include "operators/input/state_record.hpp"
 #include <fmt/format.h>
 
@@ -77,14 +78,17 @@ Files manifest_files(const std::vector<PlannedStage>& stages) {
   return files;
 }
 
-void choose_stage_files(const Query& query, const std::vector<Files>& choices,
+void choose_stage_files(const Query& query, const std::vector<StageChoice>& choices,
                         const Planner& planner, Response& response) {
   std::string obstacle;
-  for (const Files& files : choices) {
+  for (const auto& [files, is_route] : choices) {
     if (files.empty()) continue;
     obstacle = obstacle_to(files, query, planner);
     if (!obstacle.empty()) continue;
     response.stages = files;
+    if (is_route)
+      response.file_warnings.emplace_back(
+          "the written stages follow the route of the first fix, and not the plan of your edit");
     return;
   }
 

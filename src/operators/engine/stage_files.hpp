@@ -15,9 +15,14 @@ doc::Tree committed_manifest(doc::Tree object);
 /// One file for each stage, with all objects of the database. Empty if a stage is rejected.
 Files manifest_files(const std::vector<PlannedStage>& stages);
 
+struct StageChoice {
+  Files files;
+  bool is_route = false;
+};
+
 /// Sets Response::stages to the first choice whose files are accepted when they are planned one
 /// after the other. If there is none, the response gets a warning instead.
-void choose_stage_files(const Query& query, const std::vector<Files>& choices,
+void choose_stage_files(const Query& query, const std::vector<StageChoice>& choices,
                         const Planner& planner, Response& response);
 
 }  // namespace ballast::engine

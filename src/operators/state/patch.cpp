@@ -101,7 +101,8 @@ void keep_identity(const doc::Tree& given, doc::Tree& resource) {
 }
 
 std::vector<Remark> lasting_assumptions(const std::vector<Remark>& assumptions) {
-  constexpr auto kGaps = std::to_array<std::string_view>({"A-MEMBER-HEALTH",
+  constexpr auto kGaps = std::to_array<std::string_view>({"A-GOAL-SETTINGS",
+                                                          "A-MEMBER-HEALTH",
                                                           "A-NO-BUDGETS",
                                                           "A-NO-CLAIMS",
                                                           "A-NO-DATABASE-STATUS",

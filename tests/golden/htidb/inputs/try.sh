@@ -3,6 +3,7 @@ try() {
   echo "# $1"
   htidb plan "${@:2}" --now 2026-03-01T12:00:00Z --json | jq -r '
     "result: \(.result)",
+    (.route // empty | "  route: \(.text)"),
     (.blocked[] | "  \(.code) \(.subject.name)", (.remedies[]? | "    fix: \(.text)")),
     (.warnings[] | select(.code | IN("W-CLAIM-LEFT", "N-REBALANCE", "N-PARALLEL") | not) | "  \(.code) \(.subject.name): \(.text)"),
     (.assumptions[] | select(.code | IN("A-OPERATOR-VERSION", "A-CONFIG-MAPPING")) | "  \(.code): \(.text)"),
