@@ -120,6 +120,7 @@ class Interrupted(ScriptTest):
         master = Master(now)
         done = self.script(self.hplan("resume", plan, now), now).run(master)
         self.assertEqual((done.returncode, master.changes), (1, []), "a disk that only looks like the copy must not be overwritten")
+        self.assertIn("finish it with hplan resume", self.hplan("undo", plan, now, status=3))
 
         one.disks[1].size = 4096
         self.assertIn("db is shut down", self.hplan("resume", plan, now, status=3))

@@ -441,19 +441,12 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
   return std::move(rest.plan);
 }
 
-PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int made_steps) {
+namespace {
+
+PlanOrProblems revert_whole_steps(const plan::Plan& plan, const PlanScene& scene, int made_steps) {
   const Cluster& cluster = scene.snapshot.cluster;
   PlanProgress progress = progress_of(cluster, scene.snapshot.state, plan, made_steps);
-  Snapshot scratch = scene.snapshot;
-  const Continuation next = continue_in(scratch, plan, made_steps);
-  if (!progress.problems.empty()) {
-    if (!next.interrupted.empty())
-      progress.problems.push_back(
-          {next.interrupted.front(),
-           {plan::ProblemKind::OtherState, "is partly done; finish it with hplan resume first"}});
-    return tl::unexpected(std::move(progress.problems));
-  }
-
+  if (!progress.problems.empty()) return tl::unexpected(std::move(progress.problems));
   const bool is_untouched = std::ranges::none_of(progress.is_done, [](bool done) { return done; });
   Start start{cluster, scene.snapshot.state};
   plan::Plan made = plan;
@@ -495,9 +488,26 @@ PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int mad
                             : "Undo the saved plan: revert",
                plan, *back);
   warn_of_soft_limits(start, scene.part, *back);
+  return back;
+}
+
+}  // namespace
+
+PlanOrProblems plan_back(const plan::Plan& plan, const PlanScene& scene, int made_steps) {
+  PlanOrProblems back = revert_whole_steps(plan, scene, made_steps);
+
+  Snapshot scratch = scene.snapshot;
+  const Continuation next = continue_in(scratch, plan, made_steps);
   for (const int n : next.interrupted) {
-    plan::Warning warning = partly_done(cluster, plan.steps[static_cast<std::size_t>(n) - 1],
-                                        "This plan does not fix that, but hplan resume does");
+    if (!back) {
+      back.error().push_back(
+          {n,
+           {plan::ProblemKind::OtherState, "is partly done; finish it with hplan resume first"}});
+      continue;
+    }
+    plan::Warning warning =
+        partly_done(scene.snapshot.cluster, plan.steps[static_cast<std::size_t>(n) - 1],
+                    "This plan does not fix that, but hplan resume does");
     warning.code = "STAYS_PARTLY_DONE";
     back->warnings.push_back(std::move(warning));
   }

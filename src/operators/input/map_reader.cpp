@@ -266,7 +266,8 @@ std::string to_string(const Diagnostic& diagnostic) {
   if (place.file == "-") place.file = "standard input";
   std::string head = to_string(place);
   head += (head.empty() ? "" : ": ") + diagnostic.code;
-  if (!diagnostic.path.empty() && diagnostic.path != "-") head += " " + diagnostic.path;
+  if (!diagnostic.path.empty() && diagnostic.path != "-")
+    head += (head.empty() ? "" : " ") + diagnostic.path;
   // Keys and texts of the input are part of it: one line, whatever is in them.
   return visible(fmt::format("{}: {}", head, diagnostic.message));
 }
