@@ -145,8 +145,9 @@ class DrainPacker {
     };
     for (std::size_t round = 0; round < rounds() && work_ > 0 && !judge_.is_clean(best.faults);
          ++round) {
-      Packing next = repacked(current, some_of(current),
-                              {.is_random = random_.chance(50), .detour_percent = 80});
+      // Compilers evaluate arguments in different orders, so each draw has its own statement.
+      const Noise noise{.is_random = random_.chance(50), .detour_percent = 80};
+      Packing next = repacked(current, some_of(current), noise);
       if (distance(next) <= distance(current)) current = std::move(next);
       if (current.merit() < best.merit()) best = current;
       // An instance that stays for long pushes others out, which leads out of a local optimum.
