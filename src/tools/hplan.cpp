@@ -38,6 +38,7 @@ struct Wishes {
   cli::GivenOptions planner_options;  ///< options for the planner of an operator
   int made = 0;                       ///< steps up to this number are said to be made
   bool is_strict = false;             ///< resume: all or nothing
+  bool quiet_if_nothing = false;
 };
 
 const cli::Usage& usage() {
@@ -71,6 +72,8 @@ std::vector<cli::Option> options_of(Wishes& wishes) {
        "steps 1 to N have already run"},
       {"strict", "resume", kSteps, InPlan::No, cli::field::flag(wishes.is_strict),
        "fail instead of skipping steps that are no longer valid"},
+      {"quiet-if-nothing", "diff", cli::kPlanOutputHeading, InPlan::No, cli::field::flag(wishes.quiet_if_nothing),
+       "print nothing if there is no difference"},
   }));
   // clang-format on
   cli::append(options, cli::plan_output_options(wishes.output));
@@ -358,7 +361,8 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
   wishes.settings.load.counts_once = true;  // as when the plan was saved
   if (words[0] == "diff") {
     if (words.size() == 3) {
-      return run_diff(words[1], words[2], wishes.settings, wishes.output, streams);
+      return run_diff(words[1], words[2], wishes.settings, wishes.output, wishes.quiet_if_nothing,
+                      streams);
     }
     return wrong_usage(wishes, "expected two plans or two snapshots", streams);
   }

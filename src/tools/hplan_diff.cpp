@@ -35,7 +35,7 @@ class Differ {
         streams_(streams),
         output_(streams, "hplan", "hplan", output.format, output.detailed_exit_code) {}
 
-  int run(const std::string& first_file, const std::string& second_file) {
+  int run(const std::string& first_file, const std::string& second_file, bool quiet_if_nothing) {
     const auto first = read(first_file);
     if (!first) return first.error();
     const auto second = read(second_file);
@@ -53,6 +53,9 @@ class Differ {
     diff.is_of_plans = first->is_plan;
     if (!diff.is_of_plans) diff.summary_end.clear();
     compare_conditions(*first, *second, diff);
+    // A file sends no mail, and would otherwise keep the differences of an earlier run.
+    if (quiet_if_nothing && diff.is_empty() && !wish_.file) return cli::kDone;
+
     const int status =
         cli::write_output(text_of(diff, first->plan, second->plan), wish_, "hplan", streams_);
     if (status != cli::kDone) return status;
@@ -118,8 +121,8 @@ class Differ {
 
 int run_diff(const std::string& first, const std::string& second,
              const ganeti::cli::Settings& settings, const cli::PlanOutput& output,
-             cli::Streams& streams) {
-  return Differ(settings, output, streams).run(first, second);
+             bool quiet_if_nothing, cli::Streams& streams) {
+  return Differ(settings, output, streams).run(first, second, quiet_if_nothing);
 }
 
 }  // namespace ballast::tools

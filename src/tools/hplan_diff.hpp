@@ -14,6 +14,6 @@ namespace ballast::tools {
 /// they differ.
 int run_diff(const std::string& first, const std::string& second,
              const ganeti::cli::Settings& settings, const cli::PlanOutput& output,
-             cli::Streams& streams);
+             bool quiet_if_nothing, cli::Streams& streams);
 
 }  // namespace ballast::tools
