@@ -7,7 +7,11 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <functional>
+#include <iterator>
+#include <map>
 #include <numeric>
+#include <utility>
 #include <vector>
 
 #include "ballast/core/terminal_text.hpp"
@@ -199,10 +203,89 @@ std::string did_you_mean(std::string_view word, std::span<const std::string_view
   return meant ? fmt::format("; did you mean \"{}\"?", *meant) : "";
 }
 
+namespace {
+
+/// A name around its last number.
+struct NumberedName {
+  std::string_view text;
+  std::string family;  ///< the text without the number; empty if it has none
+  std::int64_t number = 0;
+
+  explicit NumberedName(std::string_view name) : text(name) {
+    constexpr std::string_view kDigits = "0123456789";
+    constexpr std::size_t kMostDigits = 15;
+    const std::size_t last = name.find_last_of(kDigits);
+    if (last == std::string_view::npos || name.find(' ') != std::string_view::npos) return;
+    const std::size_t first = name.find_last_not_of(kDigits, last) + 1;
+    if (last - first >= kMostDigits) return;
+
+    family = fmt::format("{} {}", name.substr(0, first), name.substr(last + 1));
+    for (const char digit : name.substr(first, last + 1 - first))
+      number = 10 * number + (digit - '0');
+  }
+};
+
+struct NameRun {
+  std::string text;
+  std::size_t size = 1;
+};
+
+/// The names of one family. Empty unless they have a run that is worth its two ends.
+std::vector<NameRun> runs_in(std::vector<NumberedName> names) {
+  constexpr std::size_t kShortestRun = 4;
+  // An operator restarts its pods in descending order, which the reader should still see.
+  const bool descends = std::ranges::is_sorted(names, std::greater<>(), &NumberedName::number);
+  if (!descends) std::ranges::stable_sort(names, {}, &NumberedName::number);
+
+  std::vector<NameRun> runs;
+  for (std::size_t first = 0; first < names.size();) {
+    std::size_t end = first + 1;
+    while (end < names.size() && names[end].number == names[end - 1].number + (descends ? -1 : 1))
+      ++end;
+    if (end - first < kShortestRun) end = first + 1;
+    runs.push_back({std::string(names[first].text), end - first});
+    if (end - first > 1) runs.back().text += fmt::format(" to {}", names[end - 1].text);
+    first = end;
+  }
+  if (runs.size() == names.size()) runs.clear();
+  return runs;
+}
+
+/// The runs of a family take the place of its first name. All other names keep their order.
+std::vector<NameRun> name_runs(std::span<const std::string> names) {
+  const std::vector<NumberedName> numbered(names.begin(), names.end());
+  std::map<std::string_view, std::vector<NumberedName>> families;
+  for (const NumberedName& name : numbered) {
+    if (!name.family.empty()) families[name.family].push_back(name);
+  }
+  std::map<std::string_view, std::vector<NameRun>> folded;
+  for (const auto& [family, members] : families) {
+    if (auto runs = runs_in(members); !runs.empty()) folded.emplace(family, std::move(runs));
+  }
+
+  std::vector<NameRun> all;
+  for (const NumberedName& name : numbered) {
+    const auto runs = folded.find(name.family);
+    if (runs == folded.end()) {
+      all.push_back({std::string(name.text)});
+    } else {
+      std::ranges::move(std::exchange(runs->second, {}), std::back_inserter(all));
+    }
+  }
+  return all;
+}
+
+}  // namespace
+
 std::string listed(std::span<const std::string> names, std::size_t shown) {
-  const std::size_t count = std::min(shown, names.size());
-  std::string text = join(names.first(count), ", ");
-  return count == names.size() ? text : fmt::format("{} and {} more", text, names.size() - count);
+  const std::vector<NameRun> runs = name_runs(names);
+  std::string text;
+  std::size_t rest = names.size();
+  for (std::size_t i = 0; i < std::min(shown, runs.size()); ++i) {
+    text += (i == 0 ? "" : ", ") + runs[i].text;
+    rest -= runs[i].size;
+  }
+  return rest == 0 ? text : fmt::format("{} and {} more", text, rest);
 }
 
 }  // namespace ballast

@@ -234,15 +234,6 @@ std::vector<std::string> wrapped(std::string_view prefix, std::string_view text,
   return wrapped_at(wrap_width, prefix, text, indent);
 }
 
-bool is_for_screen() { return output_width > 0; }
-
-std::ptrdiff_t screen_lines(std::string_view text) {
-  return std::ranges::count(text, '\n') + sum_of(split(text, '\n'), [](std::string_view line) {
-           return line.empty() ? 0
-                               : static_cast<std::ptrdiff_t>((utf8_length(line) - 1) / wrap_width);
-         });
-}
-
 std::string fitted(std::string_view text, std::size_t width) {
   if (width == 0) return std::string(text);
   return joined(split(text, '\n'), "\n",

@@ -29,12 +29,6 @@ class ScopedWidth {
   std::size_t outer_output_width_;
 };
 
-/// Whether the output is fitted to a terminal, as opposed to going to a file or a pipe.
-bool is_for_screen();
-
-/// How many lines a text without colours takes, if the terminal breaks those that are too wide.
-std::ptrdiff_t screen_lines(std::string_view text);
-
 /// Wraps the lines that are too wide, with a hanging indent. Do not pass a command: if it were
 /// pasted, its first part would run alone. A `width` of 0 is no limit.
 std::string fitted(std::string_view text, std::size_t width);

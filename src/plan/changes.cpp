@@ -15,6 +15,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "core/notations.hpp"
+#include "plan/changes.hpp"
 
 namespace ballast::plan {
 namespace {
@@ -155,6 +156,40 @@ std::string changes_in_short(std::span<const Change> changes) {
     }
   }
   return join(parts, ", ") + (rest == 0 ? "" : " and " + counted(rest, "more setting"));
+}
+
+bool is_new_version(const Change& change) {
+  const auto* from = change.from.get<std::string>();
+  const auto* to = change.to.get<std::string>();
+  if (change.path.ends_with(".version")) return true;
+  return change.path.ends_with(".image") && from != nullptr && to != nullptr &&
+         split_image_name(*from).repository == split_image_name(*to).repository;
+}
+
+bool fits_headline(const Plan& plan, const Difference& difference) {
+  const bool has_remark = difference.coverage != Coverage::Reported &&
+                          (difference.coverage != Coverage::Planned || !difference.reason.empty());
+  if (has_remark) return false;
+  if (is_new_version(difference.change) || !plan.differences) return true;
+
+  const auto is_other = [](const Difference& one) { return !is_new_version(one.change); };
+  return std::ranges::count_if(*plan.differences, is_other) == 1;
+}
+
+bool lists_values(const Plan& plan) {
+  return plan.differences &&
+         std::ranges::any_of(*plan.differences, [&](const Difference& difference) {
+           return !is_new_version(difference.change) && !fits_headline(plan, difference);
+         });
+}
+
+std::string changes_for_headline(const Plan& plan, std::span<const Change> changes) {
+  if (!lists_values(plan)) return changes_in_short(changes);
+  // A value that is not short is left out.
+  return changes_in_short(mapped(changes, [](Change change) {
+    if (!change.to.is_null()) change.to = Value::map();
+    return change;
+  }));
 }
 
 std::string cluster_label(const Plan& plan) {

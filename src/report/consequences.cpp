@@ -28,16 +28,6 @@ std::vector<ConsequenceRow> applying_rows(const plan::Plan& plan) {
   });
 }
 
-bool is_temporary_drain(const plan::Plan& plan) {
-  if (plan.system == plan::System::Pool) return false;
-  // A blocked drain has no steps. That of TiDB is always temporary.
-  const auto has = [&](const char* option) { return plan.options.find(option) != nullptr; };
-  if (plan.steps.empty())
-    return !plan.blocked.empty() &&
-           (plan.system == plan::System::Tidb ? has("node") || has("zone") : has("temporary"));
-  return plan.steps.front().reason.code == "NODE_DRAINED";
-}
-
 /// Empty if everything stays available.
 std::string outage_clause(const plan::Plan& plan, const Review& review) {
   std::vector<std::string> parts;
@@ -92,9 +82,8 @@ std::optional<Remark> undo_remark(const plan::Plan& plan, const Review& review,
                                        ? "nothing irreversible happens before the block."
                                        : "no step is irreversible."};
   if (!has_danger(plan, review)) return std::nullopt;
-  return Remark{"If reverted",
-                stops_early(plan) ? "the harm may remain."
-                                  : "no step is irreversible, but the harm may remain.",
+  return Remark{"To undo",
+                "reverting the edit may not repair what it has broken by then.",
                 {},
                 Safety::Caution};
 }
@@ -107,8 +96,7 @@ std::optional<Remark> ganeti_undo_remark(const plan::Plan& plan) {
   if (contains(plan.steps, "reboot", &plan::Step::action))
     return Remark{"To undo",
                   "a reboot cannot be undone; hplan undo reverts the moves of a saved plan."};
-  return Remark{"To undo",
-                "save this plan first (--save-plan); hplan undo then plans the way back."};
+  return Remark{"To undo", "hplan undo reverts a plan that was saved with --save-plan."};
 }
 
 /// Whether the steps show all that the change does. The open checks of the cluster's state are no
@@ -188,7 +176,8 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
     return one.result == CheckResult::Failed && one.code != kCompletion && !only_stalls(one);
   };
   if (!found.clients.empty()) {
-    if (review.level == Level::Unsafe) found.clients.emplace_back("see also the danger");
+    if (review.level == Level::Unsafe)
+      found.clients.emplace_back("the danger above can affect them too");
     remarks.push_back({"Clients", join(found.clients, "; ") + ".", {}, Safety::Caution});
   } else if (is_harmful) {
     remarks.push_back({"Clients", "an outage cannot be ruled out.", {}, Safety::Caution});
@@ -231,6 +220,16 @@ std::string lasting_text(const plan::Plan& plan) {
 
 bool is_recovery(const plan::Plan& plan) {
   return plan.system == plan::System::Ganeti && plan.options.find("recover") != nullptr;
+}
+
+bool is_temporary_drain(const plan::Plan& plan) {
+  if (plan.system == plan::System::Pool) return false;
+  // A blocked drain has no steps. That of TiDB is always temporary.
+  const auto has = [&](const char* option) { return plan.options.find(option) != nullptr; };
+  if (plan.steps.empty())
+    return !plan.blocked.empty() &&
+           (plan.system == plan::System::Tidb ? has("node") || has("zone") : has("temporary"));
+  return plan.steps.front().reason.code == "NODE_DRAINED";
 }
 
 bool is_drain(const plan::Plan& plan) {

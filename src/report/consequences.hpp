@@ -20,6 +20,7 @@ std::vector<plan::CodedText> undo_notes(const plan::Plan& plan);
 bool is_noticed(const plan::Plan& plan, const plan::Step& step);
 
 bool is_drain(const plan::Plan& plan);
+bool is_temporary_drain(const plan::Plan& plan);
 
 /// What clients notice in a drain that is repeated for many nodes.
 std::vector<std::string> client_effects(const plan::Plan& drain);

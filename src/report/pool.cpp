@@ -40,6 +40,14 @@ std::vector<std::string> flagged_objects(const plan::Plan& plan, std::string_vie
   return names;
 }
 
+/// None unless there are several waves, and the databases tolerate as many failures in each.
+std::optional<std::int64_t> shared_margin(const std::vector<PlannedWave>& waves) {
+  const auto differs = [&](const PlannedWave& wave) { return wave.margin != waves.front().margin; };
+  if (waves.size() < 2 || waves.front().margin < 0 || std::ranges::any_of(waves, differs))
+    return std::nullopt;
+  return waves.front().margin;
+}
+
 void check_availability(Findings& found) {
   const auto margins =
       filtered(found.plan.weakest, [](const auto& one) { return one.what != kLogTime; });
@@ -196,17 +204,23 @@ std::string further_failures(std::int64_t margin) {
   return margin == 0 ? "no further failure" : counted(margin, "more failure");
 }
 
-Outline wave_outline(const plan::Plan& plan, std::size_t most) {
+Outline wave_outline(const plan::Plan& plan) {
+  constexpr std::size_t kMostWaves = 60;
+  constexpr std::size_t kMostNodes = 12;
+  const std::vector<PlannedWave> waves = waves_in(plan);
+  const bool differ = !shared_margin(waves);
+
   Outline outline;
-  for (const PlannedWave& wave : waves_in(plan)) {
+  for (const PlannedWave& wave : waves) {
     outline.items.push_back(
         {wave.drain->n, wave.drain->n,
-         fmt::format("Wave {}: {} ({}).", wave.drain->phase,
-                     listed(wave.nodes, wave.nodes.size() == 5 ? 5 : 4), wave.margin_text())});
+         fmt::format("Wave {}: {}{}.", wave.drain->phase, listed(wave.nodes, kMostNodes),
+                     differ ? fmt::format(" ({})", wave.margin_text()) : "")});
   }
-  if (const std::size_t all = outline.items.size(); all > most) {
-    outline.items.resize(most);
-    outline.items.back().text = fmt::format("... and {} more waves.", all - most + 1);
+  if (waves.size() > kMostWaves) {
+    outline.items.resize(kMostWaves);
+    outline.items.back().text =
+        fmt::format("... and {} more waves.", waves.size() - kMostWaves + 1);
   }
   return outline;
 }
@@ -220,6 +234,8 @@ std::string wave_effort(const plan::Plan& plan) {
     space = fmt::format(", up to {} to copy", size_text(bytes));
   if (const auto& peak = plan.totals.fullest_disk_percent)
     space += fmt::format(", disks up to {} % full", *peak);
+  if (const auto margin = shared_margin(waves_in(plan)))
+    space += fmt::format(", {} tolerated during a wave", further_failures(*margin));
   return fmt::format("{} to restart, {}{} down at a time{}.{}",
                      counted(plan.totals.restarted.value_or(0), "database pod"),
                      largest > 1 ? "up to " : "", counted(largest, "node"), space,

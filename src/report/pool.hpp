@@ -43,7 +43,7 @@ std::vector<std::string> affected_databases(const plan::Plan& plan);
 /// "no further failure", or "1 more failure".
 std::string further_failures(std::int64_t margin);
 /// One item for each wave, up to `most` items.
-Outline wave_outline(const plan::Plan& plan, std::size_t most);
+Outline wave_outline(const plan::Plan& plan);
 std::string wave_effort(const plan::Plan& plan);
 /// The brief format: the number, the margin and the nodes of each wave, separated by tabs.
 std::string wave_lines(const plan::Plan& plan);

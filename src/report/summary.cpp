@@ -6,7 +6,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <cassert>
 #include <map>
 #include <set>
 #include <tuple>
@@ -20,6 +19,7 @@
 #include "ballast/plan/estimate.hpp"
 #include "ballast/report/causes.hpp"
 #include "ballast/report/words.hpp"
+#include "plan/changes.hpp"
 #include "report/checks.hpp"
 #include "report/consequences.hpp"
 #include "report/pool.hpp"
@@ -87,37 +87,67 @@ bool is_superseded(const plan::Plan& plan, std::string_view code) {
   if (code == "unbounded-replacement") return plan.totals.extra.has_value();
   if (code == "alias") return contains(plan.warnings, "not-in-crd", &plan::Warning::code);
   if (code == "cluster-new") return contains(plan.notes, "if-running", &plan::CodedText::code);
+  if (code == "N-PROPOSAL") return !plan.steps.empty();
+  // Beyond hosts and fault domains, that note also counts data halls and data centers.
+  if (const Value* units = plan.before.find("tolerance"); code == "outage-tolerance")
+    return plan.tolerance && units != nullptr && units->find("data_halls") == nullptr &&
+           units->find("data_centers") == nullptr;
   return (code == "outage-margin" || code == "fault-tolerance") && plan.tolerance;
 }
 
-/// Whether the headline has the field with its values, and the planner has nothing to add.
-bool is_in_headline(const plan::Plan& plan, const plan::Difference& one) {
-  const auto has = [&](const std::string& text) {
-    return plan.headline.find(text) != std::string::npos;
+/// Whether the headline has the values of a difference that it may state.
+bool is_in_headline(const plan::Plan& plan, const plan::Difference& difference) {
+  const auto has = [&](const Value& value) {
+    std::string text = value_text(value);
+    if (const auto* flag = value.get<bool>()) text = *flag ? "true" : "false";
+    if (plan::is_new_version(difference.change)) text.erase(0, text.rfind(':') + 1);
+    return value.is_null() || value == Value::list() ||
+           plan.headline.find(text) != std::string::npos;
   };
-  if (one.coverage != plan::Coverage::Planned || !one.reason.empty()) return false;
-  const auto& [path, from, to] = one.change;
-  if (path.ends_with(".version")) return has(value_text(from)) && has(value_text(to));
-  const bool is_count = path.ends_with(".replicas") || path.ends_with("ServersPerPod") ||
-                        path.starts_with("spec.processCounts.");
-  return has(fmt::format("{} {} -> {}", is_count ? "" : path.substr(path.find('.') + 1),
-                         value_text(from), value_text(to)));
+  const plan::Change& change = difference.change;
+  return plan::fits_headline(plan, difference) && !change.to.is_null() && has(change.from) &&
+         has(change.to);
+}
+
+/// Whether an assignment of the goal's edit shows the new value.
+bool is_set_by_goal(const plan::Plan& plan, const plan::Difference& difference) {
+  const auto sets_it = [&](const std::string& assignment) {
+    return difference.change.path.starts_with("spec." +
+                                              assignment.substr(0, assignment.find_first_of("[=")));
+  };
+  return plan.goal && difference.coverage != plan::Coverage::Unchecked &&
+         std::ranges::any_of(plan.goal->set, sets_it);
+}
+
+/// The text without the name of its subject, if it starts with that.
+std::string_view predicate_of(const plan::Warning& warning) {
+  const std::string_view text = warning.text;
+  return text.starts_with(warning.subject.name) ? text.substr(warning.subject.name.size()) : text;
 }
 
 /// Neighbouring warnings that differ only in their subject become one.
 std::vector<plan::Warning> merged_warnings(const plan::Plan& plan, plan::Severity severity) {
   std::vector<plan::Warning> merged;
   std::vector<std::string> names;
+  const plan::Warning* first = nullptr;
   for (const plan::Warning& warning : plan.warnings) {
     if (warning.severity != severity || is_said_elsewhere(plan, warning)) continue;
     if (names.empty() || warning.subject.name.empty() || merged.back().code != warning.code ||
-        merged.back().text != warning.text ||
+        predicate_of(*first) != predicate_of(warning) ||
         (numbers_steps(plan) && merged.back().steps != warning.steps)) {
+      first = &warning;
       merged.push_back(warning);
       names.clear();
     }
     if (!warning.subject.name.empty()) append_once(names, warning.subject.name);
-    if (names.size() > 1) merged.back().subject = {"", listed(names), ""};
+    if (names.size() < 2) continue;
+
+    if (predicate_of(*first) == first->text) {
+      merged.back().subject = {"", listed(names), ""};
+    } else {
+      merged.back().text = fmt::format("{} (and likewise {}){}", names.front(),
+                                       listed(std::span(names).subspan(1)), predicate_of(*first));
+    }
   }
   return merged;
 }
@@ -156,9 +186,10 @@ class Summariser {
   explicit Summariser(const plan::Plan& plan) : plan_(plan) {}
 
   Summary run() {
-    out_.outline = outline_of(plan_);
+    // The user performs a temporary drain, so its commands already are its steps.
+    if (!is_temporary_drain(plan_) || plan_.start_commands.empty())
+      out_.outline = outline_of(plan_);
     review_ = review_of(plan_);
-    out_.verdict = verdict_from(plan_, review_);
     add_warnings(plan::Severity::Danger, "Danger", Safety::Unsafe, out_.alerts);
     add_blocks();
     append_all(out_.alerts, route_remarks(plan_));
@@ -174,6 +205,7 @@ class Summariser {
     add_texts(plan_.notes, kNoteLabel);
     add_start();
     add_fullest();
+    add_verdict();
     if (!has_operator(plan_.system)) shorten_names();
     return std::move(out_);
   }
@@ -187,6 +219,7 @@ class Summariser {
       if (is_new) groups_.emplace_back();
       groups_[at->second].push_back(std::move(remark));
     }
+    [[nodiscard]] bool is_empty() const { return groups_.empty(); }
     void move_to(std::vector<Remark>& into, std::size_t most) {
       for (std::vector<Remark>& group : groups_) {
         const std::size_t all = group.size();
@@ -210,9 +243,12 @@ class Summariser {
     // If the steps needed this input, the verdict would ask for it.
     const bool is_needless = row != nullptr && row->effect == Effect::Assumes &&
                              !row->needs.empty() && !plan_.steps.empty();
-    return review_.reported.contains(code) || review_.premised.contains(code) || is_routine(code) ||
-           is_needless || has_effect(code, Effect::Outage) || has_effect(code, Effect::Qualifies) ||
-           is_superseded(plan_, code);
+    // The verdict names all that such an assumption leaves open.
+    const bool is_in_verdict =
+        row != nullptr && row->effect == Effect::Unseen && row->severity == plan::Severity::Note;
+    return is_in_verdict || review_.reported.contains(code) || review_.premised.contains(code) ||
+           is_routine(code) || is_needless || has_effect(code, Effect::Outage) ||
+           has_effect(code, Effect::Qualifies) || is_superseded(plan_, code);
   }
 
   /// A recovery overrides the soft limits on purpose, and a note lists those that stay exceeded.
@@ -225,13 +261,11 @@ class Summariser {
   void add_warnings(plan::Severity severity, std::string_view label, Safety level,
                     std::vector<Remark>& into) {
     Groups groups;
-    std::vector<std::string> overridden;
     for (plan::Warning warning : merged_warnings(plan_, severity)) {
       if (severity != plan::Severity::Danger && is_hidden(warning.code)) continue;
-      if (severity == plan::Severity::Warning && is_overridden(warning.code)) {
-        append_once(overridden, "[" + warning.code + "]");
-        continue;
-      }
+      if (severity == plan::Severity::Warning && is_overridden(warning.code)) continue;
+      shown_codes_.insert(warning.code);
+
       const bool is_unplanned = warning.subject.kind == plan::kUnplannedKind;
       if (warning.text.find(warning.subject.name) != std::string::npos) warning.subject = {};
       if (is_unplanned) warning.subject.kind.clear();
@@ -241,8 +275,28 @@ class Summariser {
       groups.add(warning.code, {label, with_code(plan_, text, warning.code), {}, level});
     }
     groups.move_to(into, severity == plan::Severity::Danger ? 6 : 4);
-    if (!overridden.empty())
-      into.push_back({label, "see -v " + joined(overridden, " "), {}, level});
+  }
+
+  /// The verdict leaves out the details that a warning or a note above it has, and replaces a
+  /// warning that it quotes in full.
+  void add_verdict() {
+    const bool notes_fill = contains(plan_.notes, "N-PLACEMENT", &plan::CodedText::code) ||
+                            contains(plan_.notes, "N-STORE-SPACE", &plan::CodedText::code);
+    Review shown = review_;
+    for (Judged& check : shown.checks) {
+      const bool is_lesser_warning = review_.level > Level::Caution &&
+                                     check_level(check) == Level::Caution &&
+                                     shown_codes_.contains(std::string(check.cause));
+      const bool is_fill = check.code == "free-space" && check.result == CheckResult::Passed;
+      if (is_lesser_warning || (is_fill && notes_fill)) check.is_implied = true;
+    }
+    out_.verdict = verdict_from(plan_, shown);
+
+    const std::string assessment = lower_case(assessment_text(out_.verdict));
+    std::erase_if(out_.alerts, [&](const Remark& alert) {
+      return alert.label == "Warning" && alert.lines.empty() &&
+             assessment.find(lower_case(alert.text)) != std::string::npos;
+    });
   }
 
   /// The same command is permanent for one database and temporary for the other, so a drain first
@@ -257,7 +311,15 @@ class Summariser {
 
   void add_blocks() {
     Groups groups;
-    for (const auto& [blocked, peers] : distinct_blocks(plan_)) {
+    for (auto& [blocked, peers] : distinct_blocks(plan_)) {
+      // The verdict ends with the requirement of the first block, so only its finding is new here.
+      if (const auto* found = blocked.observed.get<std::string>();
+          found != nullptr && groups.is_empty() && blocked.required == Value(blocked.cause) &&
+          !is_unsafe_block(blocked) && first_clause(blocked.cause) == blocked.cause) {
+        blocked.required = blocked.cause = std::string(*found);
+        blocked.observed = {};
+      }
+
       Remark remark{"Cause", cause_text(plan_, blocked), {}, Safety::Blocked};
       if (!peers.empty()) remark.lines.push_back({"The same applies to " + listed(peers) + "."});
       // The cause of a Ganeti block already states its values.
@@ -306,7 +368,10 @@ class Summariser {
     if (!has_operator(plan_.system)) return;
     std::vector<plan::Difference> fields = pod_count_changes(plan_);
     append_all(fields, plan::differences_of(plan_));
-    std::erase_if(fields, [&](const plan::Difference& one) { return is_in_headline(plan_, one); });
+    std::erase_if(fields, [&](const plan::Difference& one) {
+      return is_in_headline(plan_, one) || is_set_by_goal(plan_, one);
+    });
+
     // A list that is cut keeps the fields that the reader must judge, and then the short ones.
     const auto rank = [](const plan::Difference& one) {
       const bool is_open =
@@ -315,7 +380,17 @@ class Summariser {
                         std::ranges::count(one.change.path, '[') > 1);
     };
     std::ranges::stable_sort(fields, {}, rank);
-    out_.changes = mapped(fields, difference_text);
+    for (plan::Difference& field : fields) {
+      // The findings follow at once, so the list need not point to them.
+      if (field.coverage == plan::Coverage::Reported)
+        field = {field.change, plan::Coverage::Planned};
+      out_.changes.push_back(difference_text(field));
+    }
+
+    constexpr std::size_t kMostChanges = 24;
+    if (fields.size() <= kMostChanges) return;
+    out_.changes.resize(kMostChanges);
+    out_.changes.back() = fmt::format("... and {} more.", fields.size() - kMostChanges + 1);
   }
 
   void add_texts(const std::vector<plan::CodedText>& texts, std::string_view label) {
@@ -347,7 +422,10 @@ class Summariser {
     };
     for (const Fullest& one : fullest_nodes(plan_)) {
       out_.fullest.push_back(
-          fmt::format("{}: {} -> {}", one.resource, fill_text(one.before), fill_text(one.after)));
+          fill_text(one.before) == fill_text(one.after)
+              ? fmt::format("{}: stays at {}", one.resource, fill_text(one.after))
+              : fmt::format("{}: {} -> {}", one.resource, fill_text(one.before),
+                            fill_text(one.after)));
     }
   }
 
@@ -371,28 +449,13 @@ class Summariser {
   const plan::Plan& plan_;
   Summary out_;
   Review review_;
+  std::set<std::string> shown_codes_;  ///< of the warnings
 };
 
 }  // namespace
 
-Summary uncut_summary_of(const plan::Plan& plan) {
-  return plan.stages.empty() ? Summariser(plan).run() : procedure_summary(plan);
-}
-
-std::vector<std::string> cut_changes(std::vector<std::string> changes, std::size_t most) {
-  assert(most > 0);
-  if (const std::size_t all = changes.size(); all > most) {
-    changes.resize(most - 1);
-    changes.push_back(most == 1 ? fmt::format("-v lists {}.", counted(all, "changed field"))
-                                : fmt::format("... and {} more.", all - changes.size()));
-  }
-  return changes;
-}
-
 Summary summary_of(const plan::Plan& plan) {
-  Summary summary = uncut_summary_of(plan);
-  summary.changes = cut_changes(std::move(summary.changes), kMostChanges);
-  return summary;
+  return plan.stages.empty() ? Summariser(plan).run() : procedure_summary(plan);
 }
 
 namespace {
@@ -491,7 +554,6 @@ void append_units(const plan::Step& step, std::vector<std::string>& names) {
 /// The distinct subjects of a run, and how they are spread over time.
 struct Tally {
   std::vector<std::string> names;
-  std::vector<std::pair<std::string, int>> groups;
   std::set<int> phases;
   std::vector<std::string> units;  ///< the storage units that the steps fill
   std::size_t mentions = 0;
@@ -503,9 +565,6 @@ struct Tally {
       ++mentions;
       if (!seen.insert(subject.name).second && !subject.name.ends_with('?')) return;
       names.push_back(subject.name);
-      auto group = std::ranges::find(groups, subject.group, &std::pair<std::string, int>::first);
-      if (group == groups.end()) group = groups.emplace(groups.end(), subject.group, 0);
-      ++group->second;
     };
     for (const Entry& entry : run) {
       if (entry.is_follow_up) continue;
@@ -526,20 +585,6 @@ struct Tally {
     return phases.size() == mentions ? ", one at a time"
                                      : fmt::format(", in {} batches", phases.size());
   }
-
-  [[nodiscard]] std::string list_of_groups() const {
-    return listed(mapped(groups, [](const auto& one) { return group_label(one.first); }), 6);
-  }
-
-  [[nodiscard]] std::string list(std::size_t most) const {
-    if (names.size() == most + 1 && groups.size() < 2) return join(names, ", ");
-    if (names.size() <= most || groups.size() < 2 || groups.size() > most + 2)
-      return listed(names, most);
-    std::vector<std::string> parts;
-    parts.reserve(groups.size());
-    for (const auto& [group, count] : groups) parts.push_back(fmt::format("{} ({})", group, count));
-    return join(parts, ", ");
-  }
 };
 
 /// TiDB Operator v2 has groups instead of StatefulSets, but both have the same kind in a plan.
@@ -548,7 +593,7 @@ std::string subject_noun(const plan::Plan& plan, const plan::Step& step) {
                                                                     : kind_noun(step.subject.kind);
 }
 
-std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally, bool has_names) {
+std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally) {
   const plan::Step& step = *run.front().step;
   if (run.size() == 1 && is_instance_move(step)) return move_text(step);
   const ActionRow* row = action_row(run.front().action);
@@ -561,10 +606,9 @@ std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally,
   const std::string noun =
       row == nullptr || row->noun.empty() ? subject_noun(plan, step) : std::string(row->noun);
   if (tally.names.size() > 1) {
+    constexpr std::size_t kMostNames = 12;
     return fmt::format("{}: {}", phrase(counted(tally.names.size(), noun)),
-                       has_names || step.subject.group.empty()
-                           ? tally.list(step.action == "reboot" ? 8 : 3)
-                           : tally.list_of_groups());
+                       listed(tally.names, kMostNames));
   }
   std::string text = phrase(noun + " " + step.subject.name);
   if (step.action == "change_tier" && !step.changes.empty()) {
@@ -576,11 +620,13 @@ std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally,
   return text;
 }
 
-OutlineItem item_of(const plan::Plan& plan, const Run& run, bool has_names) {
+OutlineItem item_of(const plan::Plan& plan, const Run& run) {
   constexpr double kMostBytes = 9e18;
   const Tally tally(run);
-  std::string text = run_text(plan, run, tally, has_names);
-  if (tally.bytes > 0) {
+  std::string text = run_text(plan, run, tally);
+  // The total is at the end of the summary.
+  const bool is_total = tally.bytes == static_cast<double>(plan.totals.bytes.value_or(0));
+  if (tally.bytes > 0 && (!is_total || !tally.units.empty())) {
     text += fmt::format(" ({} {})",
                         size_text(static_cast<std::int64_t>(std::min(tally.bytes, kMostBytes))),
                         tally.units.empty() ? "to copy" : "to " + listed(tally.units, 3));
@@ -595,8 +641,7 @@ OutlineItem item_of(const plan::Plan& plan, const Run& run, bool has_names) {
   }
   const auto command =
       std::ranges::find(step.commands, plan::CommandUse::Hand, &plan::Command::use);
-  if (has_names && run.size() == 1 && step.action == "kill-processes" &&
-      command != step.commands.end())
+  if (run.size() == 1 && step.action == "kill-processes" && command != step.commands.end())
     item.command = command->text;
   return item;
 }
@@ -618,7 +663,7 @@ std::string OutlineItem::range() const {
 std::string Outline::label(std::size_t item) const { return items[item].range(); }
 
 Outline outline_of(const plan::Plan& plan) {
-  if (plan.system == plan::System::Pool) return wave_outline(plan, 12);
+  if (plan.system == plan::System::Pool) return wave_outline(plan);
   Outline outline;
   std::vector<Entry> entries = outline_entries(plan);
   drop_minor(entries, outline);
@@ -628,12 +673,12 @@ Outline outline_of(const plan::Plan& plan) {
   const bool lists_each =
       is_ganeti && !is_recovery(plan) &&
       std::ranges::none_of(entries, [](const Entry& entry) { return entry.action == "reboot"; });
-  const std::size_t most = is_ganeti ? 40 : 12;
+  const std::size_t most = is_ganeti ? 100 : 12;
   std::vector<Run> runs = folded(plan, entries, lists_each ? Folding::None : Folding::Neighbours);
   if (runs.size() > most) runs = folded(plan, entries, Folding::Neighbours);
   if (runs.size() > most) runs = folded(plan, entries, Folding::ByGroup);
   if (runs.size() > 2 * most) runs = folded(plan, entries, Folding::ByAction);
-  for (const Run& run : runs) outline.items.push_back(item_of(plan, run, true));
+  for (const Run& run : runs) outline.items.push_back(item_of(plan, run));
   // A range is shorter, and clear if its gaps are only steps that the outline leaves out.
   for (OutlineItem& item : outline.items) {
     const auto overlaps = [&](const OutlineItem& other) {
@@ -641,16 +686,6 @@ Outline outline_of(const plan::Plan& plan) {
     };
     if (!is_ganeti && std::ranges::none_of(outline.items, overlaps)) item.numbers.clear();
   }
-  return outline;
-}
-
-Outline short_outline_of(const plan::Plan& plan) {
-  if (plan.system == plan::System::Pool) return wave_outline(plan, 6);
-  Outline outline;
-  std::vector<Entry> entries = outline_entries(plan);
-  drop_minor(entries, outline);
-  for (const Run& run : folded(plan, entries, Folding::ByAction))
-    outline.items.push_back(item_of(plan, run, false));
   return outline;
 }
 

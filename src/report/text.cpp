@@ -7,7 +7,6 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <limits>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -374,101 +373,38 @@ std::string with_open_names(const std::string& line, const plan::Step& step) {
 
 namespace {
 
-constexpr std::ptrdiff_t kScreenLines = 24;
-constexpr std::ptrdiff_t kAnyLines = std::numeric_limits<std::ptrdiff_t>::max();
-
-std::ptrdiff_t lines_in(std::string_view text) { return std::ranges::count(text, '\n'); }
-
+/// There is one layout, whatever the length: what changes, the findings, the steps, and the
+/// verdict.
 class SummaryPrinter {
  public:
-  SummaryPrinter(const plan::Plan& plan, bool colour, std::string_view own_lines)
-      : plan_(plan), summary_(uncut_summary_of(plan)), colour_(colour), own_lines_(own_lines) {}
+  SummaryPrinter(const plan::Plan& plan, bool colour)
+      : plan_(plan), summary_(summary_of(plan)), colour_(colour) {}
 
-  /// Fields, empty lines and the wording of assumptions give way to the screen. The findings and
-  /// the phases never do.
-  std::string run() {
-    constexpr std::size_t kFewChanges = 3;
-    if (fits(summary_.outline, kMostChanges) || !plan_.stages.empty()) return out_;
-    if (numbers_steps(plan_) && !is_recovery(plan_)) return out_;
-    // The waves are what the reader of a roll has asked for.
-    if (plan_.system == plan::System::Pool && fits_compactly(summary_.outline)) return out_;
-    const Outline outline = short_outline_of(plan_);
-    if (fits_compactly(outline)) return out_;
-    const std::vector<Remark> remarks = std::exchange(summary_.remarks, brief_remarks());
-    if (fits_compactly(outline)) return out_;
-    joins_steps_ = true;
-    if (fits_compactly(outline)) return out_;
-    // The reader must scroll anyway.
-    summary_.remarks = remarks;
-    joins_steps_ = false;
-    gap_ = "\n";
-    scrolls_ = is_for_screen();
-    print(outline, kFewChanges);
-    return out_;
+  std::string run(std::string_view own_lines) {
+    paragraph("", summary_.verdict.goal, 2, Ink::Strong);
+    if (plan_.goal && !summary_.start.empty()) print_goal();
+    for (const std::string& line : summary_.changes) paragraph("  ", line, 6);
+    out_ += own_lines;
+
+    print_remarks(summary_.alerts);
+    print_list("Fullest nodes, before and after:", summary_.fullest);
+    print_outline(summary_.outline);
+    print_remarks(summary_.start);
+    // The notes of a drain continue its commands.
+    print_remarks(summary_.remarks, summary_.start.empty());
+    print_conclusion();
+    return std::move(out_);
   }
 
  private:
-  /// With only the codes of the assumptions. The verdict names those that leave a check open.
-  [[nodiscard]] std::vector<Remark> brief_remarks() const {
-    std::vector<Remark> remarks;
-    std::vector<std::string> codes;
-    for (const Remark& one : summary_.remarks) {
-      const std::size_t code = one.text.rfind('[');
-      if (one.label == kAssumedLabel && code != std::string::npos) {
-        append_once(codes, one.text.substr(code));
-      } else {
-        remarks.push_back(one);
-      }
-    }
-    if (!codes.empty()) remarks.push_back({kAssumedLabel, "see -v " + join(codes, " ")});
-    return remarks;
-  }
-
-  bool fits_compactly(const Outline& outline) {
-    for (const std::string_view gap : {"\n", ""}) {
-      gap_ = gap;
-      for (std::size_t most = kMostChanges; most > 0; --most) {
-        if (fits(outline, most)) return true;
-      }
-    }
-    return false;
-  }
-
-  /// Prints the whole summary anew. Colours take no space, so it is measured without them.
-  bool fits(const Outline& outline, std::size_t most_changes) {
-    const bool colour = std::exchange(colour_, false);
-    print(outline, most_changes);
-    const bool is_short = screen_lines(out_) <= kScreenLines;
-    colour_ = colour;
-    if (colour) print(outline, most_changes);
-    return is_short;
-  }
-
-  void print(const Outline& outline, std::size_t most_changes) {
-    out_.clear();
-    const bool is_drain = !plan_.start_commands.empty();
-    if (!is_drain) print_remarks(summary_.remarks);
-    print_remarks(summary_.start);
-    // The notes of a drain continue its commands.
-    if (is_drain) print_remarks(summary_.remarks, false);
-    if (scrolls_) {
-      // The start has left the screen by now.
-      out_ += gap_;
-      paragraph("In short: ", summary_.verdict.goal, 2, Ink::Strong);
-      print_remarks(consequences_of(plan_, review_of(plan_)), false);
-    }
-    print_conclusion();
-    const std::string foot = std::exchange(out_, "");
-    paragraph("", summary_.verdict.goal, 2, Ink::Strong);
-    for (const std::string& line : cut_changes(summary_.changes, most_changes))
-      paragraph("  ", line, 6);
-    out_ += own_lines_;
-    print_remarks(summary_.alerts);
-    print_list("Fullest nodes, before and after:", summary_.fullest);
-    // The moves of a safe Ganeti plan need no review one by one.
-    const bool may_cut = numbers_steps(plan_) && summary_.verdict.safety == Safety::Safe;
-    print_outline(outline, may_cut ? kScreenLines - lines_in(foot) : kAnyLines);
-    out_ += foot;
+  /// The edit is the answer to a goal, so it takes the place of the changed values.
+  void print_goal() {
+    const Remark goal = std::move(summary_.start.front());
+    summary_.start.erase(summary_.start.begin());
+    // Only in the plans of earlier releases, which do not record the goal, does the headline omit
+    // it.
+    if (plan_.options.find("goal") == nullptr) paragraph("Goal: ", goal.text, 2);
+    print_lines(goal.lines);
   }
 
   void print_conclusion() {
@@ -479,13 +415,14 @@ class SummaryPrinter {
         has_operator(plan_.system) && plan_.result == plan::Outcome::NoChange &&
         summary_.alerts.empty() && summary_.remarks.size() + summary_.changes.size() > 0;
     if (verdict.assessment.empty() && !repeats_no_change) return;
-    out_ += gap_;
+    out_ += '\n';
     if (verdict.effort.ends_with('.')) {
-      paragraph(
-          "Plan: ",
-          fmt::format("{} (-v: {}).", verdict.effort.substr(0, verdict.effort.size() - 1),
-                      numbers_steps(plan_) ? "commands" : counted(plan_.steps.size(), "step")),
-          2);
+      std::string more = "-v: " + counted(plan_.steps.size(), "step");
+      if (effort_counts_steps(plan_))
+        more = numbers_steps(plan_) ? "-v shows the commands" : "see -v";
+      paragraph("Plan: ",
+                fmt::format("{} ({}).", verdict.effort.substr(0, verdict.effort.size() - 1), more),
+                2);
     }
     for (const std::string& detail : verdict.details) paragraph("", detail, 2);
     paragraph("",
@@ -503,21 +440,25 @@ class SummaryPrinter {
   }
 
   void heading(const std::string& text) {
-    out_ += std::string(gap_) + in_ink(text, Ink::Strong, colour_) + '\n';
+    out_ += '\n' + in_ink(text, Ink::Strong, colour_) + '\n';
   }
 
   void print_remarks(const std::vector<Remark>& remarks, bool is_apart = true) {
-    if (is_apart && !remarks.empty()) out_ += gap_;
+    if (is_apart && !remarks.empty()) out_ += '\n';
     for (const Remark& remark : remarks) {
-      if (remark.label.empty() && &remark != remarks.data()) out_ += gap_;
+      if (remark.label.empty() && &remark != remarks.data()) out_ += '\n';
       paragraph(remark.label.empty() ? "" : fmt::format("{}: ", remark.label), remark.text, 2,
                 remark.level == Safety::Safe ? Ink::Plain : ink_of(remark.level));
-      for (const RemarkLine& line : remark.lines) {
-        if (line.is_command) {
-          out_ += "      " + one_line(line.text) + '\n';
-        } else {
-          paragraph("  ", line.text, 4);
-        }
+      print_lines(remark.lines);
+    }
+  }
+
+  void print_lines(const std::vector<RemarkLine>& lines) {
+    for (const RemarkLine& line : lines) {
+      if (line.is_command) {
+        out_ += "      " + one_line(line.text) + '\n';
+      } else {
+        paragraph("  ", line.text, 4);
       }
     }
   }
@@ -527,34 +468,23 @@ class SummaryPrinter {
     for (const std::string& line : lines) paragraph("  ", line, 6);
   }
 
-  /// Leaves out the last items if the output would otherwise exceed `most_lines`.
-  void print_outline(const Outline& outline, std::ptrdiff_t most_lines) {
-    constexpr std::size_t kFewestItems = 2;
+  void print_outline(const Outline& outline) {
     if (outline.items.empty()) return;
-    out_ += gap_;
-    if (joins_steps_)
-      return paragraph("Steps: ", joined(outline.items, " ", &OutlineItem::text), 2);
+    out_ += '\n';
     const auto labels = mapped(outline.items, [&](const OutlineItem& item) {
       return numbers_steps(plan_) ? item.range() + ". " : std::string{item.sign, ' '};
     });
     const std::size_t indent = 2 + std::ranges::max(labels, {}, std::ranges::size).size();
-    std::vector<std::size_t> starts;
     for (std::size_t i = 0; i < outline.items.size(); ++i) {
-      starts.push_back(out_.size());
       paragraph(pad_left(labels[i], indent), outline.items[i].text, indent);
       if (!outline.items[i].command.empty()) print_command(outline.items[i].command, indent);
     }
-    if (lines_in(out_) > most_lines && starts.size() > kFewestItems + 1) {
-      for (; lines_in(out_) >= most_lines && starts.size() > kFewestItems; starts.pop_back())
-        out_.resize(starts.back());
-      const int rest = outline.items.back().last - outline.items[starts.size()].first + 1;
-      paragraph("  ", fmt::format("... and {}.", counted(std::int64_t{rest}, "more step")), 2);
-    }
+
     const auto overlaps = [](const OutlineItem& a, const OutlineItem& b) {
       return b.first < a.last;
     };
     if (std::ranges::adjacent_find(outline.items, overlaps) != outline.items.end())
-      paragraph("  ", "These steps alternate.", 2, Ink::Faint);
+      paragraph("  ", "The steps of these lines alternate.", 2, Ink::Faint);
   }
 
   /// The command may list every process, so only its first line is printed.
@@ -571,17 +501,13 @@ class SummaryPrinter {
   const plan::Plan& plan_;
   Summary summary_;
   bool colour_;
-  std::string_view own_lines_;
-  bool scrolls_ = false;
-  bool joins_steps_ = false;
-  std::string_view gap_ = "\n";  ///< between the parts
   std::string out_;
 };
 
 }  // namespace
 
 std::string summary_with(const plan::Plan& plan, bool colour, std::string_view lines) {
-  return SummaryPrinter(plan, colour, lines).run();
+  return SummaryPrinter(plan, colour).run(lines);
 }
 
 std::string plan_to_summary(const plan::Plan& plan, bool colour) {

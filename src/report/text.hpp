@@ -13,15 +13,6 @@ namespace ballast::report {
 /// A summary numbers only the steps that people run themselves, because it lists all of those.
 inline bool numbers_steps(const plan::Plan& plan) { return !has_operator(plan.system); }
 
-inline constexpr std::size_t kMostChanges = 8;
-
-/// summary_of() with all its changes, and at most `most` entries that stand for them.
-Summary uncut_summary_of(const plan::Plan& plan);
-std::vector<std::string> cut_changes(std::vector<std::string> changes, std::size_t most);
-
-/// One item for each action, which names groups instead of their pods.
-Outline short_outline_of(const plan::Plan& plan);
-
 /// plan_to_summary() and plan_to_text(), with `lines` before the findings.
 std::string summary_with(const plan::Plan& plan, bool colour, std::string_view lines);
 std::string full_text_with(const plan::Plan& plan, const TextOptions& options,

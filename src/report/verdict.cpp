@@ -70,11 +70,29 @@ std::string sentence(std::string_view start, std::vector<std::string> clauses,
   return clauses.empty() ? "" : fmt::format("{}{}.", start, join(clauses, "; "));
 }
 
+/// The key `needs` is frozen, but a reader cannot know which command its placeholders stand for.
+std::string input_words(std::string_view input) {
+  constexpr auto kPdCommands = std::to_array<std::pair<std::string_view, std::string_view>>({
+      {"--pd CONFIG", "config show"},
+      {"--pd HEALTH", "health"},
+      {"--pd MEMBERS", "member"},
+      {"--pd RULE-GROUPS", "config placement-rules rule-group show"},
+      {"--pd RULES", "config placement-rules show"},
+      {"--pd STORES", "store"},
+  });
+  for (const auto& [placeholder, command] : kPdCommands) {
+    if (input.ends_with(placeholder))
+      return fmt::format("{}--pd with the output of pd-ctl {}",
+                         input.substr(0, input.size() - placeholder.size()), command);
+  }
+  return std::string(input);
+}
+
 std::string unchecked_sentence(const Clauses& found) {
   std::vector<std::string> parts = found.unknown;
   if (!found.lacking.empty()) {
-    parts.push_back(
-        fmt::format("{} (give {})", joined_with_and(found.lacking), joined(found.inputs, ", ")));
+    parts.push_back(fmt::format("{} (give {})", joined_with_and(found.lacking),
+                                joined(found.inputs, ", ", input_words)));
   }
   return sentence("Not checked: ", parts, parts.size());
 }
@@ -112,6 +130,7 @@ std::string tolerated_losses(const plan::FaultTolerance& counts,
       dips ? fmt::format(" ({} during the change)",
                          counts.lowest == 0 ? "none" : std::to_string(counts.lowest))
            : "";
+  if (counts.before > 0 && counts.after == 0) return before + " now, but not afterwards";
   if (counts.before != counts.after || domains.before.unit != domains.after.unit)
     return fmt::format("{} now, and {} afterwards{}", before, after, dip);
   return before + (dips || counts.before == 0 ? dip : " throughout");
@@ -125,14 +144,15 @@ std::string_view zone_clause(const plan::FaultTolerance& counts,
   if (unit == kAvailabilityZone) return *survives ? "" : ", but the database as a whole does not";
   const bool changes = domains.before.survives_zone_loss == !*survives;
   if (*survives)
-    return changes ? ", and afterwards of an availability zone" : ", or of an availability zone";
+    return changes ? ", and in future also of an availability zone"
+                   : ", or of an availability zone";
   return changes ? ", but no longer of an availability zone" : ", but not of an availability zone";
 }
 
 /// Empty if the inputs leave the number open, or if a danger that it does not count may lower it.
 std::string tolerance_clause(const plan::Plan& plan, const Review& review) {
   const auto is_in_doubt = [](const Judged& check) {
-    return check.result == CheckResult::NotChecked &&
+    return check.result == CheckResult::NotChecked && check.cause != "A-DATABASE-ONLY" &&
            (check.code == "fault-tolerance" || check.code == "replicas" || check.code == "input");
   };
   if (!plan.tolerance || plan.steps.empty() || std::ranges::any_of(review.checks, is_in_doubt))
@@ -309,34 +329,44 @@ std::string_view health_word(Health health) {
 
 namespace {
 
-std::vector<std::string> work_counts(const plan::Plan& plan) {
+/// Empty if the plan is better described by the number of its steps.
+std::vector<std::string> pod_counts(const plan::Plan& plan) {
   const plan::Totals& totals = plan.totals;
+  // hfdb counts a process group as replaced once it is marked, which a block may prevent.
+  if (!has_operator(plan.system) || (totals.replaced && stops_early(plan))) return {};
+
+  const bool has_pods = !contains(plan.assumptions, "A-DATABASE-ONLY", &plan::CodedText::code);
   std::vector<std::string> parts;
   const auto add = [&](std::int64_t count, std::string_view verb) {
-    if (count > 0)
-      parts.push_back(fmt::format(
-          "{} {}", parts.empty() ? counted(count, "pod") : std::to_string(count), verb));
+    if (count <= 0) return;
+    parts.push_back(fmt::format(
+        "{} {}",
+        parts.empty() ? counted(count, has_pods ? "pod" : "server") : std::to_string(count), verb));
   };
-  if (plan::parallel_copies(plan) > 0) return {counted(plan.steps.size(), "step")};
-  if (!has_operator(plan.system)) {
-    return {fmt::format("{} in {}", counted(plan.steps.size(), "step"),
-                        counted(phases_of(plan).size(), phase_word(plan.system)))};
-  }
-  // hfdb counts a process group as replaced once it is marked, which a block may prevent.
-  if (totals.replaced && stops_early(plan))
-    return {counted(plan.steps.size(), "step") + " before the block"};
   // A replacement counts as added and as removed too.
   const std::int64_t replaced = std::max<std::int64_t>(0, totals.replaced.value_or(0));
   const auto beyond_replaced = [&](const std::optional<std::int64_t>& count) {
     return std::max(count.value_or(0), replaced) - replaced;
   };
+
   add(replaced, "to replace");
   add(beyond_replaced(totals.added), "to add");
   add(beyond_replaced(totals.removed), "to remove");
   if (replaced == 0) add(totals.restarted.value_or(0), "to restart");
   add(totals.recreated.value_or(0), "to recreate");
-  if (parts.empty()) parts.push_back(counted(plan.steps.size(), "step"));
   return parts;
+}
+
+std::vector<std::string> work_counts(const plan::Plan& plan) {
+  const std::string steps = counted(plan.steps.size(), "step");
+  if (plan::parallel_copies(plan) > 0) return {steps};
+  if (!effort_counts_steps(plan)) return pod_counts(plan);
+  if (has_operator(plan.system))
+    return {steps + (plan.totals.replaced && stops_early(plan) ? " before the block" : "")};
+
+  const std::size_t phases = phases_of(plan).size();
+  if (phases == plan.steps.size()) return {steps};
+  return {fmt::format("{} in {}", steps, counted(phases, phase_word(plan.system)))};
 }
 
 /// FoundationDB moves some data to new storage servers by itself, and no step shows that data.
@@ -351,6 +381,8 @@ std::string rebalancing_text(const plan::Plan& plan) {
 }
 
 }  // namespace
+
+bool effort_counts_steps(const plan::Plan& plan) { return pod_counts(plan).empty(); }
 
 bool is_estimated_in_full(const plan::Plan& plan) {
   return !has_operator(plan.system) && plan::is_paced(plan) &&

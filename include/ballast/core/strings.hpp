@@ -67,7 +67,7 @@ std::optional<std::string_view> nearest(std::string_view word,
 /// "; did you mean "KNOWN"?", or nothing where no known word is near.
 std::string did_you_mean(std::string_view word, std::span<const std::string_view> known);
 
-/// "a, b, c and 12 more": at most `shown` of the names.
+/// "a, b-1 to b-9, c and 12 more": at most `shown` names or runs of numbered names.
 std::string listed(std::span<const std::string> names, std::size_t shown = 5);
 
 }  // namespace ballast

@@ -13,11 +13,11 @@
 #include "ballast/fdb/checks/planner.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/spec.hpp"
-#include "ballast/kube/quantity.hpp"
 #include "ballast/plan/changes.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/model/spec.hpp"
 #include "operators/rules/diff.hpp"
+#include "plan/changes.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -64,28 +64,29 @@ std::string density_text(const Cluster& snapshot, const ClusterSpec& desired, Pr
                          const Density& density) {
   const ProcessSettings& old = snapshot.spec.processes[index(c)];
   const ProcessSettings& wanted = desired.processes[index(c)];
-  std::string text =
-      fmt::format("{} processes {} -> {}, pods {} -> {}", name(c), density.processes_before,
-                  density.processes_after, density.groups, density.pods_after);
-  if (old.volume.bytes == wanted.volume.bytes) {
-    text += density.groups == density.pods_after
-                ? ", usable disk unchanged"
-                : fmt::format(", total disk {} -> {}", size_text(old.volume.bytes * density.groups),
-                              size_text(old.volume.bytes * density.pods_after));
-  } else {
-    text += fmt::format(", disk {} -> {} per pod", size_text(old.volume.bytes),
-                        size_text(wanted.volume.bytes));
-  }
-  const auto cpu_of = [](const auto& of) { return request_of(of, &Container::cpu_milli); };
-  const auto memory_of = [](const auto& of) { return request_of(of, &Container::memory_bytes); };
-  const double share = static_cast<double>(density.before) / std::max(1, density.after);
-  if (cpu_of(old) == cpu_of(wanted) && memory_of(old) == memory_of(wanted)) {
-    if (share != 1) text += ", CPU and memory per process " + times(share, "doubled", "halved");
-  } else {
-    text += fmt::format(", requests per pod {} CPU {} -> {} CPU {}", kube::format_cpu(cpu_of(old)),
-                        size_text(memory_of(old)), kube::format_cpu(cpu_of(wanted)),
-                        size_text(memory_of(wanted)));
-  }
+  std::string text = fmt::format("{} processes {} -> {}", name(c), density.processes_before,
+                                 density.processes_after);
+  const std::int64_t disk_before = old.volume.bytes * density.groups;
+  const std::int64_t disk_after = wanted.volume.bytes * density.pods_after;
+  text += disk_before == disk_after
+              ? ", total disk unchanged"
+              : fmt::format(", total disk {} -> {}", size_text(disk_before), size_text(disk_after));
+
+  // The edit states the requests of a pod, which its processes share.
+  const auto share_of = [&](std::int64_t Container::*request) {
+    const auto before = static_cast<double>(request_of(old, request));
+    const auto after = static_cast<double>(request_of(wanted, request));
+    return (before > 0 && after > 0 ? after / before : 1) * density.before /
+           std::max(1, density.after);
+  };
+  const auto add = [&](std::string_view resource, double share) {
+    if (share != 1)
+      text += fmt::format(", {} per process {}", resource, times(share, "doubled", "halved"));
+  };
+  const double cpu = share_of(&Container::cpu_milli);
+  const double memory = share_of(&Container::memory_bytes);
+  add(cpu == memory ? "CPU and memory" : "CPU", cpu);
+  if (cpu != memory) add("memory", memory);
   return text;
 }
 
@@ -106,12 +107,18 @@ std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
   const std::vector<FieldChange> edits = changed_fields(snapshot.spec, desired);
   std::vector<std::string> parts;
   std::vector<std::string> effects;
+  const auto count_text = [](const std::string& what, int before, int after, bool has_values) {
+    if (has_values) return fmt::format("{} {} -> {}", what, before, after);
+    return fmt::format("{} {}", after > before ? "more" : "fewer", what);
+  };
+  const bool has_values = !plan::lists_values(plan);
+
   for (const ProcessClass c :
        {ProcessClass::Storage, ProcessClass::Log, ProcessClass::Transaction}) {
     const Density density = density_of(snapshot, desired, c);
     if (density.groups == 0 || density.before == density.after || density.pods_after == 0) continue;
-    parts.push_back(
-        fmt::format("{} servers per pod {} -> {}", name(c), density.before, density.after));
+    parts.push_back(count_text(fmt::format("{} servers per pod", name(c)), density.before,
+                               density.after, has_values));
     effects.push_back(density_text(snapshot, desired, c, density));
   }
   const bool has_density = !parts.empty();
@@ -120,8 +127,10 @@ std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
   for (std::size_t i = 0; i < kClassCount && !has_density; ++i) {
     if (now[i] == wanted[i]) continue;
     const std::string path = fmt::format("spec.processCounts.{}", name(class_at(i)));
-    (contains(edits, path, &FieldChange::path) ? parts : effects)
-        .push_back(fmt::format("{} pods {} -> {}", name(class_at(i)), now[i], wanted[i]));
+    const bool is_edited = contains(edits, path, &FieldChange::path);
+    (is_edited ? parts : effects)
+        .push_back(count_text(fmt::format("{} pods", name(class_at(i))), now[i], wanted[i],
+                              has_values || !is_edited));
   }
   std::vector<plan::Change> fields = plan::changed_fields(plan);
   std::erase_if(fields, [&](const plan::Change& change) {
@@ -131,7 +140,7 @@ std::string changes_text(const Cluster& snapshot, const ClusterSpec& desired,
            (has_density && change.path.ends_with("ServersPerPod"));
   });
   name_whole_rules(fields);
-  if (!fields.empty()) parts.push_back(plan::changes_in_short(fields));
+  if (!fields.empty()) parts.push_back(plan::changes_for_headline(plan, fields));
   return join(parts, "; ") + (parts.empty() || effects.empty() ? "" : ". Result: ") +
          join(effects, "; ");
 }

@@ -351,9 +351,9 @@ class GoalSearch {
   }
 
   [[nodiscard]] GoalAnswer unreached(std::string cause, std::string fix) const {
-    return {{goal_words(goal_) + "."},
-            {},
-            goal_block(kGoalUnreached, std::move(cause), std::move(fix))};
+    return {.edit = {goal_words(goal_) + "."},
+            .block = goal_block(kGoalUnreached, std::move(cause), std::move(fix)),
+            .aim = goal_words(goal_)};
   }
 
   [[nodiscard]] GoalAnswer answer(const GoalChoice& choice, const kube::NodesByZone& nodes,
@@ -373,6 +373,8 @@ class GoalSearch {
         shown_set.empty() && choice.settings.empty()
             ? fmt::format("{}. That needs no further edit: {}.", goal_words(goal_), result)
             : fmt::format("{}. With this change, {}:", goal_words(goal_), result);
+    found.aim = goal_words(goal_);
+    if (goal_.growth > 0) found.growth = result;
     if (nodes.empty()) return found;
     found.edit.nodes = ValueMap(nodes.begin(), nodes.end());
     found.edit.model_node = model_.name;
@@ -408,6 +410,37 @@ Result<const kube::Machine*> model_node(const Goal& goal, const GoalSpace& space
     return fail(fmt::format("the zones of some pods are not known; give each node the label {}",
                             kube::kZoneLabel));
   return model;
+}
+
+/// The plan still has the headline of the ordinary edit.
+std::string goal_headline(const GoalAnswer& answer, const plan::Plan& plan) {
+  const std::string cluster = plan::cluster_label(plan);
+  const plan::GoalEdit& edit = answer.edit;
+  if (answer.aim.empty())
+    return plan.steps.empty() && plan.result != plan::Outcome::NoChange
+               ? fmt::format("{} does not meet the goal yet: {}", cluster, edit.text)
+               : fmt::format("{} Goal: {}", plan.headline, edit.text);
+  if (answer.block && answer.block->code == kGoalUnreached)
+    return fmt::format("No edit was found that lets {} {}.", cluster, answer.aim);
+
+  const std::string growth =
+      answer.growth.empty() ? "" : " " + report::capitalized(answer.growth) + ".";
+  if (edit.set.empty() && edit.commands.empty() && !answer.block) {
+    // Scripts search for the words with which each planner starts such a headline.
+    if (report::review_of(plan).level == report::Level::Unchanged)
+      return fmt::format("{}: {} can already {}.{}",
+                         plan.system == plan::System::Tidb ? "No changes" : "nothing to do",
+                         cluster, answer.aim, growth);
+    return fmt::format("{} No further edit is needed to {}.{}", plan.headline, answer.aim, growth);
+  }
+
+  const bool has_edit = !edit.set.empty() || !edit.commands.empty();
+  const char* need = "the edit below";
+  if (answer.block) need = has_edit ? "more nodes and the edit below" : "more nodes";
+  const std::string notice = plan::incomplete_notice(plan);
+  return fmt::format("{}{}To {}, {} needs {}.{}", notice, notice.empty() ? "" : " ", answer.aim,
+                     cluster, need,
+                     answer.growth.empty() ? "" : " Afterwards, " + answer.growth + ".");
 }
 
 /// Each command ends with the name and the value of its setting.
@@ -525,10 +558,9 @@ void GoalAnswer::add_to(plan::Plan& plan) const {
          {},
          {}});
   if (block) plan.blocked.insert(plan.blocked.begin(), *block);
-  if (!block && edit.commands.empty() && !is_missed) return;
-  if (plan.result == plan::Outcome::NoChange)
-    plan.headline = fmt::format("{} does not meet the goal yet.", plan::cluster_label(plan));
-  plan.result = plan.blocked.empty() ? plan::Outcome::Changes : plan::Outcome::Blocked;
+  if (block || !edit.commands.empty() || is_missed)
+    plan.result = plan.blocked.empty() ? plan::Outcome::Changes : plan::Outcome::Blocked;
+  plan.headline = goal_headline(*this, plan);
 }
 
 Result<GoalAnswer> search_goal(const Goal& goal, const GoalSpace& space) {

@@ -107,6 +107,8 @@ struct GoalAnswer {
   std::optional<plan::Blocked> block{};
   bool may_be_missed = false;  ///< with a plausible choice of the scheduler
   bool is_missed = false;      ///< a saved edit no longer reaches the goal
+  std::string aim{};           ///< "survive the loss of 2 hosts"; empty if it was not checked
+  std::string growth{};        ///< what the edit achieves, if the goal is to hold more data
 
   /// `plan` is the ordinary plan of the edit.
   void add_to(plan::Plan& plan) const;

@@ -6,8 +6,8 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
+#include "ballast/report/summary.hpp"
 #include "report/checks.hpp"
-#include "report/text.hpp"
 #include "report/verdict.hpp"
 
 namespace ballast::operators {
@@ -101,7 +101,7 @@ std::string add_progress(const plan::Plan& rest, const Activity& activity,
   }
   add("now", activity.running);
   add("waiting", {current_wait(rest, activity)});
-  add("to do", mapped(report::short_outline_of(rest).items, &report::OutlineItem::text));
+  add("to do", mapped(report::outline_of(rest).items, &report::OutlineItem::text));
   const bool is_stuck = !rest.blocked.empty() && left > 0;
   add("left",
       {is_stuck ? fmt::format("{} not up to date, and the change is blocked.",

@@ -310,26 +310,28 @@ void RollFindings::add_inventory(const Pool& pool, const NameSet& selected,
 
 void RollFindings::add_deadlines(const std::map<std::int64_t, std::string>& deadlines,
                                  std::optional<std::int64_t> node_minutes) {
-  std::vector<std::string> all;
+  std::vector<std::string> kept;
   std::vector<std::string> missed;
   ValueMap objects;
   NameSet effects;
   for (const auto& [seconds, effect] : deadlines) {
     // The waves can have different limits, of which the earliest counts.
     if (!effects.insert(effect).second) continue;
-    all.push_back(fmt::format("{} after {}", effect, duration_text(seconds)));
-    if (node_minutes && 60 * *node_minutes >= seconds) missed.push_back(all.back());
+    const bool is_missed = node_minutes && 60 * *node_minutes >= seconds;
+    (is_missed ? missed : kept)
+        .push_back(fmt::format("{} after {}", effect, duration_text(seconds)));
     objects.emplace_back(std::to_string(seconds), ValueMap{{"seconds", seconds}, {"text", effect}});
   }
   plan_.objects.set("deadline", std::move(objects));
-  if (!all.empty())
-    plan_.notes.push_back({"N-TIME-LIMIT", "if pods stay down, " + join(all, "; ")});
+  if (!kept.empty())
+    plan_.notes.push_back({"N-TIME-LIMIT", "if pods stay down, " + join(kept, "; ")});
   if (missed.empty()) return;
   plan_.warnings.push_back(
       {"W-TIME-LIMIT",
        plan::Severity::Warning,
-       fmt::format("each node takes {}, but {}", duration_text(60 * node_minutes.value_or(0)),
-                   join(missed, "; ")),
+       fmt::format("each node takes {}, but {}. Raise the limit for the roll, or shorten the work "
+                   "on each node",
+                   duration_text(60 * node_minutes.value_or(0)), join(missed, "; ")),
        {},
        {}});
 }

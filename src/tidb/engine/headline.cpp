@@ -12,6 +12,7 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "core/notations.hpp"
+#include "plan/changes.hpp"
 #include "report/system_table.hpp"
 #include "tidb/engine/to_plan.hpp"
 
@@ -121,13 +122,18 @@ bool is_failover_size(const Input& input, const SetSummary& set) {
 }
 
 /// "tikv pods 3 -> 5", or "3 tikv" for a new cluster.
-std::vector<std::string> size_changes(const Input& input, const Outcome& outcome) {
+std::vector<std::string> size_changes(const Input& input, const Outcome& outcome, bool has_values) {
   std::vector<std::string> parts;
   for (const SetSummary& set : outcome.summary) {
     if (set.now == set.wished || is_failover_size(input, set)) continue;
-    parts.push_back(input.live.exists
-                        ? fmt::format("{} pods {} -> {}", summary_label(set), set.now, set.wished)
-                        : fmt::format("{} {}", set.wished, summary_label(set)));
+    const std::string label = summary_label(set);
+    if (!input.live.exists) {
+      parts.push_back(fmt::format("{} {}", set.wished, label));
+    } else if (has_values) {
+      parts.push_back(fmt::format("{} pods {} -> {}", label, set.now, set.wished));
+    } else {
+      parts.push_back(fmt::format("{} {} pods", set.wished > set.now ? "more" : "fewer", label));
+    }
   }
   return parts;
 }
@@ -146,7 +152,8 @@ std::string first_reason(const Outcome& outcome) {
 std::string goal_text(const Input& input, const Outcome& outcome, const plan::Plan& plan) {
   constexpr std::size_t kMostSets = 4;
   const std::string cluster = plan::cluster_label(plan);
-  const std::string sizes = listed(size_changes(input, outcome), kMostSets);
+  const std::string sizes =
+      listed(size_changes(input, outcome, !plan::lists_values(plan)), kMostSets);
   if (!input.live.exists)
     return fmt::format("Create {}{}.", cluster, sizes.empty() ? "" : " with these pods: " + sizes);
   std::vector<std::string> suspended;
@@ -177,7 +184,7 @@ std::string goal_text(const Input& input, const Outcome& outcome, const plan::Pl
         change = {change.path.substr(0, at + rules.size()), "", ""};
     }
   }
-  std::string changes = plan::changes_in_short(fields);
+  std::string changes = plan::changes_for_headline(plan, fields);
   changes = sizes + (sizes.empty() || changes.empty() ? "" : "; ") + changes;
   if (!moves.empty()) {
     const auto parts = mapped(moves, [](const VersionMove& move) {

@@ -161,7 +161,7 @@ class ComponentReview : public ComponentView {
     journal_.warn("W-CLAIM-LEFT", std::string(row_.name),
                   fmt::format("the operator keeps these PVCs, so their disk space "
                               "stays in use until you delete them or scale out again: {}",
-                              join(claims, ", ")));
+                              listed(claims, 30)));
   }
 
   /// A pod whose PVC is missing starts without its data.

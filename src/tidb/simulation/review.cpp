@@ -187,7 +187,7 @@ void check_known_differences(const Input& input, Outcome& outcome) {
                 "without a PD quorum, the later steps may never happen, or be forced all at once");
   } else if (races_with_block(input, outcome)) {
     add_warning(outcome, "W-STEPS-UNCERTAIN", input.desired.name,
-                "before the block, the rollout can get further, or less far, than the plan shows");
+                "the operator may restart more or fewer pods than shown before the block stops it");
   }
   for (const LiveSet& live : all_sets(input.live)) {
     const SetSpec* spec = input.desired.find(live.component, live.name);

@@ -439,9 +439,10 @@ class StoreCheck {
         (changes_.are_rules_known || input_.live.placement_rules_off)) {
       before_value.set("tolerated_failure", tolerance_value(forecast_.tolerance_before));
       after_value.set("tolerated_failure", tolerance_value(expected().tolerance));
-      text += fmt::format(". Tolerated failure: {} now, {} afterwards",
-                          tolerance_text(forecast_.tolerance_before),
-                          tolerance_text(expected().tolerance));
+      const std::string now = tolerance_text(forecast_.tolerance_before);
+      if (const std::string later = tolerance_text(expected().tolerance); later != now)
+        text +=
+            fmt::format(". The Regions then tolerate the failure of {} instead of {}", later, now);
     }
     outcome_.notes.push_back({"N-PLACEMENT", std::move(text)});
     const double highest = std::ranges::max(
