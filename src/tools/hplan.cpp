@@ -13,8 +13,10 @@
 #include "ballast/report/formats.hpp"
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/core/wrap_width.hpp"
 #include "ballast/report/summary.hpp"
+#include "ballast/report/words.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/driver/plan_check.hpp"
@@ -26,6 +28,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 
 namespace ballast::tools {
 namespace {
@@ -49,13 +52,15 @@ const cli::Usage& usage() {
       {"Examples:", "  # Check a saved plan against the local Ganeti cluster.",
        "  hplan check -L plan.json", "  # Write the remaining steps as a script.",
        "  hplan resume -L --shell --output rest.sh plan.json",
+       "  # Check the health of a database as it will be after a plan.",
+       "  hplan after --current DIR plan.json | htidb status -",
        "  # Print a plan as a pull-request comment.",
        "  hplan show --format markdown --summary plan.json"},
       {{"show", "print the plan in any format"},
        {"check", "check whether the plan is still valid"},
        {"resume", "print the remaining steps"},
        {"undo", "print a plan that reverts the finished steps"},
-       {"after", "print the snapshot as it will be after the plan"},
+       {"after", "print the state of the cluster after the plan, as input for the next tool"},
        {"diff", "compare two plans or two snapshots"}}};
   return kUsage;
 }
@@ -236,12 +241,6 @@ class Run {
   }
 
   int against_operator(const std::string& command, const plan::Plan& plan) {
-    if (command == "after") {
-      return failure(
-          {"\"after\" works only with Ganeti plans; it cannot write a snapshot of an operator's "
-           "cluster",
-           {}});
-    }
     if (wishes_.made > 0) {
       return failure(
           {"--made works only with Ganeti plans; the progress of an operator's plan is read from "
@@ -251,17 +250,19 @@ class Run {
     const bool is_way_back = command == "undo";
     cli::ExitPolicy policy = cli::policy_of(wishes_.output);
     policy.fails_on_block = true;
-    auto today = plan_today(plan, wishes_.planner_options, is_way_back, policy);
+    Replan wanted = is_way_back ? Replan::Undo : Replan::Rest;
+    if (command == "after") wanted = Replan::RestAndState;
+    auto today = plan_today(plan, wishes_.planner_options, wanted, policy);
     if (!today) return failure(today.error());
     if (const Status same = check_same_cluster(plan, today->plan); !same)
       return failure({same.error().message, {file_}});
 
     if (today->may_lack_desired) {
-      if (is_way_back) {
-        return failure(
-            {"with these inputs, there is no change to undo. Give the inputs that the "
-             "plan was made from, including --desired",
-             {}});
+      if (wanted != Replan::Rest) {
+        return failure({fmt::format("with these inputs, there is no change to {}. Give the inputs "
+                                    "that the plan was made from, including --desired",
+                                    is_way_back ? "undo" : "apply"),
+                        {}});
       }
       streams_.err(
           "hplan: warning: --desired was not given, so the spec in --current counts as the desired "
@@ -269,9 +270,31 @@ class Run {
           "again.\n");
     }
 
+    if (command == "after") return print_next_state(plan, *today);
     if (command == "check")
       return print_check(plan, std::move(today->check), today->plan, today->progress);
     return cli::print_plan_under(policy, std::move(today->plan), wishes_.output, "hplan", streams_);
+  }
+
+  /// The next tool of a pipeline sees only the state, so a plan that cannot finish yields none.
+  int print_next_state(const plan::Plan& plan, const PlanToday& today) {
+    const auto reject = [&](const std::string& cause) {
+      streams_.err(fitted("hplan: there is no state after this plan. " + cause));
+      return cli::kBlocked;
+    };
+    const report::Level level = report::review_of(today.plan).level;
+    const std::string verdict = report::one_line(report::verdict_of(today.plan).assessment) + "\n";
+    if (level == report::Level::Blocked) return reject(verdict);
+    if (!today.check.holds())
+      return reject(report::Recheck(plan, today.check, today.plan, today.progress).text());
+    if (!today.state)
+      return failure({"a temporary drain ends in the state in which it began", {file_}});
+
+    if (level == report::Level::Unsafe) streams_.err(fitted("hplan: warning: " + verdict));
+    for (const std::string& warning : today.state->warnings)
+      streams_.err(fmt::format("hplan: warning: {}\n", warning));
+    return cli::write_output(operators::state_stream(today.state->files), wishes_.output, "hplan",
+                             streams_);
   }
 
   [[nodiscard]] bool has_snapshot() const {
@@ -346,8 +369,12 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
   constexpr std::array<std::string_view, 6> kCommands = {"show", "check", "resume",
                                                          "undo", "after", "diff"};
   if (!contains(kCommands, words[0])) {
-    return wrong_usage(
-        wishes, "unknown command " + quoted(words[0]) + did_you_mean(words[0], kCommands), streams);
+    std::error_code ignored;
+    const std::string hint =
+        words[0] == "-" || std::filesystem::exists(words[0], ignored)
+            ? "; to print this plan, run hplan show " + visible(shell_word(words[0]))
+            : did_you_mean(words[0], kCommands);
+    return wrong_usage(wishes, "unknown command " + quoted(words[0]) + hint, streams);
   }
   if (!has_form(words[0], wishes.output.format)) {
     return wrong_usage(wishes,
@@ -356,7 +383,9 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
                        streams);
   }
   if (contains(wishes.planner_options, "write-state", &cli::GivenOption::name))
-    streams.err("hplan: warning: --write-state has no effect; give it to hfdb or htidb\n");
+    streams.err(
+        "hplan: warning: --write-state has no effect; use hplan after, or give it to hfdb or "
+        "htidb\n");
   wishes.settings.output.format = wishes.output.format;
   wishes.settings.load.counts_once = true;  // as when the plan was saved
   if (words[0] == "diff") {

@@ -29,7 +29,7 @@ void add_collecting(std::vector<cli::Option>& options, const cli::TableRow& row,
   option.help = fmt::format("{}: {}", tool, option.help);
   option.group = "Read an operator's cluster, for plans of hfdb and htidb";
   option.listed_for.emplace();
-  if (row.is_for("hplan")) option.listed_for = {"check", "resume", "undo"};
+  if (row.is_for("hplan")) option.listed_for = {"check", "resume", "undo", "after"};
   option.needs.clear();
   option.excludes.clear();
   option.apply = [&given, name = option.name](std::optional<std::string_view> value) -> Status {
@@ -110,7 +110,7 @@ Result<std::unique_ptr<operators::Frontend>> planner_with(bool is_fdb,
   return planner;
 }
 
-Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& given, bool is_undo,
+Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& given, Replan wanted,
                              const cli::ExitPolicy& policy) {
   if (saved.system == plan::System::Kubernetes)
     return fail(fmt::format("hplan cannot recompute a plan of {}; run that program again",
@@ -130,7 +130,9 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
       request.comparison.premise = engine::Premise::WhatIsDenied;
     return request;
   };
-  const engine::Request request = request_for(is_undo);
+  const bool is_undo = wanted == Replan::Undo;
+  engine::Request request = request_for(is_undo);
+  request.wants_state = wanted == Replan::RestAndState;
   const auto inputs = (*planner)->read(request);
   if (!inputs) return fail(joined_errors(inputs.error()));
   engine::Answer answer = (*planner)->answer(*inputs, request);
@@ -146,7 +148,7 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
       !knows_edit && is_idle(answer) &&
       (!is_undo || is_idle((*planner)->answer(*inputs, request_for(false))));
   return PlanToday{std::move(answer->plan).value(), std::move(answer->check).value(),
-                   may_lack_desired, answer->progress};
+                   may_lack_desired, answer->progress, std::move(answer->state)};
 }
 
 Result<engine::Response> roll_today(const plan::Plan& saved, const cli::GivenOptions& given) {

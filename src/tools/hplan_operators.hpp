@@ -6,6 +6,8 @@
 #include "ballast/plan/plan.hpp"
 #include "operators/cli/frontend.hpp"
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -29,10 +31,13 @@ struct PlanToday {
   /// even if the change was never applied.
   bool may_lack_desired = false;
   report::StageProgress progress{};
+  std::optional<operators::NextState> state{};  ///< none for a plan that leaves no new state
 };
 
+enum class Replan : std::uint8_t { Rest, RestAndState, Undo };
+
 /// What is left of a saved plan, or its undo, with the plan's own options and the `given` ones.
-Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& given, bool is_undo,
+Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& given, Replan wanted,
                              const cli::ExitPolicy& policy);
 
 /// The waves of a saved roll, as they are judged on the given inputs.

@@ -133,6 +133,9 @@ using LoadResult = tl::expected<Loaded, std::vector<Diagnostic>>;
 /// Like load(), but it ignores what the request says about files and the clock.
 LoadResult load_inputs(operators::InputSet inputs, const LoadRequest& request);
 
+/// For inputs that have nothing but the database's status.
+LoadResult load_status(const operators::InputSet& inputs, const LoadRequest& request);
+
 /// Like load_together(), for objects that have been loaded one by one from the `manifests`.
 tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
     std::vector<LoadResult> loaded, const std::vector<std::string>& manifests);

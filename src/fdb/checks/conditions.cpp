@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
@@ -37,6 +38,18 @@ std::vector<std::string> groups_with(const World& world, Condition condition) {
     return !one.is_marked() && one.conditions.has(condition);
   };
   return filtered(world.groups, has_it, &Member::id);
+}
+
+/// With only the status, these stand in for the process groups that have a problem.
+template <class Predicate>
+std::vector<std::string> loose_processes(const World& world, Predicate has_problem) {
+  std::vector<std::string> ids;
+  if (!is_status_only(*world.snapshot)) return ids;
+  for (const ForeignProcess& other : world.db.foreign) {
+    if (!has_just_died(other) && std::invoke(has_problem, other.process))
+      append_once(ids, other.group);
+  }
+  return ids;
 }
 
 void add_group_conditions(const World& world, std::initializer_list<Condition> conditions,
@@ -191,7 +204,8 @@ void find_healing(const Examined& at, judge::Conditions& found) {
     found.push_back({"the replication is not known, because the data distributor is starting"});
   } else if (at.db.data_is_healthy) {
     return;
-  } else if (std::ranges::any_of(at.world.groups, &Member::has_excluded_process)) {
+  } else if (std::ranges::any_of(at.world.groups, &Member::has_excluded_process) ||
+             !loose_processes(at.world, &Process::is_excluded).empty()) {
     // FoundationDB calls every exclusion of a storage server "healing".
     found.push_back({.text = "the database moves data away from excluded servers",
                      .role = "storage",
@@ -221,7 +235,11 @@ void find_unschedulable_pods(const Examined& at, judge::Conditions& found) {
 }
 
 void find_low_space(const Examined& at, judge::Conditions& found) {
-  if (auto full = nearly_full_groups(*at.world.snapshot); !full.empty()) {
+  std::vector<std::string> full = nearly_full_groups(*at.world.snapshot);
+  append_all(full, loose_processes(at.world, [](const Process& process) {
+               return free_share(process).value_or(1) < 0.1;
+             }));
+  if (!full.empty()) {
     found.push_back({"less than 10 % of the space is free on " + listed(full), std::move(full)});
   } else if (at.state.fullest > kDangerousShare + 1e-6) {
     found.push_back({"the fullest disk has too little space to take over from a failed one"});
@@ -314,6 +332,8 @@ void find_region_lag(const Examined& at, judge::Conditions& found) {
 
 void find_disk_errors(const Examined& at, judge::Conditions& found) {
   add_group_conditions(at.world, {Condition::ProcessHasIoError}, found);
+  if (auto ids = loose_processes(at.world, &Process::has_io_error); !ids.empty())
+    found.push_back({"disk errors or timeouts on " + listed(ids), std::move(ids)});
 }
 
 void find_stopped_movement(const Examined& at, judge::Conditions& found) {
@@ -483,10 +503,34 @@ judge::PeerGroup stateful_group(const Examined& at, const std::vector<judge::Pod
   return group;
 }
 
+std::vector<judge::Pod> judged_processes(const World& world) {
+  std::vector<judge::Pod> pods;
+  for (const Worker& worker : workers_of(world)) {
+    const std::string id(worker.id);
+    if (worker.owns_disk) pods.push_back({id, id, std::string(name(worker.process_class))});
+    judge::Pod& pod = pods.back();
+    pod.node = node_of(worker);
+    pod.holds_data = pod.holds_data || worker.holds_data;
+    pod.is_stateful =
+        pod.is_stateful || worker.holds_data || worker.holds_log || worker.process->is_coordinator;
+    // A process without a class can have any role.
+    if (worker.holds_data) pod.role = "storage";
+  }
+  return pods;
+}
+
 judge::State judged_state(const Examined& at) {
   const World& world = at.world;
   const Cluster& snapshot = *world.snapshot;
   judge::State state{plan::System::Fdb, snapshot.name_space, snapshot.now};
+  state.doubts = snapshot.disagreements;
+  state.assumptions = snapshot.assumptions;
+  if (is_status_only(snapshot)) {
+    state.is_database_only = true;
+    state.pods = judged_processes(world);
+    return state;
+  }
+
   state.pods = mapped(world.groups, [&](const Member& one) {
     judge::Pod pod = judged_pod(world, one);
     pod.is_dispensable = is_dispensable(at, one);
@@ -500,8 +544,6 @@ judge::State judged_state(const Examined& at) {
   if (world.spec.skip) state.pause_field = "spec.skip";
   if (const std::string field = forbidden_field(world.spec, world.options.flags); !field.empty())
     state.rejection = "the operator rejects the spec, because its flag " + field;
-  state.doubts = snapshot.disagreements;
-  state.assumptions = snapshot.assumptions;
   if (!snapshot.database.is_given) {
     state.assumptions.push_back(
         {"database-assumed", "the database's own status shows no problem (give --status)"});
@@ -540,11 +582,25 @@ judge::Diagnosis diagnose(World start, judge::Question question, const Planned* 
   return diagnosis;
 }
 
+Planned without_operator(const World& start) {
+  Planned rest{{start, Ending::Reconciled, {}, {}, {}, 0}, {}};
+  rest.plan.system = plan::System::Fdb;
+  // No step ends this state, so its forecast applies.
+  rest.simulation.world.states.front().lasts = true;
+
+  WarningList list(*start.snapshot, start.spec, start.options, rest.simulation);
+  warn_of_data_movement(list);
+  rest.plan.warnings = list.take();
+  return rest;
+}
+
 judge::Diagnosis diagnose_for_drain(const World& start, judge::NameSet nodes) {
   const Cluster& snapshot = *start.snapshot;
   PlanOptions options = start.options;
   options.drained_nodes.clear();
-  const Planned rest = make_plan(snapshot, snapshot.spec, options, snapshot.generation);
+  const Planned rest = is_status_only(snapshot)
+                           ? without_operator(start)
+                           : make_plan(snapshot, snapshot.spec, options, snapshot.generation);
   return diagnose(start, {judge::Purpose::Drain, std::move(nodes)}, &rest);
 }
 

@@ -12,6 +12,10 @@ namespace ballast::fdb {
 /// `rest` must have the work that the operator has left.
 judge::Diagnosis diagnose(World start, judge::Question question, const Planned* rest = nullptr);
 
+/// Stands for the operator's work if only the status is known: no steps, and the dangers that lie
+/// ahead of the database by itself.
+Planned without_operator(const World& start);
+
 /// The diagnosis for a wave. It plans what the operator has left to do for the current spec.
 judge::Diagnosis diagnose_for_drain(const World& start, judge::NameSet nodes);
 

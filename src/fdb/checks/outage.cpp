@@ -151,13 +151,15 @@ class OutagePlanner {
       return block(
           "outage", "the database would not be available: " + down.loss(),
           world_.db.maintenance_zone.empty()
-              ? "take fewer nodes down at a time, wait until no replica is missing, or omit "
-                "--temporary to move the processes away first"
+              ? fmt::format(
+                    "take fewer nodes down at a time, wait until no replica is missing, or "
+                    "{} to move the processes away first",
+                    is_status_only(snapshot_) ? "run exclude in fdbcli" : "omit --temporary")
               : fmt::format("zone {} is under maintenance, and counts as down. When its processes "
                             "are back, run maintenance off in fdbcli",
                             world_.db.maintenance_zone));
     }
-    wave_.cordon(outage_.nodes);
+    if (!is_status_only(snapshot_)) wave_.cordon(outage_.nodes);
     await_processes();
     if (moves) change_coordinators(*moved);
     const World& prepared = moves ? *moved : world_;
@@ -198,7 +200,7 @@ class OutagePlanner {
         "the database stays available, and then tolerates {}",
         margin == 0 ? "no further " + series_.unit + " failure"
                     : counted(std::int64_t{margin}, "more " + series_.unit + " failure"));
-    if (!snapshot_.given.pods)
+    if (!snapshot_.given.pods && !is_status_only(snapshot_))
       note("outage-by-status", "If the pods are as healthy as the status says, " + result + ".");
     plan_.notes.insert(plan_.notes.begin(), {"outage-margin", result});
   }
@@ -206,9 +208,8 @@ class OutagePlanner {
   [[nodiscard]] std::vector<plan::Subject> group_subjects(
       const std::vector<std::string>& ids) const {
     GroupClasses classes(snapshot_);
-    return mapped(ids, [&](const auto& id) {
-      return plan::Subject{"process_group", id, classes.of(id)};
-    });
+    const char* kind = is_status_only(snapshot_) ? "server" : "process_group";
+    return mapped(ids, [&](const auto& id) { return plan::Subject{kind, id, classes.of(id)}; });
   }
 
   [[nodiscard]] std::string fdbcli(const std::string& command) const {
@@ -312,8 +313,8 @@ class OutagePlanner {
         heals ? healing_text() : "The database cannot safely restore their replicas elsewhere";
     if (is_danger) advice = "First reduce the writes, or enlarge the log volumes";
     const std::string text = fmt::format(
-        "logs keep all writes meanwhile: {}. That is the deadline for the pods to be back. {}",
-        log.text(), advice);
+        "logs keep all writes meanwhile: {}. That is the deadline for the {} to be back. {}",
+        log.text(), is_status_only(snapshot_) ? "servers" : "pods", advice);
     if (seconds >= kMaintenanceSeconds) return note("outage-deadline", "the " + text);
     if (heals) return warn("outage-deadline", "The " + text + ".");
     plan_.warnings.push_back({"log-deadline",
@@ -478,7 +479,7 @@ class OutagePlanner {
     // The operator gives every pod emptyDir volumes for its binaries and trace logs.
     wave_.end_with_notes(
         "then", true,
-        "wait until hfdb status reports a healthy cluster" +
+        "wait until hfdb status finds no problem" +
             (replacements.enabled
                  ? fmt::format(". The operator replaces process groups that are down for {} min",
                                replacements.failure_seconds / 60)

@@ -160,6 +160,16 @@ plan::FaultDomain fault_domain_in(const World& world) {
   return {fault_unit(world), known.survives_zone_loss()};
 }
 
+/// Why the database does not survive the loss of one more host.
+std::string host_limit(const World& world, const Availability& now, std::int64_t hosts) {
+  const std::string& mode = live_configuration(world.db, world.spec).redundancy_mode;
+  if (hosts >= redundancy_of(mode).fault_tolerance) return "the redundancy mode " + mode;
+
+  const std::int64_t quorum = std::ssize(world.db.coordinators) / 2 + 1;
+  if (now.reachable_coordinators() - hosts <= quorum) return "the number of coordinators";
+  return "too few hosts for the replicas, logs or coordinators, or several of them on one host";
+}
+
 /// Only the storage class counts, because data on the log pods endangers the commits.
 std::optional<operators::Headroom> storage_headroom(const World& world, const Workers& workers) {
   const DatabaseConfiguration& live = live_configuration(world.db, world.spec);
@@ -190,6 +200,10 @@ std::optional<operators::Headroom> storage_headroom(const World& world, const Wo
 std::string fault_unit(const World& world) {
   const FaultDomain& domain = world.spec.fault_domain;
   if (world.spec.uses_distribution()) return "logical fault domain";
+  if (is_status_only(*world.snapshot)) {
+    const auto is_by_host = [](const Worker& worker) { return worker.zone == node_of(worker); };
+    return std::ranges::all_of(workers_of(world), is_by_host) ? "host" : "fault domain";
+  }
   std::set<std::string_view> units;
   for (const Member& group : world.groups) {
     const std::string& node = host_of(group);
@@ -236,7 +250,11 @@ operators::Resilience resilience_of(const World& world) {
   if (!state.is_readable || !now.loss().empty()) return found;
   // The status can report a lower tolerance than the processes explain.
   found.hosts = now.tolerated(FailureUnit::Node, std::max(0, state.zone_failures));
-  if (found.hosts > 1 && overfills_without_two_hosts(world, workers)) found.hosts = 1;
+  if (!found.is_degraded) found.host_limit = host_limit(world, now, found.hosts.value_or(0));
+  if (found.hosts > 1 && overfills_without_two_hosts(world, workers)) {
+    found.hosts = 1;
+    found.host_limit = "the free space of the other disks";
+  }
   found.zone_loss = zone_loss_in(world, now);
   if (found.hosts == 0 && found.zone_loss == "")
     found.zone_loss = "the status reports no fault tolerance";

@@ -96,8 +96,9 @@ class FdbFrontend final : public operators::Frontend {
   Settings settings_;
 };
 
-operators::Answer answer_to(const std::string& command, Settings& settings, cli::Streams& streams) {
-  FdbFrontend frontend(settings);
+operators::Answer answer_to(const std::string& command, FdbFrontend& frontend,
+                            cli::Streams& streams) {
+  const Settings& settings = frontend.settings();
   if (command != "spread" && command != "groups" && command != "fix-addresses")
     return run_command(frontend, command, streams);
 
@@ -127,8 +128,11 @@ operators::Answer answer_to(const std::string& command, Settings& settings, cli:
 std::unique_ptr<operators::Frontend> make_frontend() { return std::make_unique<FdbFrontend>(); }
 
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
-  return operators::run(operators::System<Settings>{kProgram, usage, option_table, answer_to},
-                        invocation, streams);
+  FdbFrontend frontend;
+  const auto subcommand = [&](const std::string& command, cli::Streams& to) {
+    return answer_to(command, frontend, to);
+  };
+  return operators::run_program(frontend, subcommand, invocation, streams);
 }
 
 operators::OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words,

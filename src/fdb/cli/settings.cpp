@@ -191,9 +191,12 @@ void settle(Settings& s) {
 cli::Usage usage() {
   return {
       "hfdb",
-      "hfdb SUBCOMMAND --current FILE|DIR [OPTION...]",
+      "hfdb SUBCOMMAND [FILE|DIR|-]... [OPTION...]",
       "Predicts what the FoundationDB Kubernetes operator does. It only reads files.",
-      {std::string(operators::kExitStatuses), "", "Examples:", "  # Plan an upgrade.",
+      {std::string(operators::kExitStatuses), "",
+       "Examples:", "  # Check the health of a database, and whether a host may go down.",
+       "  fdbcli --exec 'status json' | hfdb status -",
+       "  fdbcli --exec 'status json' | hfdb drain --temporary --node n2 -", "  # Plan an upgrade.",
        "  hfdb plan --current cluster.yaml --status status.json --set version=7.4.1",
        "  # Plan the change to an edited manifest, and print every step.",
        "  hfdb plan --current cluster.yaml --desired new.yaml -v",

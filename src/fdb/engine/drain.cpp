@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Permanent and temporary drains, and the database as a member of a pool.
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
@@ -89,9 +90,10 @@ tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
 
 /// An error if the inputs cannot show what the selection names.
 engine::OrErrors<void> check_drain_inputs(const LoadedCluster& cluster) {
+  const DrainSelection& wanted = cluster.options.drain;
+  if (is_status_only(cluster.loaded.snapshot) && wanted.node_labels.empty()) return {};
   if (cluster.loaded.snapshot.groups.empty())
     return engine::rejection(no_groups_error(cluster.inputs));
-  const DrainSelection& wanted = cluster.options.drain;
   const Given& given = cluster.loaded.snapshot.given;
   if ((!wanted.nodes.empty() || !wanted.node_labels.empty()) && !given.pods)
     return engine::rejection(no_pods_error(cluster.inputs, "--node", "nodes"));
@@ -148,6 +150,36 @@ engine::OrErrors<void> check_outage_inputs(const LoadedCluster& cluster, const c
   return {};
 }
 
+/// Without pods, a host is known by its machine ID, or by the address of one of its processes.
+std::set<std::string> machines_named(const std::string& name, const Cluster& snapshot) {
+  std::set<std::string> machines;
+  for (const ForeignProcess& other : snapshot.database.foreign) {
+    const Process& process = other.process;
+    if (process.machine == name || contains(process.addresses, name, &Address::host))
+      machines.insert(process.machine);
+  }
+  machines.erase("");
+  return machines;
+}
+
+/// A mistyped name must not look like a host without processes.
+tl::unexpected<std::vector<Diagnostic>> refuse_place(const DrainPart& part,
+                                                     const Cluster& snapshot) {
+  const bool is_zone = part.option == "--zone";
+  std::set<std::string> known;
+  for (const ForeignProcess& other : snapshot.database.foreign) {
+    const Process& process = other.process;
+    known.insert(visible(is_zone ? process.zone : process.machine));
+    if (is_zone) known.insert({visible(process.data_hall), visible(process.data_center)});
+  }
+  known.erase("");
+
+  return engine::rejection({"F017", part.option,
+                            fmt::format("the status has no process {} {}; it has {}",
+                                        is_zone ? "in the zone" : "on the host", quoted(part.value),
+                                        listed(std::vector(known.begin(), known.end()), 20))});
+}
+
 engine::Answer temporary_drain(const LoadedCluster& cluster) {
   if (const auto usable = check_outage_inputs(cluster, "--temporary"); !usable)
     return tl::unexpected(usable.error());
@@ -160,7 +192,14 @@ engine::Answer temporary_drain(const LoadedCluster& cluster) {
     auto nodes = nodes_of(part, snapshot);
     auto groups = part.option == "--zone" ? zone_members(snapshot, part.value).groups
                                           : std::set<std::string>();
-    if (nodes.empty() && groups.empty()) return refuse_part(part, snapshot);
+    if (is_status_only(snapshot)) {
+      if (part.option == "--node") nodes = machines_named(part.value, snapshot);
+      // A database that is down lists few processes or none, and blocks every drain.
+      if (nodes.empty() && groups.empty() && snapshot.database.is_available)
+        return refuse_place(part, snapshot);
+    } else if (nodes.empty() && groups.empty()) {
+      return refuse_part(part, snapshot);
+    }
     outage.nodes.merge(nodes);
     outage.groups.merge(groups);
   }

@@ -97,8 +97,11 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
   if (inputs.is_predicted && options.load.operator_version.is_known())
     options.load.running_operator = options.load.operator_version;
 
-  if (inputs.peers.empty()) {
-    auto loaded = load_inputs(inputs, options.load);
+  if (auto enough = check_answerable(inputs, request, "F017", "FoundationDBCluster"); !enough)
+    return tl::unexpected(enough.error());
+  if (inputs.peers.empty() || inputs.is_database_only()) {
+    auto loaded = inputs.is_database_only() ? load_status(inputs, options.load)
+                                            : load_inputs(inputs, options.load);
     if (!loaded) return tl::unexpected(loaded.error());
     return LoadedCluster{inputs, request, std::move(options), std::move(*loaded)};
   }

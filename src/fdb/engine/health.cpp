@@ -14,6 +14,7 @@
 #include "fdb/checks/resilience.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/engine/questions.hpp"
+#include "fdb/simulation/replication.hpp"
 #include "operators/engine/progress.hpp"
 #include "operators/input/object_health.hpp"
 #include "report/verdict.hpp"
@@ -25,7 +26,7 @@ namespace ballast::fdb {
 namespace {
 
 /// The lines about availability, replication and space.
-std::string fact_lines(const Analysis& analysis, const std::string& unit) {
+std::string fact_lines(const Analysis& analysis, const std::string& unit, bool has_operator) {
   using operators::status_line;
   if (!analysis.is_known) {
     const std::string problem = analysis.is_available ? analysis.replication : "unavailable";
@@ -36,7 +37,9 @@ std::string fact_lines(const Analysis& analysis, const std::string& unit) {
       analysis.is_available && analysis.commits && analysis.is_readable ? "yes" : "NO";
   if (!analysis.primary.empty()) available += ", primary data center " + analysis.primary;
   std::string text = status_line("available", available);
-  text += status_line("replication", analysis.replication.empty() ? "full" : analysis.replication);
+  // The conditions below say what is missing.
+  if (analysis.is_available)
+    text += status_line("replication", analysis.replication.empty() ? "full" : "see below");
   std::string coordinators = fmt::format("{} of {} reachable", analysis.coordinators_reachable,
                                          analysis.coordinators_total);
   if (!analysis.coordinators.empty()) coordinators += "; " + analysis.coordinators;
@@ -56,7 +59,7 @@ std::string fact_lines(const Analysis& analysis, const std::string& unit) {
         "engine",
         counted(std::int64_t{analysis.unconverted_servers}, "storage server") + " left to convert");
   }
-  if (analysis.steps == 0 && analysis.blocked.empty() && analysis.left.empty())
+  if (has_operator && analysis.steps == 0 && analysis.blocked.empty() && analysis.left.empty())
     text += status_line("reconciled", "yes");
   return text;
 }
@@ -187,10 +190,13 @@ report::Document analysis_document(const Analysis& analysis, const Cluster& clus
   document.tool = "hfdb";
   document.summary.set("name", cluster.name)
       .set("namespace", cluster.name_space)
-      .set("is_well", analysis.is_well())
-      .set("is_reconciled",
-           analysis.left.empty() && analysis.steps == 0 && analysis.blocked.empty())
-      .set("steps_left", analysis.steps);
+      .set("is_well", analysis.is_well());
+  if (!is_status_only(cluster)) {
+    document.summary
+        .set("is_reconciled",
+             analysis.left.empty() && analysis.steps == 0 && analysis.blocked.empty())
+        .set("steps_left", analysis.steps);
+  }
   if (analysis.is_known) {
     document.summary.set("is_available", analysis.is_available)
         .set("is_fully_replicated", analysis.replication.empty())
@@ -227,27 +233,40 @@ report::Document analysis_document(const Analysis& analysis, const Cluster& clus
   return document;
 }
 
+/// What the operator has left to do.
+engine::OrErrors<CheckedPlan> work_left(const LoadedCluster& cluster, const World& now,
+                                        bool is_printed) {
+  const Loaded& loaded = cluster.loaded;
+  if (is_status_only(loaded.snapshot)) return CheckedPlan{without_operator(now)};
+  // The script of a roll runs analyze in any state, and only status prints steps.
+  if (is_printed) return checked_plan(cluster, loaded.desired);
+  return CheckedPlan{
+      make_plan(loaded.snapshot, loaded.desired, cluster.options.plan, loaded.desired_generation)};
+}
+
 }  // namespace
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Health& question) {
   const Loaded& loaded = cluster.loaded;
   const Cluster& snapshot = loaded.snapshot;
-  if (snapshot.groups.empty() && !cluster.request.may_have_begun)
+  const bool has_operator = !is_status_only(snapshot);
+  if (has_operator && snapshot.groups.empty() && !cluster.request.may_have_begun)
     return engine::rejection(no_groups_error(cluster.inputs));
 
-  // The script of a roll runs analyze in any state, and only status prints steps.
-  const PlanOptions& options = cluster.options.plan;
-  const engine::OrErrors<CheckedPlan> rest =
-      question.has_progress
-          ? checked_plan(cluster, loaded.desired)
-          : CheckedPlan{make_plan(snapshot, loaded.desired, options, loaded.desired_generation)};
+  World now = make_world(snapshot, loaded.desired, cluster.options.plan);
+  const auto rest = work_left(cluster, now, question.has_progress);
   if (!rest) return tl::unexpected(rest.error());
 
-  World now = make_world(snapshot, loaded.desired, options);
   judge::Conditions conditions = diagnose(now, {judge::Purpose::Health}, &*rest).conditions;
   const operators::Resilience resilience = resilience_of(now);
   update_status(now);
-  const Analysis analysis = analysis_of(now, rest->simulation, conditions);
+  Analysis analysis = analysis_of(now, rest->simulation, conditions);
+  if (!has_operator) {
+    // These compare the database with the desired state.
+    analysis.classes.clear();
+    analysis.left.clear();
+    analysis.coordinators.clear();
+  }
 
   operators::HealthReport health{
       .name_space = snapshot.name_space,
@@ -255,11 +274,12 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& quest
       .now = snapshot.now,
       .conditions = std::move(conditions),
       .document = with_remarks(analysis_document(analysis, snapshot), snapshot),
-      .facts = fact_lines(analysis, fault_unit(now)) + failure_lines(now, rest->simulation),
-      .tables = [analysis] { return "\n" + class_table(analysis); },
+      .facts = fact_lines(analysis, fault_unit(now), has_operator) +
+               failure_lines(now, rest->simulation),
+      .tables = [analysis] { return analysis.classes.empty() ? "" : "\n" + class_table(analysis); },
       .resilience = resilience,
       .has_progress = question.has_progress};
-  if (question.has_progress)
+  if (question.has_progress && has_operator)
     health.progress = operators::add_progress(rest->plan, activity_of(analysis, now, rest->plan),
                                               health.document);
   health.document.options.set("subcommand", question.has_progress ? "status" : "analyze");

@@ -11,6 +11,7 @@
 #include <set>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/simulation/exclude.hpp"
@@ -51,6 +52,17 @@ void add_reported_outage(const Database& db, Assessment& state) {
   state.is_readable = state.is_readable && failed != nullptr && !failed->stops_reads;
 }
 
+std::string unlisted_loss(const World& world) {
+  if (!is_status_only(*world.snapshot))
+    return "the stored bytes show that a storage server of another cluster object is down";
+
+  const ForeignProcess* dead = find_where(world.db.foreign, has_just_died);
+  if (dead == nullptr || dead->process.addresses.empty())
+    return "a storage server is down, because the others hold fewer bytes than all replicas need";
+  return fmt::format("the process at {} has stopped, and may have held replicas",
+                     to_string(dead->process.addresses.front()));
+}
+
 std::string missing_replicas(const World& world, const Workers& workers) {
   const Database& db = world.db;
   if (!db.is_given) return db.full_replication == false ? "not fully replicated" : "";
@@ -65,8 +77,7 @@ std::string missing_replicas(const World& world, const Workers& workers) {
     if (one.has_unready_node && (one.holds_data || one.holds_log))
       return fmt::format("{} runs on {}, which is not Ready", one.id, node_of(one));
   }
-  if (world.lacks_foreign_replica)
-    return "the stored bytes show that a storage server of another cluster object is down";
+  if (world.lacks_foreign_replica) return unlisted_loss(world);
   if (db.messages.contains("possibly_losing_data")) return "the logs report possibly_losing_data";
   return "";
 }

@@ -486,6 +486,10 @@ void find_stranded_data(World& world) {
                                 db.replicas_remaining && !db.foreign.empty() &&
                                 world.spec.shares_database() &&
                                 std::ranges::none_of(world.groups, &Member::has_stranded_data);
+  // Without process groups, nothing else can show the loss, so it counts even while data moves.
+  if (is_status_only(*world.snapshot))
+    world.lacks_foreign_replica =
+        (is_short && db.data_is_healthy) || std::ranges::any_of(db.foreign, has_just_died);
 }
 
 bool can_heal(const World& world) {

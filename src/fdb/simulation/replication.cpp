@@ -71,9 +71,8 @@ void add_workers(Workers& workers, const ProcessGroup& group, const ClusterSpec&
 
 void add_foreign_workers(Workers& workers, const Database& db) {
   for (const ForeignProcess& other : db.foreign) {
-    // For some seconds after a process has died, the status lists it without any locality.
-    const bool is_dead = other.group.empty() && other.process.zone.empty();
-    if (!other.is_assumed && !is_dead) add_worker(workers, other.group, nullptr, other.process);
+    if (!other.is_assumed && !has_just_died(other))
+      add_worker(workers, other.group, nullptr, other.process);
   }
 }
 

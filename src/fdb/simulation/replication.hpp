@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "ballast/core/find.hpp"
 #include "ballast/fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
@@ -49,6 +50,16 @@ Workers workers_of(const World& world);
 Workers snapshot_workers(const Cluster& snapshot);
 /// The workers as they are once the groups in `leaving` are excluded too.
 Workers with_exclusions(Workers workers, const std::vector<const Member*>& leaving);
+
+/// Whether the database's status is the only input. All its processes then lack a process group.
+inline bool is_status_only(const Cluster& snapshot) {
+  return contains(snapshot.assumptions, "A-DATABASE-ONLY", &Remark::code);
+}
+
+/// For some seconds after a process has died, the status lists it without any locality.
+inline bool has_just_died(const ForeignProcess& other) {
+  return other.group.empty() && other.process.zone.empty();
+}
 
 /// Without a status, the processes of the other cluster objects are not known.
 inline bool knows_all_processes(const World& world) {

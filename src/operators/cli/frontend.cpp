@@ -80,6 +80,7 @@ engine::Request Frontend::repeated_request(bool is_undo) {
 
 engine::OrErrors<InputSet> Frontend::read(const engine::Request& request) const {
   InputFiles given = files();
+  given.arguments = arguments_;
   given.takes_desired = !drain() && !request.asks<engine::Roll, engine::JoinPool>();
   // A goal edits one cluster, but its state must not lose the others.
   given.takes_peers =
@@ -112,6 +113,14 @@ engine::Roll roll_of(const CommonSettings& settings, std::vector<std::string> no
           .selector = settings.selector,
           .max_nodes = settings.max_nodes,
           .node_minutes = settings.node_minutes};
+}
+
+int run_program(Frontend& frontend,
+                const std::function<Answer(const std::string&, cli::Streams&)>& subcommand,
+                const cli::Invocation& invocation, cli::Streams& streams) {
+  return run(Planner{frontend.program(), frontend.usage(), cli::subcommand_options(frontend.rows()),
+                     &frontend.settings(), subcommand, &frontend.arguments()},
+             invocation, streams);
 }
 
 Answer run_command(Frontend& frontend, std::string_view command, cli::Streams& streams) {

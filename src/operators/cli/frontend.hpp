@@ -68,6 +68,9 @@ class Frontend {
 
   Output output(cli::Streams& streams) { return {program(), settings(), streams, directories()}; }
 
+  /// The files and directories that the command line names without an option.
+  std::vector<std::string>& arguments() { return arguments_; }
+
  private:
   [[nodiscard]] virtual engine::OrErrors<void> check_usage(std::string_view command) const = 0;
   [[nodiscard]] virtual Value recorded_options() const = 0;
@@ -75,9 +78,16 @@ class Frontend {
   [[nodiscard]] virtual std::vector<StageOptions> later_stages() const = 0;
   [[nodiscard]] virtual Assignments peer_sets() const { return {}; }
   engine::Request edit_request();
+
+  std::vector<std::string> arguments_;
 };
 
 engine::Roll roll_of(const CommonSettings& settings, std::vector<std::string> nodes);
+
+/// The whole program. `subcommand` is as Planner::answer. Returns the exit status.
+int run_program(Frontend& frontend,
+                const std::function<Answer(const std::string&, cli::Streams&)>& subcommand,
+                const cli::Invocation& invocation, cli::Streams& streams);
 
 /// Runs a subcommand that the engine answers, and returns its exit status.
 Answer run_command(Frontend& frontend, std::string_view command, cli::Streams& streams);

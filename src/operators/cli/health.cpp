@@ -37,6 +37,7 @@ std::string resilience_lines(const Resilience& resilience) {
     survival += ": " + resilience.zone_loss.value_or("");
   const std::string growth = growth_text(resilience);
   return (survival.empty() ? "" : status_line("survives", survival)) +
+         (resilience.host_limit.empty() ? "" : status_line("limited by", resilience.host_limit)) +
          (growth.empty() ? "" : status_line("growth", growth));
 }
 

@@ -11,6 +11,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <span>
 #include <system_error>
 #include <utility>
 
@@ -90,9 +91,12 @@ class Run {
     if (parsed->wish != Wish::Run) return tell_of_itself(*parsed, words);
     start_output(planner_.program, *parsed, settings_, streams_);
     std::vector<std::string> arguments;
-    if (const auto given = cli::scan_options(planner_.usage, planner_.options, words, arguments))
-      settings_.command = fmt::format("{} plan{}", planner_.program.tool,
-                                      repeated_options(*given, planner_.options));
+    if (const auto given = cli::scan_options(planner_.usage, planner_.options, words, arguments)) {
+      settings_.command = fmt::format("{} plan", planner_.program.tool);
+      for (std::size_t i = 1; i < arguments.size(); ++i)
+        settings_.command += " " + shell_word(arguments[i]);
+      settings_.command += repeated_options(*given, planner_.options);
+    }
     return command(parsed->arguments);
   }
 
@@ -118,10 +122,12 @@ class Run {
       return wrong_usage(fmt::format("unknown subcommand {}: expected {}{}", quoted(word), expected,
                                      did_you_mean(word, names)));
     }
-    if (arguments.size() > 1) {
-      return wrong_usage(fmt::format(
-          "unexpected argument {}: give files with --current and --desired", quoted(arguments[1])));
+    for (const std::string& argument : std::span(arguments).subspan(1)) {
+      if (const std::string problem = argument_problem(word, argument); !problem.empty())
+        return wrong_usage(fmt::format("unexpected argument {}: {}", quoted(argument), problem));
+      planner_.arguments->push_back(argument);
     }
+
     const Answer answer = planner_.answer(word, streams_);
     if (answer) return *answer;
     if (is_health_command(word)) {
@@ -129,6 +135,21 @@ class Run {
                          {{"namespace", settings_.name_space}, {"cluster", settings_.name}});
     }
     return report_errors(planner_.program, settings_, answer.error(), streams_);
+  }
+
+  /// Empty if the argument can be read as an input.
+  [[nodiscard]] std::string argument_problem(std::string_view subcommand,
+                                             const std::string& argument) const {
+    if (planner_.arguments == nullptr) return "give files with --current and --desired";
+    std::error_code ignored;
+    if (argument == "-" || std::filesystem::exists(argument, ignored)) return "";
+
+    std::string problem = "there is no such file or directory";
+    if (argument.find('=') != std::string::npos)
+      return problem + "; to change a field, use --set " + visible(shell_word(argument));
+    if (subcommand == "drain" || subcommand == "roll")
+      return problem + "; to name a node, use --node " + visible(shell_word(argument));
+    return problem;
   }
 
   std::vector<Diagnostic> usage_problem(std::string message) const {

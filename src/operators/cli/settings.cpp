@@ -98,7 +98,7 @@ cli::Binding for_stage(const cli::Binding& binding, CommonSettings& settings,
 cli::OptionTable input_rows(CommonSettings& s, const InputHelp& help, const SubcommandRoles& roles) {
   return {
       {"current", "all hplan", cli::common(kStateHeading), InPlan::No, input_files(s.current), help.current},
-      {"desired", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::No, for_stage(input_files(s.desired), s, s.desired, &StageOptions::desired), help.desired},
+      {"f,desired", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::No, for_stage(input_files(s.desired), s, s.desired, &StageOptions::desired), help.desired},
       {"set", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::Reapplied, for_stage(assignments(s), s, s.sets, &StageOptions::sets),
        "change a field of the desired spec; repeatable"},
       {"kube", "all hplan", cli::common(kStateHeading), InPlan::No, cli::field::texts(s.kube, "FILE", "file"),

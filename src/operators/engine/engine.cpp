@@ -142,6 +142,25 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
   return answer_stages(query, planner);
 }
 
+OrErrors<void> check_answerable(const InputSet& inputs, const Request& request,
+                                std::string_view usage_code, std::string_view object) {
+  if (!inputs.current.empty() || inputs.capture || inputs.responses.empty()) return {};
+
+  const auto* drain = std::get_if<Drain>(&request.question);
+  const bool is_outage = drain != nullptr && drain->is_temporary;
+  if (inputs.is_database_only() && request.sets.empty() && (is_outage || request.asks<Health>()))
+    return {};
+
+  std::string_view reason =
+      "the database's own status is enough only for status and for drain --temporary";
+  if (!inputs.is_database_only()) reason = "the other inputs belong to it";
+  return rejection({std::string(usage_code),
+                    "--current",
+                    fmt::format("give the running {} too, because {}", object, reason),
+                    {},
+                    Fault::Usage});
+}
+
 tl::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::string>& problems) {
   assert(!problems.empty());
   return tl::unexpected(mapped(problems, [](const std::string& problem) {

@@ -169,6 +169,11 @@ inline tl::unexpected<std::vector<Diagnostic>> rejection(Diagnostic error) {
   return tl::unexpected(std::vector{std::move(error)});
 }
 
+/// Rejects a question that the database's own responses cannot answer. `object` is the kind of its
+/// custom resource.
+OrErrors<void> check_answerable(const InputSet& inputs, const Request& request,
+                                std::string_view usage_code, std::string_view object);
+
 /// A plan that fails its replay is never returned. Each problem becomes an internal error.
 tl::unexpected<std::vector<Diagnostic>> broken_plan(const std::vector<std::string>& problems);
 

@@ -19,44 +19,6 @@
 namespace ballast::engine {
 namespace {
 
-void add_objects_of_kind(const operators::Source& objects,
-                         std::initializer_list<std::string_view> kinds, operators::Sources& role) {
-  operators::Source part = objects.with_only(kinds);
-  if (!part.documents() || !part.documents()->front().find("items")->items().empty())
-    role.push_back(std::move(part));
-}
-
-/// Gives the files of a state the roles that they would get in a directory.
-InputSet state_inputs(const operators::NextState& state, std::int64_t clock) {
-  InputSet inputs{.clock = clock, .is_predicted = true};
-  operators::Sources peers;
-  for (const auto& [name, text] : state.files) {
-    const operators::Source source("the predicted " + name, text);
-    if (name == "current.yaml" || name == "cluster.yaml") {
-      inputs.current.push_back(source);
-    } else if (name == "desired.yaml") {
-      inputs.desired.push_back(source);
-    } else if (name.starts_with(operators::kPeerFilePrefix)) {
-      peers.push_back(source);
-    } else if (name == "short-nodes.yaml") {
-      inputs.nodes.push_back(source);
-    } else if (name == "kube.json") {
-      inputs.kube.push_back(source);
-      add_objects_of_kind(source, {"Node"}, inputs.nodes);
-      add_objects_of_kind(source, {"PersistentVolume", "StorageClass"}, inputs.volumes);
-    } else {
-      inputs.responses.push_back(source);
-    }
-  }
-
-  inputs.peers = mapped(peers, [&](const operators::Source& manifest) {
-    InputSet peer = inputs;
-    peer.current = {manifest};
-    return peer;
-  });
-  return inputs;
-}
-
 /// The first column of the brief format is the number of the line.
 std::string renumbered_lines(const std::string& brief) {
   std::string text;
@@ -194,9 +156,11 @@ Query Query::as_trial(bool wants_state) const {
 
 Query Query::after(const Response& response) const {
   const plan::Plan& plan = response.plan.value();
-  Query next{
-      state_inputs(response.state.value(), kube::parse_time(plan.now).value_or(inputs.clock)),
-      request};
+  Query next{operators::state_inputs(response.state.value().files, "the predicted ",
+                                     kube::parse_time(plan.now).value_or(inputs.clock)),
+             request};
+  next.inputs.is_predicted = true;
+  for (InputSet& peer : next.inputs.peers) peer.is_predicted = true;
   next.request.question = Edit();
   next.request.sets = next.request.peer_sets = {};
   next.request.saved = nullptr;

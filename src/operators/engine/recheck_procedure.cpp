@@ -87,6 +87,7 @@ class ProcedureCheck {
         question_(query.request.question),
         edits_(std::move(edits)),
         planner_(planner),
+        wants_state_(query.request.wants_state),
         today_(query.without_edit()) {
     today_.request.saved = nullptr;
     // A state in the middle of a plan has the applied spec as its desired one.
@@ -105,6 +106,7 @@ class ProcedureCheck {
     check_.fingerprint = idle->plan.value().fingerprint;
 
     Query query = today_;
+    std::optional<operators::NextState> state;
     for (std::size_t i = 0; i < edits_.size(); ++i) {
       if (i + 1 < progress.applied) {
         add_finished(i, *idle->plan);
@@ -113,8 +115,9 @@ class ProcedureCheck {
       const bool is_applied = i < progress.applied;
       if (!is_applied) query = query.with_edit(edits_[i]);
       // The next stage starts from the real cluster if it can.
+      const bool is_last = i + 1 == edits_.size();
       query.request.wants_state =
-          i + 1 < edits_.size() && (!is_applied || progress.state == State::Running);
+          is_last ? wants_state_ : !is_applied || progress.state == State::Running;
       const Answer answer = add_remaining(i, query, is_applied);
       if (!answer) return errors_in_stage(i, answer.error());
 
@@ -122,12 +125,18 @@ class ProcedureCheck {
       const plan::Plan& rest = rest_.back().plan;
       if (is_applied && rest.goal && !rest.goal->commands.empty()) progress.state = State::Running;
       if (report::review_of(rest).level == report::Level::Blocked) break;
-      if (query.request.wants_state) query = query.after(*answer);
+      if (is_last) {
+        state = answer->state;
+      } else if (query.request.wants_state) {
+        query = query.after(*answer);
+      }
     }
 
     check_.weakest = plan::weakest_moments(saved_, {});
-    return Response{
-        .plan = procedure_of(rest_, edits_.size()), .check = check_, .progress = progress};
+    return Response{.plan = procedure_of(rest_, edits_.size()),
+                    .check = check_,
+                    .progress = progress,
+                    .state = std::move(state)};
   }
 
  private:
@@ -232,6 +241,7 @@ class ProcedureCheck {
   Question question_;
   std::vector<StageEdit> edits_;
   const Planner& planner_;
+  bool wants_state_;
   Query today_;  ///< without an edit
 
   std::vector<PlannedStage> rest_;

@@ -2,6 +2,7 @@
 #include "operators/input/files.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/strings.hpp"
@@ -18,6 +19,8 @@
 #include <ctime>
 #include <filesystem>
 #include <fmt/format.h>
+#include <functional>
+#include <span>
 #include <sys/stat.h>
 
 namespace ballast::operators {
@@ -69,38 +72,87 @@ bool looks_like_input(const std::string& text) {
          std::ranges::any_of(std::array{"{", "apiVersion:", "kind:"}, starts_line);
 }
 
+/// The entries of the directory by name, without those that are one of the `known` files.
+/// The listing of a written state, its peers and the files that it supersedes are also left out.
+Result<std::vector<std::filesystem::path>> other_entries(const std::string& directory,
+                                                         const std::vector<std::string>& known) {
+  std::error_code error;
+  std::vector<std::filesystem::path> paths(std::filesystem::directory_iterator(directory, error),
+                                           {});
+  if (error) return fail(error.message(), Place{directory});
+  std::ranges::sort(paths);
+  std::erase_if(paths, [&](const std::filesystem::path& path) {
+    return path.filename() == kSavedIndex || std::ranges::any_of(known, [&](const auto& file) {
+             return path == file || std::filesystem::equivalent(path, file, error);
+           });
+  });
+
+  const StateListing state = read_state_listing(directory);
+  std::erase_if(paths, [&](const std::filesystem::path& path) {
+    const std::string name = path.filename().string();
+    return name == kStateListing || contains(state.peers(), name) ||
+           (state.superseded.contains(name) &&
+            state.superseded.at(name) == sha256_hex(read_earlier_output(path)));
+  });
+  return paths;
+}
+
+bool is_own_output(const doc::Tree& document) {
+  return text_at(document, {"format"}).starts_with("ballast-");
+}
+
+/// pd-ctl prints a sentence instead of JSON if the setting in question is turned off.
+bool is_pd_notice(const std::string& text) {
+  return kube::is_feature_off(text) && text.find('{') == std::string::npos;
+}
+
 class FileSorter {
  public:
   explicit FileSorter(InputReader& reader) : reader_(reader) {}
 
-  Status add(const std::filesystem::path& path) {
-    // Notes, scripts, reports, archives and the backups of editors may lie beside the inputs.
-    constexpr auto kOtherEndings = std::to_array<std::string_view>(
-        {"~", ".md", ".html", ".sh", ".py", ".toml", ".bak", ".orig", ".old", ".diff", ".patch",
-         ".zip", ".7z", ".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz", ".tar.zst"});
-    constexpr auto kDataEndings =
-        std::to_array<std::string_view>({".json", ".yaml", ".yml", ".gz"});
-    const std::string file = path.string();
-    const auto is_ending = [name = lower_case(file)](auto ending) {
-      return name.ends_with(ending);
-    };
-    if (std::ranges::any_of(kOtherEndings, is_ending)) return {};
+  Status add_directory(const std::string& directory, const std::vector<std::string>& skipped) {
+    const auto paths = other_entries(directory, skipped);
+    if (!paths) return fail(paths.error());
+
+    std::vector<std::filesystem::path> outages;
+    for (const std::filesystem::path& path : *paths) {
+      if (!may_be_input(path)) continue;
+      if (!pd_outage(reader_.source(path)).empty()) {
+        outages.push_back(path);
+      } else if (Status added = add_entry(path); !added) {
+        return added;
+      }
+    }
+
+    // Beside a cluster object, which has a status of its own, such a file is a failed query.
+    for (const std::filesystem::path& path : outages) {
+      if (Status added = has_cluster() ? add_entry(path) : add_named(path); !added) return added;
+    }
+    return {};
+  }
+
+  /// Unlike the entry of a directory, a file that the user has named is never skipped.
+  Status add_named(const std::string& file) {
     const Source& source = reader_.source(file);
-    const auto& text = source.text();
-    if (!text) return fail(text.error());
-    // The shell has already created the file to which this run prints.
-    if (text->empty()) return {};
-    if (kube::is_feature_off(*text) && text->find('{') == std::string::npos) {
+    if (!source.text()) return fail(source.text().error());
+    if (is_pd_notice(*source.text()) || !pd_outage(source).empty()) {
       found_.pd.push_back(file);
       return {};
     }
-    if (std::ranges::none_of(kDataEndings, is_ending) && !looks_like_input(*text)) return {};
-    auto documents = source.documents();
+
+    const Source::Documents& documents = source.documents();
     if (!documents) return fail(documents.error());
-    std::erase_if(*documents, [](const doc::Tree& one) {
-      return text_at(one, {"format"}).starts_with("ballast-");
-    });
-    return add_objects(path, kube::flatten_lists(std::move(*documents)));
+    if (documents->empty())
+      return fail("the input is empty; check the command that wrote it", Place{source.name()});
+    if (const doc::Tree* output = find_where(*documents, is_own_output))
+      return fail(
+          "this is an output of Ballast, not an input; for the state after a plan, use hplan after",
+          output->place());
+    return add_objects(file, kube::flatten_lists(*documents));
+  }
+
+  [[nodiscard]] bool has_cluster() const {
+    return !found_.current.empty() || !found_.desired.empty();
   }
 
   /// Without a live object, the manifest describes the cluster, as it does for --current FILE.
@@ -110,6 +162,38 @@ class FileSorter {
   }
 
  private:
+  static bool may_be_input(const std::filesystem::path& path) {
+    // Notes, scripts, reports, archives and the backups of editors may lie beside the inputs.
+    constexpr auto kOtherEndings = std::to_array<std::string_view>(
+        {"~", ".md", ".html", ".sh", ".py", ".toml", ".bak", ".orig", ".old", ".diff", ".patch",
+         ".zip", ".7z", ".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz", ".tar.zst"});
+    std::error_code ignored;
+    return std::filesystem::is_regular_file(path, ignored) &&
+           !path.filename().string().starts_with('.') && !has_ending(path, kOtherEndings);
+  }
+
+  static bool has_ending(const std::string& file, std::span<const std::string_view> endings) {
+    const std::string name = lower_case(file);
+    return std::ranges::any_of(endings, [&](auto ending) { return name.ends_with(ending); });
+  }
+
+  Status add_entry(const std::string& file) {
+    constexpr auto kDataEndings =
+        std::to_array<std::string_view>({".json", ".yaml", ".yml", ".gz"});
+    const Source& source = reader_.source(file);
+    const auto& text = source.text();
+    if (!text) return fail(text.error());
+    // The shell has already created the file to which this run prints.
+    if (text->empty()) return {};
+    if (is_pd_notice(*text)) return add_named(file);
+    if (!has_ending(file, kDataEndings) && !looks_like_input(*text)) return {};
+
+    auto documents = source.documents();
+    if (!documents) return fail(documents.error());
+    std::erase_if(*documents, is_own_output);
+    return add_objects(file, kube::flatten_lists(std::move(*documents)));
+  }
+
   Status add_objects(const std::filesystem::path& path, const std::vector<doc::Tree>& objects) {
     const std::string file = path.string();
     const auto is_live = [](const doc::Tree& one) {
@@ -124,12 +208,13 @@ class FileSorter {
     is_new_cluster_ = is_new_cluster_ || is_desired;
     for (const doc::Tree& object : objects) {
       const bool is_cluster = is_cluster_object(object);
-      const FileList list = is_manifest  ? &SavedInput::desired
-                            : is_cluster ? &SavedInput::current
-                                         : list_for(object);
+      FileList list = is_cluster ? &SavedInput::current : list_for(object);
+      const bool is_response = list == &SavedInput::status || list == &SavedInput::pd;
+      if (is_desired || (is_manifest && !is_response)) list = &SavedInput::desired;
       if (list == nullptr)
         return fail(
-            "this is not an input that Ballast knows; move the file, or give it with its option",
+            "this is not an input that Ballast knows; leave the file out, or give it with its "
+            "option",
             object.place());
       append_once(found_.*list, file);
       if (list == &SavedInput::current && !is_cluster) {
@@ -159,31 +244,6 @@ class FileSorter {
   std::vector<doc::Tree> values_;
   bool is_new_cluster_ = false;  ///< if no file has the current state
 };
-
-/// The entries of the directory by name, without those that are one of the `known` files.
-/// The listing of a written state, its peers and the files that it supersedes are also left out.
-Result<std::vector<std::filesystem::path>> other_entries(const std::string& directory,
-                                                         const std::vector<std::string>& known) {
-  std::error_code error;
-  std::vector<std::filesystem::path> paths(std::filesystem::directory_iterator(directory, error),
-                                           {});
-  if (error) return fail(error.message(), Place{directory});
-  std::ranges::sort(paths);
-  std::erase_if(paths, [&](const std::filesystem::path& path) {
-    return path.filename() == kSavedIndex || std::ranges::any_of(known, [&](const auto& file) {
-             return path == file || std::filesystem::equivalent(path, file, error);
-           });
-  });
-
-  const StateListing state = read_state_listing(directory);
-  std::erase_if(paths, [&](const std::filesystem::path& path) {
-    const std::string name = path.filename().string();
-    return name == kStateListing || contains(state.peers(), name) ||
-           (state.superseded.contains(name) &&
-            state.superseded.at(name) == sha256_hex(read_earlier_output(path)));
-  });
-  return paths;
-}
 
 bool has_index(const std::string& directory) {
   std::error_code ignored;
@@ -230,23 +290,49 @@ Status check_single_files(const SavedInput& found) {
         "{} are inputs of the same kind; {}", ballast::listed(*files),
         files == &found.current
             ? "give one file as --current, and the other inputs with --status and --kube"
-            : "keep one in the directory"));
+            : "keep only one"));
   }
   return {};
 }
 
-/// One file of a directory can have objects of all kinds, but these two roles take only theirs.
-void split_mixed_files(const SavedInput& found, InputSet& inputs) {
-  const auto is_mixed = [&](const std::string& file) {
-    return contains(found.kube, file) || contains(found.current, file) ||
-           (contains(found.nodes, file) && contains(found.volumes, file));
+/// A file that was sorted by its content can have several roles, and each takes only its own part.
+void split_mixed_files(InputSet& inputs) {
+  const InputSet whole = inputs;
+  const auto is_in = [&](const Source& source, std::initializer_list<Sources InputSet::*> roles) {
+    return std::ranges::any_of(roles, [&](auto role) { return contains(whole.*role, source); });
   };
+  const auto is_response = [](const doc::Tree& document) {
+    const FileList list = list_for(document);
+    return list == &SavedInput::status || list == &SavedInput::pd;
+  };
+
+  using In = InputSet;
   for (Source& source : inputs.nodes) {
-    if (is_mixed(source.name())) source = source.with_only({"Node"});
+    if (is_in(source, {&In::current, &In::kube, &In::volumes, &In::responses}))
+      source = source.with_only({"Node"});
   }
   for (Source& source : inputs.volumes) {
-    if (is_mixed(source.name())) source = source.with_only({"PersistentVolume", "StorageClass"});
+    if (is_in(source, {&In::current, &In::kube, &In::nodes, &In::responses}))
+      source = source.with_only({"PersistentVolume", "StorageClass"});
   }
+  for (Source& source : inputs.responses) {
+    if (is_in(source, {&In::current, &In::desired, &In::kube, &In::nodes, &In::volumes}))
+      source = source.with_documents(is_response);
+  }
+  for (Sources* objects : {&inputs.current, &inputs.desired, &inputs.kube}) {
+    for (Source& source : *objects) {
+      if (is_in(source, {&In::responses})) source = source.with_documents(std::not_fn(is_response));
+    }
+  }
+}
+
+/// The responses of the other database must not pass for inputs that were examined.
+Status check_database(const SavedInput& found, bool is_fdb) {
+  const std::vector<std::string>& foreign = is_fdb ? found.pd : found.status;
+  if (foreign.empty()) return is_fdb ? check_single_files(found) : Status();
+  return fail(is_fdb ? "this is an output of pd-ctl; use htidb for it"
+                     : "this is a status of FoundationDB; use hfdb for it",
+              Place{foreign.front() == "-" ? "standard input" : foreign.front()});
 }
 
 std::optional<std::int64_t> time_of_exports(const InputFiles& files) {
@@ -309,22 +395,16 @@ const Source& InputReader::source(const std::string& path) {
 Result<SavedInput> InputReader::list(const std::string& directory,
                                      const std::vector<std::string>& skipped) {
   if (has_index(directory)) return read_saved_input(directory);
-  const auto paths = other_entries(directory, skipped);
-  if (!paths) return fail(paths.error());
 
   FileSorter sorter(*this);
-  for (const std::filesystem::path& path : *paths) {
-    std::error_code ignored;
-    if (!std::filesystem::is_regular_file(path, ignored) ||
-        path.filename().string().starts_with('.'))
-      continue;
-    if (const Status added = sorter.add(path); !added) return fail(added.error());
-  }
-
-  SavedInput found = sorter.take();
-  if (!found.current.empty() || !found.desired.empty()) return found;
+  if (const Status added = sorter.add_directory(directory, skipped); !added)
+    return fail(added.error());
   // One file can be both the current and the desired state.
-  if (!skipped.empty()) return list(directory, {});
+  if (!sorter.has_cluster() && !skipped.empty()) return list(directory, {});
+
+  const bool has_cluster = sorter.has_cluster();
+  SavedInput found = sorter.take();
+  if (has_cluster || !found.status.empty() || !found.pd.empty()) return found;
   return fail("no file in this directory describes a cluster; add the output of kubectl get for it",
               Place{directory});
 }
@@ -371,10 +451,13 @@ Result<InputSet> InputReader::from_directory(InputFiles files) {
   if (!is_capture && !files.takes_desired) found->desired.clear();
   if (Status single = files.is_fdb ? check_single_files(*found) : Status(); !single)
     return fail(single.error());
+  if (found->current.empty() && found->desired.empty()) {
+    if (Status own = check_database(*found, files.is_fdb); !own) return fail(own.error());
+  }
 
   if (!is_capture) fill_absent_options(*found, files);
   InputSet inputs = is_capture ? from_capture(files, *found, directory) : from_files(files);
-  split_mixed_files(*found, inputs);
+  split_mixed_files(inputs);
 
   std::vector<std::string> used;
   for (const InputRole& role : input_roles(files)) {
@@ -391,6 +474,84 @@ Result<InputSet> InputReader::from_directory(InputFiles files) {
   return with_peers(std::move(inputs), std::move(files));
 }
 
+Result<InputSet> InputReader::from_stream(InputFiles files) {
+  const Source& stream = source(std::exchange(files.current, {}).front());
+  const auto state = files_in_stream(stream);
+  if (!state) return fail(state.error());
+
+  const InputSet options = from_files(files);
+  InputSet inputs = state_inputs(*state, stream.name() + ": ", options.clock);
+  if (!files.takes_desired) inputs.desired.clear();
+  if (!files.takes_peers || !files.peers.empty()) inputs.peers.clear();
+
+  const auto apply_options = [&](InputSet& cluster) {
+    for (const InputRole& role : input_roles(files)) {
+      if (!(options.*role.read).empty()) cluster.*role.read = options.*role.read;
+    }
+  };
+  apply_options(inputs);
+  std::ranges::for_each(inputs.peers, apply_options);
+  for (const std::string& path : files.peers) {
+    InputSet peer = inputs;
+    peer.current = {source(path)};
+    peer.peers.clear();
+    inputs.peers.push_back(std::move(peer));
+  }
+  return inputs;
+}
+
+/// Whether the path can stand for --current. Reading it there reports any error.
+bool InputReader::describes_cluster(const std::string& path,
+                                    const std::vector<std::string>& skipped) {
+  if (!is_saved_input(path)) return is_state_stream(source(path));
+  if (has_index(path)) return true;
+  FileSorter sorter(*this);
+  return !sorter.add_directory(path, skipped) || sorter.has_cluster();
+}
+
+Result<InputSet> InputReader::from_arguments(InputFiles files) {
+  const std::vector<std::string> arguments = std::exchange(files.arguments, {});
+  FileSorter sorter(*this);
+  for (const std::string& path : arguments) {
+    const bool is_directory = is_saved_input(path);
+    if ((is_directory && arguments.size() == 1 && files.current.empty()) ||
+        describes_cluster(path, files.desired)) {
+      if (!files.current.empty())
+        return fail(fmt::format("{} already describes the cluster; give a new manifest with -f",
+                                visible(files.current.front())),
+                    Place{path});
+      files.current = {path};
+    } else if (Status added = is_directory ? sorter.add_directory(path, files.desired)
+                                           : sorter.add_named(path);
+               !added) {
+      return fail(added.error());
+    }
+  }
+
+  SavedInput named = sorter.take();
+  // Beside the running cluster, any further manifest is its desired state.
+  if (!files.current.empty()) append_all(named.desired, std::exchange(named.current, {}));
+  append_all(named.desired, files.desired);
+  if (Status own = check_database(named, files.is_fdb); !own) return fail(own.error());
+  append_all(files.current, std::exchange(named.current, {}));
+  files.desired = std::exchange(named.desired, {});
+
+  auto inputs = read(files);
+  if (!inputs) return inputs;
+  const auto add_named = [&](InputSet& cluster) {
+    for (const InputRole& role : input_roles(files)) {
+      for (const std::string& path : named.*role.found) {
+        append_once(cluster.*role.read, source(path));
+        cluster.is_one_capture = false;
+      }
+    }
+    split_mixed_files(cluster);
+  };
+  add_named(*inputs);
+  std::ranges::for_each(inputs->peers, add_named);
+  return inputs;
+}
+
 Result<InputSet> InputReader::with_peers(InputSet inputs, InputFiles files) {
   files.takes_peers = false;
   for (const std::string& path : std::exchange(files.peers, {})) {
@@ -403,8 +564,11 @@ Result<InputSet> InputReader::with_peers(InputSet inputs, InputFiles files) {
 }
 
 Result<InputSet> InputReader::read(const InputFiles& given) {
+  if (!given.arguments.empty()) return from_arguments(given);
   if (given.current.size() == 1 && is_saved_input(given.current.front()))
     return from_directory(given);
+  if (given.current.size() == 1 && is_state_stream(source(given.current.front())))
+    return from_stream(given);
   return with_peers(from_files(given), given);
 }
 

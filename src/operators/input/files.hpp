@@ -14,8 +14,8 @@ namespace ballast::operators {
 
 using FileList = std::vector<std::string> SavedInput::*;
 
-/// The paths that the options name. A single `current` may be a directory, whose files then stand
-/// in for the options that are not given.
+/// The paths that the command line names. A single `current` may be a directory or the output of
+/// `hplan after`, whose files then stand in for the options that are not given.
 struct InputFiles {
   std::vector<std::string> current{};
   std::vector<std::string> desired{};
@@ -31,6 +31,8 @@ struct InputFiles {
   bool takes_desired = true;
   /// A written state supplies its peers, unless `peers` names some.
   bool takes_peers = false;
+  /// Files and directories whose content decides their role. They add to all other inputs.
+  std::vector<std::string> arguments{};
 };
 
 /// Parses each file at most once, however often it is asked for.
@@ -55,6 +57,9 @@ class InputReader {
   InputSet from_files(const InputFiles& files);
   InputSet from_capture(InputFiles files, SavedInput index, const std::string& directory);
   Result<InputSet> from_directory(InputFiles files);
+  Result<InputSet> from_stream(InputFiles files);
+  Result<InputSet> from_arguments(InputFiles files);
+  bool describes_cluster(const std::string& path, const std::vector<std::string>& skipped);
   Result<InputSet> with_peers(InputSet inputs, InputFiles files);
 
   std::map<std::string, Source> sources_;

@@ -6,7 +6,9 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/objects.hpp"
+#include "operators/input/state_record.hpp"
 #include <algorithm>
+#include <array>
 #include <fmt/format.h>
 
 namespace ballast::operators {
@@ -57,7 +59,22 @@ Source Source::with_only(std::initializer_list<std::string_view> kinds) const {
   return part;
 }
 
+Source Source::with_documents(const std::function<bool(const doc::Tree&)>& is_kept) const {
+  if (!documents()) return *this;
+
+  Source part(name(), std::string());
+  part.content_->manifests = filtered(*documents(), is_kept);
+  return part;
+}
+
 namespace {
+
+void add_objects_of_kind(const Source& source, std::initializer_list<std::string_view> kinds,
+                         Sources& into) {
+  Source part = source.with_only(kinds);
+  if (part.documents() && !kube::flatten_lists(*part.documents()).empty())
+    into.push_back(std::move(part));
+}
 
 /// The documents of a file if its layout is exactly the one that Ballast writes; else none.
 std::vector<doc::Tree> emitted_documents(const Source& source) {
@@ -68,6 +85,52 @@ std::vector<doc::Tree> emitted_documents(const Source& source) {
 }
 
 }  // namespace
+
+InputSet state_inputs(const StateFiles& files, const std::string& prefix, std::int64_t clock) {
+  InputSet inputs{.clock = clock};
+  Sources peers;
+  for (const auto& [name, text] : files) {
+    const Source source(prefix + name, text);
+    if (name == "current.yaml" || name == "cluster.yaml") {
+      inputs.current.push_back(source);
+    } else if (name == "desired.yaml") {
+      inputs.desired.push_back(source);
+    } else if (name.starts_with(kPeerFilePrefix)) {
+      peers.push_back(source);
+    } else if (name == "short-nodes.yaml") {
+      inputs.nodes.push_back(source);
+    } else if (name == "kube.json") {
+      inputs.kube.push_back(source);
+      add_objects_of_kind(source, {"Node"}, inputs.nodes);
+      add_objects_of_kind(source, {"PersistentVolume", "StorageClass"}, inputs.volumes);
+    } else {
+      inputs.responses.push_back(source);
+    }
+  }
+
+  inputs.peers = mapped(peers, [&](const Source& manifest) {
+    InputSet peer = inputs;
+    peer.current = {manifest};
+    return peer;
+  });
+  return inputs;
+}
+
+std::string_view pd_outage(const Source& source) {
+  using Outage = std::pair<std::string_view, std::string_view>;
+  constexpr auto kOutages = std::to_array<Outage>({
+      {"PD:apiutil:ErrRedirectNoLeader", "PD has no leader"},
+      {"PD:server:ErrLeaderNil", "PD has no leader"},
+      {"PD:etcd:ErrEtcdKVGet", "PD cannot read its own data"},
+      {"PD:cluster:ErrNotBootstrapped", "no TiKV store has ever started"},
+  });
+  if (!source.text() || source.documents()) return "";
+
+  for (const auto& [code, cause] : kOutages) {
+    if (source.text()->find(code) != std::string::npos) return cause;
+  }
+  return "";
+}
 
 bool is_cluster_object(const doc::Tree& object) {
   const std::string kind = text_at(object, {"kind"});

@@ -11,12 +11,14 @@
 #include "ballast/operators/input/map_reader.hpp"
 #include "ballast/operators/input/saved_input.hpp"
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace ballast::operators {
@@ -45,6 +47,8 @@ class Source {
   [[nodiscard]] const Documents& manifests(std::vector<Remark>& repeated_keys) const;
   /// A source of the same name whose only document is a List of the objects of these kinds.
   [[nodiscard]] Source with_only(std::initializer_list<std::string_view> kinds) const;
+  /// A source of the same name with only some of the documents.
+  [[nodiscard]] Source with_documents(const std::function<bool(const doc::Tree&)>& is_kept) const;
 
   friend bool operator==(const Source& a, const Source& b) { return a.content_ == b.content_; }
 
@@ -94,7 +98,26 @@ struct InputSet {
   [[nodiscard]] bool has_edit() const {
     return !desired.empty() || (capture && !capture->sets.empty());
   }
+
+  /// Whether there is nothing but the database's own responses. They are enough for a health report
+  /// and a temporary drain.
+  [[nodiscard]] bool is_database_only() const {
+    return !responses.empty() && !capture && current.empty() && desired.empty() && kube.empty() &&
+           nodes.empty() && volumes.empty();
+  }
 };
+
+/// The code of the assumption that every answer from such inputs has.
+inline constexpr const char* kDatabaseOnly = "A-DATABASE-ONLY";
+
+/// The name and the text of each file of a state.
+using StateFiles = std::vector<std::pair<std::string, std::string>>;
+
+/// The name of each source starts with `prefix`.
+InputSet state_inputs(const StateFiles& files, const std::string& prefix, std::int64_t clock);
+
+/// Why PD could not respond, if the source has such an error of pd-ctl. Otherwise it is empty.
+std::string_view pd_outage(const Source& source);
 
 /// Whether it is a custom resource that describes a database.
 bool is_cluster_object(const doc::Tree& object);

@@ -3,13 +3,17 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
+#include "ballast/kube/object.hpp"
 #include "ballast/kube/objects.hpp"
 
 namespace ballast::operators {
 namespace {
 
 constexpr std::string_view kRecordAnnotation = "ballast/state";
+constexpr std::string_view kStreamFormat = "ballast-state-stream";
+constexpr std::int64_t kStreamVersion = 1;
 
 void put_remarks(doc::Tree& record, std::string_view key, const std::vector<Remark>& remarks) {
   const auto entry_of = [](const Remark& remark) {
@@ -98,6 +102,38 @@ std::string state_listing_text(const StateListing& listing) {
                                            {"written", kube::texts(listing.written)},
                                            {"superseded", kube::texts(listing.superseded)}});
   return doc::emit_json(fields) + "\n";
+}
+
+std::string state_stream(const StateFiles& files) {
+  doc::Tree documents = doc::Tree::map();
+  for (const auto& [name, text] : files)
+    documents.set(name, doc::Tree::list(doc::parse_documents(text, name).value()));
+
+  return doc::emit_json(doc::Tree::map({{"format", kube::text(kStreamFormat)},
+                                        {"version", doc::Tree::integer(kStreamVersion)},
+                                        {"files", std::move(documents)}})) +
+         "\n";
+}
+
+bool is_state_stream(const Source& source) {
+  const Source::Documents& documents = source.documents();
+  return documents && documents->size() == 1 &&
+         text_at(documents->front(), {"format"}) == kStreamFormat;
+}
+
+Result<StateFiles> files_in_stream(const Source& source) {
+  const doc::Tree& stream = source.documents().value().front();
+  if (value_at(stream, {"version"}).as_int() != kStreamVersion)
+    return fail("version: expected 1; a newer release may have written this state", stream.place());
+  if (entries_of(stream.find("files")).empty())
+    return fail("files: expected the files of a state", stream.place());
+
+  StateFiles files;
+  for (const auto& [name, documents] : entries_of(stream.find("files"))) {
+    if (!documents.is_list()) return fail("expected a list of documents", documents.place());
+    files.emplace_back(name, joined(documents.items(), "\n", doc::emit_json));
+  }
+  return files;
 }
 
 }  // namespace ballast::operators

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What a state of --write-state records about itself. Nothing here reads a file.
+// What a written state records about itself, and its format as one stream. Nothing here reads a
+// file.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +14,7 @@
 #include "ballast/core/remark.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/operators/input/map_reader.hpp"
+#include "operators/input/sources.hpp"
 
 namespace ballast::operators {
 
@@ -72,5 +74,12 @@ struct StateListing {
 /// A damaged listing is empty, which makes every file the user's.
 StateListing parse_state_listing(std::string_view text);
 std::string state_listing_text(const StateListing& listing);
+
+/// One JSON object with the documents of each file. The names must stay, because the content does
+/// not tell the running manifest from the desired one, or a cluster from its peers.
+std::string state_stream(const StateFiles& files);
+bool is_state_stream(const Source& source);
+/// The source must be such a stream.
+Result<StateFiles> files_in_stream(const Source& source);
 
 }  // namespace ballast::operators

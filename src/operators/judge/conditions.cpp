@@ -71,17 +71,7 @@ class SharedKinds {
   }
 
   Conditions find() {
-    find_operator();
-    find_nodes();
-    find_prepared_nodes();
-    for (const Pod& pod : state_.pods) {
-      find_in_pod(pod);
-      if (!pod.is_leaving) find_in_claims(pod);
-      if (!pod.is_leaving && pod.is_stateful && pod.failure.empty()) find_threat(pod);
-    }
-    append_all(found_, eviction_conditions(state_, question_));
-    if (question_.purpose == Purpose::Health)
-      append_all(found_, budget_conditions(state_, question_));
+    if (!state_.is_database_only) find_in_kubernetes();
     find_in_inputs();
     if (question_.rest != nullptr) find_ahead(*question_.rest);
     return std::move(found_);
@@ -121,6 +111,20 @@ class SharedKinds {
           &kube::Machine::unschedulable);
       return !cordons.empty() && !contains(cordons, false);
     });
+  }
+
+  void find_in_kubernetes() {
+    find_operator();
+    find_nodes();
+    find_prepared_nodes();
+    for (const Pod& pod : state_.pods) {
+      find_in_pod(pod);
+      if (!pod.is_leaving) find_in_claims(pod);
+      if (!pod.is_leaving && pod.is_stateful && pod.failure.empty()) find_threat(pod);
+    }
+    append_all(found_, eviction_conditions(state_, question_));
+    if (question_.purpose == Purpose::Health)
+      append_all(found_, budget_conditions(state_, question_));
   }
 
   void find_operator() {
@@ -370,16 +374,19 @@ void excuse_absences(const State& state, const SharedKinds& shared, Conditions& 
 bool Diagnosis::has(Kind kind) const { return contains(conditions, kind, &Condition::kind); }
 
 Diagnosis diagnose(const State& state, const Question& question, const FindOwn& find_own) {
+  constexpr std::array kOfOperator{Kind::PodStuck, Kind::StartFails, Kind::RolloutRunning,
+                                   Kind::ChangeUnfinished};
   SharedKinds shared(state, question);
   Conditions found = shared.find();
   for (auto i = static_cast<std::size_t>(kFirstOwnKind); i < kKindCount; ++i) {
     const auto kind = static_cast<Kind>(i);
     if (!matters_for(kind, question.purpose)) continue;
+    if (state.is_database_only && contains(kOfOperator, kind)) continue;
     Conditions own;
     find_own(kind, own);
     for (Condition& one : own) found.emplace_back(std::move(one)).kind = kind;
   }
-  excuse_absences(state, shared, found);
+  if (!state.is_database_only) excuse_absences(state, shared, found);
   if (question.rest != nullptr && !question.rest->steps.empty() &&
       !contains(found, Kind::ChangeUnfinished, &Condition::kind))
     found.push_back({.text = "the operator has steps left", .kind = Kind::ChangeUnfinished});

@@ -114,6 +114,8 @@ struct State {
   std::vector<PeerGroup> groups{};
   bool prepares_one_zone = false;  ///< so all prepared pods together count as one failure
   NameSet vouched_for{};  ///< the codes of the assumptions that the operator's status supports
+  /// Only the database has reported, so `pods` are its servers, and it may run without Kubernetes.
+  bool is_database_only = false;
 };
 
 struct Diagnosis {

@@ -148,8 +148,7 @@ std::string growth_text(const Resilience& resilience) {
   if (!resilience.headroom) return "";
   const double factor = resilience.growth_factor().value_or(0);
   const bool has_spare = resilience.headroom->has_spare;
-  if (resilience.is_degraded && resilience.headroom->intact <= 0)
-    return "too few fault domains are up to hold all replicas";
+  if (resilience.headroom->intact <= 0) return "too few fault domains are up to hold all replicas";
   if (factor < 1) {
     return has_spare ? "the disks lack the space to restore the replicas of a failed host"
                      : "the disks are too full already";

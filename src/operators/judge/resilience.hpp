@@ -48,6 +48,7 @@ struct Resilience {
   std::optional<double> data_bytes{};  ///< of one replica
   std::optional<double> fullest{};     ///< the share in use of the fullest disk
   bool is_degraded = false;            ///< a failure lowers these values for now
+  std::string host_limit{};            ///< what keeps `hosts` from being higher, if that is known
 
   [[nodiscard]] std::optional<bool> survives_zone_loss() const;
   /// Rounded down, so that the printed factor is one that holds.

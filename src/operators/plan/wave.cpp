@@ -122,7 +122,8 @@ void WaveWriter::end_with_notes(std::string_view when, bool has_empty_dir,
   }
   if (!commands.empty()) parts.push_back("when all processes are back, " + joined(commands, "; "));
   if (!ending.empty()) parts.push_back(ending);
-  plan_.notes.push_back({"N-AFTER-DRAIN", "afterwards: " + joined(parts, "; ")});
+  if (!parts.empty())
+    plan_.notes.push_back({"N-AFTER-DRAIN", "afterwards: " + joined(parts, "; ")});
 }
 
 int WaveWriter::end_with_steps(const NameSet& nodes, std::string detail) {

@@ -19,4 +19,16 @@ tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::Input
 tl::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSet& inputs,
                                                         LoadRequest request, const Loaded& base);
 
+struct PdCluster {
+  Loaded loaded{};
+  std::string url;  ///< of a PD member
+};
+
+/// For inputs that have nothing but the output of pd-ctl.
+tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(const operators::InputSet& inputs,
+                                                                const LoadRequest& request);
+
+/// The hosts of such a state that the names stand for. A name may also be a store's label `host`.
+std::vector<std::string> hosts_named(const Live& live, const std::vector<std::string>& names);
+
 }  // namespace ballast::tidb

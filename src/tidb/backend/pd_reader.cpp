@@ -288,6 +288,10 @@ class PdReader {
     data_.responses.back().hosts.push_back(host_of_member(item));
     if (id > 0U) data_.responses.back().ids.push_back(std::to_string(*id));
     if (name.empty()) return nameless(item, id);
+    data_.member_hosts[name] = host_of_member(item);
+    for (const Tree& url : items_of(item.find("client_urls"))) {
+      if (data_.client_url.empty() && url.text().starts_with("http")) data_.client_url = url.text();
+    }
     Member* old = find_by(data_.members, name, &Member::name);
     if (old == nullptr) {
       old = &data_.members.emplace_back();

@@ -37,7 +37,9 @@ struct PdOutput : PdData {
   std::map<std::string, Place> member_places;
   bool are_rules_off = false;
   PdScheduling scheduling;
-  std::vector<doc::Tree> documents;  ///< all responses, as they were given
+  std::vector<doc::Tree> documents;                 ///< all responses, as they were given
+  std::map<std::string, std::string> member_hosts;  ///< the host of each member's address
+  std::string client_url;                           ///< of the first member that has one
 };
 
 /// read_pd, which also reports its times. If two outputs disagree, `evidence` chooses.

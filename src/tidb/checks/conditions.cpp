@@ -112,6 +112,8 @@ void find_lost_majorities(const Examined& at, judge::Conditions& found) {
         {.text = fmt::format("PD has no quorum: {} of {} members are down", pd.lost, pd.voters),
          .pods = pd.down,
          .codes = {"no-pd-quorum"}});
+  } else if (const Remark* outage = find_by(at.live.remarks, kNoPdResponse, &Remark::code)) {
+    found.push_back({.text = outage->text, .codes = {outage->code}});
   } else if (const std::string_view sign = sign_of_silent_pd(at); !sign.empty()) {
     found.push_back({.text = fmt::format("PD does not respond to the operator ({})", sign),
                      .fix = "check with pd-ctl that PD has a leader",
@@ -354,7 +356,9 @@ void find_kept_offline_stores(const Examined& at, judge::Conditions& found) {
       const Store* store = at.live.store_of(set.component, pod.name);
       if (store == nullptr || store->state != StoreState::Offline || !keeps_pod(at.spec, set, pod))
         continue;
-      std::string text = store_text(*store) + " is Offline, although the spec keeps its pod";
+      std::string text = store_text(*store) +
+                         (is_pd_only(at.live) ? " is being removed"
+                                              : " is Offline, although the spec keeps its pod");
       if (!store->tiflash && at.live.up_stores() < at.input.max_replicas)
         text += fmt::format(", and cannot become Tombstone with {} Up and {} replicas per Region",
                             at.live.up_stores(), at.input.max_replicas);
@@ -553,7 +557,8 @@ void find_mismatches(const Examined& at, judge::Conditions& found) {
   }
   for (const auto* remarks : {&at.spec.remarks, &at.live.remarks}) {
     for (const Remark& one : *remarks) {
-      if (!one.code.starts_with("A-") && one.code != kPdUnreached) note(one.code, one.text);
+      if (!one.code.starts_with("A-") && one.code != kPdUnreached && one.code != kNoPdResponse)
+        note(one.code, one.text);
     }
   }
 }
@@ -680,6 +685,7 @@ judge::Diagnosis diagnose(const Input& input, const judge::Question& question, b
     state.pods.push_back({.id = name, .name = name, .role = "", .is_leaving = true});
   state.groups = peer_groups(at);
   state.has_pods = live.pods_known;
+  state.is_database_only = is_pd_only(live);
   state.health = live.object_health;
   state.objects = scheduling_objects(live);
   if (at.spec.paused) state.pause_field = "spec.paused";

@@ -102,7 +102,7 @@ class DrainPlanner {
     for (const LiveSet& set : all_sets(live_)) {
       for (const LivePod& pod : set.pods) {
         const bool may_be_in_zone = !scope.zones.empty() && !scope.zoned_nodes.contains(pod.node);
-        if (scope.nodes.contains(pod.node)) {
+        if (scope.nodes.contains(pod.node) || is_in_zone_by_label(pod)) {
           pods_.push_back({&set, &pod});
         } else if (pod.scheduled && (pod.node.empty() || may_be_in_zone)) {
           unplaced_.push_back(pod.name);
@@ -113,6 +113,7 @@ class DrainPlanner {
 
   void run(const PlacedStores& stores, bool needs_layout) {
     append_all(unplaced_, live_.pods_without_set);
+    if (is_pd_only_) assume_other_servers();
     if (!unplaced_.empty())
       assume("A-OTHER-NODES", "the drained nodes do not run " + listed(unplaced_, 3));
     const std::string cluster = plan::cluster_label(plan_);
@@ -136,7 +137,7 @@ class DrainPlanner {
     plan_.headline =
         fmt::format("Drain {} temporarily for {}: stop {}.", listed(scope_.names, 3), cluster,
                     listed(mapped(pods_, [](const DrainedPod& one) { return one.pod->name; })));
-    cordon();
+    if (!is_pd_only_) cordon();
     await_pods();
     transfer_pd_leader();
     for (const DrainedPod& one : pods_) {
@@ -144,6 +145,8 @@ class DrainPlanner {
     }
     if (scope_.is_wave) {
       stop_pods();
+    } else if (is_pd_only_) {
+      stop_servers();
     } else {
       evict_pods();
     }
@@ -169,6 +172,27 @@ class DrainPlanner {
  private:
   void assume(std::string code, std::string text) {
     plan_.assumptions.push_back({std::move(code), std::move(text)});
+  }
+
+  /// Without Kubernetes, the host of a store may be unknown although its zone is known.
+  [[nodiscard]] bool is_in_zone_by_label(const LivePod& pod) const {
+    const auto is_its_store = [&](const Store& store) {
+      return store.pod == pod.name && store.state != StoreState::Tombstone &&
+             contains(scope_.zones, zone_of_store(store));
+    };
+    return is_pd_only_ && std::ranges::any_of(live_.stores, is_its_store);
+  }
+
+  /// PD lists no TiDB server, and in Kubernetes it does not know the hosts of its own members.
+  void assume_other_servers() {
+    const auto is_member = [&](const std::string& name) {
+      return live_.member_of(name) != nullptr;
+    };
+    if (std::erase_if(unplaced_, is_member) > 0 || !live_.members_known) {
+      assume("A-PD-HOSTS", "PD keeps its quorum, and TiDB servers run on other hosts");
+    } else {
+      assume("A-TIDB-HOSTS", "TiDB servers run on other hosts");
+    }
   }
 
   /// A pod of PD has pd-ctl and the certificates. It should be one that stays up.
@@ -334,8 +358,10 @@ class DrainPlanner {
     if (store == nullptr || store->state != StoreState::Up ||
         (store->leaders == 0 && may_be_evicted(live_, *store)))
       return;
-    const std::string select = fmt::format(".stores[] | select(.store.address | startswith({}))",
-                                           plan::jq_text(one.pod->name + "."));
+    const std::string select =
+        is_pd_only_ ? fmt::format(".stores[] | select(.store.id == {})", store->id)
+                    : fmt::format(".stores[] | select(.store.address | startswith({}))",
+                                  plan::jq_text(one.pod->name + "."));
     const std::string stores = pd_ctl("store");
     const std::string id = store->id != 0 ? std::to_string(store->id)
                                           : fmt::format("\"$({} | jq {})\"", stores,
@@ -444,6 +470,22 @@ class DrainPlanner {
     }
   }
 
+  void stop_servers() {
+    wave_.add({"stop-processes", mapped(pods_, subject_of), "their hosts go down"});
+    for (plan::Step& step : plan_.steps) {
+      step.subject.kind = "server";
+      for (plan::Subject& target : step.targets) target.kind = "server";
+    }
+    plan_.totals.restarted = std::ssize(pods_);
+    plan_.totals.bytes = 0;
+
+    if (stopped_store_ids().empty()) return;
+    plan_.notes.push_back(
+        {"N-TIME-LIMIT",
+         "after max-store-down-time (30 min by default), PD copies the Regions of a stopped store "
+         "to the others"});
+  }
+
   void evict_pods() {
     Input cordoned = input_;
     for (Machine& node : cordoned.live.nodes)
@@ -529,6 +571,7 @@ class DrainPlanner {
 
   const Input& input_;
   const Live& live_;
+  const bool is_pd_only_ = is_pd_only(live_);
   const DrainScope& scope_;
   plan::Plan& plan_;
   std::vector<DrainedPod> pods_;

@@ -135,8 +135,9 @@ operators::Answer convert(const LoadedCluster& cluster, const Settings& settings
                                               : joined(result.objects, "---\n", doc::emit_yaml)});
 }
 
-operators::Answer answer_to(const std::string& command, Settings& settings, cli::Streams& streams) {
-  TidbFrontend frontend(settings);
+operators::Answer answer_to(const std::string& command, TidbFrontend& frontend,
+                            cli::Streams& streams) {
+  const Settings& settings = frontend.settings();
   if (command != "convert") return run_command(frontend, command, streams);
 
   const auto request = frontend.request(command);
@@ -152,8 +153,11 @@ operators::Answer answer_to(const std::string& command, Settings& settings, cli:
 std::unique_ptr<operators::Frontend> make_frontend() { return std::make_unique<TidbFrontend>(); }
 
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
-  return operators::run(operators::System<Settings>{kProgram, usage, option_table, answer_to},
-                        invocation, streams);
+  TidbFrontend frontend;
+  const auto subcommand = [&](const std::string& command, cli::Streams& to) {
+    return answer_to(command, frontend, to);
+  };
+  return operators::run_program(frontend, subcommand, invocation, streams);
 }
 
 operators::OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words,

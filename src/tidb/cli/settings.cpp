@@ -193,10 +193,12 @@ cli::OptionTable file_rows(Settings& s) {
 cli::Usage usage() {
   return {
       "htidb",
-      "htidb SUBCOMMAND [--current FILE|DIR] [--desired FILE] [OPTION...]",
+      "htidb SUBCOMMAND [FILE|DIR|-]... [OPTION...]",
       "Predicts what TiDB Operator does when a cluster's manifests change. It only reads files.",
       {std::string(operators::kExitStatuses), "",
-       "Examples:", "  # Plan the change to an edited manifest, before kubectl apply.",
+       "Examples:", "  # Check the health of a database, from PD alone.",
+       "  { pd-ctl store; pd-ctl health; pd-ctl config placement-rules show; } | htidb status -",
+       "  # Plan the change to an edited manifest, before kubectl apply.",
        "  htidb plan --current live.yaml --desired cluster.yaml", "  # Plan an upgrade.",
        "  htidb plan --current live.yaml --set version=v8.5.2",
        "  # Plan a scale-in, with the output of pd-ctl store.",

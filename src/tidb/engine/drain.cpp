@@ -3,22 +3,47 @@
 #include "tidb/checks/drain.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
+#include "tidb/backend/load.hpp"
 #include "tidb/engine/questions.hpp"
+#include "tidb/model/live.hpp"
 #include <fmt/format.h>
+#include <set>
 
 namespace ballast::tidb {
 namespace {
 
-/// The plan of a drain before it has steps. Fails unless the inputs have the nodes of the pods, and
-/// all the named `nodes`.
-Result<plan::Plan> drain_head(const LoadedCluster& cluster, const Input& input,
-                              const std::vector<std::string>& nodes) {
-  const Live& live = input.live;
-  std::vector<std::string> known;
-  for (const LiveSet& set : all_sets(live)) append_all(known, mapped(set.pods, &LivePod::node));
-  std::erase(known, "");
+/// Fails unless PD's output lists the stores, and all the named `hosts`.
+Status check_hosts(const Live& live, const std::vector<std::string>& known,
+                   const std::vector<std::string>& hosts) {
+  if (const Remark* outage = find_by(live.remarks, kNoPdResponse, &Remark::code);
+      outage != nullptr && !live.stores_known)
+    return fail(outage->text + "; repair that before a drain");
+  if (!live.stores_known) return fail("the stores are unknown; give the output of pd-ctl store");
+
+  for (const std::string& host : hosts) {
+    if (contains(known, host)) continue;
+    return fail(fmt::format(
+        "PD has no store or member on the host {}; {}", quoted(host),
+        known.empty() ? "no store has the label host, so give the TidbCluster and its pods"
+                      : "it has " + visible(listed(known, 20))));
+  }
+  return {};
+}
+
+/// Fails unless the inputs have the nodes of the pods, and all the named `nodes`.
+Status check_nodes(const LoadedCluster& cluster, const Live& live,
+                   const std::vector<std::string>& nodes) {
+  std::set<std::string> placed;
+  for (const LiveSet& set : all_sets(live)) {
+    for (const LivePod& pod : set.pods) placed.insert(pod.node);
+  }
+  placed.erase("");
+  std::vector<std::string> known(placed.begin(), placed.end());
+  if (is_pd_only(live)) return check_hosts(live, known, nodes);
   if (known.empty()) {
     return fail(fmt::format(
         "the nodes of the pods are unknown; {}",
@@ -31,6 +56,14 @@ Result<plan::Plan> drain_head(const LoadedCluster& cluster, const Input& input,
     if (!contains(known, node))
       return fail(fmt::format("the input has no node {}, and no pod on it", quoted(node)));
   }
+  return {};
+}
+
+/// The plan of a drain before it has steps.
+Result<plan::Plan> drain_head(const LoadedCluster& cluster, const Input& input,
+                              const std::vector<std::string>& nodes) {
+  if (const Status known = check_nodes(cluster, input.live, nodes); !known)
+    return fail(known.error());
 
   plan::Plan plan = plan_head(input, Value::map());
   const std::vector<plan::CodedText> assumptions = cluster.plan_assumptions();
@@ -40,6 +73,7 @@ Result<plan::Plan> drain_head(const LoadedCluster& cluster, const Input& input,
 
 /// What the operator still does for the spec that runs, without an edit that nobody has applied.
 plan::Plan work_left(Input input) {
+  if (is_pd_only(input.live)) return plan_head(input, Value::map());
   if (input.current) input.desired = *input.current;
   input.options.allow_unsafe = true;
   return plan_of(input, plan_cluster(input), {}, Value::map());
@@ -49,8 +83,10 @@ plan::Plan work_left(Input input) {
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Drain& drain) {
   const Input input = cluster.input();
-  auto plan = drain_head(cluster, input, drain.nodes).and_then([&](plan::Plan head) {
-    return plan_drain(input, std::move(head), work_left(input), drain.nodes, drain.zones);
+  const std::vector<std::string> nodes =
+      is_pd_only(input.live) ? hosts_named(input.live, drain.nodes) : drain.nodes;
+  auto plan = drain_head(cluster, input, nodes).and_then([&](plan::Plan head) {
+    return plan_drain(input, std::move(head), work_left(input), nodes, drain.zones);
   });
   if (!plan)
     return engine::rejection(

@@ -111,10 +111,27 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
                                              PlannerOptions options) {
   if (const Status readable = check_readable(inputs); !readable)
     return engine::rejection({"E015", "-", readable.error().message, readable.error().place});
-  if (inputs.current.empty() && inputs.desired.empty())
-    return engine::rejection({"E020", "-", "--current or --desired is required", {}, Fault::Usage});
+  // A new cluster is planned from its manifest alone.
+  if (const auto enough = check_answerable(inputs, request, "E020", "TidbCluster or Cluster");
+      !enough && inputs.desired.empty())
+    return tl::unexpected(enough.error());
+  if (inputs.current.empty() && inputs.desired.empty() && !inputs.is_database_only())
+    return engine::rejection(
+        {"E020",
+         "-",
+         "no input was given; name files, a directory, or - for standard input",
+         {},
+         Fault::Usage});
 
   apply_request(inputs, request, options);
+  if (inputs.is_database_only()) {
+    auto pd = load_pd_output(inputs, options.load);
+    if (!pd) return tl::unexpected(pd.error());
+    if (options.plan.pd_url.empty()) options.plan.pd_url = pd->url;
+    return LoadedCluster{inputs, request, std::move(options), std::move(pd->loaded),
+                         inputs.assumptions};
+  }
+
   if (request.may_have_begun) edit_added_objects(inputs, options.load);
   const bool is_undo = request.asks<engine::Undo>();
   auto loaded = load_inputs(inputs, options.load, is_undo);

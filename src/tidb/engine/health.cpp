@@ -17,6 +17,7 @@
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/engine/questions.hpp"
+#include "tidb/model/live.hpp"
 #include "tidb/simulation/assessment.hpp"
 
 namespace ballast::tidb {
@@ -102,7 +103,8 @@ std::string add_assessment(const Input& input, const ZoneFinder& zones,
     if (state.regions.holds() && !state.writes.holds())
       facts.back() = "Some or all Regions cannot commit writes";
     if (stores.zone_label.empty() && !live.nodes_known)
-      facts.emplace_back("The zones are not known (give --nodes)");
+      facts.emplace_back(is_pd_only(live) ? "The stores have no zone label"
+                                          : "The zones are not known (give --nodes)");
   }
   if (stores.has_sizes && !state.fullest.pod.empty()) {
     document.summary.set("fullest_store", fullness_value(state.fullest));
@@ -358,7 +360,10 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
   Input input = cluster.input();
   // The operator does not stop at the planner's own checks.
   input.options.allow_unsafe = true;
-  const auto planned = checked_plan(cluster, input);
+  const bool has_operator = !is_pd_only(input.live);
+  const auto planned = has_operator
+                           ? checked_plan(cluster, input)
+                           : Planned{.outcome = {}, .plan = plan_head(input, Value::map())};
   if (!planned) return tl::unexpected(planned.error());
   const Outcome& outcome = planned->outcome;
   const plan::Plan& rest = planned->plan;
@@ -390,6 +395,8 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
   const ZoneFinder zones(input, capacity);
   document.tables = {sets_table(input),          services_table(input), pods_table(input, zones),
                      stores_table(input, zones), members_table(input),  failures_table(input)};
+  // The sets and pods only stand in for the members and stores.
+  if (!has_operator) document.tables = {stores_table(input, zones), members_table(input)};
   document.summary.set("cluster", health.name);
   if (!health.name_space.empty()) document.summary.set("namespace", health.name_space);
   for (const DataTable& table : document.tables)
@@ -409,7 +416,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
   health.resilience = resilience_of(input);
   health.tables = [document] { return tables_text(document); };
   health.has_progress = asked.has_progress;
-  if (asked.has_progress) {
+  if (asked.has_progress && has_operator) {
     operators::Activity activity = activity_of(input);
     activity.change = goal_text(input, outcome, rest);
     health.progress = operators::add_progress(rest, activity, document);

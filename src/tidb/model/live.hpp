@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "ballast/core/find.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/tidb/model/live.hpp"
 
@@ -115,5 +116,13 @@ std::int64_t voters_of(const RuleSet& rules);
 
 /// The fewest voters that any Region has: `max_replicas`, unless placement rules were given.
 std::int64_t fewest_voters(const Live& live, std::int64_t max_replicas);
+
+/// Whether the output of pd-ctl is the only input. Each pod then stands for a member or a store.
+inline bool is_pd_only(const Live& live) {
+  return contains(live.assumptions, "A-DATABASE-ONLY", &Remark::code);
+}
+
+/// The code of the remark that pd-ctl has printed an outage of PD instead of a response.
+inline constexpr const char* kNoPdResponse = "no-pd-response";
 
 }  // namespace ballast::tidb

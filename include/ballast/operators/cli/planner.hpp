@@ -56,6 +56,8 @@ struct Planner {
   CommonSettings* settings = nullptr;  ///< filled by the options
   /// The answer of a subcommand, printed to the streams.
   std::function<Answer(const std::string& command, cli::Streams& streams)> answer;
+  /// Receives the words after the subcommand, which must be files. Null if it takes none.
+  std::vector<std::string>* arguments = nullptr;
 };
 
 /// Serves --help, --version and --help-completion, finds the subcommand, tells refusals (with
