@@ -150,8 +150,8 @@ class Run {
       return failure({command + " needs a snapshot: -t FILE, -L, -m or -I", {}});
     }
     // Undo returns instances to the nodes that the plan's -O or rules took them from.
-    const auto load =
-        command == "undo" ? ganeti::cli::load_scene : ganeti::cli::load_recorded_scene;
+    auto load = command == "undo" ? ganeti::cli::load_scene : ganeti::cli::load_recorded_scene;
+    if (command == "after") load = ganeti::cli::load_simulated_scene;
     const auto scene = load(plan, wishes_.settings, output_);
     if (!scene) return scene.error();
     if (!shares_a_node(plan, scene->snapshot.cluster)) {

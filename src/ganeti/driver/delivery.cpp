@@ -7,8 +7,10 @@
 
 #include <algorithm>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/ganeti/model/fingerprint.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
@@ -17,6 +19,7 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 #include "ballast/report/verdict.hpp"
+#include "ganeti/driver/sources.hpp"
 #include "ganeti/model/ganeti_release.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
@@ -43,6 +46,13 @@ void sign(plan::Plan& plan, const Snapshot& snapshot, const Settings& settings, 
   for (InputWarning& one : warnings_about(snapshot)) {
     plan.warnings.push_back(
         {std::move(one.code), plan::Severity::Warning, std::move(one.text), {}, {}});
+  }
+  if (const auto added = added_nodes(snapshot.cluster, settings.limits.added_nodes);
+      !added.empty()) {
+    plan.notes.push_back(
+        {"SIMULATED_NODES",
+         fmt::format("{} {} only simulated; plan again when the real hardware is in the cluster",
+                     listed(mapped(added, &Node::name)), of_count(added.size(), "is", "are"))});
   }
   plan::count_traffic(plan);
   plan::estimate_time(plan, {settings.output.rate_mib, settings.output.parallel});

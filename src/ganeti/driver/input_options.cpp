@@ -260,7 +260,7 @@ OptionTable model_table(Settings& s) {
       {"default-storage", "hail hbal hcheck hinfo hroller hspace hsqueeze hplan diff", kModelHeading, InPlan::Reapplied,
        read_by(add_default_storage, s, "TYPE=KEY", "string").as_list(ListKind::Repeated).recorded_as(default_units),
        "assume this storage unit for disks of TYPE whose unit is unknown; repeatable"},
-      // A plan that needs simulated nodes is valid only once the real ones exist.
+      // A plan that needs simulated nodes cannot run, so only hplan after adds them again.
       {"add-node", "hbal hcheck hspace", kModelHeading, InPlan::Recorded,
        any_texts(s.limits.added_nodes, "GROUP,N,DISK,MEMORY,CPUS", "string"), "simulate N more empty nodes; ,SPINDLES and ;SIZE,TYPE,KEY may follow; NODE[,N] copies a node; repeatable"},
   };

@@ -228,6 +228,17 @@ Status add_nodes(Snapshot& snapshot, const std::vector<std::string>& specificati
   return {};
 }
 
+std::span<const Node> added_nodes(const Cluster& cluster,
+                                  const std::vector<std::string>& specifications) {
+  std::size_t count = 0;
+  for (const std::string_view spec : specifications) {
+    const auto fields = split(spec.substr(0, spec.find(';')), ',');
+    count +=
+        static_cast<std::size_t>(fields.size() > 1 ? parse_int("count", fields[1]).value_or(0) : 1);
+  }
+  return std::span(cluster.nodes).last(std::min(count, cluster.nodes.size()));
+}
+
 // Compares --default-storage with the storage units that the nodes have.
 
 OrExit<void> check_default_storage(Snapshot& snapshot, const LoadSettings& load, Output& output) {

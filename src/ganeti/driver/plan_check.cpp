@@ -27,10 +27,26 @@
 #include "ballast/plan/drift.hpp"
 #include "ballast/plan/replay.hpp"
 #include "ballast/plan/select.hpp"
+#include "ballast/report/words.hpp"
 #include "ganeti/driver/options.hpp"
+#include "ganeti/driver/sources.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
+
+/// A recorded value as the words that were typed. A flag is one empty word.
+std::vector<std::string> typed_words(const Value* value) {
+  if (value == nullptr) return {};
+  const auto* list = value->get<ValueList>();
+  std::vector<std::string> words;
+  for (const Value& one : list == nullptr ? ValueList{*value} : *list) {
+    if (const auto* text = one.get<std::string>()) words.push_back(*text);
+    if (const auto* number = one.get<double>()) words.push_back(fmt::format("{}", *number));
+    if (const auto* whole = one.get<std::int64_t>()) words.push_back(std::to_string(*whole));
+    if (one == Value(true)) words.emplace_back();
+  }
+  return words;
+}
 
 PlanState state_of(const PlanScene& scene, const plan::Plan& plan) {
   return {scene.snapshot.cluster, scene.snapshot.state, scene.part.nodes, scene.force, plan};
@@ -213,6 +229,57 @@ OrExit<PlanScene> scene_of(const plan::Plan& plan, OrExit<Snapshot> snapshot,
   return PlanScene{std::move(*snapshot), std::move(part), std::move(mark), force};
 }
 
+bool is_in_plan(const plan::Plan& plan, const Node& node) {
+  return plan.before.find(node.name) != nullptr;
+}
+
+/// A snapshot that hplan after or -S has written has the plan's simulated nodes already. Loading
+/// has then added more of them, under names that the plan does not know.
+void drop_repeated_nodes(const plan::Plan& plan, const std::vector<std::string>& specifications,
+                         Snapshot& snapshot) {
+  const auto added = added_nodes(snapshot.cluster, specifications);
+  const auto is_repeated = [&](const Node& node) {
+    return !is_in_plan(plan, node) &&
+           std::ranges::any_of(snapshot.cluster.nodes, [&](const Node& peer) {
+             return peer.group == node.group && is_in_plan(plan, peer);
+           });
+  };
+  if (std::ranges::none_of(added, is_repeated)) return;
+
+  const std::size_t count = snapshot.cluster.nodes.size() - added.size();
+  snapshot.cluster.nodes.resize(count);
+  snapshot.state.nodes.resize(count);
+}
+
+/// The real nodes have other names than the simulated ones, so the plan's steps never become valid.
+void warn_of_simulated_nodes(const plan::Plan& plan, const PlanScene& scene, Output& output) {
+  const auto* planned = plan.before.get<ValueMap>();
+  if (planned == nullptr || plan.options.find("add-node") == nullptr) return;
+  const Cluster& cluster = scene.snapshot.cluster;
+
+  std::vector<std::string> missing;
+  for (const auto& entry : *planned) {
+    if (!contains(cluster.nodes, entry.first, &Node::name)) missing.push_back(entry.first);
+  }
+  const auto unknown = filtered(
+      scene.part.nodes, [&](NodeId id) { return !is_in_plan(plan, cluster[id]); },
+      [&](NodeId id) { return cluster[id].name; });
+
+  if (!missing.empty()) {
+    output.note(
+        fmt::format("Warning: the plan was made with --add-node, and the snapshot lacks {}. When "
+                    "the real nodes "
+                    "exist, make a new plan without that option.\n",
+                    report::one_line(listed(missing))));
+  } else if (!unknown.empty()) {
+    output.note(
+        fmt::format("Warning: the nodes of --add-node count in addition to {}, which the plan does "
+                    "not know. If "
+                    "the real nodes exist now, make a new plan without that option.\n",
+                    listed(unknown)));
+  }
+}
+
 }  // namespace
 
 OrExit<PlanScene> load_scene(const plan::Plan& plan, const Settings& settings, Output& output) {
@@ -223,12 +290,35 @@ OrExit<PlanScene> load_recorded_scene(const plan::Plan& plan, const Settings& se
                                       Output& output) {
   Settings recorded = with_recorded_options(plan, settings, output);
   auto snapshot = read_snapshot(plan, recorded, output);
-  if (snapshot) apply_recorded_names(plan, *snapshot, recorded.limits, output);
+  if (snapshot) {
+    drop_repeated_nodes(plan, recorded.limits.added_nodes, *snapshot);
+    apply_recorded_names(plan, *snapshot, recorded.limits, output);
+  }
+
   auto scene = scene_of(plan, std::move(snapshot), recorded, output);
+  if (scene) warn_of_simulated_nodes(plan, *scene, output);
   if (!scene || !settings.source.luxi_socket) return scene;
+
   auto faults = read_mirror_faults(plan, *scene, settings.source);
   if (!faults) return tl::unexpected(output.fail_at(faults.error()));
   scene->mirror_faults = std::move(*faults);
+  return scene;
+}
+
+OrExit<PlanScene> load_simulated_scene(const plan::Plan& plan, const Settings& settings,
+                                       Output& output) {
+  Settings simulated = settings;
+  simulated.limits.added_nodes = typed_words(plan.options.find("add-node"));
+  auto scene = load_recorded_scene(plan, simulated, output);
+  if (!scene) return scene;
+
+  // A text snapshot has one column for both roles.
+  for (const Node& node : scene->snapshot.cluster.nodes) {
+    if (!node.is_master || !node.is_offline) continue;
+    output.note(fmt::format(
+        "Warning: {} is written as offline, so the snapshot has no master; hroller needs -f.\n",
+        node.alias));
+  }
   return scene;
 }
 
@@ -347,20 +437,6 @@ std::vector<int> unconfirmed_copies(const plan::Plan& plan, const PlanScene& sce
 }
 
 namespace {
-
-/// A recorded value as the words that were typed. A flag is one empty word.
-std::vector<std::string> typed_words(const Value* value) {
-  if (value == nullptr) return {};
-  const auto* list = value->get<ValueList>();
-  std::vector<std::string> words;
-  for (const Value& one : list == nullptr ? ValueList{*value} : *list) {
-    if (const auto* text = one.get<std::string>()) words.push_back(*text);
-    if (const auto* number = one.get<double>()) words.push_back(fmt::format("{}", *number));
-    if (const auto* whole = one.get<std::int64_t>()) words.push_back(std::to_string(*whole));
-    if (one == Value(true)) words.emplace_back();
-  }
-  return words;
-}
 
 void warn_of_skipped(std::string_view option, std::string_view word, std::string_view why,
                      Output& output) {

@@ -12,6 +12,11 @@
 
 namespace ballast::ganeti::cli {
 
+/// load_recorded_scene() for `hplan after`. Only this also adds the nodes of the plan's --add-node,
+/// because its result is a simulation too. No step can really run on such a node.
+OrExit<PlanScene> load_simulated_scene(const plan::Plan& plan, const Settings& settings,
+                                       Output& output);
+
 /// check_plan() if the steps up to the number `made` are known not to be interrupted.
 report::PlanCheck check_plan_from(const plan::Plan& plan, PlanScene scene, int made);
 

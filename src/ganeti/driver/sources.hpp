@@ -2,6 +2,7 @@
 // The sources of snapshots.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -41,6 +42,10 @@ void follow_local_release(LoadSettings& load);
 /// Where storage counts and no unit is said, they have the units of the group's first node: its
 /// shared pools, and the given disk as its one local unit. Before the pipeline.
 Status add_nodes(Snapshot& snapshot, const std::vector<std::string>& specifications);
+
+/// The nodes that add_nodes() has appended for these specifications.
+std::span<const Node> added_nodes(const Cluster& cluster,
+                                  const std::vector<std::string>& specifications);
 
 /// Larger sizes on a command line are errors, so that sums cannot overflow.
 inline constexpr std::int64_t kMostDiskMib = std::int64_t{1} << 40U;
