@@ -477,7 +477,9 @@ void look_at_goals(const Patient& patient, Findings& findings) {
       if (!violation.unit.is_none())
         finding->subject.set("unit", to_string(cluster[violation.unit]));
     }
-    finding->action = "run hbal --repair; it fixes this or explains why it cannot";
+    finding->action =
+        fmt::format("run hbal --repair{}; it fixes this or explains why it cannot",
+                    cluster[violation.node].low_disk > 0 ? " with the same --min-disk" : "");
   };
   for (const Part& part : patient.parts) {
     for (const GoalRow& goal : goal_table()) {

@@ -376,7 +376,15 @@ std::unique_ptr<Goal> threshold_goal(const Cluster& cluster, const Thresholds& t
 
 namespace {
 
-/// Visits the nearly full units of the node with their used share, and each volume group once.
+/// How full a storage unit is.
+struct Fullness {
+  StorageKeyId unit;  ///< none: the disk of a node without storage units
+  double share = 0;
+  double limit = 0;  ///< kNearlyFullPercent as a share, or less if --min-disk says so
+  bool is_shared = false;
+};
+
+/// Visits the units of the node that are nearly full or below --min-disk, each volume group once.
 /// Without storage units, the node's disk is the only one. A unit without a disk of an instance
 /// does not count, because the volume group of the node's own system is often full.
 template <class Visit>
@@ -387,17 +395,23 @@ void for_each_full_unit(const Cluster& cluster, NodeId id, const NodeState& stat
   const auto look_at = [&](const Capacity& space, const auto& unit_of) {
     const auto total = static_cast<double>(space.total_mib);
     const double used = total - static_cast<double>(space.free_mib);
-    if (total <= 0 || 100 * used < kNearlyFullPercent * total) return;
+    const bool is_low = space.low_water_mib > 0 && space.free_mib < space.low_water_mib;
+    if (total <= 0 || (100 * used < kNearlyFullPercent * total && !is_low)) return;
+    const double limit =
+        std::min(kNearlyFullPercent / 100.0, 1 - static_cast<double>(space.low_water_mib) / total);
     std::set<StorageKeyId> names;
     for (const auto* held : {&state.primaries, &state.secondaries}) {
       for (const InstanceId one : *held) {
         if (const std::optional<StorageKeyId> unit = unit_of(cluster[one])) names.insert(*unit);
       }
     }
-    if (!names.empty()) visit(*names.begin(), used / total, space.is_shared);
+    if (!names.empty()) visit(Fullness{*names.begin(), used / total, limit, space.is_shared});
   };
   if (!cluster.has_storage) {
-    return look_at({truncated(node.total_disk), state.free_disk}, [](const Instance& one) {
+    const Capacity disk{.total_mib = truncated(node.total_disk),
+                        .free_mib = state.free_disk,
+                        .low_water_mib = node.low_disk};
+    return look_at(disk, [](const Instance& one) {
       return uses_local_disk(one.disk_template) ? std::optional(StorageKeyId()) : std::nullopt;
     });
   }
@@ -413,10 +427,13 @@ void for_each_full_unit(const Cluster& cluster, NodeId id, const NodeState& stat
   }
 }
 
-std::string fullness_text(const Cluster& cluster, NodeId node, StorageKeyId unit, double share) {
-  return fmt::format("{} is {} % full on {}",
-                     unit.is_none() ? "the disk" : to_string(cluster[unit]), truncated(100 * share),
-                     cluster[node].alias);
+std::string fullness_text(const Cluster& cluster, NodeId node, const Fullness& full) {
+  std::string text = fmt::format("{} is {} % full on {}",
+                                 full.unit.is_none() ? "the disk" : to_string(cluster[full.unit]),
+                                 truncated(100 * full.share), cluster[node].alias);
+  if (full.limit < kNearlyFullPercent / 100.0)
+    text += fmt::format(" (--min-disk allows {} %)", fixed(100 * full.limit, 0));
+  return text;
 }
 
 class SpaceGoal final : public Goal {
@@ -425,8 +442,8 @@ class SpaceGoal final : public Goal {
 
   [[nodiscard]] Deficit of_node(NodeId node, const NodeState& state) const override {
     Deficit sum;
-    for_each_full_unit(cluster_, node, state, [&](StorageKeyId, double share, bool is_shared) {
-      if (!is_shared) sum += {1, share - kNearlyFullPercent / 100.0};
+    for_each_full_unit(cluster_, node, state, [&](const Fullness& full) {
+      if (!full.is_shared) sum += {1, full.share - full.limit};
     });
     return sum;
   }
@@ -449,8 +466,8 @@ class SpaceGoal final : public Goal {
 
   [[nodiscard]] std::string describe(NodeId node, const NodeState& state) const override {
     std::vector<std::string> texts;
-    for_each_full_unit(cluster_, node, state, [&](StorageKeyId unit, double share, bool is_shared) {
-      if (!is_shared) texts.push_back(fullness_text(cluster_, node, unit, share));
+    for_each_full_unit(cluster_, node, state, [&](const Fullness& full) {
+      if (!full.is_shared) texts.push_back(fullness_text(cluster_, node, full));
     });
     return join(texts, " and ");
   }
@@ -560,11 +577,10 @@ std::vector<int> steps_onto(const plan::Plan& plan, const Cluster& cluster,
 Violations full_units(const Cluster& cluster, const State& state, const Part& part) {
   Violations found;
   for (const NodeId node : part.nodes) {
-    for_each_full_unit(
-        cluster, node, state[node], [&](StorageKeyId unit, double share, bool is_shared) {
-          if (!is_shared || !contains(found, unit, &Violation::unit))
-            found.push_back({node, fullness_text(cluster, node, unit, share), share, unit});
-        });
+    for_each_full_unit(cluster, node, state[node], [&](const Fullness& full) {
+      if (!full.is_shared || !contains(found, full.unit, &Violation::unit))
+        found.push_back({node, fullness_text(cluster, node, full), full.share, full.unit});
+    });
   }
   return found;
 }
