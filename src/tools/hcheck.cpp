@@ -2,19 +2,24 @@
 // hcheck: is the cluster healthy, would rebalancing mend it, what ails it, and what if a part of it
 // were gone?
 #include <algorithm>
+#include <cstdlib>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/ganeti/cli/doctor.hpp"
 #include "ballast/ganeti/cli/hcheck.hpp"
 #include "ballast/ganeti/cli/what_if.hpp"
 #include "ballast/ganeti/driver/delivery.hpp"
 #include "ballast/ganeti/driver/load.hpp"
+#include "ballast/report/words.hpp"
+#include "cli/exit_policy.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
+#include "ganeti/planning/goals.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hcheck {
@@ -68,7 +73,36 @@ OrExit<void> check_forms(const HcheckSettings& settings, Output& output) {
 struct Answer {
   report::Document document;
   report::DocumentPage page;
+  bool is_unhealthy =
+      false;  ///< by the checks of htools, or because a what-if leaves instances down
 };
+
+/// Leaves out the domain that all names share, as the summaries of plans do.
+std::vector<Finding> with_short_names(const Cluster& cluster, std::vector<Finding> findings) {
+  std::vector<std::string> all = mapped(cluster.nodes, &Node::name);
+  append_all(all, mapped(cluster.instances, &Instance::name));
+  const report::ShortNames names(all);
+  for (Finding& finding : findings) {
+    // A tag may end in the domain too, and must stay as it is.
+    if (finding.subject.find("tag") != nullptr && finding.subject.find("node") == nullptr) continue;
+    finding.text = names.shorten(finding.text);
+    if (finding.commands.empty()) finding.action = names.shorten(finding.action);
+  }
+  return findings;
+}
+
+/// The checks of htools ignore --min-disk, so a job that watches it would never report anything.
+std::vector<Finding> min_disk_findings(const Snapshot& snapshot, const HcheckSettings& settings) {
+  const ganeti::cli::OutputSettings& how = settings.output;
+  const bool is_watching = how.quiet_if_nothing || how.fail_on != ballast::cli::FailOn::Nothing;
+  if (settings.limits.min_disk <= 0 ||
+      (!is_watching && ganeti::cli::repeats_htools(settings, snapshot.cluster)))
+    return {};
+  return mapped(full_units(snapshot.cluster, snapshot.state, whole_part(snapshot.cluster)),
+                [](const Violation& unit) {
+                  return Finding{Severity::Warning, "unit-nearly-full", unit.text};
+                });
+}
 
 /// The checks of the reference and, where wanted, the doctor's; what they found goes to `answer`.
 OrExit<Exit> check_health(const Snapshot& snapshot, const HcheckSettings& settings, Answer& answer,
@@ -85,10 +119,25 @@ OrExit<Exit> check_health(const Snapshot& snapshot, const HcheckSettings& settin
     std::vector<Finding> findings =
         examine({snapshot.cluster, snapshot.state, run.parts(), settings.balance, plan});
     ganeti::cli::add_source_findings(snapshot, settings.source, findings);
-    output.say(fitted(ganeti::cli::doctor_text(findings)));
-    answer.document.findings = findings;
+    const std::vector<Finding> shortened = with_short_names(snapshot.cluster, findings);
+    output.say(fitted(ganeti::cli::doctor_text(shortened)));
+    const bool is_only_summary =
+        settings.output.format == ballast::cli::PlanFormat::Brief && !settings.output.report_file;
+    answer.document.findings = is_only_summary ? shortened : findings;
     answer.page.no_findings = "No problems found.";
+  } else {
+    answer.document.findings = min_disk_findings(snapshot, settings);
+    for (const Finding& finding : answer.document.findings) {
+      if (output.is_text()) output.note("Warning: " + finding.text + "\n");
+    }
   }
+
+  answer.is_unhealthy = run.needs_rebalancing();
+  const auto problems = std::ranges::count_if(
+      answer.document.findings, [](const Finding& one) { return one.severity != Severity::Note; });
+  if (!answer.is_unhealthy && problems > 0)
+    answer.page.headline =
+        "The cluster passes N+1, but has " + counted(problems, "other problem") + ".";
   return run.status();
 }
 
@@ -152,6 +201,15 @@ bool is_fine(const report::Document& document) {
       document.findings, [](const Finding& finding) { return finding.severity == Severity::Note; });
 }
 
+report::Health health_of(const Snapshot& snapshot, const Answer& answer) {
+  if (answer.is_unhealthy ||
+      contains(answer.document.findings, Severity::Error, &Finding::severity))
+    return report::Health::Unhealthy;
+  if (!is_fine(answer.document)) return report::Health::Caution;
+  const bool has_doubts = !snapshot.warnings.empty() || !snapshot.input_warnings.empty();
+  return has_doubts ? report::Health::Unchecked : report::Health::Healthy;
+}
+
 Exit run_loaded(const Snapshot& snapshot, const HcheckSettings& settings, Output& output) {
   const std::vector<std::string>& losses = settings.tool.what_if;
   const std::string* question = whole_question(losses);
@@ -180,15 +238,24 @@ Exit run_loaded(const Snapshot& snapshot, const HcheckSettings& settings, Output
     document = ganeti::cli::what_if_document(snapshot, settings);
     if (settings.output.wants_page()) answer.page = ganeti::cli::what_if_page(snapshot, settings);
   }
-  if (asks_for_plan) {
-    status = std::max(status, ganeti::cli::answer_tier(snapshot, settings, *question, output));
-  } else if (question != nullptr) {
+
+  if (question != nullptr && !asks_for_plan) {
     status = std::max(status, *question == "each"
                                   ? answer_each(snapshot, settings, answer, output)
                                   : answer_spare(*question, snapshot, settings, answer, output));
-  } else if (!losses.empty()) {
+  } else if (question == nullptr && !losses.empty()) {
     status = std::max(status, answer_what_if(snapshot, *loss, settings, answer, output));
   }
+
+  // With --fail-on, 1 means only an error, as in the other tools.
+  if (settings.output.fail_on != ballast::cli::FailOn::Nothing) {
+    answer.is_unhealthy |= status != ballast::cli::kDone;
+    status = ballast::cli::exit_status(ballast::cli::standing_of(health_of(snapshot, answer)),
+                                       {.fail_on = settings.output.fail_on});
+  }
+  if (asks_for_plan)
+    status = std::max(status, ganeti::cli::answer_tier(snapshot, settings, *question, output));
+
   if (const auto delivered = ganeti::cli::deliver_document(
           document, [&] { return answer.page; }, settings.output, output);
       !delivered)
@@ -201,6 +268,8 @@ Exit run_loaded(const Snapshot& snapshot, const HcheckSettings& settings, Output
 }  // namespace
 
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
+  // Sites set this variable for the other tools, and it must not change the exit status of htools.
+  unsetenv("BALLAST_FAIL_ON");
   auto started = ganeti::cli::start_tool(frame(), ganeti::cli::hcheck_table, invocation, streams);
   if (!started) return started.error();
   const HcheckSettings& settings = started->settings;

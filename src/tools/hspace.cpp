@@ -2,6 +2,7 @@
 // hspace: how many more instances fit.
 #include <fmt/format.h>
 
+#include <cstdlib>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -67,6 +68,8 @@ std::string_view hint_at_argument(const std::vector<std::string>& words,
 }  // namespace
 
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
+  // Sites set this variable for the other tools, and it must not replace the output of htools.
+  unsetenv("BALLAST_SUMMARY");
   auto started = start_tool(frame(), hspace_table, invocation, streams);
   if (!started) return started.error();
   const HspaceSettings& settings = started->settings;
@@ -76,6 +79,8 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
     return output.with_hint(output.fail_with("This program doesn't take any arguments."),
                             hint_at_argument(invocation.words, started->arguments.front()));
   }
+  if (settings.output.summary && settings.output.machine_readable)
+    return output.wrong_usage("--summary and --machine-readable cannot be used together");
   if (!output.is_text() && settings.output.machine_readable) {
     return output.wrong_usage(fmt::format(
         "{} and --machine-readable cannot be used together",

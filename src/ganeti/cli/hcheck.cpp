@@ -99,7 +99,8 @@ OrExit<void> HealthRun::report(Output& output) {
   // when it is silent.
   const bool is_asked = settings_.tool.doctor || settings_.output.metrics_file.has_value() ||
                         settings_.output.wants_page();
-  if (is_silent() && no_simulation && !is_asked) return {};
+  const bool is_gated = settings_.output.fail_on != ballast::cli::FailOn::Nothing;
+  if (is_silent() && no_simulation && !is_asked && !is_gated) return {};
   if (auto said = say_initial(output); !said) return said;
   if (is_silent() && !is_asked) return {};
   if (needs_rebalancing_ && !no_simulation)

@@ -4,8 +4,11 @@
 
 #include <fmt/format.h>
 
+#include <cassert>
+
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/ganeti/backend/json.hpp"
@@ -16,6 +19,9 @@
 #include "ballast/ganeti/driver/sources.hpp"
 #include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/model/messages.hpp"
+#include "ballast/report/document_page.hpp"
+#include "ballast/report/formats.hpp"
+#include "ballast/report/summary.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/capacity/repack.hpp"
 #include "ganeti/driver/options.hpp"
@@ -107,6 +113,28 @@ std::string line_of(CapacityFailure failure, const Output& output) {
   return "";
 }
 
+/// The resource or the storage unit that most nodes lack. Nodes that do not have a unit at all
+/// count only if no other reason exists.
+std::string deciding_resource(const Cluster& cluster, const CapacityWhy& why) {
+  // These are in the order of FailReason.
+  constexpr std::array<std::string_view, kReasonCount> kNames{
+      "memory",     "disk space",      "vCPUs",
+      "N+1",        "placement rules", "migration tags",
+      "disk count", "spindles",        "the number of nodes"};
+  std::map<std::string, std::pair<std::size_t, std::size_t>> counts;
+  for (const FullNode& one : why.nodes) {
+    const Refusal& no = one.refusal;
+    std::string name(kNames.at(static_cast<std::size_t>(no.reason)));
+    if (!no.unit.is_none()) name = to_string(cluster[no.unit]);
+    if (no.rule >= Rule::PolicyMemory && no.rule <= Rule::PolicyTemplate)
+      name = "the instance policy";
+    ++(no.rule == Rule::UnitMissing ? counts[name].second : counts[name].first);
+  }
+  if (counts.empty()) return std::string(kNames.back());
+  return std::ranges::max_element(counts, {}, [](const auto& entry) { return entry.second; })
+      ->first;
+}
+
 Value capacity_shaping(const HspaceSettings& settings, const CapacityOptions& options) {
   Value shaping = shaping_options(settings);
   shaping.set("disk-template", text_of(options.disk_template));
@@ -189,12 +217,80 @@ class CapacityPresentation::Impl {
     if (is_for_machines()) output_.say("HTS_OK=1\n");
     const report::Document document =
         capacity_document(found_, capacity_shaping(settings_, found_.options));
+
+    // The files get the whole result, even if only a summary is printed.
+    using ballast::cli::PlanFormat;
+    OutputSettings how = settings_.output;
+    if (how.summary && (how.format == PlanFormat::Brief || how.format == PlanFormat::Markdown)) {
+      output_.document(how.format == PlanFormat::Brief ? summary_text() : summary_markdown());
+      how.format = PlanFormat::Text;
+    }
     const auto delivered = deliver_document(
-        document, [&] { return page(); }, settings_.output, output_);
+        document, [&] { return page(); }, how, output_);
     return delivered ? ballast::cli::kDone : delivered.error();
   }
 
  private:
+  /// How many instances of the standard size fit, and what stops the next one.
+  std::string answer_line(const CapacityRun& run) {
+    if (run.is_suppressed) {
+      const auto names =
+          mapped(planner_.bad_nodes(), [&](NodeId node) { return found_.cluster[node].alias; });
+      return fmt::format(
+          "No more instances fit, because N+1 already fails{}. Run hbal --repair first, or add "
+          "--no-worse.",
+          names.empty() ? "" : " on " + listed(names));
+    }
+    const std::size_t placed = run.filled.placed();
+    const std::string count =
+        fmt::format("{} {}", counted(placed, "more instance"), of_count(placed, "fits", "fit"));
+    if (std::cmp_equal(placed, found_.options.max_length))
+      return fmt::format("At least {}; -l stops the count there.", count);
+    const CapacityWhy why{RunKind::Standard, run.last_size, false,
+                          planner_.why_full(run).value_or(std::vector<FullNode>())};
+    return fmt::format("{}; the limit is {}.", count, deciding_resource(run.filled.cluster, why));
+  }
+
+  std::string summary_text() {
+    assert(found_.answers.size() == 2);
+    const CapacityAnswer& tiered = found_.answers.front();
+    const CapacityAnswer& standard = found_.answers.back();
+    std::vector<std::string> lines{
+        answer_line(standard.run),
+        fmt::format("Each instance has {} of disk, {} of memory, {} and the disk template {} (see "
+                    "--standard-alloc and --disk-template).",
+                    size_text(standard.size.disk_mib * kBytesPerMib),
+                    size_text(standard.size.memory_mib * kBytesPerMib),
+                    counted(standard.size.vcpus, "vCPU"), text_of(found_.options.disk_template))};
+    if (asks_for_tiers()) {
+      const std::size_t placed = tiered.run.filled.placed();
+      lines.push_back(fmt::format("With decreasing sizes instead, {} {}.",
+                                  counted(placed, "instance"), of_count(placed, "fits", "fit")));
+    }
+    append_all(lines, mapped(why_findings(found_), &Finding::text));
+    return fitted(join(lines, "\n") + "\n");
+  }
+
+  std::string summary_markdown() {
+    const CapacityAnswer& standard = found_.answers.back();
+    report::Document document;
+    document.tool = "hspace";
+    document.summary.set("disk_of_each_instance_bytes", standard.size.disk_mib * kBytesPerMib)
+        .set("memory_of_each_instance_bytes", standard.size.memory_mib * kBytesPerMib)
+        .set("vcpus_of_each_instance", standard.size.vcpus)
+        .set("disk_template", text_of(found_.options.disk_template));
+    if (asks_for_tiers())
+      document.summary.set("instances_of_decreasing_size",
+                           found_.answers.front().run.filled.placed());
+    document.findings = why_findings(found_);
+    return report::fit_to_comment(ballast::cli::render_document(
+        document, {answer_line(standard.run), "", {}}, ballast::cli::PlanFormat::Markdown));
+  }
+
+  [[nodiscard]] bool asks_for_tiers() const {
+    return settings_.tool.tiered_size || settings_.tool.thorough;
+  }
+
   /// The cluster now, and after the last run.
   [[nodiscard]] report::DocumentPage page() const {
     report::DocumentPage page;
@@ -386,28 +482,6 @@ OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, 
   return trial;
 }
 
-/// The resource or the storage unit that most nodes lack. Nodes that do not have a unit at all
-/// count only if no other reason exists.
-std::string deciding_resource(const Cluster& cluster, const CapacityWhy& why) {
-  // These are in the order of FailReason.
-  constexpr std::array<std::string_view, kReasonCount> kNames{
-      "memory",     "disk space",      "vCPUs",
-      "N+1",        "placement rules", "migration tags",
-      "disk count", "spindles",        "the number of nodes"};
-  std::map<std::string, std::pair<std::size_t, std::size_t>> counts;
-  for (const FullNode& one : why.nodes) {
-    const Refusal& no = one.refusal;
-    std::string name(kNames.at(static_cast<std::size_t>(no.reason)));
-    if (!no.unit.is_none()) name = to_string(cluster[no.unit]);
-    if (no.rule >= Rule::PolicyMemory && no.rule <= Rule::PolicyTemplate)
-      name = "the instance policy";
-    ++(no.rule == Rule::UnitMissing ? counts[name].second : counts[name].first);
-  }
-  if (counts.empty()) return std::string(kNames.back());
-  return std::ranges::max_element(counts, {}, [](const auto& entry) { return entry.second; })
-      ->first;
-}
-
 Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
                  const std::vector<NodeTrial>& trials, const HspaceSettings& settings,
                  Output& output) {
@@ -431,8 +505,9 @@ Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
         " The fit is tight: for the last {}, earlier ones may have to move (hbal --make-room).",
         counted(last.repacked, "instance"));
   } else if (is_enough && last.full_nodes > 0) {
+    const double most = std::min<double>(kNearlyFullPercent, 100 * (1 - settings.limits.min_disk));
     headline += fmt::format(" Afterwards, a storage unit is at least {} % full on {}.",
-                            kNearlyFullPercent, counted(last.full_nodes, "node"));
+                            fixed(most, 0), counted(last.full_nodes, "node"));
   }
   if (const auto failing = std::ranges::count_if(whole_part(snapshot.cluster).nodes,
                                                  [&](NodeId node) {

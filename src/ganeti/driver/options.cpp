@@ -235,6 +235,9 @@ OptionTable printing_table(Settings& s) {
       {"summary", "hbal hcheck hroller hsqueeze", kOutputHeading, InPlan::No,
        field::flag(out.summary).then([&out] { if (out.format == PlanFormat::Text) out.format = PlanFormat::Brief; }),
        "with --format markdown: print a pull-request comment under 60,000 characters"},
+      {"summary@capacity", "hspace", common(kOutputHeading), InPlan::No,
+       field::flag(out.summary).then([&out] { if (out.format == PlanFormat::Text) out.format = PlanFormat::Brief; }),
+       "print only how many more instances fit, and what limits that; also with --format markdown"},
       {"output", "hail hbal hcheck hinfo hroller hscan hspace hsqueeze", common(kOutputHeading), InPlan::No,
        any_text(out.output_file, "FILE", "file"), "write to FILE instead of standard output"},
       {"save-plan", "hbal hcheck hroller hsqueeze", common(kOutputHeading), InPlan::No,
@@ -254,6 +257,9 @@ OptionTable automation_table(Settings& s) {
   OutputSettings& out = s.output;
   ballast::cli::Option fail_on = ballast::cli::fail_on_option(out.fail_on);
   fail_on.value_name = "LEVEL";
+  TableRow fail_on_health{fail_on, "hcheck", kAutomationHeading, InPlan::No};
+  fail_on_health.id = "fail-on@health";
+  fail_on_health.option.help = "exit with 3 if the cluster is unhealthy (danger), or also for any warning (unchecked)";
   return {
       {"machine-readable", "hcheck:11 hspace:15", kAutomationHeading, InPlan::No,
        yes_or_no(out.machine_readable), "print KEY=VALUE lines for programs (yes or no)"},
@@ -264,6 +270,7 @@ OptionTable automation_table(Settings& s) {
       {"detailed-exit-code", "hail hbal hcheck hroller hsqueeze", kAutomationHeading, InPlan::No,
        field::flag(out.detailed_exit_code), "exit with 2 if there is something to do, 3 if the plan is blocked, and 1 on a usage error"},
       {fail_on, "hbal hroller hsqueeze", kAutomationHeading, InPlan::No},
+      fail_on_health,
       {"X,exec", "hbal:10 hsqueeze:3", common(kExecuteHeading), InPlan::No,
        field::flag(s.execute), "execute the plan by submitting jobs to the master (needs -L)"},
       {"reason", "hbal:12", kExecuteHeading, InPlan::No,
