@@ -174,6 +174,7 @@ Result<ComparedState> operator_state(const std::string& path) {
   ComparedState state;
   state.has_work = planned.result != plan::Outcome::NoChange;
   state.plan.system = running->system;
+  state.plan.cluster = std::move(planned.cluster);
   state.plan.before = std::move(planned.before);
   state.plan.objects = std::move(planned.objects);
   add_health(health->health.value(), state);

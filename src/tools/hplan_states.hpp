@@ -19,7 +19,7 @@ bool is_operator_state(const std::string& path, std::string_view text);
 
 /// What `hplan diff` compares of a snapshot.
 struct ComparedState {
-  plan::Plan plan;  ///< of a snapshot, only its system, Plan::before and Plan::objects
+  plan::Plan plan;  ///< of a snapshot, only `system`, `cluster`, `before` and `objects`
   /// The gravest first. The key stays the same for as long as a condition lasts, unlike its text.
   std::vector<std::pair<std::string, plan::CodedText>> conditions{};
   std::set<std::string> gaps{};  ///< the evidence that it lacks
