@@ -21,9 +21,21 @@
 namespace ballast::report {
 namespace {
 
-/// "1 node fails", "2 nodes fail".
-std::string nodes_fail(std::size_t count, std::string_view adverb) {
-  return fmt::format("{} {}{}", counted(count, "node"), adverb, of_count(count, "fails", "fail"));
+/// The verdict says what to look at, so it names nodes and instances, without their domain.
+template <class Names>
+std::string named(const plan::Plan& plan, const Names& names) {
+  const auto* nodes = plan.before.get<ValueMap>();
+  const ShortNames known(nodes == nullptr ? std::vector<std::string>()
+                                          : mapped(*nodes, &ValueMap::value_type::first));
+  return listed(
+      mapped(names, [&](std::string_view name) { return std::string(known.shown(name)); }), 3);
+}
+
+/// "hv01 fails", "hv01, hv02 fail".
+template <class Names>
+std::string nodes_fail(const plan::Plan& plan, const Names& names, std::string_view adverb) {
+  return fmt::format("{} {}{}", named(plan, names), adverb,
+                     of_count(names.size(), "fails", "fail"));
 }
 
 void check_drain(Findings& found) {
@@ -40,8 +52,7 @@ void check_drain(Findings& found) {
     return;
   }
   found.fail(fmt::format("{} still {} an offline or drained node afterwards",
-                         count == 1 ? std::string(*staying.begin()) : counted(count, "instance"),
-                         of_count(count, "uses", "use")));
+                         named(found.plan, staying), of_count(count, "uses", "use")));
 }
 
 /// The script ends when the master reboots, so this downtime lasts until somebody resumes it.
@@ -78,7 +89,7 @@ void check_downtime(Findings& found) {
     const bool is_resumed = contains(found.plan.warnings, "PARTLY_DONE", &plan::Warning::code);
     const char* none = is_resumed ? "no step shuts an instance down" : "no instance is shut down";
     found.pass(std::ranges::any_of(found.plan.steps, is_unknown_migration)
-                   ? "no instance restarts unless it has always_failover"
+                   ? "no downtime if all instances can migrate live"
                    : none);
     return;
   }
@@ -94,11 +105,31 @@ void check_downtime(Findings& found) {
   if (downtime.for_reboot == all) when = "during a reboot";
   if (downtime.for_reboot == 0)
     when = fmt::format("for as long as {} disks are copied", of_count(all, "its", "their"));
-  found.fail(fmt::format("{} {} shut down {}", counted(all, "instance"), of_count(all, "is", "are"),
-                         when));
+  const bool has_names = all <= 3 && all == downtime.names.size();
+  found.fail(fmt::format("{} {} shut down {}",
+                         has_names ? named(found.plan, downtime.names) : counted(all, "instance"),
+                         of_count(all, "is", "are"), when));
+}
+
+void doubt_offline_sources(Findings& found) {
+  if (!contains(found.plan.assumptions, "SOURCE_UP", &plan::CodedText::code)) return;
+  std::set<std::string_view> sources;
+  for (const plan::Step& step : found.plan.steps) {
+    for (const plan::Link& link : step.cost.links) {
+      const Value* node = found.plan.before.find(link.from);
+      if (node != nullptr && node->find("offline") != nullptr) sources.insert(link.from);
+    }
+  }
+  found.unknown("",
+                fmt::format("whether {} still up, which the disk copies need",
+                            sources.empty() ? "the offline node is"
+                                            : fmt::format("{} {}", named(found.plan, sources),
+                                                          of_count(sources.size(), "is", "are"))));
+  found.results.back().cause = "SOURCE_UP";
 }
 
 void check_mirrors(Findings& found) {
+  doubt_offline_sources(found);
   const std::vector<plan::Step>& steps = found.plan.steps;
   const int count = static_cast<int>(steps.size());
   std::set<std::string_view> all;
@@ -137,20 +168,22 @@ void check_n_plus_one(Findings& found) {
     }
   }
   const std::vector<std::string> before = nodes_failing_n_plus_one(plan.before);
-  std::size_t known = 0;
+  std::vector<std::string> known;
   for (const std::string& node : nodes_failing_n_plus_one(plan.after)) {
-    if (contains(before, node) && !lasting.contains(node)) ++known;
+    if (contains(before, node) && !lasting.contains(node)) known.push_back(node);
     if (!contains(before, node)) lasting.insert(node);
   }
-  if (!temporary.empty()) found.fail(nodes_fail(temporary.size(), "temporarily ") + " N+1");
-  if (!lasting.empty())
-    found.fail(nodes_fail(lasting.size(), known > 0 ? "newly " : "") + " N+1 after the plan");
+  if (!temporary.empty()) found.fail(nodes_fail(plan, temporary, "temporarily ") + " N+1");
+  if (!lasting.empty()) found.fail(nodes_fail(plan, lasting, "") + " N+1 after the plan");
   // A plan without steps has a verdict only if its tool warns of these nodes.
-  if (known > 0 &&
+  if (!known.empty() &&
       (!plan.steps.empty() || contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code)))
-    found.fail(nodes_fail(known, "") + " N+1, and the plan does not fix that").is_preexisting =
-        true;
+    found.fail(nodes_fail(plan, known, "") + " N+1, and the plan does not fix that")
+        .is_preexisting = true;
   if (!plan.after.is_map()) return;
+  // The headline of a repair names these nodes.
+  if (!before.empty() && plan.options.find("repair") == nullptr)
+    return found.cure("the plan restores N+1 on " + named(plan, before));
   if (!before.empty() || contains(plan.notes, "TAKEOVER_RESTORED", &plan::CodedText::code))
     return found.cure("all nodes pass N+1 afterwards");
   // A node can fail N+1 in the middle of a step, which the check of the soft limits reports.
@@ -185,11 +218,16 @@ void check_soft_limits(Findings& found) {
     if (step.system.find("soft_limit_is_temporary") != nullptr) ++temporary;
   }
   const bool is_mixed = temporary > 0 && temporary < moves;
-  found.fail(fmt::format("{} {}{} a soft limit{}{}", counted(moves, "move"),
+  std::vector<std::string> moved;
+  for (const plan::Warning& warning : found.plan.warnings) {
+    if (warning.code == "AGAINST_POLICY" && !warning.subject.name.empty())
+      append_once(moved, warning.subject.name);
+  }
+  found.fail(fmt::format("moving {} {}breaks a soft limit{}{}",
+                         moved.empty() ? "an instance" : named(found.plan, moved),
                          temporary == moves ? "temporarily " : "",
-                         of_count(moves, "breaks", "break"),
                          limits.empty() ? "" : fmt::format(" ({})", join(limits, ", ")),
-                         is_mixed ? fmt::format(", {} of them temporarily", temporary) : ""));
+                         is_mixed ? ", in some cases temporarily" : ""));
 }
 
 void check_disk_space(Findings& found) {
@@ -253,7 +291,7 @@ constexpr auto kGanetiActions = std::to_array<ActionRow>({
 SystemTable ganeti_table() {
   return {.checks = kGanetiChecks,
           .actions = kGanetiActions,
-          .phase_word = "job set",
+          .phase_word = "round",
           .command_word = "run"};
 }
 

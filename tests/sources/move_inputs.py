@@ -103,7 +103,7 @@ class Downtime(InputTest):
         self.assertNotIn("=", (self.work / "LOCAL.data").read_text())
         summary = self.summary("-E", "-t", "LOCAL.data")
         self.assertNotIn("no instance is shut down", summary)
-        self.assertIn("unless it has always_failover", summary)
+        self.assertIn("if all instances can migrate live", summary)
 
     def test_other_tools_and_derived_plans(self):
         master = draining(**RESTARTS)
@@ -158,7 +158,7 @@ class Parameters(InputTest):
         master = draining("kvm", **{"be/always_failover": "yes"})
         master.hvparams, master.drbd, master.version = [], {"resync-rate": -1}, None
         self.assertEqual(self.saved(master=master), [])
-        self.assertIn("unless it has always_failover", self.summary("-E", master=master))
+        self.assertIn("if all instances can migrate live", self.summary("-E", master=master))
 
     def test_bad_value_in_a_file(self):
         self.succeed("hscan", "--storage", master=draining(status="ERROR_nodeoffline", admin_state="down", **{"be/minmem": 512}))

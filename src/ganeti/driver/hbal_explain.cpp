@@ -84,8 +84,7 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
       {"instances", place_columns(), place_rows(snapshot.cluster, snapshot.state, all)});
   const auto page = [&] {
     report::DocumentPage told;
-    told.headline = kind == "node" ? text.substr(0, text.find('\n'))
-                                   : "What prevents a better balance of group " + name;
+    told.headline = text.substr(0, text.find('\n'));
     told.nodes = nodes_at_a_glance(snapshot, snapshot.cluster, snapshot.state);
     return told;
   };
@@ -161,12 +160,14 @@ std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& 
   const auto all = explain_group(cluster, state, part, settings.balance, kMost);
   std::string answer = group_explanation_text(cluster, state, part, all);
   // Without this, a single forbidden move would look like the way to a better score.
-  if (!all.empty() && !starts_with_repair(snapshot, part) && !output.json()) {
+  if (!starts_with_repair(snapshot, part) && !output.json()) {
+    const BalanceResult plan = balance(cluster, state, part, settings.balance);
     answer.insert(
         answer.find('\n') + 1,
-        fmt::format("The default plan reaches {} without any of the changes below. Each "
-                    "score below is that of one move.\n",
-                    fixed(balance(cluster, state, part, settings.balance).score_after, 4)));
+        plan.steps.empty()
+            ? "The default plan moves nothing. --minimize=data also tries exchanges of instances.\n"
+            : fmt::format("The default plan reaches {} with allowed moves alone.\n",
+                          fixed(plan.score_after, 4)));
   }
   return say_place(snapshot, settings, "group", cluster[part.group].name, answer, all, output);
 }

@@ -23,7 +23,9 @@
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/optimizer/uneven_units.hpp"
+#include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -58,12 +60,82 @@ void note_unit_usage(const Snapshot& snapshot, const Part& part, bool has_search
   for (const UnitSpread& one : spreads) {
     if (!kUneven.is_reached_by(one)) continue;
     const std::string unit = to_string(cluster[one.unit]);
+    // The note above has the upper end of the fullest unit's range.
+    const std::string least = usage(one.least, one.emptiest);
+    const std::string range =
+        &one == &fullest ? "has a usage of only " + least
+                         : fmt::format("ranges from {} to {}", least, usage(one.most, one.fullest));
     plan.notes.push_back(
         {"UNEVEN_UNIT",
-         fmt::format("{} ranges from {} to {}; try {}", unit, usage(one.least, one.emptiest),
-                     usage(one.most, one.fullest),
+         fmt::format("{} {}; try {}", unit, range,
                      has_searched ? "--only-storage " + unit + " instead" : "--minimize=data")});
   }
+}
+
+void warn_of_drained_master(const Snapshot& snapshot, const Part& part, plan::Plan& plan) {
+  for (const NodeId id : part.nodes) {
+    const Node& node = snapshot.cluster[id];
+    if (!node.is_master || !node.is_offline || !node.is_vm_capable) continue;
+    plan.warnings.push_back(
+        {"MASTER_DRAINED",
+         plan::Severity::Warning,
+         node.name + " is the master. Before you mark it as drained or offline, run gnt-cluster "
+                     "master-failover on another master candidate",
+         {},
+         {"node", node.name, ""}});
+  }
+}
+
+/// What a headline calls the violations of a goal.
+struct RepairWords {
+  std::string_view warning;  ///< see GoalRow
+  std::string_view words;
+  bool names_nodes;  ///< The nodes follow the words. Otherwise, the words are a noun to count.
+};
+
+constexpr auto kRepairWords = std::to_array<RepairWords>({
+    {"LEFT_ON_OFFLINE", "stranded instance", false},
+    {"NOT_N_PLUS_ONE", "N+1 on", true},
+    {"RULE_BROKEN", "placement rule violation", false},
+    {"EXCLUSION_CONFLICT", "the exclusion tag conflict on", true},
+    {"RATIO_EXCEEDED", "the vCPU or spindle ratio on", true},
+    {"NO_TAKEOVER_NOW", "the failover capacity for", true},
+    {"NEARLY_FULL", "the lack of disk space on", true},
+    {"LOCATION_CONFLICT", "location conflict", false},
+});
+
+/// Such as "N+1 on hv01, hv02". Empty if the plan ends no violation of the goal.
+std::string repaired_text(const GoalRow& goal, const Snapshot& snapshot, const Part& part,
+                          const State& end) {
+  const Cluster& cluster = snapshot.cluster;
+  const std::vector<Violation> before = goal.violations(cluster, snapshot.state, part);
+  if (before.empty()) return "";
+  const std::vector<Violation> after = goal.violations(cluster, end, part);
+
+  const RepairWords* row = find_by(kRepairWords, goal.warning, &RepairWords::warning);
+  if (row == nullptr || !row->names_nodes) {
+    if (after.size() >= before.size()) return "";
+    return counted(before.size() - after.size(), row == nullptr ? "violation" : row->words);
+  }
+
+  std::vector<std::string> nodes;
+  for (const Violation& one : before) {
+    if (!contains(after, one.node, &Violation::node)) append_once(nodes, cluster[one.node].alias);
+  }
+  return nodes.empty() ? "" : fmt::format("{} {}", row->words, listed(nodes, 3));
+}
+
+/// A repair does not aim at the score, and often raises it.
+std::string repair_headline(const Snapshot& snapshot, const Part& part, const State& end,
+                            const plan::Plan& plan) {
+  std::vector<std::string> repaired;
+  for (const GoalRow& goal : goal_table())
+    repaired.push_back(repaired_text(goal, snapshot, part, end));
+  std::erase(repaired, "");
+  return fmt::format(
+      "{}, by moving {} in node group {}.",
+      repaired.empty() ? "Reduce the violations" : "Fix " + report::joined_with_and(repaired),
+      counted(plan.totals.moved.value_or(0), "instance"), snapshot.cluster[part.group].name);
 }
 
 }  // namespace
@@ -155,6 +227,7 @@ plan::Plan BalanceReport::plan() const {
   add_health_warnings(snapshot_, part_, settings_, plan);
   const auto outages = outage_warnings(snapshot_.cluster, part_, result_, settings_);
   plan.warnings.insert(plan.warnings.begin(), outages.begin(), outages.end());
+  warn_of_drained_master(snapshot_, part_, plan);
   add_load_assumption(settings_, plan);
   if (plan.totals.bytes > 0) {
     const std::string rate = measured_rate(snapshot_.cluster, part_.nodes.front());
@@ -176,6 +249,12 @@ plan::Plan BalanceReport::plan() const {
     plan.headline += fmt::format(" No move was tried, because of --min-score {}.", min_score);
   if (more_options_.find("recover") != nullptr)
     plan.headline = recovery_headline(snapshot_, part_, result_.state);
+  if (more_options_.find("repair") != nullptr && !plan.steps.empty())
+    plan.headline = repair_headline(snapshot_, part_, result_.state, plan);
+  if (contains(notes_, "NOTHING_BROKEN", &plan::CodedText::code)) {
+    plan.headline = fmt::format("Nothing to do in node group {}: no rule is broken.",
+                                snapshot_.cluster[part_.group].name);
+  }
   plan.blocked = unrecovered(snapshot_.cluster, result_.state, part_, settings_.balance);
   if (settings_.balance.evacuation && more_options_.find("recover") == nullptr) {
     add_staying(plan);
@@ -214,7 +293,7 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
     for (const NodeId id : part_.nodes) {
       const NodeState& node = snapshot_.state[id];
       if (cluster[id].is_offline && !(node.primaries.empty() && node.secondaries.empty()))
-        drained.push_back(cluster[id].name);
+        drained.push_back(cluster[id].alias);
     }
     if (drained.empty()) plan.headline += " No instance is on an offline or drained node (see -O).";
     if (!plan.steps.empty() && !drained.empty())

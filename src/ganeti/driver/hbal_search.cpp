@@ -659,7 +659,7 @@ std::string reservations(const Minimization& found, const BalanceResult& greedy,
       found.plan.state.placements == greedy.state.placements)
     text += " The search found nothing better than the greedy steps, and only reordered them.";
   if (found.is_cut_short) {
-    text += " The rest does not fit into --max-time.";
+    text += " This plan does only what fits into --max-time.";
   } else if (!found.skips_balance && !is_goal_met && score > greedy.score_after + kRounding) {
     text += weighs_cost
                 ? " More moves would gain too little."
@@ -861,7 +861,7 @@ FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
   if (options.max_length >= 0) by_job_sets.balance.max_length += std::ssize(urgent.steps);
   const BalanceResult usual =
       urgent.steps.empty() ? greedy : default_plan(snapshot, cluster, part, by_job_sets);
-  add_note("MINIMIZED", fmt::format("Greedy plan, by job sets: {}.{}",
+  add_note("MINIMIZED", fmt::format("Default plan, for comparison: {}.{}",
                                     effort_text(cluster, usual, window_of(by_job_sets, {})),
                                     reservations(best, usual, options, weighs_cost)));
   return found;

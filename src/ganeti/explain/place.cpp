@@ -113,7 +113,7 @@ namespace {
 
 constexpr std::string_view kLegend =
     "\nf is a failover or migration, and r:NODE replaces the secondary. During f r:NODE f, the "
-    "instance\nruns on its secondary, so the rules apply there too.\n";
+    "instance runs on its secondary, so the rules apply there too.\n";
 
 std::string move_text(const Cluster& cluster, const ExplainedMove& move) {
   return fmt::format("{} ({})", moves_text(cluster, move.move, move.after),
@@ -180,13 +180,16 @@ std::string node_explanation_text(const Cluster& cluster, const State& state, No
 
 std::string group_explanation_text(const Cluster& cluster, const State& state, const Part& part,
                                    const std::vector<InstanceAtPlace>& all) {
-  std::string text =
-      fmt::format("Group {} has {} on {}. The score is {} now.\n", cluster[part.group].name,
-                  counted(part.instances.size(), "instance"), counted(part.nodes.size(), "node"),
-                  fixed(full_score(cluster, state, part.nodes), 4));
+  const std::string& group = cluster[part.group].name;
+  const std::string score = fixed(full_score(cluster, state, part.nodes), 4);
   if (all.empty())
-    return text + "No forbidden move would lower the score more than the allowed moves do.\n";
-  text += "These forbidden moves would lower the score most:\n";
+    return fmt::format("No rule prevents a better balance of group {}; its score is {}.\n", group,
+                       score);
+
+  std::string text = fmt::format(
+      "Rules forbid some moves that would improve the balance of group {}; its score is {}.\n"
+      "These moves would gain most, each with the score after that move alone:\n",
+      group, score);
   for (const InstanceAtPlace& one : all) {
     text += fmt::format("  {} ({}): {}, score {}\n", cluster[one.instance].name,
                         place_aliases(cluster, state[one.instance]),

@@ -12,15 +12,15 @@ using namespace ballast::report;
 TEST_CASE("the text tells steps, reasons, costs and the lowest margin") {
   CHECK(plan_to_text(test::ganeti_plan()) ==
         R"(Apply 2 steps; the score goes from 1.50 to 1.12.
-Safe: no instance restarts unless it has always_failover; all nodes keep passing N+1.
-2 steps in 2 job sets, 40.0 GiB to copy. At least 6 min 50 s.
+Safe: no downtime if all instances can migrate live; all nodes keep passing N+1.
+2 steps in 2 rounds, 40.0 GiB to copy. At least 6 min 50 s.
 To undo: save this plan first (--save-plan); hplan undo then plans the way back.
 hbal 0.1.0, name office.example.com, group default, 2024-05-01T10:00:00Z, snapshot 5f70bf18a086
 
 Warnings
   warning: db1 has no mirror while it is copied (step 2)
 
-Job set 1: 1 step
+Round 1: 1 step
    1. migrate instance web1: primary node1 -> node2, secondary node2 -> node1
       why: node1 holds more memory than the others [metric free_mem_cv, score -0.25000000]
       cost: nothing to copy
@@ -29,7 +29,7 @@ Job set 1: 1 step
       watch: gnt-job list
       undo: gnt-instance migrate -f web1
 
-Job set 2: 1 step
+Round 2: 1 step
    2. replace_secondary instance db1: primary node1, secondary node2 -> node3
       why: node3 has an empty disk [metric free_disk_cv, score -0.12500000]
       waits for: step 1: web1 must have left node1
@@ -52,7 +52,7 @@ Before and after
 
 Checks
   completion: passed: the plan reaches its goal
-  downtime: passed: no instance restarts unless it has always_failover
+  downtime: passed: no downtime if all instances can migrate live
   n-plus-one: passed: all nodes keep passing N+1
   policy: passed: no step breaks a soft limit or a placement rule
   storage-units: passed: each copied disk fits in its storage unit
@@ -62,7 +62,7 @@ Assumptions
   100 MiB/s for one transfer, one transfer at a time
 
 Result: changes
-Total: 2 steps in 2 job sets, 40.0 GiB to copy, at least 6 min 50 s, 2 moved
+Total: 2 steps in 2 rounds, 40.0 GiB to copy, at least 6 min 50 s, 2 moved
 Score: 1.50000000 -> 1.12500000
 Lowest margin after step 1: node1 has 4.0 GiB of memory free beyond its N+1 reserve; the minimum is 2.0 GiB
 )");
@@ -102,7 +102,7 @@ TEST_CASE("dangers and warnings come before the steps") {
   const std::string text = plan_to_text(test::dangerous_plan());
   const std::size_t dangers = text.find("\nDangers\n  danger: db1 has no mirror");
   const std::size_t warnings = text.find("\nWarnings\n  warning: the rate is a guess\n");
-  const std::size_t steps = text.find("\nJob set 1:");
+  const std::size_t steps = text.find("\nRound 1:");
   REQUIRE(dangers != std::string::npos);
   REQUIRE(warnings != std::string::npos);
   CHECK(dangers < steps);
