@@ -293,10 +293,12 @@ Result<ParsedLine> apply_options(const Usage& usage, const std::vector<Option>& 
 
 std::string complaint_of(std::string_view message, std::string_view tool) {
   const std::string_view errors = message.substr(0, message.find("\n\n"));
-  const std::size_t meant = std::min(errors.find(fmt::format("\n{}", kSuggestion)), errors.size());
-  std::string suggestion(errors.substr(meant));
-  suggestion.resize(std::min(suggestion.find('\n', 1), suggestion.size()));
-  if (!suggestion.empty()) suggestion.replace(0, 1, "; ");
+  std::string suggestion;
+  for (const std::string_view line : split(errors, '\n')) {
+    if (line.starts_with(kSuggestion)) suggestion = fmt::format("; {}", line);
+    if (line.starts_with(kHint)) suggestion = fmt::format("; {}", line.substr(kHint.size()));
+    if (!suggestion.empty()) break;
+  }
   message = message.substr(0, message.find('\n'));
   for (const std::string& head : {std::string("Command line error: "), fmt::format("{}: ", tool)}) {
     if (message.starts_with(head)) message.remove_prefix(head.size());

@@ -13,6 +13,7 @@
 #include <map>
 #include <utility>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
@@ -60,6 +61,51 @@ std::string option_lines(const std::vector<const Option*>& options) {
                         pad_right(long_cell(*option), long_width), option->help);
   }
   return text;
+}
+
+/// Options that users know from kubectl, Helm, Terraform and the gnt commands.
+struct BorrowedOption {
+  std::string_view spellings;
+  std::string_view needs;  ///< the hint is for the tools that have all of these options
+  std::string_view hint;
+};
+
+constexpr std::string_view kFileSpellings = "-f -i --file --filename --input";
+constexpr std::string_view kDryRunSpellings = "--dry-run --dryrun --noop";
+constexpr std::string_view kApplySpellings = "--apply --auto-approve --execute --yes";
+
+// The first row that applies wins.
+constexpr auto kBorrowedOptions = std::to_array<BorrowedOption>({
+    {"-o", "format output", "use --format, as in --format json, or --output to write a file"},
+    {"-j", "json", "use --json"},
+    {kFileSpellings, "current text-data",
+     "give the plan as an argument, a Ganeti snapshot with -t, and a database with --current"},
+    {kFileSpellings, "always-answer", "give the request as an argument, and a snapshot with -t"},
+    {kFileSpellings, "text-data", "use -t FILE to read a snapshot"},
+    {kFileSpellings, "current", "give files with --current and --desired"},
+    {"--values", "desired", "give files with --current and --desired"},
+    {"--context --kubeconfig", "current", "use kubectl ballast to read a live cluster"},
+    {kDryRunSpellings, "exec", "every run without -X is a dry run, so omit this option"},
+    {kDryRunSpellings, "", "every run is a dry run, so omit this option"},
+    {kApplySpellings, "exec", "use -X to execute the plan"},
+    {kApplySpellings, "", "this program never changes a cluster"},
+    {"--no-color --no-colour", "", "set NO_COLOR=1 in the environment"},
+});
+
+/// `spelling` is an unknown option with its dashes and without its value.
+void suggest_for(std::string_view spelling, const std::vector<Option>& table, Scan& scan) {
+  std::vector<std::string_view> known(table.size());
+  std::ranges::transform(table, known.begin(), &Option::name);
+  const auto is_known = [&](std::string_view name) { return contains(known, name); };
+  for (const BorrowedOption& row : kBorrowedOptions) {
+    if (contains(split(row.spellings, ' '), spelling) &&
+        std::ranges::all_of(split(row.needs, ' '), is_known))
+      return append_once(scan.suggestions, fmt::format("{}{}", kHint, row.hint));
+  }
+
+  if (!spelling.starts_with("--")) return;
+  if (const auto meant = nearest(spelling.substr(2), known))
+    scan.suggestions.push_back(fmt::format("{} `--{}'?", kSuggestion, *meant));
 }
 
 class Scanner {
@@ -111,20 +157,13 @@ class Scanner {
     return found;
   }
 
-  void suggest_for(std::string_view name) {
-    std::vector<std::string_view> known;
-    for (const Option& option : table_) known.push_back(option.name);
-    if (const auto meant = nearest(name, known))
-      scan_.suggestions.push_back(fmt::format("{} `--{}'?", kSuggestion, *meant));
-  }
-
   void read_long(const std::string& word) {
     const std::size_t equals = word.find('=');
     const std::string name = word.substr(0, equals);
     const auto found = candidates(name);
     if (found.empty()) {
       scan_.unrecognized.push_back(fmt::format("unrecognized option `--{}'", word));
-      suggest_for(name);
+      suggest_for("--" + name, table_, scan_);
       return;
     }
     if (found.size() > 1) {
@@ -157,6 +196,7 @@ class Scanner {
       words_.push_front("-" + rest);
     if (!is_known) {
       scan_.unrecognized.push_back(fmt::format("unrecognized option `-{}'", letter));
+      suggest_for("-" + letter, table_, scan_);
     } else if (option->takes == Takes::Nothing || rest.empty()) {
       add(*option, std::nullopt, "-" + letter);
     } else {
@@ -343,17 +383,13 @@ CLI::Option* declare_option(CLI::App& app, const Option& option) {
 
 /// Sorts the words that CLI11 did not consume into arguments and unknown options.
 void sort_remaining(const CLI::App& app, const std::vector<Option>& table, Scan& scan) {
-  std::vector<std::string_view> known(table.size());
-  std::ranges::transform(table, known.begin(), &Option::name);
   for (const std::string& word : app.remaining(true)) {
     if (!is_option(word)) {
       scan.arguments.push_back(word);
       continue;
     }
     scan.unrecognized.push_back(fmt::format("unrecognized option `{}'", word));
-    if (!word.starts_with("--")) continue;
-    if (const auto meant = nearest(word.substr(2, word.find('=') - 2), known))
-      scan.suggestions.push_back(fmt::format("{} `--{}'?", kSuggestion, *meant));
+    suggest_for(word.substr(0, word.starts_with("--") ? word.find('=') : 2), table, scan);
   }
 }
 

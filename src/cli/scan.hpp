@@ -14,8 +14,9 @@ namespace ballast::cli {
 // The first half of reading a command line: words -> which options with which values, and the
 // syntax errors.
 
-/// Every line of Scan::suggestions starts with this.
+/// Every line of Scan::suggestions starts with one of these.
 inline constexpr std::string_view kSuggestion = "did you mean";
+inline constexpr std::string_view kHint = "Hint: ";
 
 /// The table with the generic options, in the order of the help: the reference's, the generic ones,
 /// ours.
@@ -35,7 +36,7 @@ struct Scan {
   std::vector<std::string> errors;  ///< about values and ambiguity, in order; each may have several
                                     ///< lines, no final newline
   std::vector<std::string> unrecognized;  ///< in order
-  std::vector<std::string> suggestions;   ///< for unrecognized ones, where a known one is near
+  std::vector<std::string> suggestions;   ///< what to write instead of unrecognized ones
   std::vector<std::string> notes{};       ///< about words that may not do what the user meant
 };
 
