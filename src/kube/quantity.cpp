@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Quantities such as 500m and 8Gi.
-#include "ballast/kube/quantity.hpp"
+#include "kube/quantity.hpp"
 
 #include <fmt/format.h>
 
@@ -10,6 +10,9 @@
 #include <cstddef>
 #include <limits>
 #include <optional>
+
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
 
 namespace ballast::kube {
 namespace {
@@ -96,6 +99,25 @@ std::int64_t Quantity::value() const {
                     : milli / 1000 - (milli % 1000 != 0 ? 1 : 0);
 }
 
+std::string quantity_advice(std::string_view text) {
+  const std::string_view number = text.substr(0, text.find_first_not_of("0123456789."));
+  if (number.find_first_not_of('.') == std::string_view::npos) return "";
+  std::string unit = lower_case(text.substr(number.size()));
+  std::erase(unit, ' ');
+  if (contains(split("b bytes core cores cpu cpus vcpu vcpus", ' '), unit))
+    return fmt::format("; did you mean {}?", number);
+
+  // "GiB" is always binary, but people write "GB" for both units.
+  if (unit.ends_with('b')) unit.pop_back();
+  std::string meant;
+  for (const Suffix& suffix : kSuffixes) {
+    const std::string name = lower_case(suffix.text);
+    if (suffix.decimal >= 0 && (name == unit || name == unit + "i"))
+      meant += fmt::format("{}{}{}", meant.empty() ? "" : " or ", number, suffix.text);
+  }
+  return meant.empty() ? "" : fmt::format("; did you mean {}?", meant);
+}
+
 Result<Quantity> parse_quantity(std::string_view text, const Place& place) {
   std::string_view rest = text;
   const bool is_negative = rest.starts_with('-');
@@ -108,7 +130,8 @@ Result<Quantity> parse_quantity(std::string_view text, const Place& place) {
   }
   const auto suffix = read_suffix(rest);
   if ((whole.empty() && fraction.empty()) || !suffix) {
-    return fail(fmt::format("{}: expected a quantity such as 500m, 2 or 16Gi", quoted(text)),
+    return fail(fmt::format("{}: expected a quantity such as 500m, 2 or 16Gi{}", quoted(text),
+                            quantity_advice(text)),
                 place);
   }
   whole.remove_prefix(std::min(whole.find_first_not_of('0'), whole.size()));

@@ -14,6 +14,7 @@
 #include "ballast/doc/tree.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/spec.hpp"
 
@@ -155,12 +156,20 @@ void resolve_processes(Tree& spec, const ReadContext& context) {
   }
 }
 
+const Rename* rename_in(std::string_view path) {
+  return find_by(kRenames, path.substr(0, path.find_first_of("=.[")), &Rename::from);
+}
+
 }  // namespace
 
 std::string current_path(const std::string& path) {
-  const std::string key = path.substr(0, path.find_first_of("=.["));
-  const Rename* alias = find_by(kRenames, key, &Rename::from);
-  return alias == nullptr ? path : std::string(alias->to) + path.substr(key.size());
+  const Rename* alias = rename_in(path);
+  return alias == nullptr ? path : std::string(alias->to) + path.substr(alias->from.size());
+}
+
+void note_old_name(const std::string& assignment, const ReadContext& context) {
+  if (const Rename* alias = rename_in(assignment))
+    note_alias(context, alias->from, fmt::format("spec.{}", alias->to));
 }
 
 void resolve_aliases(doc::Tree& object, const ReadContext& context) {

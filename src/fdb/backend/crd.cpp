@@ -7,9 +7,11 @@
 
 #include <algorithm>
 #include <array>
+#include <cassert>
 #include <functional>
 
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
@@ -282,6 +284,21 @@ void check_parameter(const Tree& parameter, const std::string& path,
 }  // namespace
 
 const operators::Schema& spec_schema() { return operators::schema_named("FoundationDBCluster"); }
+
+std::string spec_path_advice(operators::Schema schema, const Tree& spec, std::string_view path) {
+  using operators::Schema;
+  // No CRD has these fields, because they are a proposal.
+  const Schema any;
+  const Schema distribution{
+      .type = Schema::Type::Object,
+      .fields = {{"enabled", &any}, {"desiredFaultDomains", &any}, {"mode", &any}}};
+  Schema::Field* field = find_by(schema.fields, "faultDomain", &Schema::Field::name);
+  assert(field != nullptr);
+  Schema fault_domain = *field->schema;
+  fault_domain.fields.push_back({"distribution", &distribution});
+  field->schema = &fault_domain;
+  return path_advice(schema, spec, path);
+}
 
 void check_types(const Tree& object, const Tree& current, const operators::Schema& schema,
                  operators::Diagnostics& errors) {

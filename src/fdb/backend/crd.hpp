@@ -18,6 +18,13 @@ SpecFields spec_fields(const doc::Tree& spec);
 
 const operators::Schema& spec_schema();
 
+/// Like operators::path_advice(), but it also knows the fields of logical fault domains.
+std::string spec_path_advice(operators::Schema schema, const doc::Tree& spec,
+                             std::string_view path);
+
+/// If a --set starts with an older name, adds the notes that this name gets in a manifest.
+void note_old_name(const std::string& assignment, const ReadContext& context);
+
 /// Reports each value of the wrong type in the metadata and the spec. A number or a boolean instead
 /// of a string is accepted if `current` has a status and has it too, because earlier releases wrote
 /// such state directories.

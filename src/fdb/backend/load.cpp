@@ -610,8 +610,9 @@ class Loader {
           one.path.find("Template.") != std::string::npos || is_within(one.path, "spec.configMap");
       if (!is_in_template || one.place.line != 0 || one.kind == operators::Violation::Kind::Missing)
         continue;
-      if (const Diagnostic error{"F018", one.path, one.message}; !accept_stored(error))
-        blame(error);
+      const Diagnostic error{"F018", one.path,
+                             message_with_advice(one, schema(), result_.desired_spec)};
+      if (!accept_stored(error)) blame(error);
     }
   }
 
@@ -667,10 +668,17 @@ class Loader {
     const std::string path = keys_of_path(key.path);
     const auto keys = split(path, '.');
     if (has_field(*crd().spec, std::vector<std::string>(keys.begin() + 1, keys.end()))) return;
-    errors_.add(
-        "F018", "",
-        fmt::format("--set {}: the spec has no such field{}", quoted(*assignment),
-                    key.nearest.empty() ? "" : "; the nearest key is " + quoted(key.nearest)));
+
+    // The unknown key may be in the middle of the assignment's path, or inside its value.
+    const std::string& assigned =
+        set_paths_.at(static_cast<std::size_t>(assignment - request_.sets.data()));
+    const std::string& whole = is_within(assigned, path) ? assigned : path;
+    const std::string advice =
+        key.nearest.empty()
+            ? spec_path_advice(schema(), result_.current_spec, whole.substr(whole.find('.') + 1))
+            : "; the nearest key is " + quoted(key.nearest);
+    errors_.add("F018", "",
+                fmt::format("--set {}: the spec has no such field{}", quoted(*assignment), advice));
   }
 
   std::optional<Tree> read_wish(const Tree& current, const std::string& file) {
@@ -723,8 +731,12 @@ class Loader {
     // Plans print paths with this prefix, so users paste it.
     constexpr std::string_view kPrefix = "spec.";
     if (assignment.starts_with(kPrefix)) assignment.erase(0, kPrefix.size());
+    note_old_name(assignment, context_);
     assignment = current_path(assignment);
     set_paths_.push_back("spec." + keys_of_path(assignment));
+    if (const Status valid = check_assignment(schema(), assignment); !valid)
+      return errors_.add("F018", "", valid.error().message);
+
     const Status status =
         doc::set_path_below(holder, {"spec"}, typed_assignment(schema(), assignment));
     if (status) return;

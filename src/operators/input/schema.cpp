@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <deque>
 #include <set>
 #include <utility>
@@ -16,8 +17,8 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
-#include "ballast/kube/quantity.hpp"
 #include "ballast/operators/input/schema.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::operators {
 
@@ -118,6 +119,8 @@ std::string typed_assignment(const Schema& root, std::string_view assignment) {
 
 namespace {
 
+constexpr std::string_view kNoSuchField = "the CRD has no such field";
+
 /// What the schema expects instead of `value`; empty if the type is right.
 std::string_view expected_type(const doc::Tree& value, const Schema& schema) {
   using Node = doc::Tree::Kind;
@@ -190,8 +193,10 @@ class Validator {
       for (std::size_t i = 0; i < value.items().size(); ++i)
         check(value.items()[i], *schema.element, fmt::format("{}[{}]", path, i));
     } else if (const std::string valid = expected_value(value, schema); !valid.empty()) {
+      const bool is_quantity = schema.type == Schema::Type::Quantity;
       found.push_back({Violation::Kind::Value, path,
-                       fmt::format("expected {}, found {}", valid, described(value)),
+                       fmt::format("expected {}, found {}{}", valid, described(value),
+                                   is_quantity ? kube::quantity_advice(value.text()) : ""),
                        value.place()});
     }
   }
@@ -205,7 +210,7 @@ class Validator {
         continue;
       }
       found.push_back({Violation::Kind::Unknown, prefix + key,
-                       "the CRD has no such field" +
+                       std::string(kNoSuchField) +
                            did_you_mean(key, mapped(schema.fields, &Schema::Field::name)),
                        value.key_place()});
     }
@@ -232,6 +237,162 @@ std::vector<Violation> object_violations(const doc::Tree& object, const Schema& 
   std::erase_if(found, [](const Violation& one) { return !one.is_wrong_type(); });
   append_all(found, violations(value_at(object, {"spec"}), spec, "spec"));
   return found;
+}
+
+// Advice for a --set that does not say what the user meant.
+
+namespace {
+
+/// A CRD declares requests and limits as maps, so it does not name these keys.
+constexpr auto kResourceNames = std::to_array<std::string_view>({"cpu", "memory", "storage"});
+
+/// A key without its list index, and without the differences between camelCase and snake_case.
+std::string folded_key(std::string_view key) {
+  std::string folded = lower_case(key.substr(0, key.find('[')));
+  std::erase_if(folded, [](char c) { return c == '_' || c == '-'; });
+  return folded;
+}
+
+/// Finds the paths that end in the same key as a wrong path, and that differ least from it.
+class PathSearch {
+ public:
+  explicit PathSearch(std::string_view path)
+      : written_(split(path, '.')), wanted_(mapped(written_, folded_key)) {}
+
+  std::vector<std::string> best;
+
+  /// `absent` counts the keys of `path` that the spec does not have.
+  void visit(const Schema& schema, const doc::Tree& value, const std::string& path, int absent) {
+    if (absent > lowest_cost_) return;
+    if (schema.type == Schema::Type::List) {
+      const doc::Tree* first = value.items().empty() ? nullptr : &value.items().front();
+      return visit(*schema.element, or_null(first), path + "[0]", absent + (first ? 0 : 1));
+    }
+
+    for (const std::string_view key : keys_in(schema)) {
+      const doc::Tree& inner = value_at(value, {key});
+      const std::string longer = fmt::format("{}{}{}", path, path.empty() ? "" : ".", key);
+      const int now_absent = absent + (inner.is_null() ? 1 : 0);
+      keys_.push_back(folded_key(key));
+      if (keys_.back() == wanted_.back()) consider(longer, now_absent);
+      visit(*schema.find(key), inner, longer, now_absent);
+      keys_.pop_back();
+    }
+  }
+
+ private:
+  [[nodiscard]] bool is_inside(std::string_view key) const { return contains(keys_, key); }
+
+  [[nodiscard]] std::vector<std::string_view> keys_in(const Schema& schema) const {
+    if (schema.type != Schema::Type::Map) return mapped(schema.fields, &Schema::Field::name);
+    if (is_inside("requests") || is_inside("limits")) {
+      if (is_inside("volumeclaimtemplate") || is_inside("storageclaims")) return {"storage"};
+      return {kResourceNames.begin(), kResourceNames.end()};
+    }
+    if (schema.element->type != Schema::Type::Object) return {};
+    // The only maps of objects are those of the process classes.
+    const bool names_class = keys_.size() + 1 < wanted_.size() &&
+                             std::equal(keys_.begin(), keys_.end(), wanted_.begin());
+    return {names_class ? written_[keys_.size()] : std::string_view("general")};
+  }
+
+  void consider(const std::string& path, int absent) {
+    // What the user wrote is better evidence than what the spec has.
+    constexpr int kDroppedKeyCost = 3;
+    const int dropped =
+        sum_of(wanted_, [&](const std::string& key) { return is_inside(key) ? 0 : 1; });
+    // The size of a volume or a pod is its request, and not its limit.
+    const int cost = absent + kDroppedKeyCost * dropped + (is_inside("limits") ? 1 : 0);
+    if (cost > lowest_cost_) return;
+    if (cost < lowest_cost_) best.clear();
+    lowest_cost_ = cost;
+    best.push_back(path);
+  }
+
+  std::vector<std::string_view> written_;
+  std::vector<std::string> wanted_;
+  std::vector<std::string> keys_;
+  int lowest_cost_ = 6;  ///< A path that costs more has only its last key in common by chance.
+};
+
+/// The positions of the commas and equals signs outside quotes and brackets.
+std::vector<std::size_t> separators_in(std::string_view text) {
+  std::vector<std::size_t> found;
+  int depth = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    if (c == '\\') ++at;
+    if (c == '"' || c == '\'') at += 1 + length_until(text.substr(at + 1), text.substr(at, 1));
+    if (c == '[' || c == '{') ++depth;
+    if (c == ']' || c == '}') --depth;
+    if (depth == 0 && (c == ',' || c == '=')) found.push_back(at);
+  }
+  return found;
+}
+
+/// Whether "VALUE,PATH=" is more likely two assignments than a string such as "rw,size=1g".
+bool starts_assignment(const Schema& root, std::string_view value, std::string_view path) {
+  if (kube::parse_quantity(value) || value == "true" || value == "false") return true;
+  path.remove_prefix(std::min(path.find_first_not_of(' '), path.size()));
+  std::vector<std::string_view> keys = split(path, '.');
+  // The first key may be "spec" or the name of an object.
+  keys.resize(std::min<std::size_t>(keys.size(), 2));
+  return std::ranges::any_of(keys, [&](std::string_view key) {
+    return root.find(key.substr(0, key.find('['))) != nullptr;
+  });
+}
+
+}  // namespace
+
+Status check_assignment(const Schema& root, std::string_view assignment) {
+  const std::vector<std::size_t> marks = separators_in(assignment);
+  if (marks.empty() || assignment[marks.front()] != '=') return {};
+  const auto between = [&](std::size_t from, std::size_t to) {
+    return assignment.substr(from + 1, to - from - 1);
+  };
+  const std::string_view path = assignment.substr(0, marks.front());
+
+  // A value that starts with a pair, such as "S.CN=a,S.O=b", is a list of pairs.
+  std::size_t next = 1;
+  while (next < marks.size() && assignment[marks[next]] == ',') ++next;
+  if (next > 1 && next < marks.size() &&
+      starts_assignment(root, between(marks.front(), marks[next - 1]),
+                        between(marks[next - 1], marks[next]))) {
+    return fail(
+        fmt::format("--set {}: another assignment follows the value; repeat --set for each field, "
+                    "or put the value in quotes if the comma is part of it",
+                    quoted(path)));
+  }
+
+  const std::vector<std::string_view> keys = split(path, '.');
+  if (keys.size() < 2 || !contains(split("limits requests", ' '), keys[keys.size() - 2])) return {};
+  const std::string name = lower_case(keys.back());
+  const bool is_removal = between(marks.front(), assignment.size()).empty() ||
+                          between(marks.front(), assignment.size()) == "null";
+  if (is_removal || name == keys.back() || !contains(kResourceNames, name)) return {};
+  return fail(fmt::format("--set {}: there is no resource {}; did you mean {}?", quoted(path),
+                          quoted(keys.back()), quoted(name)));
+}
+
+std::string path_advice(const Schema& root, const doc::Tree& spec, std::string_view path,
+                        std::string_view prefix) {
+  if (path.empty()) return "";
+  PathSearch search(path);
+  search.visit(root, spec, "", 0);
+  constexpr std::size_t kMostPaths = 4;
+  if (search.best.empty() || search.best.size() > kMostPaths || contains(search.best, path))
+    return "";
+  const auto shown = [&](const std::string& one) { return fmt::format("\"{}{}\"", prefix, one); };
+  return fmt::format("; did you mean {}?", joined(search.best, " or ", shown));
+}
+
+std::string message_with_advice(const Violation& violation, const Schema& root,
+                                const doc::Tree& spec) {
+  constexpr std::string_view kSpec = "spec.";
+  if (violation.kind != Violation::Kind::Unknown || !violation.path.starts_with(kSpec))
+    return violation.message;
+  const std::string advice = path_advice(root, spec, violation.path.substr(kSpec.size()));
+  return advice.empty() ? violation.message : std::string(kNoSuchField) + advice;
 }
 
 namespace {

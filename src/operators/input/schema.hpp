@@ -4,9 +4,11 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "ballast/core/remark.hpp"
+#include "ballast/core/result.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/operators/input/map_reader.hpp"
 #include "ballast/operators/input/schema.hpp"
@@ -27,6 +29,20 @@ std::vector<UnknownField> prune(doc::Tree& value, const Schema& schema, const st
 
 /// The same field in another list of pruned fields, whatever its position in a list; else null.
 const UnknownField* same_field(const std::vector<UnknownField>& fields, const UnknownField& like);
+
+/// Rejects the mistakes in PATH=VALUE that would pass as a valid edit: several assignments with
+/// commas between them, as Helm takes them, and a resource such as "Memory". The message starts
+/// with "--set" and omits the value, which may be a secret.
+Status check_assignment(const Schema& root, std::string_view assignment);
+
+/// "; did you mean PATH?" if the last key of `path` is a field at another level of `root`, or in
+/// another case. Fields that `spec` has are preferred. `prefix` is put before each suggested path.
+std::string path_advice(const Schema& root, const doc::Tree& spec, std::string_view path,
+                        std::string_view prefix = "");
+
+/// The message of a violation that --set has caused in `spec`, with that advice if there is any.
+std::string message_with_advice(const Violation& violation, const Schema& root,
+                                const doc::Tree& spec);
 
 /// Applies the corrections of `desired` to the values of `current` at which `errors` are, so that
 /// the edit that repairs a manifest can be planned. Returns an assumption for each.

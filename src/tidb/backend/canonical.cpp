@@ -14,10 +14,10 @@
 #include "ballast/doc/toml.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/kube/object.hpp"
-#include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/model/spec.hpp"
 #include "core/notations.hpp"
+#include "kube/quantity.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
 
@@ -64,7 +64,10 @@ namespace {
 void no_quantity(const Tree& node, const std::string& path, Diagnostics& errors) {
   const bool is_shown = node.is_scalar() && node.kind() != Tree::Kind::Bool;
   const std::string shown = is_shown ? node.text() : std::string(doc::to_string(node.kind()));
-  errors.add("E009", path, fmt::format("quantity {} cannot be read", quoted(shown)), node.place());
+  errors.add(
+      "E009", path,
+      fmt::format("quantity {} cannot be read{}", quoted(shown), kube::quantity_advice(shown)),
+      node.place());
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <set>
 #include <span>
 
@@ -261,7 +262,7 @@ void check_types(const Documents& side, const Documents& current, Diagnostics& e
       if (one.is_wrong_type()) {
         errors.add("E015", one.path, one.message, one.place);
       } else if (one.place.line == 0 && one.kind != operators::Violation::Kind::Missing) {
-        errors.add("E019", one.path, one.message);
+        errors.add("E019", one.path, message_with_advice(one, schema, value_at(object, {"spec"})));
       }
     }
   }
@@ -343,13 +344,25 @@ std::vector<std::string> path_keys(std::string_view path) {
   return keys;
 }
 
-tl::unexpected<Error> no_such_key(const std::string& key, std::optional<std::string_view> near) {
-  return fail(fmt::format("there is no field {}{}", quoted(key),
-                          near ? fmt::format("; the nearest key is {}", quoted(*near)) : ""));
+struct WrongKey {
+  std::string key;
+  std::string near;  ///< empty if no key at its level is similar
+};
+using KeyCheck = std::optional<WrongKey>;
+
+WrongKey no_such_key(const std::string& key, std::optional<std::string_view> near) {
+  return {key, std::string(near.value_or(""))};
+}
+
+/// `advice` is for a key that is not simply misspelled.
+tl::unexpected<Error> reject_key(const WrongKey& wrong, const std::string& advice) {
+  return fail(
+      fmt::format("there is no field {}{}", quoted(wrong.key),
+                  wrong.near.empty() ? advice : "; the nearest key is " + quoted(wrong.near)));
 }
 
 /// Checks a field and, if the table lists them, its own keys. Deeper keys are not checked.
-Status check_field(Scope scope, std::string_view component, Keys keys) {
+KeyCheck check_field(Scope scope, std::string_view component, Keys keys) {
   if (keys.empty()) return {};
   const Field* field = find_field(scope, keys[0], component);
   if (field == nullptr)
@@ -358,7 +371,7 @@ Status check_field(Scope scope, std::string_view component, Keys keys) {
   return no_such_key(keys[1], nearest(keys[1], split(field->keys, ' ')));
 }
 
-Status check_values_path(Keys keys) {
+KeyCheck check_values_path(Keys keys) {
   if (!is_cluster_key(keys[0], true))
     return no_such_key(keys[0], nearest_cluster_key(keys[0], true));
   const auto component = component_named(keys[0]);
@@ -369,7 +382,7 @@ Status check_values_path(Keys keys) {
   return no_such_key(keys[at], nearest_component_key(keys[at], true, *component));
 }
 
-Status check_object_path(const std::string& kind, Keys keys) {
+KeyCheck check_object_path(const std::string& kind, Keys keys) {
   if (kind == "Cluster") return check_field(Scope::Cluster, "", keys);
   if (kind != "TidbCluster") {
     const std::string_view component = component_of_group(kind);
@@ -489,9 +502,10 @@ Status assign(Documents& side, const std::string& assignment, const std::string&
   std::string path = assignment.substr(0, equals);
   const std::string value = assignment.substr(equals);
   if (side.kind == Documents::Kind::Values) {
-    if (Status valid = check_values_path(path_keys(path)); !valid) return valid;
-    return set_through_config(side.values, typed_assignment(operators::schema_named("ChartValues"),
-                                                            with_names(path) + value));
+    const operators::Schema& chart = operators::schema_named("ChartValues");
+    if (const KeyCheck wrong = check_values_path(path_keys(path)))
+      return reject_key(*wrong, path_advice(chart, side.values, path));
+    return set_through_config(side.values, typed_assignment(chart, with_names(path) + value));
   }
   const auto object = target_object(side, object_name, path);
   if (!object) return tl::unexpected(object.error());
@@ -499,10 +513,13 @@ Status assign(Documents& side, const std::string& assignment, const std::string&
   const operators::Schema& schema = with_crd(input_schema(**object), side, **object);
   const auto keys = path_keys(path);
   const bool is_only_in_crd = has_field(schema, keys) && !has_field(input_schema(**object), keys);
-  if (Status valid = check_object_path(kind_of_object(**object), keys); !valid && !is_only_in_crd)
-    return valid;
-  return set_through_config(*(*object)->find("spec"),
-                            typed_assignment(schema, with_names(path) + value));
+  Tree& spec = *(*object)->find("spec");
+  if (const KeyCheck wrong = check_object_path(kind_of_object(**object), keys);
+      wrong && !is_only_in_crd) {
+    const std::string prefix = assignment.substr(0, equals - path.size());
+    return reject_key(*wrong, path_advice(schema, spec, path, prefix));
+  }
+  return set_through_config(spec, typed_assignment(schema, with_names(path) + value));
 }
 
 }  // namespace
@@ -526,9 +543,14 @@ void keep_assigned_objects(const Documents& current, Documents& desired,
 
 void apply_sets(Documents& side, const std::vector<std::string>& assignments,
                 const std::string& object_name, Diagnostics& errors) {
+  // The check needs only the top-level fields, so one kind can stand for the similar ones.
+  const char* kind = side.kind == Documents::Kind::Groups ? "TiKVGroup" : "TidbCluster";
   for (const std::string& assignment : assignments) {
-    if (const Status done = assign(side, assignment, object_name); !done)
+    if (const Status valid = check_assignment(operators::schema_named(kind), assignment); !valid) {
+      errors.add("E019", "-", valid.error().message);
+    } else if (const Status done = assign(side, assignment, object_name); !done) {
       errors.add("E019", "-", operators::blamed_on(assignment, done.error().message));
+    }
   }
 }
 

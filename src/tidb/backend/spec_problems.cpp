@@ -9,12 +9,12 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/toml.hpp"
-#include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
 #include "ballast/tidb/backend/documents.hpp"
 #include "core/embedded.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "kube/quantity.hpp"
 #include "operators/input/crds.hpp"
 #include "operators/input/schema.hpp"
 #include "tidb/backend/edits.hpp"
@@ -70,9 +70,11 @@ void validate_containers(const Tree& block, const Requirer& require) {
 }
 
 void validate_volumes(const Tree& block, const Requirer& require) {
-  for (const Tree& volume : items_of(block.find("storageVolumes")))
-    require(kube::parse_quantity(text_at(volume, {"storageSize"})).has_value(), "storageVolumes",
-            "a storageSize is not a quantity");
+  for (const Tree& volume : items_of(block.find("storageVolumes"))) {
+    const std::string size = text_at(volume, {"storageSize"});
+    require(kube::parse_quantity(size).has_value(), "storageVolumes",
+            "a storageSize is not a quantity" + kube::quantity_advice(size));
+  }
   const auto log_volume = [&](const char* key, bool is_used) {
     const std::string name = text_at(block, {key});
     const auto has = [&](const char* list) {

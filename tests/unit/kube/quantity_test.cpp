@@ -58,7 +58,7 @@ TEST_CASE("what is no quantity is refused") {
     CHECK_FALSE(parse_quantity(text).has_value());
   }
   CHECK(to_string(parse_quantity("1gi", Place{"f", 2, 3}).error()) ==
-        "f:2:3: \"1gi\": expected a quantity such as 500m, 2 or 16Gi");
+        "f:2:3: \"1gi\": expected a quantity such as 500m, 2 or 16Gi; did you mean 1Gi?");
 }
 
 TEST_CASE("what is out of range is refused") {
