@@ -12,6 +12,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/checks/margins.hpp"
 #include "ballast/fdb/checks/warnings.hpp"
+#include "ballast/fdb/model/spec.hpp"
 #include "ballast/fdb/simulation/coordinators.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
 #include "fdb/simulation/replication.hpp"
@@ -255,9 +256,22 @@ void warn_of_unknown_zones(WarningList& list) {
                   needed, domain.value_from, domain.key));
 }
 
+void warn_of_disabled_distribution(WarningList& list) {
+  if (list.snapshot.spec.uses_distribution() || list.desired.uses_distribution()) return;
+  const auto is_ignored = [](const FieldChange& change) {
+    return change.path.starts_with("spec.faultDomain.distribution.") &&
+           !lower_case(change.path).ends_with(".enabled");
+  };
+  if (std::ranges::none_of(changed_fields(list.snapshot.spec, list.desired), is_ignored)) return;
+  list.warn("distribution-disabled",
+            "The change to faultDomain.distribution has no effect, because logical fault domains "
+            "are off. To plan them, also set faultDomain.distribution.enabled=true.");
+}
+
 }  // namespace
 
 void warn_of_zones(WarningList& list) {
+  warn_of_disabled_distribution(list);
   warn_of_unknown_zones(list);
   warn_of_unsafe_exclusions(list);
   warn_of_final_places(list);

@@ -11,6 +11,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/fdb/checks/warnings.hpp"
+#include "ballast/fdb/model/names.hpp"
 #include "ballast/fdb/simulation/simulate.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
@@ -265,6 +266,19 @@ void warn_of_general_scope(WarningList& list, const Misfits& misfits) {
             misfits.steps);
 }
 
+/// A similar ID is not suggested, because it belongs to a group that the user may want to keep.
+std::string unknown_group_text(const Cluster& snapshot, const std::string& id) {
+  for (const ProcessGroup& group : snapshot.groups) {
+    if (id ==
+        (group.pod ? group.pod->name : pod_name(snapshot.name, group.process_class, group.number)))
+      return fmt::format(
+          "{} is the name of a pod, so the operator ignores it. To remove this pod, list its "
+          "process group ID, {}.",
+          id, group.id);
+  }
+  return id + " is listed for removal but does not exist";
+}
+
 void warn_of_named(WarningList& list) {
   for (const std::string& id : list.desired.groups_to_remove_without_exclusion) {
     const ProcessGroup* group = list.snapshot.find(id);
@@ -280,7 +294,7 @@ void warn_of_named(WarningList& list) {
        {&list.desired.groups_to_remove, &list.desired.groups_to_remove_without_exclusion}) {
     for (const std::string& id : *named) {
       if (list.snapshot.find(id) == nullptr)
-        list.warn("unknown-group", id + " is listed for removal but does not exist", {}, id);
+        list.warn("unknown-group", unknown_group_text(list.snapshot, id), {}, id);
     }
   }
 }

@@ -59,9 +59,7 @@ plan::CodedText verdict_if_running(const LoadedCluster& cluster) {
     if (const auto planned = checked_plan(*running, running->loaded.desired))
       verdict = "gets the verdict " + report::short_verdict(planned->plan);
   }
-  return {"if-running", fmt::format("This plans a new cluster. On a running one, the edit {}. For "
-                                    "that plan, also give the manifest as --desired.",
-                                    verdict)};
+  return {"if-running", fmt::format("On a running cluster, the edit {}.", verdict)};
 }
 
 engine::Answer with_state(engine::Response response, const LoadedCluster& cluster,
@@ -138,8 +136,12 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
 
   auto planned = checked_plan(cluster, cluster.loaded.desired);
   if (!planned) return tl::unexpected(planned.error());
-  if (contains(cluster.loaded.snapshot.assumptions, "cluster-new", &Remark::code))
+  if (contains(cluster.loaded.snapshot.assumptions, "cluster-new", &Remark::code)) {
+    planned->plan.headline +=
+        " This plans a new cluster, because the manifest has no status. To preview the edit on a "
+        "running one, also give the manifest as --desired.";
     planned->plan.notes.push_back(verdict_if_running(cluster));
+  }
   return response_for(cluster, std::move(*planned));
 }
 
