@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "fdb/cli/present.hpp"
 #include "ballast/core/file.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/fdb/cli/reports.hpp"
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "core/terminal_layout.hpp"
@@ -20,17 +22,39 @@ std::string spread_proposal() {
 }
 
 /// How the operator gets there, in a line.
-std::string operator_text(const SpreadResponse& result) {
-  if (result.steps.empty()) return "\nSuch an operator would have nothing to do.\n";
-  std::string text = fmt::format(
-      "\nSuch an operator would need {} steps in {} reconciles (--format brief shows them).\n",
-      result.steps.size(), result.reconciles);
+std::string operator_text(const SpreadResponse& result, bool is_verbose) {
+  std::string text = result.steps.empty() ? "The operator has nothing to do."
+                                          : fmt::format("Plan: {} (--format brief lists them).",
+                                                        counted(result.steps.size(), "step"));
+  text += is_verbose ? "\n" : " -v lists the pods of each domain.\n";
   for (const TraceStep& step : result.steps) {
     if (step.action == Action::Blocked)
       text += fmt::format("blocked: {}{}{}\n", step.gate, step.observed.empty() ? "" : ": ",
                           step.observed);
   }
   return text;
+}
+
+/// The verdict, which says once that the feature is a proposal: as the thing to review if nothing
+/// is worse, and otherwise in a line of its own.
+std::string spread_verdict(const plan::Plan& plan) {
+  report::Review review = report::review_of(plan);
+  std::string text;
+  report::Judged* proposal = find_by(review.checks, "proposal", &report::Judged::cause);
+  if (proposal != nullptr && review.level == report::Level::Unchecked) {
+    proposal->text = fmt::format(
+        "whether your operator has logical fault domains, a proposal that release {} does not "
+        "implement",
+        release_name(since::kNewest));
+  } else {
+    std::erase_if(review.checks,
+                  [](const report::Judged& check) { return check.cause == "proposal"; });
+    text = spread_proposal() + "\n";
+  }
+
+  const report::Verdict verdict = report::verdict_from(plan, review);
+  for (const std::string& detail : verdict.details) text += detail + "\n";
+  return verdict.assessment.empty() ? text : text + verdict.assessment + "\n";
 }
 
 }  // namespace
@@ -77,14 +101,11 @@ std::optional<operators::OwnReport> spread_report(const SpreadResponse& result,
   }
   if (settings.format != Format::Text) return std::nullopt;
 
-  const report::Verdict verdict = report::verdict_of(plan);
-  std::string text =
-      spread_proposal() + "\n\n" +
-      (settings.verbosity > 0 ? spread_to_text : spread_summary)(result.spread, result.snapshot) +
-      operator_text(result);
-  for (const std::string& detail : verdict.details) text += detail + "\n";
-  if (!verdict.assessment.empty()) text += verdict.assessment + "\n";
-  return operators::OwnReport{fitted(text)};
+  const bool is_verbose = settings.verbosity > 0;
+  const std::string packing =
+      (is_verbose ? spread_to_text : spread_summary)(result.spread, result.snapshot);
+  return operators::OwnReport{
+      fitted(packing + "\n" + operator_text(result, is_verbose) + spread_verdict(plan))};
 }
 
 engine::OrErrors<operators::OwnReport> addresses_report(const LoadedCluster& cluster,

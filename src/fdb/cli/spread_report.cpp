@@ -4,7 +4,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <initializer_list>
+#include <set>
 
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
@@ -142,16 +144,21 @@ report::Document spread_document(const Spread& spread, const Cluster& cluster) {
 
 namespace {
 
+/// "2", or "1 or 2".
+std::string pods_per_domain(const SpreadClass& row) {
+  if (row.minimum == row.maximum) return std::to_string(row.minimum);
+  return fmt::format("{} or {}", row.minimum, row.maximum);
+}
+
+std::string pod_count(const SpreadClass& row) {
+  if (row.present() == row.wanted) return std::to_string(row.wanted);
+  return fmt::format("{} -> {}", row.present(), row.wanted);
+}
+
 /// A class's table and the lines below it.
 class ClassBlock {
  public:
   ClassBlock(const Spread& spread, const SpreadClass& row) : spread_(spread), row_(row) {}
-
-  std::string summary() {
-    add_head();
-    add_rounds();
-    return std::move(out_);
-  }
 
   std::string text() {
     add_head();
@@ -178,13 +185,9 @@ class ClassBlock {
   }
 
   void add_head() {
-    const std::int64_t present = row_.present();
-    out_ += fmt::format(
-        "{}: {}{} over {}, min {}, max {}, {}\n", name(row_.process_class),
-        counted(present, "group"),
-        present == row_.wanted ? "" : fmt::format(" ({} desired)", row_.wanted),
-        counted(std::int64_t{spread_.options.domains}, "domain"), row_.minimum, row_.maximum,
-        row_.victims.empty() ? "no replacement" : counted(row_.victims.size(), "replacement"));
+    out_ += fmt::format("{}: {} {}, {} in each domain, {} to replace\n", name(row_.process_class),
+                        pod_count(row_), of_count(row_.wanted, "pod", "pods"),
+                        pods_per_domain(row_), row_.victims.size());
   }
 
   [[nodiscard]] std::string group_list(const std::vector<std::string>& groups,
@@ -274,34 +277,22 @@ class ClassBlock {
   }
 
   [[nodiscard]] std::string rounds_text(Mode mode, const SpreadRounds& rounds) const {
-    const auto shown = [](const std::optional<int>& n) {
-      return n ? fmt::format("{}", *n) : std::string("unknown");
-    };
-    switch (mode) {
-      case Mode::Zone:
-        return fmt::format("one zone at a time: {} by {}, {} by domain", shown(rounds.before),
-                           row_.counts_hosts ? "host" : "fault domain", shown(rounds.after));
-      case Mode::ProcessGroup:
-        return rounds.before == rounds.after
-                   ? fmt::format("one group at a time: {}", shown(rounds.after))
-                   : fmt::format("one group at a time: {} before, {} after", shown(rounds.before),
-                                 shown(rounds.after));
-      case Mode::All:
-        return "all at once: 1";
-      case Mode::None:
-        return "mode None: it never finishes";
-    }
-    return {};
+    if (!rounds.after) return "never finishes, because the mode is None";
+    const std::string text = "takes " + counted(std::int64_t{*rounds.after}, "round");
+    if (!rounds.before || rounds.before == rounds.after) return text;
+    const bool is_by_host = mode == Mode::Zone && row_.counts_hosts;
+    return fmt::format("{}, instead of {}{}", text, *rounds.before,
+                       is_by_host ? " host by host" : "");
   }
 
   void add_rounds() {
     const std::string removal = rounds_text(spread_.removal_mode, row_.removal);
     const std::string recreation = rounds_text(spread_.deletion_mode, row_.recreation);
     const auto add = [&](std::string_view verb, const std::string& rounds) {
-      out_ += fmt::format("  rounds to {} every pod of the class, {}\n", verb, rounds);
+      out_ += fmt::format("  {} all of these pods {}\n", verb, rounds);
     };
-    add(removal == recreation ? "remove or recreate" : "remove", removal);
-    if (removal != recreation) add("recreate", recreation);
+    add(removal == recreation ? "removing or updating" : "removing", removal);
+    if (removal != recreation) add("updating", recreation);
   }
 
   const Spread& spread_;
@@ -309,18 +300,71 @@ class ClassBlock {
   std::string out_;
 };
 
+/// The rounds of an update of the class. SpreadClass counts hosts, but the operator goes by the
+/// present fault domains, each of which may have several hosts.
+SpreadRounds update_rounds(const Spread& spread, const SpreadClass& row, const Cluster& cluster) {
+  std::set<std::string> zones;
+  for (const ProcessGroup& group : cluster.groups) {
+    if (group.process_class == row.process_class && !group.is_marked())
+      zones.insert(group.fault_domain);
+  }
+  if (spread.deletion_mode != Mode::Zone || zones.contains("")) return row.recreation;
+  return {.before = static_cast<int>(zones.size()), .after = row.recreation.after};
+}
+
+/// The benefit for storage, whose pods are the most numerous. Empty if it is not known.
+std::string benefit_clause(const Spread& spread, const Cluster& cluster) {
+  const SpreadClass* storage =
+      find_by(spread.classes, ProcessClass::Storage, &SpreadClass::process_class);
+  if (storage == nullptr) return "";
+  const SpreadRounds rounds = update_rounds(spread, *storage, cluster);
+  if (!rounds.before || !rounds.after) return "";
+
+  const std::int64_t saved = *rounds.before - *rounds.after;
+  if (saved == 0) return " and saves no rounds in an update of the storage pods";
+  return fmt::format(" and {} {} in each update of the storage pods", saved > 0 ? "saves" : "costs",
+                     counted(std::abs(saved), saved > 0 ? "round" : "more round"));
+}
+
 std::string header(const Spread& spread, const Cluster& cluster) {
-  std::string text = fmt::format(
-      "Spread of {}/{} over {} fault domains per class, anti-affinity {}, scope {}, at {}\n",
-      cluster.name_space, cluster.name, spread.options.domains,
-      spread.options.is_required ? "required" : "preferred",
-      spread.options.by_class ? "class" : "cluster", kube::format_time(cluster.now));
-  const std::int64_t replacements = spread.replacements();
-  if (replacements == 0) return text + "nothing to replace\n";
-  const auto bytes = spread.bytes();
-  return text + fmt::format("{}, the fewest possible, {} to move\n",
-                            counted(replacements, "replacement"),
-                            bytes ? size_text(*bytes) : "an unknown amount of data");
+  std::string cost = "no pod";
+  if (const std::int64_t pods = spread.replacements(); pods > 0) {
+    const auto bytes = spread.bytes();
+    cost = fmt::format("{} ({} to copy)", counted(pods, "pod"),
+                       bytes ? size_text(*bytes) : "an unknown amount of data");
+  }
+  return fmt::format("Packing {}/{} into {} replaces {}{}.\n", cluster.name_space, cluster.name,
+                     counted(std::int64_t{spread.options.domains}, "fault domain"), cost,
+                     benefit_clause(spread, cluster));
+}
+
+std::string class_summary(const Spread& spread, const Cluster& cluster) {
+  const auto shown = [](const std::optional<int>& rounds) {
+    return rounds ? std::to_string(*rounds) : std::string("unknown");
+  };
+  std::vector<std::vector<std::string>> lines{
+      {"  class", "pods", "per domain", "to replace", "rounds per update"}};
+  for (const SpreadClass& row : spread.classes) {
+    const SpreadRounds rounds = update_rounds(spread, row, cluster);
+    lines.push_back({fmt::format("  {}", name(row.process_class)), pod_count(row),
+                     pods_per_domain(row), std::to_string(row.victims.size()),
+                     rounds.after ? shown(rounds.before) + " -> " + shown(rounds.after) : "-"});
+  }
+  return without_trailing_blanks(fitted_columns(lines));
+}
+
+std::string_view round_meaning(Mode deletion_mode) {
+  switch (deletion_mode) {
+    case Mode::Zone:
+      return "In each round, the operator updates the pods of one fault domain.";
+    case Mode::ProcessGroup:
+      return "In each round, the operator updates one pod (deletionMode ProcessGroup).";
+    case Mode::All:
+      return "The operator updates all pods at once (deletionMode All).";
+    case Mode::None:
+      return "The operator updates no pods (deletionMode None).";
+  }
+  return {};
 }
 
 std::string waits(const Spread& spread) {
@@ -379,9 +423,8 @@ std::string spread_to_text(const Spread& spread, const Cluster& cluster) {
 }
 
 std::string spread_summary(const Spread& spread, const Cluster& cluster) {
-  const auto of_class = [&](const SpreadClass& row) { return ClassBlock(spread, row).summary(); };
-  return header(spread, cluster) + joined(spread.classes, "", of_class) + warning_lines(spread) +
-         "-v lists the domains, the replacements and the settings of the pods.";
+  return fmt::format("{}\n{}\n{}\n{}", header(spread, cluster), class_summary(spread, cluster),
+                     round_meaning(spread.deletion_mode), warning_lines(spread));
 }
 
 }  // namespace ballast::fdb

@@ -50,14 +50,16 @@ TEST_CASE("spread text: domains on several hosts, a shared host and the rounds")
   scene.group(5, "storage-1", "node-3");
   scene.group(6, "storage-2", "node-4");
   const std::string text = scene.text({3, false, false});
-  CHECK(text.find("storage: 6 groups over 3 domains, min 2, max 2, no replacement\n"
-                  "  domain     groups                hosts\n"
-                  "  storage-0  storage-1, storage-4  node-1, node-2  several hosts\n"
-                  "  storage-1  storage-2, storage-5  node-3\n"
-                  "  storage-2  storage-3, storage-6  node-3, node-4  several hosts; shares node-3 "
-                  "with storage-1\n"
-                  "  rounds to remove or recreate every pod of the class, one zone at a time: 4 by "
-                  "host, 3 by domain\n") != std::string::npos);
+  CHECK(
+      text.find(
+          "storage: 6 pods, 2 in each domain, 0 to replace\n"
+          "  domain     groups                hosts\n"
+          "  storage-0  storage-1, storage-4  node-1, node-2  several hosts\n"
+          "  storage-1  storage-2, storage-5  node-3\n"
+          "  storage-2  storage-3, storage-6  node-3, node-4  several hosts; shares node-3 "
+          "with storage-1\n"
+          "  removing or updating all of these pods takes 3 rounds, instead of 4 host by host\n") !=
+      std::string::npos);
   CHECK(text.find("storage 120 s instead of 180 s\n") != std::string::npos);
   CHECK(text.find("warning domain-shares-host: node-3 runs pods of storage-1 and storage-2, so its "
                   "failure affects two zones at "
@@ -70,7 +72,7 @@ TEST_CASE("spread text: who leaves, who comes, and why") {
   scene.cluster.given.pods = false;
   for (ProcessGroup& group : scene.cluster.groups) group.pod->is_assumed = true;
   const std::string text = scene.text({4, false, false});
-  CHECK(text.find("storage: 6 groups over 4 domains, min 1, max 2, 1 replacement\n"
+  CHECK(text.find("storage: 6 pods, 1 or 2 in each domain, 1 to replace\n"
                   "  domain     before  after  groups                          hosts\n"
                   "  storage-0       2      2  storage-1, storage-4            unknown\n") !=
         std::string::npos);
