@@ -46,15 +46,17 @@ class HtmlPrinter {
   std::string run() {
     const Review review = review_of(plan_);
     const Verdict verdict = verdict_from(plan_, review);
-    out_ = html_head(plan_.tool + ": " + verdict.goal);
+    const std::string goal = packing_title(plan_) + verdict.goal;
+    out_ = html_head(plan_.tool + ": " + goal);
     out_ +=
-        html_verdict(subject_line(), tone_of(verdict), with_arrows(verdict.goal),
-                     assessment_text(verdict), trimmed(lasting_text(plan_) + " " + verdict.effort));
+        html_verdict(subject_line(), tone_of(verdict), with_arrows(goal), assessment_text(verdict),
+                     trimmed(lasting_text(plan_) + " " + verdict.effort));
     const std::string map = html_map(page_);
     const std::string timeline = html_timeline(page_);
     print_navigation(!map.empty(), !timeline.empty());
     print_warnings("dangers", "Dangers", dangers_of(plan_));
     print_blocked();
+    out_ += html_subject(plan_);
     print_stages();
     print_consequences(consequences_of(plan_, review));
     print_goal();

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <functional>
 #include <map>
 #include <optional>
 #include <tuple>
@@ -431,6 +432,146 @@ std::string html_pods(const plan::Plan& plan) {
                         sides[0], changes ? "<td><ul>" + sides[1] + "</ul></td>" : "");
   }
   return text + "</table>\n";
+}
+
+namespace {
+
+/// Sorts storage-2 before storage-10.
+struct ByNumber {
+  bool operator()(const std::string& a, const std::string& b) const {
+    return a.size() != b.size() ? a.size() < b.size() : a < b;
+  }
+};
+
+/// The HTML inside each card, by the card's name.
+using Cards = std::map<std::string, std::string, ByNumber>;
+
+/// The picture comes before the warnings, so it must not grow with the cluster.
+std::string cards_cell(const Cards& cards) {
+  std::string items;
+  std::size_t shown = 0;
+  for (const auto& [name, content] : cards) {
+    if (++shown > kMostShown) break;
+    items += fmt::format("<li><b>{}</b>{}</li>", html_text(name), content);
+  }
+  if (cards.size() > kMostShown)
+    items += fmt::format("<li>and {} more</li>", cards.size() - kMostShown);
+  return "<td><ul>" + items + "</ul></td>";
+}
+
+std::string class_row(const std::string& name, const std::string& note, const Cards& before,
+                      const Cards& after) {
+  return fmt::format("<tr><th>{}<div>{}</div></th>{}{}</tr>\n", html_text(name), note,
+                     cards_cell(before), cards_cell(after));
+}
+
+std::string class_table(std::string_view title, std::string_view legend, const std::string& rows) {
+  if (rows.empty()) return "";
+  return fmt::format(
+      "<h2>{}</h2>\n<p class=\"faint\">{}</p>\n<table class=\"pods subject\">\n"
+      "<tr><th>class</th><th>before</th><th>after</th></tr>\n{}</table>\n",
+      title, legend, rows);
+}
+
+/// A saved plan can have anything at `key`, so a value of another type counts as absent.
+template <class T>
+T fact_at(const Value& facts, std::string_view key) {
+  const Value* value = facts.find(key);
+  return value != nullptr && value->get<T>() != nullptr ? *value->get<T>() : T();
+}
+
+Cards server_cards(const ValueMap& pods) {
+  constexpr std::int64_t kMostBoxes = 8;
+  Cards cards;
+  for (const auto& [pod, value] : pods) {
+    const auto* servers = value.get<std::int64_t>();
+    if (servers == nullptr) continue;
+    std::string boxes;
+    for (std::int64_t i = 0; i < *servers && *servers <= kMostBoxes; ++i) boxes += "<i></i>";
+    cards[pod] = fmt::format("<span>{}</span>{}", boxes, counted(*servers, "server"));
+  }
+  return cards;
+}
+
+std::string conversion_picture(const plan::Plan& plan) {
+  std::string rows;
+  for (const plan::Step& step : plan.steps) {
+    for (const auto& [name, sides] : fact_at<ValueMap>(step.system, "servers_per_pod")) {
+      rows += class_row(name, "", server_cards(fact_at<ValueMap>(sides, "before")),
+                        server_cards(fact_at<ValueMap>(sides, "after")));
+    }
+  }
+  return class_table("Servers in each pod", "Each box is one fdbserver process.", rows);
+}
+
+/// Of several stages, the last one decides how the pods end up. Null if no stage packs them.
+const Value* packing_facts(const plan::Plan& plan) {
+  const Value* last = nullptr;
+  for (const plan::Step& step : plan.steps) {
+    if (const Value* facts = step.system.find("logical_fault_domains")) last = facts;
+  }
+  return last;
+}
+
+/// The pods of one class by their zone, which is empty if it is not known.
+using PodsByZone = std::map<std::string, std::vector<std::string>>;
+
+Cards zone_cards(const PodsByZone& zones) {
+  Cards cards;
+  for (auto [zone, pods] : zones) {
+    std::ranges::sort(pods, ByNumber());
+    cards[zone.empty() ? "not known" : zone] = "<div>" + html_text(listed(pods, 6)) + "</div>";
+  }
+  return cards;
+}
+
+std::string rounds_note(const PodsByZone& before, const PodsByZone& after) {
+  if (after.contains("")) return "";
+  const std::string rounds = counted(after.size(), "round");
+  if (before.empty() || before.contains("") || before.size() == after.size()) return rounds;
+  const auto saved = std::ssize(before) - std::ssize(after);
+  return fmt::format("{} → {} ({} {})", before.size(), rounds, std::abs(saved),
+                     saved > 0 ? "saved" : "more");
+}
+
+std::string packing_picture(const plan::Plan& plan) {
+  const Value* facts = packing_facts(plan);
+  if (facts == nullptr) return "";
+  // The reverse order puts storage first.
+  std::map<std::string, std::array<PodsByZone, 2>, std::greater<>> classes;
+  for (const plan::PlacedPod& pod : plan.pods) {
+    if (pod.before) classes[pod.group][0][pod.before->zone].push_back(pod.name);
+    if (pod.after) classes[pod.group][1][pod.after->zone].push_back(pod.name);
+  }
+
+  // A blocked plan ends with old and new pods side by side, so its rounds would mean nothing.
+  const bool has_rounds = fact_at<bool>(*facts, "updates_by_zone") && plan.blocked.empty();
+  std::string rows;
+  for (const auto& [name, sides] : classes) {
+    rows += class_row(name, has_rounds ? rounds_note(sides[0], sides[1]) : "", zone_cards(sides[0]),
+                      zone_cards(sides[1]));
+  }
+  return class_table("Pods in each fault domain",
+                     has_rounds ? "Each box is a fault domain. A later update of a class takes one "
+                                  "round for each of them."
+                                : "Each box is a fault domain.",
+                     rows);
+}
+
+}  // namespace
+
+std::string html_subject(const plan::Plan& plan) {
+  return conversion_picture(plan) + packing_picture(plan);
+}
+
+std::string packing_title(const plan::Plan& plan) {
+  const Value* facts = packing_facts(plan);
+  if (facts == nullptr) return "";
+  const auto before = fact_at<std::int64_t>(*facts, "before");
+  const auto after = fact_at<std::int64_t>(*facts, "after");
+  return fmt::format("Pack {} into {} per class{}. ", fact_at<std::string>(plan.cluster, "name"),
+                     counted(after, "logical fault domain"),
+                     before > 0 && before != after ? fmt::format(" instead of {}", before) : "");
 }
 
 std::string html_histograms(const PageView& page) {

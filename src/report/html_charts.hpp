@@ -28,6 +28,13 @@ std::string html_waves(const plan::Plan& plan);
 /// plan lists no pods.
 std::string html_pods(const plan::Plan& plan);
 
+/// The picture of a density conversion or of a bin packing: the servers in each pod, or the pods in
+/// each logical fault domain. Empty for other plans.
+std::string html_subject(const plan::Plan& plan);
+
+/// A sentence with the number of logical fault domains. Empty unless the plan is a bin packing.
+std::string packing_title(const plan::Plan& plan);
+
 /// How many nodes are how full, before and after, for each gauge. Empty as above.
 std::string html_histograms(const PageView& page);
 

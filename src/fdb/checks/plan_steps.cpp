@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <set>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/numbers.hpp"
@@ -505,6 +506,53 @@ Value objects_value(const std::vector<ProcessGroup>& groups) {
   return Value::map().set("process_group", std::move(all));
 }
 
+/// The number of servers in each pod of a class, and which numbers occur.
+struct PodServers {
+  ValueMap by_pod;
+  std::set<int> densities;
+};
+
+template <class Groups>
+PodServers pod_servers(const Groups& groups, ProcessClass c) {
+  PodServers found;
+  for (const auto& group : groups) {
+    if (group.process_class != c || !group.pod) continue;
+    found.by_pod.emplace_back(group.id, group.pod->servers);
+    found.densities.insert(group.pod->servers);
+  }
+  return found;
+}
+
+/// Null unless the plan changes the number of servers per pod.
+Value conversion_value(const Cluster& snapshot, const World& end) {
+  Value classes;
+  for (const ProcessClass c :
+       {ProcessClass::Storage, ProcessClass::Log, ProcessClass::Transaction}) {
+    const PodServers before = pod_servers(snapshot.groups, c);
+    const PodServers after = pod_servers(end.groups, c);
+    if (!before.by_pod.empty() && !after.by_pod.empty() && before.densities != after.densities)
+      classes.set(name(c), ValueMap{{"before", before.by_pod}, {"after", after.by_pod}});
+  }
+  return classes;
+}
+
+/// Null unless the plan packs the pods into logical fault domains.
+Value packing_value(const Cluster& snapshot, const ClusterSpec& desired,
+                    const Simulation& simulation) {
+  const Distribution& old = snapshot.spec.fault_domain.distribution;
+  const Distribution& wanted = desired.fault_domain.distribution;
+  const int before = old.enabled ? old.domains : 0;
+  const auto repacks = [](const TraceStep& step) {
+    return step.reason.starts_with("fault-domain-");
+  };
+  if (!wanted.enabled ||
+      (before == wanted.domains && std::ranges::none_of(simulation.steps, repacks)))
+    return {};
+  return ValueMap{{"before", before},
+                  {"after", wanted.domains},
+                  {"updates_by_zone", desired.automation.deletion_mode == Mode::Zone}};
+}
+
 }  // namespace
 
 void add_summaries(const Cluster& snapshot, const ClusterSpec& desired,
@@ -515,6 +563,15 @@ void add_summaries(const Cluster& snapshot, const ClusterSpec& desired,
                            snapshot.spec.version);
   plan.after = summary_of(end.groups, end.status, end.db, wanted, desired.version);
   plan.objects = objects_value(snapshot.groups);
+
+  // The first step carries the facts for a report's picture. In the three values above, hplan check
+  // would report them as changes to the cluster.
+  if (plan.steps.empty()) return;
+  Value& system = plan.steps.front().system;
+  if (Value servers = conversion_value(snapshot, end); !servers.is_null())
+    system.set("servers_per_pod", std::move(servers));
+  if (Value packing = packing_value(snapshot, desired, simulation); !packing.is_null())
+    system.set("logical_fault_domains", std::move(packing));
 }
 
 }  // namespace ballast::fdb
