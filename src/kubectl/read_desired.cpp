@@ -116,8 +116,8 @@ class DesiredReader {
       if (assignment.starts_with('+')) return false;
       const operators::Schema& schema = capture_.crds->schemas.extended(
           operators::schema_named(text_at(edited, {"kind"})), edited);
-      return doc::set_path_below(edited, {"spec"}, typed_assignment(schema, assignment))
-          .has_value();
+      return check_assignment(schema, assignment) &&
+             doc::set_path_below(edited, {"spec"}, typed_assignment(schema, assignment));
     };
     if (target == nullptr || !std::ranges::all_of(options_.sets, assign)) {
       capture_.index.sets = options_.sets;

@@ -395,7 +395,11 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
     }
     return wrong_usage(wishes, "expected two plans or two snapshots", streams);
   }
-  if (words.size() != 2) return wrong_usage(wishes, "expected one plan file", streams);
+  if (words.size() != 2)
+    return wrong_usage(
+        wishes,
+        "expected one plan file; give the plan as an argument, and other inputs with their options",
+        streams);
   return Run(wishes, words[1], streams).run(words[0]);
 }
 

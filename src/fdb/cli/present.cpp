@@ -40,13 +40,8 @@ std::string operator_text(const SpreadResponse& result, bool is_verbose) {
 std::string spread_verdict(const plan::Plan& plan) {
   report::Review review = report::review_of(plan);
   std::string text;
-  report::Judged* proposal = find_by(review.checks, "proposal", &report::Judged::cause);
-  if (proposal != nullptr && review.level == report::Level::Unchecked) {
-    proposal->text = fmt::format(
-        "whether your operator has logical fault domains, a proposal that release {} does not "
-        "implement",
-        release_name(since::kNewest));
-  } else {
+  if (review.level != report::Level::Unchecked ||
+      !contains(review.checks, "proposal", &report::Judged::cause)) {
     std::erase_if(review.checks,
                   [](const report::Judged& check) { return check.cause == "proposal"; });
     text = spread_proposal() + "\n";

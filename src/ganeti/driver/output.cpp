@@ -9,7 +9,6 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/ganeti/driver/options.hpp"
 #include "ballast/report/formats.hpp"
@@ -185,14 +184,7 @@ OrExit<std::vector<std::string>> read_command_line(const Frame& frame, Settings&
   if (usage.footer.empty()) usage.footer = help_examples(usage.tool);
   auto opening = ballast::cli::open_command_line(usage, options, invocation.words, streams,
                                                  frame.completion_of_arguments);
-  if (opening.status) {
-    // In kubectl and the plugin, -f names the input.
-    if (*opening.status != ballast::cli::kDone && contains(invocation.words, "-f") &&
-        !contains(options, 'f', &ballast::cli::Option::letter) &&
-        contains(options, "text-data", &ballast::cli::Option::name))
-      streams.err("Hint: To read a text snapshot, use -t FILE.\n");
-    return tl::unexpected(*opening.status);
-  }
+  if (opening.status) return tl::unexpected(*opening.status);
   drop_unused_storage_default(settings.source, invocation.words);
   if (const auto& file = settings.output.output_file) streams.write_to(*file);
   const bool takes_arguments = !frame.completion_of_arguments.empty() || frame.hides_arguments;
