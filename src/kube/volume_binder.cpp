@@ -298,7 +298,7 @@ std::string missing_class_advice(const SchedulingState& state, const std::string
   const auto similar = nearest(name, known);
   return fmt::format("create the StorageClass {}, or correct its name ({})", name,
                      similar ? fmt::format("the nearest is {}", *similar)
-                             : "the cluster has " + listed(names, 10));
+                             : "the existing classes: " + listed(names, 10));
 }
 
 }  // namespace ballast::kube

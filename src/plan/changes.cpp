@@ -185,11 +185,15 @@ bool lists_values(const Plan& plan) {
 
 std::string changes_for_headline(const Plan& plan, std::span<const Change> changes) {
   if (!lists_values(plan)) return changes_in_short(changes);
-  // A value that is not short is left out.
-  return changes_in_short(mapped(changes, [](Change change) {
-    if (!change.to.is_null()) change.to = Value::map();
+  if (changes.empty()) return "";
+
+  // A new value that is not short is left out, so only the names remain.
+  const std::string names = changes_in_short(mapped(changes, [](Change change) {
+    change.from = {};
+    change.to = Value::map();
     return change;
   }));
+  return (changes.size() == 1 ? "a new setting for " : "new settings for ") + names;
 }
 
 std::string cluster_label(const Plan& plan) {

@@ -80,7 +80,7 @@ std::optional<Remark> undo_remark(const plan::Plan& plan, const Review& review,
   if (is_complete)
     return Remark{"Can be undone", stops_early(plan)
                                        ? "nothing irreversible happens before the block."
-                                       : "no step is irreversible."};
+                                       : "revert the edit."};
   if (!has_danger(plan, review)) return std::nullopt;
   return Remark{"To undo",
                 "reverting the edit may not repair what it has broken by then.",

@@ -41,7 +41,8 @@ std::string with_steps(const plan::Plan& plan, std::string text, const std::vect
 }
 
 std::string with_code(const plan::Plan& plan, const std::string& text, const std::string& code) {
-  const bool shows_code = has_operator(plan.system) && !code.empty() && !text.empty();
+  const bool shows_code =
+      has_operator(plan.system) && !text.empty() && text.find(code) == std::string::npos;
   return shows_code ? fmt::format("{} [{}]", text, code) : text.empty() ? code : text;
 }
 
@@ -264,7 +265,6 @@ class Summariser {
     for (plan::Warning warning : merged_warnings(plan_, severity)) {
       if (severity != plan::Severity::Danger && is_hidden(warning.code)) continue;
       if (severity == plan::Severity::Warning && is_overridden(warning.code)) continue;
-      shown_codes_.insert(warning.code);
 
       const bool is_unplanned = warning.subject.kind == plan::kUnplannedKind;
       if (warning.text.find(warning.subject.name) != std::string::npos) warning.subject = {};
@@ -277,6 +277,22 @@ class Summariser {
     groups.move_to(into, severity == plan::Severity::Danger ? 6 : 4);
   }
 
+  /// The warning may also appear as the cause of a block.
+  [[nodiscard]] bool has_shown_warning(const std::string& code) const {
+    return contains(plan_.warnings, code, &plan::Warning::code) && !is_hidden(code) &&
+           !is_overridden(code);
+  }
+
+  void shorten_repeated_cause(Judged& completion) const {
+    if (plan_.blocked.empty() || !has_operator(plan_.system)) return;
+    const CodeRow* row = code_row(plan_.blocked.front().code);
+    const auto repeats = [&](const Remark& alert) {
+      return alert.text.find(completion.text) != std::string::npos;
+    };
+    if (row != nullptr && !row->clause.empty() && std::ranges::any_of(out_.alerts, repeats))
+      completion.text = row->clause;
+  }
+
   /// The verdict leaves out the details that a warning or a note above it has, and replaces a
   /// warning that it quotes in full.
   void add_verdict() {
@@ -286,9 +302,10 @@ class Summariser {
     for (Judged& check : shown.checks) {
       const bool is_lesser_warning = review_.level > Level::Caution &&
                                      check_level(check) == Level::Caution &&
-                                     shown_codes_.contains(std::string(check.cause));
+                                     has_shown_warning(std::string(check.cause));
       const bool is_fill = check.code == "free-space" && check.result == CheckResult::Passed;
       if (is_lesser_warning || (is_fill && notes_fill)) check.is_implied = true;
+      if (check_level(check) == Level::Blocked) shorten_repeated_cause(check);
     }
     out_.verdict = verdict_from(plan_, shown);
 
@@ -449,7 +466,6 @@ class Summariser {
   const plan::Plan& plan_;
   Summary out_;
   Review review_;
-  std::set<std::string> shown_codes_;  ///< of the warnings
 };
 
 }  // namespace

@@ -71,7 +71,7 @@ std::string sentence(std::string_view start, std::vector<std::string> clauses,
 }
 
 /// The key `needs` is frozen, but a reader cannot know which command its placeholders stand for.
-std::string input_words(std::string_view input) {
+std::string input_words(std::span<const std::string_view> inputs) {
   constexpr auto kPdCommands = std::to_array<std::pair<std::string_view, std::string_view>>({
       {"--pd CONFIG", "config show"},
       {"--pd HEALTH", "health"},
@@ -80,19 +80,27 @@ std::string input_words(std::string_view input) {
       {"--pd RULES", "config placement-rules show"},
       {"--pd STORES", "store"},
   });
-  for (const auto& [placeholder, command] : kPdCommands) {
-    if (input.ends_with(placeholder))
-      return fmt::format("{}--pd with the output of pd-ctl {}",
-                         input.substr(0, input.size() - placeholder.size()), command);
+  std::vector<std::string> words;
+  std::vector<std::string> queries;
+  for (const std::string_view input : inputs) {
+    const auto* row = find_where(kPdCommands, [&](auto one) { return input.ends_with(one.first); });
+    if (row == nullptr) {
+      words.emplace_back(input);
+    } else {
+      append_once(queries, fmt::format("\"{}\"", row->second));
+    }
   }
-  return std::string(input);
+
+  if (!queries.empty())
+    words.push_back("--pd with the output of pd-ctl " + joined_with_and(queries));
+  return join(words, ", ");
 }
 
 std::string unchecked_sentence(const Clauses& found) {
   std::vector<std::string> parts = found.unknown;
   if (!found.lacking.empty()) {
-    parts.push_back(fmt::format("{} (give {})", joined_with_and(found.lacking),
-                                joined(found.inputs, ", ", input_words)));
+    parts.push_back(
+        fmt::format("{} (give {})", joined_with_and(found.lacking), input_words(found.inputs)));
   }
   return sentence("Not checked: ", parts, parts.size());
 }

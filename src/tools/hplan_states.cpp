@@ -43,6 +43,14 @@ std::optional<plan::System> system_in(Result<std::vector<Tree>> documents) {
   return std::nullopt;
 }
 
+std::optional<plan::System> system_of(const operators::Source& source) {
+  if (!operators::is_state_stream(source)) return system_in(source.documents());
+  const auto files = operators::files_in_stream(source);
+  const operators::InputSet state =
+      operators::state_inputs(files.value_or(operators::StateFiles()), "", 0);
+  return state.current.empty() ? std::nullopt : system_in(state.current.front().documents());
+}
+
 struct RunningCluster {
   plan::System system;
   operators::InputSet inputs;
@@ -65,9 +73,8 @@ Result<RunningCluster> read_running_cluster(const std::string& path) {
     listed = *found;
   }
 
-  const auto system = listed.current.empty()
-                          ? std::nullopt
-                          : system_in(reader.source(listed.current.front()).documents());
+  const auto system =
+      listed.current.empty() ? std::nullopt : system_of(reader.source(listed.current.front()));
   if (!system) {
     return fail(
         fmt::format("{}: no cluster found: expected a FoundationDBCluster, a TidbCluster, a "
@@ -149,7 +156,7 @@ void add_outages(const ganeti::Cluster& cluster, const ganeti::State& state,
 }  // namespace
 
 bool is_operator_state(const std::string& path, std::string_view text) {
-  return system_in(kube::parse_documents(text, path)).has_value();
+  return system_of({path, std::string(text)}).has_value();
 }
 
 Result<ComparedState> operator_state(const std::string& path) {

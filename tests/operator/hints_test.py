@@ -23,7 +23,7 @@ OPTIONS = [
     ("hbal --dry-run", 2, "unrecognized option `--dry-run'\nHint: every run without -X"),
     ("hbal -f cluster.data", 2, "unrecognized option `-f'\nHint: use -t FILE"),
     ("hail -f request.json", 2, "give the request as an argument"),
-    ("hplan show -f plan.json", 2, "give the plan as an argument"),
+    ("hplan show --file plan.json", 2, "give the plan as an argument"),
 ]
 ASSIGNMENTS = [
     (f"{TIDB} --set tikv.replicas=7,tidb.replicas=3", 1, "repeat --set"),

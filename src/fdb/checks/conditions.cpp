@@ -385,6 +385,10 @@ void find_unfinished_change(const Examined& at, judge::Conditions& found) {
       found);
   if (const auto ids = filtered(at.world.groups, &Member::is_marked, &Member::id); !ids.empty())
     found.push_back({"the operator is removing " + listed(ids)});
+
+  const auto is_leaving = [](const Process& one) { return one.is_excluded && one.has_role; };
+  if (const auto ids = loose_processes(at.world, is_leaving); !ids.empty())
+    found.push_back({fmt::format("the exclusion of {} has not finished", listed(ids))});
 }
 
 void find_trouble_ahead(const Examined& at, judge::Conditions& found) {

@@ -58,7 +58,7 @@ std::string unlisted_loss(const World& world) {
 
   const ForeignProcess* dead = find_where(world.db.foreign, has_just_died);
   if (dead == nullptr || dead->process.addresses.empty())
-    return "a storage server is down, because the others hold fewer bytes than all replicas need";
+    return "a storage server seems to be down: the others hold fewer bytes than all replicas need";
   return fmt::format("the process at {} has stopped, and may have held replicas",
                      to_string(dead->process.addresses.front()));
 }

@@ -428,9 +428,12 @@ void for_each_full_unit(const Cluster& cluster, NodeId id, const NodeState& stat
 }
 
 std::string fullness_text(const Cluster& cluster, NodeId node, const Fullness& full) {
-  std::string text = fmt::format("{} is {} % full on {}",
-                                 full.unit.is_none() ? "the disk" : to_string(cluster[full.unit]),
-                                 truncated(100 * full.share), cluster[node].alias);
+  // Without its decimals, a share just above the limit would look like the limit itself.
+  const bool hides_excess = full.limit < kNearlyFullPercent / 100.0 && full.share > full.limit &&
+                            truncated(100 * full.share) == truncated(100 * full.limit + 0.5);
+  std::string text = fmt::format(
+      "{} is {}{} % full on {}", full.unit.is_none() ? "the disk" : to_string(cluster[full.unit]),
+      hides_excess ? "over " : "", truncated(100 * full.share), cluster[node].alias);
   if (full.limit < kNearlyFullPercent / 100.0)
     text += fmt::format(" (--min-disk allows {} %)", fixed(100 * full.limit, 0));
   return text;

@@ -155,7 +155,7 @@ OrErrors<void> check_answerable(const InputSet& inputs, const Request& request,
       "the database's own status is enough only for status and for drain --temporary";
   if (!inputs.is_database_only()) reason = "the other inputs belong to it";
   return rejection({std::string(usage_code),
-                    "--current",
+                    "",
                     fmt::format("give the running {} too, because {}", object, reason),
                     {},
                     Fault::Usage});

@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "tidb/backend/live_builder.hpp"
@@ -138,6 +139,12 @@ tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(const operators:
   if (!outages.empty())
     live.remarks.push_back(
         {kNoPdResponse, "", "pd-ctl gets no response, because " + join(outages, ", and ")});
+  const bool shows_members =
+      live.members_known && !contains(live.assumptions, "A-MEMBER-HEALTH", &Remark::code);
+  if (outages.empty() && !live.stores_known && !shows_members)
+    live.doubts.push_back(
+        {"W-NO-STATUS", "", "the inputs show the state of neither the stores nor the PD members"});
+
   add_servers(sources.pd, live);
   add_assumptions(live);
 

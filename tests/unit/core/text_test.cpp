@@ -16,6 +16,15 @@ TEST_CASE("split keeps empty pieces; an empty text has none") {
   CHECK(split("|", '|') == std::vector<std::string_view>{"", ""});
 }
 
+TEST_CASE("a list writes four or more consecutive names as a run") {
+  const auto list = [](const std::vector<std::string>& names) { return listed(names); };
+  CHECK(list({"s-10", "s-6", "s-7", "s-9", "s-8"}) == "s-6 to s-10");
+  CHECK(list({"s-4", "s-3", "s-2", "s-1"}) == "s-4 to s-1");
+  CHECK(list({"s-2", "s-1", "s-3"}) == "s-2, s-1, s-3");
+  CHECK(list({"s-1", "s-2", "log", "s-3", "s-4", "s-6"}) == "s-1 to s-4, s-6, log");
+  CHECK(list({"a", "b", "c", "d", "e", "s-1", "s-2", "s-3", "s-4"}) == "a, b, c, d, e and 4 more");
+}
+
 TEST_CASE("counted nouns and the distance of words") {
   CHECK(counted(std::size_t{0}, "node") == "0 nodes");
   CHECK(counted(std::int64_t{1}, "node") == "1 node");
