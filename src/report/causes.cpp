@@ -230,7 +230,14 @@ std::string_view change_word(const plan::Drift& drift) {
   return change == plan::DriftChange::Went ? "removed" : to_string(change);
 }
 
-std::string drift_text(const plan::Drift& drift, std::string_view before) {
+/// The words that follow the first figure, and those around the second.
+struct Sides {
+  std::string_view first;
+  std::string_view second_start;
+  std::string_view second_end;
+};
+
+std::string drift_text(const plan::Drift& drift, const Sides& sides) {
   if (!drift.kind.empty()) return object_text(drift);
   if (drift.figure.empty()) {
     if (drift.planned.is_null()) return drift.name + ": not in the plan";
@@ -242,8 +249,16 @@ std::string drift_text(const plan::Drift& drift, std::string_view before) {
   const auto side = [&](const Value& value, const Value& other) {
     return figure_text(is_bytes, value.is_null() && other == Value(true) ? Value(false) : value);
   };
-  return fmt::format("{}: {}{} {}, now {}", drift.name, figure, side(drift.planned, drift.found),
-                     before, side(drift.found, drift.planned));
+  return fmt::format("{}: {}{} {}, {}{}{}", drift.name, figure, side(drift.planned, drift.found),
+                     sides.first, sides.second_start, side(drift.found, drift.planned),
+                     sides.second_end);
+}
+
+std::string drift_section(std::string_view title, const std::vector<plan::Drift>& drifts,
+                          const Sides& sides) {
+  std::string text = drifts.empty() ? "" : fmt::format("\n{}\n", title);
+  for (const plan::Drift& drift : drifts) text += "  " + one_line(drift_text(drift, sides)) + "\n";
+  return text;
 }
 
 }  // namespace
@@ -257,9 +272,12 @@ std::string words_of_key(std::string_view key) {
 
 std::string drifts_text(std::string_view title, const std::vector<plan::Drift>& drifts,
                         std::string_view before) {
-  std::string text = drifts.empty() ? "" : fmt::format("\n{}\n", title);
-  for (const plan::Drift& drift : drifts) text += "  " + one_line(drift_text(drift, before)) + "\n";
-  return text;
+  return drift_section(title, drifts, {before, "now ", ""});
+}
+
+std::string outcomes_text(const std::vector<plan::Drift>& drifts) {
+  return drift_section("Differences in the final state", drifts,
+                       {"after the first plan", "", " after the second"});
 }
 
 DataTable drift_table(std::string name, const std::vector<plan::Drift>& drifts) {

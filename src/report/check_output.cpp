@@ -363,7 +363,7 @@ std::string diff_to_text(const plan::Diff& diff, const plan::Plan& first,
   text += lines_text("Messages only in the second plan", diff.said_now);
   text += drifts_text(diff.is_of_plans ? "Differences in the initial state" : "Differences",
                       real_changes(diff), "before");
-  text += drifts_text("Differences in the final state", diff.summary_end, "before");
+  text += outcomes_text(diff.summary_end);
   // The first part has no line above it.
   return text.starts_with('\n') ? text.substr(1) : text;
 }

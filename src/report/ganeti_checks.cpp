@@ -223,11 +223,13 @@ void check_soft_limits(Findings& found) {
     if (warning.code == "AGAINST_POLICY" && !warning.subject.name.empty())
       append_once(moved, warning.subject.name);
   }
-  found.fail(fmt::format("moving {} {}breaks a soft limit{}{}",
-                         moved.empty() ? "an instance" : named(found.plan, moved),
-                         temporary == moves ? "temporarily " : "",
-                         limits.empty() ? "" : fmt::format(" ({})", join(limits, ", ")),
-                         is_mixed ? ", in some cases temporarily" : ""));
+  found
+      .fail(fmt::format("moving {} {}breaks a soft limit{}{}",
+                        moved.empty() ? "an instance" : named(found.plan, moved),
+                        temporary == moves ? "temporarily " : "",
+                        limits.empty() ? "" : fmt::format(" ({})", join(limits, ", ")),
+                        is_mixed ? ", in some cases temporarily" : ""))
+      .cause = "AGAINST_POLICY";
 }
 
 void check_disk_space(Findings& found) {

@@ -36,7 +36,8 @@ std::string without_namespace(std::string headline, const plan::Plan& stage) {
   return capitalized(std::move(headline));
 }
 
-std::vector<RemarkLine> stage_lines(const plan::Plan& stage, const Summary& summary) {
+/// `verdict` is empty if that of the procedure says the same.
+std::vector<RemarkLine> stage_lines(const Summary& summary, std::string_view verdict) {
   std::vector<RemarkLine> lines;
   for (const std::string& change : summary.changes) lines.push_back({change});
 
@@ -49,10 +50,10 @@ std::vector<RemarkLine> stage_lines(const plan::Plan& stage, const Summary& summ
     append_all(lines, remark.lines);
   }
 
-  const std::string& effort = summary.verdict.effort;
-  lines.push_back(
-      {fmt::format("{}{}{}.", effort, effort.empty() ? "" : " ",
-                   capitalized(std::string(verdict_label(shown_level(review_of(stage))))))});
+  std::string last = summary.verdict.effort;
+  if (!verdict.empty())
+    last += fmt::format("{}{}.", last.empty() ? "" : " ", capitalized(std::string(verdict)));
+  if (!last.empty()) lines.push_back({std::move(last)});
   return lines;
 }
 
@@ -63,13 +64,20 @@ std::string remark_text(const Remark& remark) {
 }
 
 std::vector<Remark> stage_remarks(const plan::Plan& plan) {
+  const auto label_of = [](const plan::Plan& one) {
+    return verdict_label(shown_level(review_of(one)));
+  };
+  const auto labels = mapped(plan.stages, label_of);
+  const bool are_alike = std::ranges::count(labels, label_of(plan)) == std::ssize(labels);
+
   std::vector<Remark> remarks;
   for (const plan::Plan& stage : plan.stages) {
     const Summary summary = summary_of(stage);
     Remark remark{"",
                   fmt::format("Stage {}: {}", remarks.size() + 1,
                               without_namespace(summary.verdict.goal, stage)),
-                  stage_lines(stage, summary), summary.verdict.safety};
+                  stage_lines(summary, are_alike ? "" : labels[remarks.size()]),
+                  summary.verdict.safety};
     if (&stage != &plan.stages.back() && stage.result != plan::Outcome::NoChange)
       remark.lines.push_back({wait_after(stage)});
     remarks.push_back(std::move(remark));

@@ -66,7 +66,10 @@ std::vector<plan::Difference> pod_count_changes(const plan::Plan& plan) {
 /// Whether the summary says the same in its headline, as a cause, or in its list of the instances
 /// that are shut down.
 bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
-  const bool follows_from_block = warning.code == "left-unhealthy" && stops_early(plan);
+  const bool follows_from_block =
+      (warning.code == "left-unhealthy" && stops_early(plan)) ||
+      (warning.code == "W-TIKV-BELOW-REPLICAS" &&
+       contains(plan.blocked, "B-TIKV-MAXREPLICAS", &plan::Blocked::code));
   const bool repeats_block = std::ranges::any_of(plan.blocked, [&](const plan::Blocked& blocked) {
     return (blocked.code == warning.code || !warning.rule.empty()) && !blocked.text.empty() &&
            warning.text == blocked.text;
@@ -283,13 +286,22 @@ class Summariser {
            !is_overridden(code);
   }
 
-  void shorten_repeated_cause(Judged& completion) const {
-    if (plan_.blocked.empty() || !has_operator(plan_.system)) return;
-    const CodeRow* row = code_row(plan_.blocked.front().code);
-    const auto repeats = [&](const Remark& alert) {
-      return alert.text.find(completion.text) != std::string::npos;
-    };
-    if (row != nullptr && !row->clause.empty() && std::ranges::any_of(out_.alerts, repeats))
+  /// The verdict of a block must not copy its cause. Either it takes the clause of the block's
+  /// code, or the cause keeps only the details that follow the verdict's words.
+  void shorten_repeated_cause(Judged& completion) {
+    Remark* cause = find_by(out_.alerts, "Cause", &Remark::label);
+    if (cause == nullptr || !has_operator(plan_.system)) return;
+    if (const std::string start = completion.text + ": "; cause->text.starts_with(start)) {
+      cause->text.erase(0, start.size());
+      return;
+    }
+
+    const plan::Blocked& first = plan_.blocked.front();
+    const CodeRow* row = code_row(first.code);
+    const std::string subject = first.subject.name + ": ";
+    const std::string words =
+        completion.text.substr(completion.text.starts_with(subject) ? subject.size() : 0);
+    if (row != nullptr && !row->clause.empty() && cause->text.find(words) != std::string::npos)
       completion.text = row->clause;
   }
 
@@ -298,11 +310,13 @@ class Summariser {
   void add_verdict() {
     const bool notes_fill = contains(plan_.notes, "N-PLACEMENT", &plan::CodedText::code) ||
                             contains(plan_.notes, "N-STORE-SPACE", &plan::CodedText::code);
+    const bool lists_downtime = contains(out_.alerts, "Downtime", &Remark::label);
     Review shown = review_;
     for (Judged& check : shown.checks) {
-      const bool is_lesser_warning = review_.level > Level::Caution &&
-                                     check_level(check) == Level::Caution &&
-                                     has_shown_warning(std::string(check.cause));
+      const bool is_above = has_shown_warning(std::string(check.cause)) ||
+                            (check.code == "downtime" && lists_downtime);
+      const bool is_lesser_warning =
+          review_.level > Level::Caution && check_level(check) == Level::Caution && is_above;
       const bool is_fill = check.code == "free-space" && check.result == CheckResult::Passed;
       if (is_lesser_warning || (is_fill && notes_fill)) check.is_implied = true;
       if (check_level(check) == Level::Blocked) shorten_repeated_cause(check);

@@ -530,6 +530,11 @@ std::string stay_up(std::int64_t count, std::string_view component) {
                      of_count(count, "stays", "stay"));
 }
 
+std::string explained_code(const std::string& code) {
+  const CodeRow* row = code_row(code);
+  return row == nullptr || row->clause.empty() ? code : fmt::format("{}: {}", code, row->clause);
+}
+
 std::string first_clause(std::string text) {
   constexpr std::size_t kLongestClause = 200;
   text.resize(std::min({text.find(". "), text.find("; "), text.size()}));

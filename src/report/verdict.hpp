@@ -87,6 +87,9 @@ std::string group_label(const std::string& group);
 /// The kind of a subject as its own system spells it: "PVC" for "claim".
 std::string kind_noun(std::string_view kind);
 
+/// The code, followed by its clause if it has one.
+std::string explained_code(const std::string& code);
+
 /// The text up to its first full stop or semicolon, as a clause that can follow a colon.
 std::string first_clause(std::string text);
 

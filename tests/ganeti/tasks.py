@@ -93,6 +93,10 @@ class Nightly(Task):
         done = run("hcheck", "-t", "-", "--quiet-if-nothing", *words, input=self.FULL, **options)
         return done.stdout + done.stderr
 
+    def test_a_share_just_above_the_limit_does_not_look_equal_to_it(self):
+        done = run("hcheck", "-t", "-", "--summary", "--min-disk=0.15", input=snapshot([("db", 854, "a", "b")]))
+        self.assertIn("over 85 % full on a (--min-disk allows 85 %)", done.stdout)
+
     def test_min_disk_is_reported(self):
         self.assertEqual(self.check("--doctor", "--summary", "--min-disk=0.05"), "")
         for words in (["--doctor", "--summary"], ["--doctor", "-q"], ["--summary"], []):

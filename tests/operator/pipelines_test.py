@@ -141,10 +141,10 @@ class StatusAlone(Pipes):
         config = next(one for one in documents_in(f"{BILLING}/pd.json") if "replication" in one)
         self.assertIn("neither the stores nor", self.shell("htidb status - --quiet-if-nothing", text=json.dumps(config)).stdout)
 
-    def test_a_running_exclusion_is_work_in_progress(self):
+    def test_a_running_exclusion_is_reported(self):
         status = fdb_on_plain_hosts()
         next(one for one in status["cluster"]["processes"].values() if one["locality"]["machineid"] == "node-2")["excluded"] = True
-        self.assertRegex(self.shell("hfdb status -", text=json.dumps(status)).stdout, "in progress +the exclusion of .* has not finished")
+        self.assertRegex(self.shell("hfdb status -", text=json.dumps(status)).stdout, "(?s): caution .*the exclusion of .* has not finished")
 
     def test_a_storage_server_that_the_status_omits_blocks_a_drain(self):
         status = fdb_on_plain_hosts()

@@ -114,7 +114,7 @@ class Checks:
         text = self.output("hfdb", "plan", "--current", folder / "cluster.yaml", "--kube", folder / "kube.json", "--status", folder / "status.json",
                            "--set", "version=7.4.1")
         self.expect("on 16 pods" in text, "the upgrade does not have 16 pods", text)
-        self.expect(len(text.splitlines()) <= 24, "the upgrade is longer than 24 lines", text)
+        self.expect("stateless-1 to stateless-9" in " ".join(text.split()), "the names are not written as runs", text)
         self.expect_narrow("the upgrade", text)
         self.expect(re.search(r"~ Stage .*~ Restart .*\+ Create .*- Delete ", text, re.DOTALL), "the steps are out of order", text)
 

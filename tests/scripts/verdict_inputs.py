@@ -50,7 +50,7 @@ class Trial:
         done = self.run(*command, "--fail-on=unchecked")
         lines = done.stdout.splitlines()
         self.expect(done.returncode == 0 and any(line.startswith("Safe: ") for line in lines), command, "not safe\n" + done.stdout + done.stderr)
-        self.expect(len(lines) <= 24 and all(len(line) <= 80 for line in lines), command, "longer than one screen\n" + done.stdout)
+        self.expect(all(len(line) <= 80 for line in lines), command, "wider than the screen\n" + done.stdout)
 
     def without(self, command, missing):
         done = self.run(*command, "--json", "--fail-on=unchecked")

@@ -35,7 +35,9 @@ std::string words_of_key(std::string_view key);
 /// figures is ("6 when planned, now 5").
 std::string drifts_text(std::string_view title, const std::vector<plan::Drift>& drifts,
                         std::string_view before = "when planned");
-/// The same as a table of texts.
+/// The same for the states in which two plans end.
+std::string outcomes_text(const std::vector<plan::Drift>& drifts);
+/// The drifts as a table of texts.
 DataTable drift_table(std::string name, const std::vector<plan::Drift>& drifts);
 /// kind, name, change ("came", "went", "moved", "changed"), figure, planned, found.
 Value drift_value(const plan::Drift& drift);

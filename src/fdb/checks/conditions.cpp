@@ -358,6 +358,10 @@ void find_unplanned_exclusions(const Examined& at, judge::Conditions& found) {
   };
   if (auto ids = filtered(at.world.groups, is_stray, &Member::id); !ids.empty())
     found.push_back({"excluded, but not marked for removal: " + listed(ids), std::move(ids)});
+
+  const auto is_leaving = [](const Process& one) { return one.is_excluded && one.has_role; };
+  if (const auto ids = loose_processes(at.world, is_leaving); !ids.empty())
+    found.push_back({fmt::format("the exclusion of {} has not finished", listed(ids))});
 }
 
 void find_rollout(const Examined& at, judge::Conditions& found) {
@@ -385,10 +389,6 @@ void find_unfinished_change(const Examined& at, judge::Conditions& found) {
       found);
   if (const auto ids = filtered(at.world.groups, &Member::is_marked, &Member::id); !ids.empty())
     found.push_back({"the operator is removing " + listed(ids)});
-
-  const auto is_leaving = [](const Process& one) { return one.is_excluded && one.has_role; };
-  if (const auto ids = loose_processes(at.world, is_leaving); !ids.empty())
-    found.push_back({fmt::format("the exclusion of {} has not finished", listed(ids))});
 }
 
 void find_trouble_ahead(const Examined& at, judge::Conditions& found) {

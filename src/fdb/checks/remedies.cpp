@@ -16,6 +16,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "fdb/simulation/assessment.hpp"
+#include "report/verdict.hpp"
 
 namespace ballast::fdb {
 
@@ -68,7 +69,7 @@ operators::Tried<plan::Remedy> try_out(const RemedyContext& context, const Remed
     remedy.text.erase(at, 3);
   remedy.text += edit.counts
                      ? fmt::format(" (still blocked by {} with every number that was tried)", gate)
-                     : fmt::format(" (then blocked by {})", gate);
+                     : fmt::format(" (then blocked by {})", report::explained_code(gate));
   remedy.blocked_by = gate;
   // No number works: none is told.
   const auto has_number = [](const std::string& line) {

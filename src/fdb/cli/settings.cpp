@@ -199,9 +199,7 @@ cli::Usage usage() {
        "  fdbcli --exec 'status json' | hfdb drain --temporary --node n2 -", "  # Plan an upgrade.",
        "  hfdb plan --current cluster.yaml --status status.json --set version=7.4.1",
        "  # Plan the change to an edited manifest, and print every step.",
-       "  hfdb plan --current cluster.yaml --desired new.yaml -v",
-       "  # Plan the drain of a Kubernetes node.",
-       "  hfdb drain --current fdb.yaml --kube pods.json --status status.json --node n2"},
+       "  hfdb plan --current cluster.yaml --desired new.yaml -v"},
       {{"plan", "predict the operator's steps, with their reasons and waits"},
        {"status", "show the health of the cluster, and the progress of a change"},
        {"groups", "list the process groups, their pods and their conditions"},
@@ -210,8 +208,7 @@ cli::Usage usage() {
        {"drain", "plan moving the processes off nodes or zones, or taking these down for a while"},
        {"roll", "plan the waves in which all nodes can be upgraded or rebooted"},
        {"fix-addresses",
-        "print the commands that repair the connection string after the pods' addresses have "
-        "changed"}}};
+        "print the commands that update the connection string to new pod addresses"}}};
 }
 
 cli::OptionTable option_rows(Settings& s) {

@@ -423,8 +423,10 @@ std::string spread_to_text(const Spread& spread, const Cluster& cluster) {
 }
 
 std::string spread_summary(const Spread& spread, const Cluster& cluster) {
-  return fmt::format("{}\n{}\n{}\n{}", header(spread, cluster), class_summary(spread, cluster),
-                     round_meaning(spread.deletion_mode), warning_lines(spread));
+  constexpr std::string_view kDomainMeaning =
+      "A logical fault domain is a group of pods that FoundationDB treats as one zone.";
+  return fmt::format("{}\n{}\n{}\n{}\n{}", header(spread, cluster), class_summary(spread, cluster),
+                     kDomainMeaning, round_meaning(spread.deletion_mode), warning_lines(spread));
 }
 
 }  // namespace ballast::fdb

@@ -257,9 +257,11 @@ class CapacityPresentation::Impl {
     const CapacityAnswer& standard = found_.answers.back();
     std::vector<std::string> lines{
         answer_line(standard.run),
-        fmt::format("Each instance has {} of disk, {} of memory, {} and the disk template {} (see "
+        fmt::format("Each instance has {} disk, {} of memory, {} and the disk template {} (see "
                     "--standard-alloc and --disk-template).",
-                    size_text(standard.size.disk_mib * kBytesPerMib),
+                    found_.options.disk_template == DiskTemplate::Diskless
+                        ? "no"
+                        : size_text(standard.size.disk_mib * kBytesPerMib) + " of",
                     size_text(standard.size.memory_mib * kBytesPerMib),
                     counted(standard.size.vcpus, "vCPU"), text_of(found_.options.disk_template))};
     if (asks_for_tiers()) {

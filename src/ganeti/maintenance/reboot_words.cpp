@@ -134,10 +134,12 @@ plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
 }
 
 plan::CodedText master_risk(const Cluster& cluster, NodeId master) {
-  return {"MASTER",
-          fmt::format("{} is the master, so its reboot ends the script. When it is back, run the "
-                      "script again with --resume-from and the last step that it announced",
-                      cluster[master].name)};
+  return {
+      "MASTER",
+      fmt::format("{} is the master, so its reboot ends the script from --format shell. When the "
+                  "node is back, run the script again with --resume-from and the last step that it "
+                  "announced",
+                  cluster[master].name)};
 }
 
 void add_stop_warnings(plan::Plan& plan, const std::vector<int>& steps,

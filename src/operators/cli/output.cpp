@@ -224,8 +224,16 @@ void Output::print_plan(const plan::Plan& plan, const OwnForms& own) const {
 void Output::print_remarks(const engine::Response& response) const {
   for (const Remark& note : response.notes)
     streams_.err(fmt::format("{}: note: {}: {}\n", program_.tool, note.code, note.text));
+
+  const bool shows_health =
+      response.health && settings_.format == PlanFormat::Text && settings_.output.empty();
+  const auto is_shown = [&](const Remark& assumption) {
+    return (response.health && assumption.code == kSkippedFiles) ||
+           (shows_health &&
+            contains(response.health->conditions, assumption.text, &judge::Condition::text));
+  };
   for (const Remark& assumption : response.assumptions) {
-    if (!response.health || assumption.code != kSkippedFiles)
+    if (!is_shown(assumption))
       streams_.err(fmt::format("{}: assumed: {}\n", program_.tool, visible(assumption.text)));
   }
 }

@@ -3,6 +3,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "report/verdict.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <map>
@@ -29,7 +30,7 @@ report::Level record_trial(const plan::Plan& tried, plan::Remedy& fix) {
     fix.text += "; not safe: " + (worst->moment.empty() ? worst->text : worst->moment);
   } else {
     fix.blocked_by = tried.blocked.empty() ? std::string(worst->cause) : tried.blocked.front().code;
-    fix.text += fmt::format(" (then blocked by {})", fix.blocked_by);
+    fix.text += fmt::format(" (then blocked by {})", report::explained_code(fix.blocked_by));
   }
   return review.level;
 }

@@ -82,7 +82,7 @@ void add_servers(const PdOutput& pd, Live& live) {
   live.pods_known = true;
 }
 
-void add_assumptions(Live& live) {
+void assume_the_rest(Live& live) {
   if (!live.members_known)
     live.assumptions.push_back(
         {"A-MEMBERS", "", "the PD members are healthy (give the output of pd-ctl health)"});
@@ -146,7 +146,7 @@ tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(const operators:
         {"W-NO-STATUS", "", "the inputs show the state of neither the stores nor the PD members"});
 
   add_servers(sources.pd, live);
-  add_assumptions(live);
+  assume_the_rest(live);
 
   for (const LiveSet& set : all_sets(live)) spec.of(set.component).push_back(set.spec);
   loaded.current = loaded.desired = spec;

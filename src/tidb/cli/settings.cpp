@@ -201,8 +201,6 @@ cli::Usage usage() {
        "  # Plan the change to an edited manifest, before kubectl apply.",
        "  htidb plan --current live.yaml --desired cluster.yaml", "  # Plan an upgrade.",
        "  htidb plan --current live.yaml --set version=v8.5.2",
-       "  # Plan a scale-in, with the output of pd-ctl store.",
-       "  htidb plan --current live.yaml --set tikv.replicas=3 --pd stores.json",
        "  # Plan the drain of a Kubernetes node.",
        "  htidb drain --current live.yaml --kube pods.json --node worker-7",
        "  # Add a second set of TiKV pods as a TidbCluster of its own.",

@@ -86,9 +86,8 @@ bool TikvRules::check_max_replicas(const LiveSet& live, const LivePod& pod) {
   return journal_.block(
       at(live.name, pod.name),
       {"B-TIKV-MAXREPLICAS", enough_stores(replicas),
-       fmt::format("with {} for {} replicas per Region, the Regions of {} have nowhere to go. "
-                   "Lower max-replicas first, or stay at {} pods",
-                   counted(up, "Up store"), replicas, pod.name, live.pods.size())});
+       fmt::format("with {} for {} replicas per Region, the Regions of {} have nowhere to go",
+                   counted(up, "Up store"), replicas, pod.name)});
 }
 
 bool TikvRules::before_remove(LiveSet& live, const LivePod& pod, Line& step) {

@@ -47,8 +47,8 @@ TEST_CASE("a check that lacks its input is named, and the plan is not called saf
   plan.assumptions = {{"A-STORES", "all stores are Up"}};
   CHECK(verdict_of(plan).safety == Safety::Caution);
   CHECK(verdict_of(plan).assessment ==
-        "No danger found. Not checked: Region replicas and scheduling (give --pd "
-        "STORES, --nodes).");
+        "No danger found. Not checked: Region replicas and scheduling (give --nodes, --pd "
+        "with the output of pd-ctl \"store\").");
   plan.assumptions.push_back({"A-NO-NODES", "the plugin may not read the nodes"});
   CHECK(verdict_of(plan).assessment.find("--nodes") == std::string::npos);
 }
