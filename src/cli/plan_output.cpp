@@ -76,9 +76,10 @@ std::string display_plan(const plan::Plan& plan, PlanFormat format, const PlanSt
 }
 
 Option summary_option(bool& into) {
-  return flag_option("summary",
-                     "with --format markdown: print a pull-request comment under 60,000 characters",
-                     [&into] { into = true; });
+  return flag_option(
+      "summary",
+      "print a summary; with --format markdown, a pull-request comment under 60,000 characters",
+      [&into] { into = true; });
 }
 
 Result<FailOn> parse_fail_on(std::string_view word) {

@@ -613,7 +613,7 @@ struct Tally {
     if (names.size() == 1 || mentions == phases.size() * names.size())
       return fmt::format(", {} times", phases.size());
     return phases.size() == mentions ? ", one at a time"
-                                     : fmt::format(", in {} batches", phases.size());
+                                     : fmt::format(", in {} rounds", phases.size());
   }
 };
 

@@ -192,7 +192,7 @@ class StoreCheck {
         (removes || changes_.has_sizes || !labels_advice(input_, changes_, 0, label).empty())) {
       assume({"A-ISOLATION-LEVEL",
               fmt::format("each store without a known {0} label is in a {0} of its own. For a new "
-                          "store, give --nodes or pin its set to a {0}",
+                          "store, give --nodes, or a nodeSelector for one {0}",
                           label)});
     }
     if (!changes_.rules.guessed_groups.empty()) assume(assumed_rule_groups(changes_.rules));

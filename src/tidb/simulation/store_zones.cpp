@@ -234,14 +234,14 @@ std::string set_advice(const StoreChanges& changes) {
     tried.stores.back().remove_peer_limit = old.remove_peer_limit;
     ++added[zone_of(model)];
     if (!passes_forecast(tried)) continue;
-    return fmt::format(". To avoid this, first add {}, {}",
-                       joined(added, ", ",
-                              [](const auto& one) {
-                                return fmt::format("{} in {}", counted(one.second, "store"),
-                                                   one.first);
-                              }),
-                       of_count(added.size(), "in a set that is pinned to that zone",
-                                "with one set for each zone"));
+    return fmt::format(
+        ". To avoid this, first add {}, {}",
+        joined(added, ", ",
+               [](const auto& one) {
+                 return fmt::format("{} in {}", counted(one.second, "store"), one.first);
+               }),
+        of_count(added.size(), "as a new set of pods with a nodeSelector for that zone",
+                 "as new sets of pods, each with a nodeSelector for its zone"));
   }
   return "";
 }
