@@ -234,7 +234,7 @@ OptionTable printing_table(Settings& s) {
        format_among(plan_formats, s), "print the result as text, brief, json, markdown or html; the plan of --what-if tier= also as shell"},
       {"summary", "hbal hcheck hroller hsqueeze", kOutputHeading, InPlan::No,
        field::flag(out.summary).then([&out] { if (out.format == PlanFormat::Text) out.format = PlanFormat::Brief; }),
-       "with --format markdown: print a pull-request comment under 60,000 characters"},
+       "print a summary; with --format markdown, a pull-request comment under 60,000 characters"},
       {"summary@capacity", "hspace", common(kOutputHeading), InPlan::No,
        field::flag(out.summary).then([&out] { if (out.format == PlanFormat::Text) out.format = PlanFormat::Brief; }),
        "print only how many more instances fit, and what limits that; also with --format markdown"},

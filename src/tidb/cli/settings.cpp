@@ -197,7 +197,7 @@ cli::Usage usage() {
       "Predicts what TiDB Operator does when a cluster's manifests change. It only reads files.",
       {std::string(operators::kExitStatuses), "",
        "Examples:", "  # Check the health of a database, from PD alone.",
-       "  { pd-ctl store; pd-ctl health; pd-ctl config placement-rules show; } | htidb status -",
+       "  { pd-ctl store; pd-ctl health; pd-ctl config show; } | htidb status -",
        "  # Plan the change to an edited manifest, before kubectl apply.",
        "  htidb plan --current live.yaml --desired cluster.yaml", "  # Plan an upgrade.",
        "  htidb plan --current live.yaml --set version=v8.5.2",

@@ -13,7 +13,7 @@ TEST_CASE("the text tells steps, reasons, costs and the lowest margin") {
   CHECK(plan_to_text(test::ganeti_plan()) ==
         R"(Apply 2 steps; the score goes from 1.50 to 1.12.
 Safe: no downtime if all instances can migrate live; all nodes keep passing N+1.
-2 steps in 2 rounds, 40.0 GiB to copy. At least 6 min 50 s.
+2 steps, 40.0 GiB to copy. At least 6 min 50 s.
 To undo: hplan undo reverts a plan that was saved with --save-plan.
 hbal 0.1.0, name office.example.com, group default, 2024-05-01T10:00:00Z, snapshot 5f70bf18a086
 
