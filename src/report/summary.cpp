@@ -399,8 +399,10 @@ class Summariser {
     if (!has_operator(plan_.system)) return;
     std::vector<plan::Difference> fields = pod_count_changes(plan_);
     append_all(fields, plan::differences_of(plan_));
+    // A blocked drain has no commands, so only the list shows which edit it stands for.
+    const bool hides_edit = is_drain(plan_) && plan_.start_commands.empty();
     std::erase_if(fields, [&](const plan::Difference& one) {
-      return is_in_headline(plan_, one) || is_set_by_goal(plan_, one);
+      return (!hides_edit && is_in_headline(plan_, one)) || is_set_by_goal(plan_, one);
     });
 
     // A list that is cut keeps the fields that the reader must judge, and then the short ones.

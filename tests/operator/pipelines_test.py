@@ -243,6 +243,10 @@ class Summaries(Pipes):
         labelled = [line for line in lines if re.match(r"[A-Z][a-z ]+: ", line)]
         self.assertEqual(len(labelled), len(set(labelled)))
 
+    def test_a_blocked_drain_still_names_its_edit(self):
+        nodes = " ".join(f"--node node-{number}" for number in range(2, 13))
+        self.assertIn("  spec.processGroupsToRemove: none -> ", self.shell(f"hfdb drain {nodes} {ORDERS}", 3).stdout)
+
     def test_several_values_are_in_one_list(self):
         lines = self.shell(f"htidb plan {BILLING} --set tikv.limits.memory=20Gi --set tidb.replicas=3").stdout.splitlines()
         self.assertNotRegex(lines[0], r"\d")
