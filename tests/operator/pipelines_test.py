@@ -244,8 +244,8 @@ class Summaries(Pipes):
         self.assertEqual(len(labelled), len(set(labelled)))
 
     def test_a_blocked_drain_still_names_its_edit(self):
-        nodes = " ".join(f"--node node-{number}" for number in range(2, 13))
-        self.assertIn("  spec.processGroupsToRemove: none -> ", self.shell(f"hfdb drain {nodes} {ORDERS}", 3).stdout)
+        self.shell(f"hfdb plan {ORDERS} --set automationOptions.removalMode=None --write-state $T/state")
+        self.assertIn("  spec.processGroupsToRemove: none -> storage-2", self.shell("hfdb drain --node node-2 $T/state", 3).stdout)
 
     def test_several_values_are_in_one_list(self):
         lines = self.shell(f"htidb plan {BILLING} --set tikv.limits.memory=20Gi --set tidb.replicas=3").stdout.splitlines()
