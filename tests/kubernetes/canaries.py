@@ -113,6 +113,7 @@ def check(server, directory, options):
             check_outputs(server, directory / name, layout, source, name)
         except AssertionError as error:
             problems.append(f"{name}: {str(error)[:2000]}")
-        for item in objects:
+        # The garbage collector removes the dependents of a deleted cluster, so they must go first.
+        for item in reversed(objects):
             server.delete(item)
     return problems
