@@ -527,7 +527,7 @@ Cards zone_cards(const PodsByZone& zones) {
 
 std::string rounds_note(const PodsByZone& before, const PodsByZone& after) {
   if (after.contains("")) return "";
-  const std::string rounds = counted(after.size(), "round");
+  std::string rounds = counted(after.size(), "round");
   if (before.empty() || before.contains("") || before.size() == after.size()) return rounds;
   const auto saved = std::ssize(before) - std::ssize(after);
   return fmt::format("{} → {} ({} {})", before.size(), rounds, std::abs(saved),

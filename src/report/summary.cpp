@@ -136,8 +136,8 @@ std::vector<plan::Warning> merged_warnings(const plan::Plan& plan, plan::Severit
   const plan::Warning* first = nullptr;
   for (const plan::Warning& warning : plan.warnings) {
     if (warning.severity != severity || is_said_elsewhere(plan, warning)) continue;
-    if (names.empty() || warning.subject.name.empty() || merged.back().code != warning.code ||
-        predicate_of(*first) != predicate_of(warning) ||
+    if (first == nullptr || names.empty() || warning.subject.name.empty() ||
+        merged.back().code != warning.code || predicate_of(*first) != predicate_of(warning) ||
         (numbers_steps(plan) && merged.back().steps != warning.steps)) {
       first = &warning;
       merged.push_back(warning);

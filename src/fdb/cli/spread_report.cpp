@@ -278,7 +278,7 @@ class ClassBlock {
 
   [[nodiscard]] std::string rounds_text(Mode mode, const SpreadRounds& rounds) const {
     if (!rounds.after) return "never finishes, because the mode is None";
-    const std::string text = "takes " + counted(std::int64_t{*rounds.after}, "round");
+    std::string text = "takes " + counted(std::int64_t{*rounds.after}, "round");
     if (!rounds.before || rounds.before == rounds.after) return text;
     const bool is_by_host = mode == Mode::Zone && row_.counts_hosts;
     return fmt::format("{}, instead of {}{}", text, *rounds.before,
