@@ -66,10 +66,7 @@ std::vector<plan::Difference> pod_count_changes(const plan::Plan& plan) {
 /// Whether the summary says the same in its headline, as a cause, or in its list of the instances
 /// that are shut down.
 bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
-  const bool follows_from_block =
-      (warning.code == "left-unhealthy" && stops_early(plan)) ||
-      (warning.code == "W-TIKV-BELOW-REPLICAS" &&
-       contains(plan.blocked, "B-TIKV-MAXREPLICAS", &plan::Blocked::code));
+  const bool follows_from_block = warning.code == "left-unhealthy" && stops_early(plan);
   const bool repeats_block = std::ranges::any_of(plan.blocked, [&](const plan::Blocked& blocked) {
     return (blocked.code == warning.code || !warning.rule.empty()) && !blocked.text.empty() &&
            warning.text == blocked.text;
@@ -194,6 +191,7 @@ class Summariser {
     if (!is_temporary_drain(plan_) || plan_.start_commands.empty())
       out_.outline = outline_of(plan_);
     review_ = review_of(plan_);
+    out_.verdict = verdict_from(plan_, review_);
     add_warnings(plan::Severity::Danger, "Danger", Safety::Unsafe, out_.alerts);
     add_blocks();
     append_all(out_.alerts, route_remarks(plan_));
@@ -209,7 +207,6 @@ class Summariser {
     add_texts(plan_.notes, kNoteLabel);
     add_start();
     add_fullest();
-    add_verdict();
     if (!has_operator(plan_.system)) shorten_names();
     return std::move(out_);
   }
@@ -265,9 +262,13 @@ class Summariser {
   void add_warnings(plan::Severity severity, std::string_view label, Safety level,
                     std::vector<Remark>& into) {
     Groups groups;
+    std::vector<std::string> overridden;
     for (plan::Warning warning : merged_warnings(plan_, severity)) {
       if (severity != plan::Severity::Danger && is_hidden(warning.code)) continue;
-      if (severity == plan::Severity::Warning && is_overridden(warning.code)) continue;
+      if (severity == plan::Severity::Warning && is_overridden(warning.code)) {
+        append_once(overridden, "[" + warning.code + "]");
+        continue;
+      }
 
       const bool is_unplanned = warning.subject.kind == plan::kUnplannedKind;
       if (warning.text.find(warning.subject.name) != std::string::npos) warning.subject = {};
@@ -278,56 +279,8 @@ class Summariser {
       groups.add(warning.code, {label, with_code(plan_, text, warning.code), {}, level});
     }
     groups.move_to(into, severity == plan::Severity::Danger ? 6 : 4);
-  }
-
-  /// The warning may also appear as the cause of a block.
-  [[nodiscard]] bool has_shown_warning(const std::string& code) const {
-    return contains(plan_.warnings, code, &plan::Warning::code) && !is_hidden(code) &&
-           !is_overridden(code);
-  }
-
-  /// The verdict of a block must not copy its cause. Either it takes the clause of the block's
-  /// code, or the cause keeps only the details that follow the verdict's words.
-  void shorten_repeated_cause(Judged& completion) {
-    Remark* cause = find_by(out_.alerts, "Cause", &Remark::label);
-    if (cause == nullptr || !has_operator(plan_.system)) return;
-    if (const std::string start = completion.text + ": "; cause->text.starts_with(start)) {
-      cause->text.erase(0, start.size());
-      return;
-    }
-
-    const plan::Blocked& first = plan_.blocked.front();
-    const CodeRow* row = code_row(first.code);
-    const std::string subject = first.subject.name + ": ";
-    const std::string words =
-        completion.text.substr(completion.text.starts_with(subject) ? subject.size() : 0);
-    if (row != nullptr && !row->clause.empty() && cause->text.find(words) != std::string::npos)
-      completion.text = row->clause;
-  }
-
-  /// The verdict leaves out the details that a warning or a note above it has, and replaces a
-  /// warning that it quotes in full.
-  void add_verdict() {
-    const bool notes_fill = contains(plan_.notes, "N-PLACEMENT", &plan::CodedText::code) ||
-                            contains(plan_.notes, "N-STORE-SPACE", &plan::CodedText::code);
-    const bool lists_downtime = contains(out_.alerts, "Downtime", &Remark::label);
-    Review shown = review_;
-    for (Judged& check : shown.checks) {
-      const bool is_above = has_shown_warning(std::string(check.cause)) ||
-                            (check.code == "downtime" && lists_downtime);
-      const bool is_lesser_warning =
-          review_.level > Level::Caution && check_level(check) == Level::Caution && is_above;
-      const bool is_fill = check.code == "free-space" && check.result == CheckResult::Passed;
-      if (is_lesser_warning || (is_fill && notes_fill)) check.is_implied = true;
-      if (check_level(check) == Level::Blocked) shorten_repeated_cause(check);
-    }
-    out_.verdict = verdict_from(plan_, shown);
-
-    const std::string assessment = lower_case(assessment_text(out_.verdict));
-    std::erase_if(out_.alerts, [&](const Remark& alert) {
-      return alert.label == "Warning" && alert.lines.empty() &&
-             assessment.find(lower_case(alert.text)) != std::string::npos;
-    });
+    if (!overridden.empty())
+      into.push_back({label, "see -v " + joined(overridden, " "), {}, level});
   }
 
   /// The same command is permanent for one database and temporary for the other, so a drain first
