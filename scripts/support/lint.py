@@ -8,8 +8,12 @@ python: ruff on new Python files, and mypy on those outside tests/.
 shell:  shellcheck on the shell scripts changed since the last release.
 
 A file is new if it was added after these checks were introduced. PATH arguments narrow the selection.
+
+Like ccache, tidy remembers the units that have passed in the user's cache directory, for all checkouts. It lints one again if the
+linter, its options, or any file that the unit includes has changed.
 """
 import argparse
+import hashlib
 import json
 import os
 import pathlib
@@ -28,6 +32,7 @@ PROGRAMS = ("src/tools", "examples", "tests/property", "tests/fuzz", "tests/benc
 SHALLOW_ANALYZER = ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,max-nodes=5000"]
 # These hold what the programs print, or fragments of it. tests/scripts/printed_shell.py checks the whole scripts.
 PRINTED_SHELL = ("src/", "tests/golden/", "tests/compat/releases/")
+PASSED_UNITS = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache") / "ballast/tidy"
 
 
 def git(*words: str) -> list[str]:
@@ -83,10 +88,14 @@ def directory_of(file: str) -> str:
     return os.path.dirname(file.replace("include/ballast/", "src/", 1))
 
 
+def tidy_program() -> pathlib.Path:
+    return pathlib.Path(shutil.which("clang-tidy") or sys.exit("lint: clang-tidy is not installed")).resolve()
+
+
 def scope_plugin(build: pathlib.Path) -> list[str]:
     """Builds tidy_scope.cpp for the installed clang-tidy. Returns the option that loads it, or no option if it cannot be built."""
     source = pathlib.Path(__file__).with_name("tidy_scope.cpp")
-    tidy = pathlib.Path(shutil.which("clang-tidy") or sys.exit("lint: clang-tidy is not installed")).resolve()
+    tidy = tidy_program()
     plugin = build.resolve() / "tidy" / f"scope-{tidy.stat().st_mtime_ns}.so"
     if not plugin.exists() or plugin.stat().st_mtime < source.stat().st_mtime:
         command = ["clang++", "-std=c++17", "-shared", "-fPIC", f"-isystem{tidy.parents[1]}/include", str(source), "-o", str(plugin)]
@@ -94,6 +103,20 @@ def scope_plugin(build: pathlib.Path) -> list[str]:
             print("lint: clang-tidy will be slow, because its plugin does not compile. Install libclang-dev and llvm-dev.", flush=True)
             return []
     return [f"--load={plugin}"]
+
+
+def fingerprint(source: pathlib.Path, options: list[str], flags: list[str]) -> str | None:
+    """A checksum of everything that decides the result for the source, without the checkout's path. None if its includes are unknown."""
+    rule = subprocess.run(["clang++", "-M", "-MTunit", *flags, source], capture_output=True, text=True, check=False)
+    if rule.returncode != 0:
+        return None
+    included = shlex.split(rule.stdout.replace("\\\n", " "))[1:]
+    script = pathlib.Path(__file__)
+    files = [".clang-tidy", script, script.with_name("tidy_scope.cpp"), *included]
+
+    parts = [os.fsencode(word) for word in (str(tidy_program().stat().st_mtime_ns), *options, *flags, *included)]
+    parts += [pathlib.Path(file).read_bytes() for file in files]
+    return hashlib.sha256(b"\0".join(parts).replace(os.getcwdb() + b"/", b"")).hexdigest()
 
 
 def tidy_unit(unit: str, files: list[str], lines: dict[str, list[list[int]]], build: pathlib.Path, flags: list[str], plugin: list[str]) -> bool:
@@ -106,6 +129,10 @@ def tidy_unit(unit: str, files: list[str], lines: dict[str, list[list[int]]], bu
     def run(options: list[str]) -> subprocess.CompletedProcess[str]:
         return subprocess.run([*command, *options, "--", *flags, *SHALLOW_ANALYZER], capture_output=True, text=True, check=False)
 
+    key = fingerprint(joined, command + plugin, flags)
+    if key and (PASSED_UNITS / key).exists():
+        return True
+
     done = run(plugin)
     if done.returncode != 0 and plugin:
         # A check may need the body of a library template to see that our code is right, so the failed checks run again on everything.
@@ -113,6 +140,10 @@ def tidy_unit(unit: str, files: list[str], lines: dict[str, list[list[int]]], bu
         done = run([f"--checks=-*,{','.join(failed)}"] if failed and done.returncode > 0 else [])
     if done.returncode != 0:
         print(f"--- {unit}\n{done.stdout or done.stderr}", flush=True)
+    elif key and key == fingerprint(joined, command + plugin, flags):
+        # The second checksum rules out an edit during the run.
+        PASSED_UNITS.mkdir(parents=True, exist_ok=True)
+        (PASSED_UNITS / key).touch()
     return done.returncode == 0
 
 

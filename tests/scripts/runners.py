@@ -1,15 +1,20 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""The golden runner masks only Ballast's present version, a test run lists what it skipped, and CI reports every stage."""
+"""The golden runner masks only Ballast's present version, a test run lists what it skipped, CI reports every stage, and the linter misses no edit."""
+import contextlib
 import pathlib
+import shutil
 import subprocess
 import sys
 import tempfile
 import unittest
+from unittest import mock
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "scripts/support"))
 import golden
 import harness
+import lint
 
 CTEST_FILE = """
 add_test(complete echo fine)
@@ -57,6 +62,32 @@ class Runners(unittest.TestCase):
             done = subprocess.run([harness.ROOT / "scripts/test", "-j2", "--timeout", "5", word, "--help"], capture_output=True, text=True, check=False)
             self.assertEqual(done.returncode, 2, word)
             self.assertIn(word, done.stderr)
+
+
+@unittest.skipUnless(shutil.which("clang-tidy") and shutil.which("clang++"), "clang-tidy is not installed")
+class TidyCache(unittest.TestCase):
+    def setUp(self):
+        self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.enterContext(mock.patch.object(lint, "PASSED_UNITS", self.directory / "cache"))
+
+    def lint(self, checkout, header="int* const p = 0;  // NOLINT", check="modernize-use-nullptr"):
+        """Whether a unit with this header passes, and whether clang-tidy ran."""
+        (self.directory / checkout / "build/tidy").mkdir(parents=True, exist_ok=True)
+        with contextlib.chdir(self.directory / checkout), mock.patch.object(subprocess, "run", wraps=subprocess.run) as run:
+            pathlib.Path(".clang-tidy").write_text(f"Checks: '-*,{check}'\nWarningsAsErrors: '*'\n")
+            pathlib.Path("a.hpp").write_text(f"#pragma once\n{header}\n")
+            pathlib.Path("a.cpp").write_text('#include "a.hpp"\ntypedef int Count;\n')
+            passes = lint.tidy_unit("a", ["a.cpp", "a.hpp"], {}, pathlib.Path("build"), ["-std=c++20"], [])
+        return passes, any(call.args[0][0] == "clang-tidy" for call in run.call_args_list)
+
+    def test_checkouts_share_a_pass(self):
+        self.assertEqual([self.lint("one"), self.lint("the other")], [(True, True), (True, False)])
+
+    def test_a_pass_hides_no_later_finding(self):
+        self.assertEqual(self.lint("one"), (True, True))
+        for _ in range(2):
+            self.assertEqual(self.lint("one", header="int* const p = 0;"), (False, True))
+        self.assertEqual(self.lint("one", check="modernize-use-using"), (False, True))
 
 
 if __name__ == "__main__":
