@@ -92,17 +92,13 @@ constexpr auto kPlannedKeys = std::to_array<std::string_view>(
 Coverage coverage_by_path(const Change& change) {
   const auto keys = mapped(split(change.path, '.'),
                            [](std::string_view key) { return key.substr(0, key.find('[')); });
-  const auto repository = [](const Value& image) {
-    const auto* text = image.get<std::string>();
-    return text == nullptr ? "" : split_image_name(*text).repository;
-  };
   // A prefixed label or annotation is read by a controller, such as a service mesh.
   const bool is_opaque = contains(keys, "config") || contains(keys, "customParameters") ||
                          (change.path.find('/', change.path.find('.')) != std::string::npos &&
                           (contains(keys, "annotations") || contains(keys, "labels")));
   const bool is_new_tag = change.path.ends_with(".image") &&
                           change.path.find("ontainers[") == std::string::npos &&
-                          repository(change.from) == repository(change.to);
+                          is_new_version(change);
   const bool is_planned =
       is_new_tag || change.kind == ChangeKind::VolumeSize ||
       (!is_opaque && std::ranges::find_first_of(keys, kPlannedKeys) != keys.end());

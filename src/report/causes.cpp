@@ -44,15 +44,20 @@ void check_completion(Findings& found) {
     found.pass("the plan reaches its goal").is_implied = true;
     return;
   }
-  const plan::Blocked& first = plan.blocked.front();
-  const CodeRow* row = code_row(first.code);
-  const plan::Subject subject = unnamed_subject(plan, first);
+  found.fail(block_clause(plan, plan.blocked.front()));
+}
+
+std::string block_clause(const plan::Plan& plan, const plan::Blocked& blocked) {
+  if (const CodeRow* row = code_row(blocked.code)) {
+    if (!row->block.empty()) return std::string(row->block);
+    if (plan.system != plan::System::Pool && is_unsafe_block(blocked) && !row->clause.empty())
+      return fmt::format("with this change, {}", row->clause);
+  }
+
+  const plan::Subject subject = unnamed_subject(plan, blocked);
   const bool is_about_subject = subject.kind == "instance" || subject.kind == "process_group" ||
-                                (subject.kind == "pod" && first.required != Value(first.cause));
-  found.fail(plan.system != plan::System::Pool && is_unsafe_block(first) && row != nullptr &&
-                     !row->clause.empty()
-                 ? fmt::format("with this change, {}", row->clause)
-                 : (is_about_subject ? subject.name + ": " : "") + first_clause(cause_of(first)));
+                                (subject.kind == "pod" && blocked.required != Value(blocked.cause));
+  return (is_about_subject ? subject.name + ": " : "") + first_clause(cause_of(blocked));
 }
 
 std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
@@ -65,13 +70,21 @@ std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
              : text;
 }
 
-std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocked& blocked) {
+bool is_planners_block(const plan::Plan& plan, const plan::Blocked& blocked) {
+  return !is_run_by_user(plan.system) && is_unsafe_block(blocked);
+}
+
+std::vector<std::string> block_values(const plan::Blocked& blocked) {
   std::vector<std::string> lines;
   if (!blocked.required.is_null() && blocked.required != Value(blocked.cause))
     lines.push_back("Required: " + value_text(blocked.required));
   if (!blocked.observed.is_null()) lines.push_back("Found: " + value_text(blocked.observed));
-  if (!is_run_by_user(plan.system) && is_unsafe_block(blocked))
-    lines.emplace_back("The operator does not check this. --allow-unsafe shows what it would do.");
+  return lines;
+}
+
+std::vector<std::string> cause_values(const plan::Plan& plan, const plan::Blocked& blocked) {
+  std::vector<std::string> lines = block_values(blocked);
+  if (is_planners_block(plan, blocked)) lines.emplace_back(kUncheckedByOperator);
   return lines;
 }
 

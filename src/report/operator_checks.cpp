@@ -256,7 +256,10 @@ void check_changefeeds(Findings& found) {
 void check_store_space(Findings& found) {
   // Only the placement rules show which TiFlash stores can take a replica.
   if (const auto& peak = found.plan.totals.fullest_disk_percent) {
-    found.pass(fmt::format("the fullest store peaks at {} %", *peak));
+    // These notes have the same number, with the store and its value before the plan.
+    found.pass(fmt::format("the fullest store peaks at {} %", *peak)).is_implied =
+        contains(found.plan.notes, "N-PLACEMENT", &plan::CodedText::code) ||
+        contains(found.plan.notes, "N-STORE-SPACE", &plan::CodedText::code);
   } else if (has_step(found.plan, "scale-in", "tikv") ||
              contains(found.plan.notes, "N-PLACEMENT", &plan::CodedText::code)) {
     found.pass("the remaining stores can hold the data");

@@ -9,6 +9,7 @@
 #include <map>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
@@ -113,8 +114,9 @@ bool is_in_headline(const plan::Plan& plan, const plan::Difference& difference) 
 /// Whether an assignment of the goal's edit shows the new value.
 bool is_set_by_goal(const plan::Plan& plan, const plan::Difference& difference) {
   const auto sets_it = [&](const std::string& assignment) {
-    return difference.change.path.starts_with("spec." +
-                                              assignment.substr(0, assignment.find_first_of("[=")));
+    const std::string key = "spec." + assignment.substr(0, assignment.find_first_of("[="));
+    const std::string& path = difference.change.path;
+    return path == key || path.starts_with(key + ".") || path.starts_with(key + "[");
   };
   return plan.goal && difference.coverage != plan::Coverage::Unchecked &&
          std::ranges::any_of(plan.goal->set, sets_it);
@@ -280,7 +282,12 @@ class Summariser {
     }
     groups.move_to(into, severity == plan::Severity::Danger ? 6 : 4);
     if (!overridden.empty())
-      into.push_back({label, "see -v " + joined(overridden, " "), {}, level});
+      into.push_back(
+          {label,
+           "the recovery exceeds soft limits to restart the instances; -v lists each case " +
+               joined(overridden, " "),
+           {},
+           level});
   }
 
   /// The same command is permanent for one database and temporary for the other, so a drain first
@@ -295,11 +302,12 @@ class Summariser {
 
   void add_blocks() {
     Groups groups;
+    bool has_unsafe_block = false;
     for (auto& [blocked, peers] : distinct_blocks(plan_)) {
-      // The verdict ends with the requirement of the first block, so only its finding is new here.
+      // If the verdict ends with the requirement of the first block, only its finding is new here.
       if (const auto* found = blocked.observed.get<std::string>();
           found != nullptr && groups.is_empty() && blocked.required == Value(blocked.cause) &&
-          !is_unsafe_block(blocked) && first_clause(blocked.cause) == blocked.cause) {
+          block_clause(plan_, blocked) == blocked.cause) {
         blocked.required = blocked.cause = std::string(*found);
         blocked.observed = {};
       }
@@ -308,9 +316,10 @@ class Summariser {
       if (!peers.empty()) remark.lines.push_back({"The same applies to " + listed(peers) + "."});
       // The cause of a Ganeti block already states its values.
       if (has_operator(plan_.system)) {
-        for (std::string& line : cause_values(plan_, blocked))
-          remark.lines.push_back({std::move(line)});
+        for (std::string& line : block_values(blocked)) remark.lines.push_back({std::move(line)});
       }
+      if (is_planners_block(plan_, blocked) && !std::exchange(has_unsafe_block, true))
+        remark.lines.push_back({std::string(kUncheckedByOperator)});
       // An unmet requirement and its fixes already say what the chain of waits says.
       const bool is_explained = blocked.required.is_string() && !blocked.remedies.empty();
       if (!blocked.cycle.empty() && !is_explained) remark.lines.push_back({deadlock_text(blocked)});

@@ -39,11 +39,12 @@ CodeRow read_code_row(const std::vector<std::string_view>& cells) {
   CodeRow row{static_cast<Effect>(word - kEffectWords.begin()), cells.at(2), cells.at(3),
               cells.at(4)};
 
-  // The last column is for the manual.
-  const bool has_severity = cells.size() > 6;
+  // The last column is for the manual. Only the tables of the operators have two more before it.
+  if (cells.size() == 6) return row;
   for (const plan::Severity severity : {plan::Severity::Note, plan::Severity::Danger}) {
-    if (has_severity && cells[5] == to_string(severity)) row.severity = severity;
+    if (cells.at(5) == to_string(severity)) row.severity = severity;
   }
+  row.block = cells.at(6);
   return row;
 }
 

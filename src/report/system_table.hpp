@@ -130,6 +130,7 @@ struct CodeRow {
   std::string_view needs;
   plan::Severity severity =
       plan::Severity::Warning;  ///< of a warning, unless its rule overrides it
+  std::string_view block{};     ///< the clause of the verdict if the code blocks a plan
 };
 
 /// Null for a code that no table has.

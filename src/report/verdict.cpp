@@ -27,6 +27,12 @@ namespace {
 
 constexpr std::string_view kEditedCode = "PLAN_EDITED";
 
+/// Every format shows the warnings, so a graver verdict does not list them again.
+bool is_left_to_warning(const plan::Plan& plan, const Review& review, const Judged& check) {
+  return review.level > Level::Caution && check_level(check) == Level::Caution &&
+         contains(plan.warnings, check.cause, &plan::Warning::code);
+}
+
 /// The clauses of the checks, by what they mean for the reader.
 struct Clauses {
   std::vector<std::string> blocks, dangers, cautions, existing, passed;
@@ -34,10 +40,11 @@ struct Clauses {
   std::vector<std::string> unknown;  ///< not checked, and no input would help
   std::vector<std::string_view> inputs;
 
-  explicit Clauses(const std::vector<Judged>& checks) {
+  Clauses(const plan::Plan& plan, const Review& review) {
     std::vector<std::string> moments;
-    for (const Judged& check : checks) {
-      if (check.is_implied || check.is_premised) continue;
+    for (const Judged& check : review.checks) {
+      if (check.is_implied || check.is_premised || is_left_to_warning(plan, review, check))
+        continue;
       merge_inputs(inputs, check.inputs);
       if (check.moment.empty()) {
         append_once(list_of(check), check.text);
@@ -224,7 +231,7 @@ std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses&
 }
 
 void add_judgement(const plan::Plan& plan, const Review& review, Verdict& verdict) {
-  Clauses found(review.checks);
+  Clauses found(plan, review);
   // After a failure, what else holds is a detail, unless the user can still run the steps.
   const bool shows_passes =
       has_operator(plan.system) ? review.level < Level::Caution : found.dangers.empty();
@@ -532,7 +539,9 @@ std::string stay_up(std::int64_t count, std::string_view component) {
 
 std::string explained_code(const std::string& code) {
   const CodeRow* row = code_row(code);
-  return row == nullptr || row->clause.empty() ? code : fmt::format("{}: {}", code, row->clause);
+  if (row == nullptr) return code;
+  const std::string_view clause = row->block.empty() ? row->clause : row->block;
+  return clause.empty() ? code : fmt::format("{}: {}", code, clause);
 }
 
 std::string first_clause(std::string text) {

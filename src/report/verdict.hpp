@@ -99,6 +99,17 @@ std::string stay_up(std::int64_t count, std::string_view component);
 /// Whether the operator would proceed, and only the planner stops.
 inline bool is_unsafe_block(const plan::Blocked& blocked) { return blocked.code.starts_with("U-"); }
 
+/// Whether an operator runs the plan and would pass the block, and the sentence that says so.
+bool is_planners_block(const plan::Plan& plan, const plan::Blocked& blocked);
+inline constexpr std::string_view kUncheckedByOperator =
+    "The operator does not check this. --allow-unsafe shows what it would do.";
+
+/// What the verdict says if this is the first block of the plan.
+std::string block_clause(const plan::Plan& plan, const plan::Blocked& blocked);
+
+/// What the block requires and what was found, as far as its cause does not say so.
+std::vector<std::string> block_values(const plan::Blocked& blocked);
+
 /// What a margin of `component` counts: "TiKV store" for "tikv".
 std::string member_noun(std::string_view component);
 
