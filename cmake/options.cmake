@@ -90,7 +90,8 @@ if(BALLAST_QUICK_BUILD AND PROJECT_IS_TOP_LEVEL)
   endif()
 endif()
 
-# ballast_cold(TARGET): in a quick build, its compile time matters more than its speed. GCC compiles faster with -Og than with -O0.
+# ballast_cold(TARGET): a program that leaves its work to the libraries. In a quick build, its compile time matters more than its speed.
+# GCC compiles faster with -Og than with -O0.
 function(ballast_cold target)
   if(BALLAST_QUICK_BUILD)
     target_compile_options(${target} PRIVATE -Og)

@@ -3,8 +3,9 @@
 # in every translation unit, so a few large units cost far less than one for each directory.
 #
 # ballast_unit(KIND LIBRARY...): the archive of the first library holds the code of all. The kinds are:
-#   HOT    the searches: -O1 with BALLAST_QUICK_BUILD, except for the HOT_LOOPS, and without the assertions of the C++ library
-#   COLD   all other code: -Og with BALLAST_QUICK_BUILD
+#   HOT    the searches: without the assertions of the C++ library, and optimized even for the fuzzers
+#   COLD   all other code
+# With BALLAST_QUICK_BUILD, both kinds get -O1, except for the HOT_LOOPS.
 # tests/support/check_names.py also reads this table.
 
 # hbal needs only these units.
