@@ -36,6 +36,8 @@ This package TAKES OVER the names of Ganeti's htools as soon as it is
 installed: hbal, hcheck, hinfo, hroller, hscan, hspace, hsqueeze and the hail
 allocator. Ganeti's own programs remain (run "HTOOLS=hbal hbal.ganeti") and get
 their names back when the package is removed. harep is not affected.]])
+# The programs load libcurl at their first request, so dpkg-shlibdeps does not find it.
+set(CPACK_DEBIAN_PROGRAMS_PACKAGE_DEPENDS "libcurl4 (>= 7.85.0) | libcurl4t64")
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_NAME libballast-dev)
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_SECTION libdevel)
 set(CPACK_DEBIAN_LIBRARIES_PACKAGE_SHLIBDEPS OFF)

@@ -9,7 +9,7 @@ ballast_library(cli cli ballast_report CLI11::CLI11 tomlplusplus::tomlplusplus)
 
 ballast_library(ganeti_model ganeti/model ballast_core)
 ballast_library(ganeti_loading ganeti/loading ballast_ganeti_model)
-ballast_library(ganeti_backend ganeti/backend ballast_ganeti_loading ballast_doc CURL::libcurl)
+ballast_library(ganeti_backend ganeti/backend ballast_ganeti_loading ballast_doc CURL::libcurl ${CMAKE_DL_LIBS})
 ballast_library(ganeti_score ganeti/score ballast_ganeti_model ballast_plan)
 ballast_library(ganeti_balance ganeti/balance ballast_ganeti_score Threads::Threads)
 ballast_library(ganeti_allocate ganeti/allocate ballast_ganeti_balance)

@@ -97,6 +97,18 @@ def silent():
     return listener, "127.0.0.1:%d" % listener.getsockname()[1]
 
 
+def check_unusable_libcurl(checks):
+    """Only a request needs libcurl. The loader stops at an empty file with the library's name."""
+    for name in ("libcurl.so.4", "libcurl-gnutls.so.4"):
+        (checks.work / name).touch()
+    if checks.run("hinfo", "--version", LD_LIBRARY_PATH=str(checks.work)).returncode == 127:
+        print("skipped: an unusable libcurl, because this linker keeps unused libraries")
+        return
+    with servers.web(good) as address:
+        checks.expect("an unusable libcurl", checks.run("hinfo", "-m", f"http://{address}", LD_LIBRARY_PATH=str(checks.work)), 1,
+                      f"{FAILED}Curl error for 'http://{address}/2/groups?bulk=1', error CurlFailedInit ({checks.work}/libcurl.so.4: ...")
+
+
 def check_remote_api(checks):
     with servers.web(good) as address:
         done = checks.run("hinfo", "-m", "http://" + address)
@@ -266,7 +278,8 @@ def main():
     args = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="servers-") as folder:
         checks = Checks(args.bin.resolve(), pathlib.Path(folder))
-        for check in (check_remote_api, check_passwords, check_credentials, check_certificates, check_socket, check_daemons):
+        for check in (check_unusable_libcurl, check_remote_api, check_passwords, check_credentials, check_certificates, check_socket,
+                      check_daemons):
             check(checks)
     print(f"{checks.problems} problems")
     return 1 if checks.problems else 0

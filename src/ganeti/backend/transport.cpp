@@ -20,6 +20,7 @@
 
 #ifndef BALLAST_WITHOUT_HTTP
 #include <curl/curl.h>
+#include <dlfcn.h>
 #endif
 
 namespace ballast::ganeti {
@@ -100,23 +101,52 @@ std::size_t append(char* data, std::size_t size, std::size_t count, void* target
   return bytes;
 }
 
-struct Cleanup {
-  void operator()(CURL* handle) const { curl_easy_cleanup(handle); }
+/// The functions of libcurl. Loading it and its dependencies takes several times as long as the
+/// rest of a program's start, and most runs make no request, so the first request loads it.
+struct Libcurl {
+  decltype(&curl_easy_init) init;
+  decltype(&curl_easy_setopt) setopt;
+  decltype(&curl_easy_perform) perform;
+  decltype(&curl_easy_getinfo) getinfo;
+  decltype(&curl_easy_strerror) strerror;
+  decltype(&curl_easy_cleanup) cleanup;
 };
-using Handle = std::unique_ptr<CURL, Cleanup>;
 
-Handle new_handle() {
-  static const CURLcode kReady = curl_global_init(CURL_GLOBAL_DEFAULT);
-  return kReady == CURLE_OK ? Handle(curl_easy_init()) : Handle();
+/// The error is the reason in words.
+tl::expected<Libcurl, std::string> load_libcurl() {
+  void* library = nullptr;
+  std::string first_error;
+  for (const char* name : {"libcurl.so.4", "libcurl-gnutls.so.4", "libcurl.4.dylib"}) {
+    library = dlopen(name, RTLD_NOW);
+    if (library != nullptr) break;
+    if (first_error.empty()) first_error = dlerror();
+  }
+  if (library == nullptr) return tl::unexpected(first_error + "; install libcurl");
+
+  const auto bind = [&]<class Function>(Function& function, const char* name) {
+    function = reinterpret_cast<Function>(dlsym(library, name));
+    return function != nullptr;
+  };
+  Libcurl curl{};
+  decltype(&curl_global_init) global_init = nullptr;
+  if (!bind(global_init, "curl_global_init") || !bind(curl.init, "curl_easy_init") ||
+      !bind(curl.setopt, "curl_easy_setopt") || !bind(curl.perform, "curl_easy_perform") ||
+      !bind(curl.getinfo, "curl_easy_getinfo") || !bind(curl.strerror, "curl_easy_strerror") ||
+      !bind(curl.cleanup, "curl_easy_cleanup"))
+    return tl::unexpected(std::string(dlerror()) + "; reinstall libcurl");
+
+  const CURLcode code = global_init(CURL_GLOBAL_DEFAULT);
+  if (code != CURLE_OK) return tl::unexpected(curl.strerror(code));
+  return curl;
 }
 
-void set_security(CURL* handle, const HttpOptions& options) {
+void set_security(const Libcurl& libcurl, CURL* handle, const HttpOptions& options) {
   const bool is_verified = !options.ca_file.empty();
-  curl_easy_setopt(handle, CURLOPT_SSL_VERIFYPEER, is_verified ? 1L : 0L);
-  curl_easy_setopt(handle, CURLOPT_SSL_VERIFYHOST, is_verified && !options.any_host_name ? 2L : 0L);
+  libcurl.setopt(handle, CURLOPT_SSL_VERIFYPEER, is_verified ? 1L : 0L);
+  libcurl.setopt(handle, CURLOPT_SSL_VERIFYHOST, is_verified && !options.any_host_name ? 2L : 0L);
   if (!is_verified) return;
-  curl_easy_setopt(handle, CURLOPT_CAINFO, options.ca_file.c_str());
-  curl_easy_setopt(handle, CURLOPT_CAPATH, nullptr);
+  libcurl.setopt(handle, CURLOPT_CAINFO, options.ca_file.c_str());
+  libcurl.setopt(handle, CURLOPT_CAPATH, nullptr);
 }
 
 /// The part between "://" and the path.
@@ -147,40 +177,49 @@ bool has_user(std::string_view url) {
 
 tl::expected<std::string, HttpError> http_get(const std::string& address,
                                               const HttpOptions& options) {
-  const auto failed = [](CURLcode code, std::string detail) {
-    if (detail.empty()) detail = curl_easy_strerror(code);
+  static const auto kLibcurl = load_libcurl();
+  if (!kLibcurl) {
+    return tl::unexpected(
+        HttpError{CURLE_FAILED_INIT,
+                  fmt::format("{} ({})", curl_code_name(CURLE_FAILED_INIT), kLibcurl.error()),
+                  kLibcurl.error()});
+  }
+  const Libcurl& libcurl = *kLibcurl;
+
+  const auto failed = [&](CURLcode code, std::string detail) {
+    if (detail.empty()) detail = libcurl.strerror(code);
     return tl::unexpected<HttpError>(HttpError{code, curl_code_name(code), std::move(detail)});
   };
   const std::string url = with_escaped_password(address);
-  const Handle handle = new_handle();
+  const std::unique_ptr<CURL, decltype(libcurl.cleanup)> handle(libcurl.init(), libcurl.cleanup);
   if (!handle) return failed(CURLE_FAILED_INIT, {});
   Body body{{}, options.most_bytes};
   std::array<char, CURL_ERROR_SIZE> detail{};
   CURL* const curl = handle.get();
-  curl_easy_setopt(curl, CURLOPT_URL, url.c_str());
-  curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
-  curl_easy_setopt(curl, CURLOPT_FAILONERROR, 1L);
-  curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
-  curl_easy_setopt(curl, CURLOPT_NOSIGNAL, 1L);
+  libcurl.setopt(curl, CURLOPT_URL, url.c_str());
+  libcurl.setopt(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+  libcurl.setopt(curl, CURLOPT_FAILONERROR, 1L);
+  libcurl.setopt(curl, CURLOPT_FOLLOWLOCATION, 0L);
+  libcurl.setopt(curl, CURLOPT_NOSIGNAL, 1L);
   const long timeout = options.timeout.count();
   const long connect_timeout = std::min(options.timeout, kConnectLimit).count();
-  curl_easy_setopt(curl, CURLOPT_TIMEOUT, timeout);
-  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, connect_timeout);
-  curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail.data());
-  curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, append);
-  curl_easy_setopt(curl, CURLOPT_WRITEDATA, &body);
-  set_security(curl, options);
+  libcurl.setopt(curl, CURLOPT_TIMEOUT, timeout);
+  libcurl.setopt(curl, CURLOPT_CONNECTTIMEOUT, connect_timeout);
+  libcurl.setopt(curl, CURLOPT_ERRORBUFFER, detail.data());
+  libcurl.setopt(curl, CURLOPT_WRITEFUNCTION, append);
+  libcurl.setopt(curl, CURLOPT_WRITEDATA, &body);
+  set_security(libcurl, curl, options);
   if (options.uses_netrc) {
-    curl_easy_setopt(curl, CURLOPT_NETRC, static_cast<long>(CURL_NETRC_OPTIONAL));
+    libcurl.setopt(curl, CURLOPT_NETRC, static_cast<long>(CURL_NETRC_OPTIONAL));
   }
   if (!options.user.empty() && !has_user(url)) {
-    curl_easy_setopt(curl, CURLOPT_USERNAME, options.user.c_str());
-    curl_easy_setopt(curl, CURLOPT_PASSWORD, options.password.c_str());
+    libcurl.setopt(curl, CURLOPT_USERNAME, options.user.c_str());
+    libcurl.setopt(curl, CURLOPT_PASSWORD, options.password.c_str());
   }
-  const CURLcode code = curl_easy_perform(curl);
+  const CURLcode code = libcurl.perform(curl);
   if (code == CURLE_HTTP_RETURNED_ERROR) {
     long status = 0;
-    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+    libcurl.getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
     return tl::unexpected(
         HttpError{code, curl_code_name(code), detail.data(), static_cast<int>(status)});
   }
