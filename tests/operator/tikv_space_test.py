@@ -132,6 +132,12 @@ class Stops(Case):
             self.check(ask(one, command, "--node", "node-3"), "unsafe", "W-CLAIM-MISSING")
         self.check(ask(one, "drain", "--node", "node-4"), "existing-problem")
 
+    def test_time_includes_the_eviction_timeout_of_a_down_store(self):
+        one, timeout = cluster(), 1500 * 60
+        self.assertLess(plan(one, RESTART)["totals"].get("seconds_at_least", 0), timeout)
+        one.store("ledger-tikv-5")["store"]["state_name"] = "Down"
+        self.assertGreaterEqual(plan(one, RESTART)["totals"].get("seconds_at_least", 0), timeout)
+
     def test_beside_a_full_store(self):
         self.check(plan(with_full_stores(3), RESTART), "unsafe", "W-WRITES-STOP")
         for command in ("drain", "roll"):
@@ -176,6 +182,10 @@ class Edits(Case):
         self.check(plan(cluster(limit=100), growth), "caution", "W-CAPACITY-CAPPED")
         self.check(plan(cluster(limit=100), *BIGGER_SET), "caution", "W-CAPACITY-CAPPED")
         self.check(plan(cluster(limit=100), growth, "tikv.limits.storage=200Gi"), "safe")
+
+    def test_growth_counts_a_new_volume_once(self):
+        extra = plan(cluster(), "tikv.requests.storage=150Gi", "tikv.replicas=9")["totals"]["extra"]
+        self.assertEqual(extra["volume_bytes"], (6 * 50 + 3 * 150) << 30)
 
     def test_growth_ends_a_rejection(self):
         grown = plan(cluster(10, 4.5), "tikv.requests.storage=50Gi")

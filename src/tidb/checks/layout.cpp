@@ -43,11 +43,11 @@ CapacityChange capacity_change(const Input& input, std::span<const Line> lines) 
     const Demand was = live == nullptr ? Demand{} : demand_of(live->spec);
     const Demand is = desired == nullptr ? was : demand_of(*desired);
     const bool grows = line.action == Action::ExpandVolume;
-    if (line.action == Action::ScaleOut) renewed.emplace(line.object, false);
     // The claims of a pod grow in steps of their own, and its demand has their sum.
-    const std::string pod = grows && line.ordinal >= 0
-                                ? fmt::format("{}/{}", set_label(line), line.ordinal)
-                                : line.object;
+    const std::string owner = fmt::format("{}/{}", set_label(line), line.ordinal);
+    const std::string& pod = grows && line.ordinal >= 0 ? owner : line.object;
+    // A new pod counts with its final requests, even if later steps restart it or grow its volumes.
+    if (line.action == Action::ScaleOut) renewed.insert({{line.object, false}, {owner, true}});
     const bool renews = (grows || line.action == Action::RestartPod) &&
                         (renewed.emplace(pod, grows).second || pod.ends_with('?'));
     for (std::size_t i = 0; i < now.size(); ++i) {

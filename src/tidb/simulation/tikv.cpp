@@ -358,6 +358,9 @@ void TikvRules::evict_and_restart(const SetSpec& spec, const LiveSet& live, cons
             is_v16() ? ". To shorten the wait, lower tikv.evictLeaderTimeout until this pod has "
                        "restarted"
                      : ""));
+    const std::int64_t elapsed_s = pod.evict_begin ? input_.options.now - *pod.evict_begin : 0;
+    step.waits.push_back(wait_for(fmt::format("the leader eviction of {} has timed out", pod.name),
+                                  "", "", timeout_min * 60 - elapsed_s));
   }
   std::vector<std::string> facts;
   if (store.leaders) facts.push_back(fmt::format("{} now", *store.leaders));
