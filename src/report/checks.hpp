@@ -72,6 +72,9 @@ bool needs_attention(const plan::Plan& plan, const Review& review);
 /// Appends the inputs that are not asked for yet. "all pods in --kube" also asks for "--kube".
 void merge_inputs(std::vector<std::string_view>& inputs, std::span<const std::string_view> more);
 
+/// Whether the verdict is about the change, so that only the warnings describe existing problems.
+bool leaves_problems_to_warnings(const plan::Plan& plan, const Review& review);
+
 Verdict verdict_from(const plan::Plan& plan, const Review& review);
 
 /// The label in quotes, and the gravest failure or else the effort.

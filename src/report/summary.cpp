@@ -75,8 +75,9 @@ bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
   // If steps make a condition of the cluster matter, a second warning repeats it and says so.
   const bool has_twin =
       !warning.rule.empty() && std::ranges::any_of(plan.warnings, [&](const auto& one) {
-        const bool is_its_harm =
-            &one + 1 == &warning && !one.steps.empty() && warning.steps.empty();
+        // The warnings of a blocked drain name no steps.
+        const bool is_its_harm = &one + 1 == &warning && warning.steps.empty() &&
+                                 (!one.steps.empty() || has_effect(one.code, Effect::Worsens));
         return &one < &warning && one.rule == warning.rule && one.subject == warning.subject &&
                one.code != warning.code && (one.text == warning.text || is_its_harm);
       });
@@ -278,13 +279,19 @@ class Summariser {
       std::string text = warning.text;
       if (!warning.subject.name.empty()) text.insert(0, subject_text(warning.subject) + ": ");
       text = with_steps(plan_, text, warning.steps);
-      groups.add(warning.code, {label, with_code(plan_, text, warning.code), {}, level});
+      const bool is_existing = severity == plan::Severity::Warning && warning.steps.empty() &&
+                               has_effect(warning.code, Effect::Existing) &&
+                               leaves_problems_to_warnings(plan_, review_);
+      groups.add(warning.code, {is_existing ? "Existing problem" : label,
+                                with_code(plan_, text, warning.code),
+                                {},
+                                level});
     }
     groups.move_to(into, severity == plan::Severity::Danger ? 6 : 4);
     if (!overridden.empty())
       into.push_back(
           {label,
-           "the recovery exceeds soft limits to restart the instances; -v lists each case " +
+           "starting the instances takes priority over the soft limits; -v lists each case " +
                joined(overridden, " "),
            {},
            level});

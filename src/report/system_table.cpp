@@ -244,7 +244,8 @@ void check_settings(Findings& found) {
   if (const auto names = names_with(plan::Coverage::Unchecked); !names.empty())
     found.unknown("", "the change to " + listed(names, 3));
   if (const auto names = names_with(plan::Coverage::Tuning); !names.empty())
-    found.pass(fmt::format("the tuning of {} is valid", listed(names, 3)));
+    found.pass(fmt::format("{} {}", listed(names, 3),
+                           of_count(names.size(), "gets a valid value", "get valid values")));
   // Without its differences, a plan does not show the fields that an operator applies in place.
   const bool may_hide_fields =
       (found.plan.steps.empty() && found.plan.result == plan::Outcome::Changes &&

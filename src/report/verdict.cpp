@@ -29,8 +29,11 @@ constexpr std::string_view kEditedCode = "PLAN_EDITED";
 
 /// Every format shows the warnings, so a graver verdict does not list them again.
 bool is_left_to_warning(const plan::Plan& plan, const Review& review, const Judged& check) {
-  return review.level > Level::Caution && check_level(check) == Level::Caution &&
-         contains(plan.warnings, check.cause, &plan::Warning::code);
+  const Level level = check_level(check);
+  const bool is_lesser = level == Level::ExistingProblem
+                             ? leaves_problems_to_warnings(plan, review) && !check.is_danger
+                             : level == Level::Caution && review.level > Level::Caution;
+  return is_lesser && contains(plan.warnings, check.cause, &plan::Warning::code);
 }
 
 /// The clauses of the checks, by what they mean for the reader.
@@ -143,7 +146,7 @@ std::string tolerated_losses(const plan::FaultTolerance& counts,
   const bool dips = counts.lowest < std::min(counts.before, counts.after);
   const std::string dip =
       dips ? fmt::format(" ({} during the change)",
-                         counts.lowest == 0 ? "none" : std::to_string(counts.lowest))
+                         counts.lowest == 0 ? "except" : fmt::format("only {}", counts.lowest))
            : "";
   if (counts.before > 0 && counts.after == 0) return before + " now, but not afterwards";
   if (counts.before != counts.after || domains.before.unit != domains.after.unit)
@@ -287,6 +290,10 @@ std::string_view verdict_label(Level level) {
   return std::to_array<std::string_view>({"no changes", "safe", "no danger found", "needs review",
                                           "needs review", "needs review", "not safe", "blocked"})
       .at(static_cast<std::size_t>(level));
+}
+
+bool leaves_problems_to_warnings(const plan::Plan& plan, const Review& review) {
+  return has_operator(plan.system) && review.level >= Level::Caution;
 }
 
 Level check_level(const Judged& check) {

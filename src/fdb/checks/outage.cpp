@@ -514,9 +514,9 @@ class OutagePlanner {
   void report_tolerance(const Availability& now) {
     std::vector<std::string> phrases;
     plan_.before = ValueMap{{"tolerance", tolerance_of(now, &phrases)}};
-    note("outage-tolerance",
-         phrases.empty() ? "some nodes cannot go down without preparation, so check each one"
-                         : "you can take down " + joined(phrases, " or ") + " at a time");
+    note("outage-tolerance", phrases.empty()
+                                 ? "at present, the loss of a single node can stop the database"
+                                 : "you can take down " + joined(phrases, " or ") + " at a time");
   }
 
   /// The checks of the inputs and the states are those of any plan that stops pods.

@@ -223,9 +223,10 @@ void add_instructions(const LoadedCluster& cluster, const std::vector<DrainPart>
 
   const bool has_nodes = !selection.nodes.empty() || !selection.node_labels.empty();
   plan.notes.push_back(
-      {"drain-end", has_nodes ? "when hfdb status shows no change, run kubectl drain for the "
-                                "other pods. After the maintenance, run kubectl uncordon"
-                              : "hfdb status shows the progress of the removal"});
+      {"drain-end",
+       has_nodes ? "when hfdb status shows that the operator has finished, run "
+                   "kubectl drain for the other pods. After the maintenance, run kubectl uncordon"
+                 : "hfdb status shows the progress of the removal"});
 }
 
 engine::Answer permanent_drain(const LoadedCluster& cluster) {

@@ -47,6 +47,8 @@ report::Finding finding_of(const Cluster& cluster, const Survivor& one) {
   finding.code = "node-over-committed";
   finding.text =
       fmt::format("{} would be overcommitted: {}", cluster[one.node].name, strain_text(one));
+  if (one.lacks_memory())
+    finding.text += fmt::format(" ({} MiB short in total)", one.wanted_mib - one.free_mib);
   finding.subject.set("node", cluster[one.node].name);
   finding.figures.set("memory_free_bytes", bytes_of(one.free_mib))
       .set("memory_wanted_bytes", bytes_of(one.wanted_mib))

@@ -329,10 +329,9 @@ void warn_of_failovers(const Node& node, plan::Plan& plan) {
   plan.warnings.push_back(
       {"NODE_DOWN",
        plan::Severity::Warning,
-       fmt::format("{} is down, and so {} {}. A failover starts an instance on another node, and "
-                   "a second failover in the same step restarts it",
-                   node.name, of_count(moved.instances.size(), "is", "are"),
-                   listed(moved.instances)),
+       fmt::format(
+           "{} is down, and so {} {}. An instance boots on each node to which it fails over",
+           node.name, of_count(moved.instances.size(), "is", "are"), listed(moved.instances)),
        moved.steps,
        {"node", node.name, ""}});
 }

@@ -374,7 +374,8 @@ class GoalSearch {
             ? fmt::format("{}. That needs no further edit: {}.", goal_words(goal_), result)
             : fmt::format("{}. With this change, {}:", goal_words(goal_), result);
     found.aim = goal_words(goal_);
-    if (goal_.growth > 0) found.growth = result;
+    // The aim already has the factor, unless the edit achieves more.
+    if (goal_.growth > 0 && end.growth_factor() != goal_.growth) found.growth = result;
     if (nodes.empty()) return found;
     found.edit.nodes = ValueMap(nodes.begin(), nodes.end());
     found.edit.model_node = model_.name;

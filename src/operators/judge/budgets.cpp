@@ -128,7 +128,7 @@ class BudgetReview {
     } else if (const NameSet fatal = fatal_eviction(covered, allowance.now, state_.survives);
                !fatal.empty()) {
       reject(Kind::BudgetTooLoose,
-             fmt::format("allows {}, but the database does not survive that of {}",
+             fmt::format("allows {}, but the database does not survive the loss of {}",
                          counted(allowance.now, "eviction"), joined(fatal, " and ")));
     }
   }
@@ -202,14 +202,15 @@ class BudgetReview {
     const auto all = std::ranges::count_if(
         state_.pods, [&](const Pod& pod) { return group.roles.contains(pod.role); });
     if (all != std::ssize(pods) || all != std::ranges::count_if(state_.pods, is_running))
-      return "status prints the budget when no pod is down, leaving or under maintenance";
+      return "to get a suitable budget, run status again when no pod is down, leaving or under "
+             "maintenance";
     if (has_work_ && !state_.has_statefulsets)
       return "the budget depends on the number of pods, so status prints it when the operator has "
              "finished";
     // A server can fail while its pod stays Ready, which no budget notices.
     if (group.tolerated > 0 && !budgets_.empty() &&
         !fatal_eviction(mapped(pods, &kube::PodRules::name), 1, state_.survives).empty())
-      return "no budget helps until the database can spare a pod";
+      return "evict no pod until the database has recovered";
     if (group.tolerated <= 0)
       return fmt::format(
           "no budget suits the {} pods, because the loss of one can already cause an outage",

@@ -389,7 +389,8 @@ Diagnosis diagnose(const State& state, const Question& question, const FindOwn& 
   if (!state.is_database_only) excuse_absences(state, shared, found);
   if (question.rest != nullptr && !question.rest->steps.empty() &&
       !contains(found, Kind::ChangeUnfinished, &Condition::kind))
-    found.push_back({.text = "the operator has steps left", .kind = Kind::ChangeUnfinished});
+    found.push_back({.text = "the operator has not finished its current change",
+                     .kind = Kind::ChangeUnfinished});
   std::ranges::stable_sort(found, {}, &Condition::kind);
   for (Condition& one : found) {
     one.codes = completed(std::move(one.codes), one.kind, state.system);

@@ -653,8 +653,9 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .passing = R"(tikv: {config: "[storage.block-cache]\ncapacity = '8GB'"})"},
      new_conflict<cache_nears_memory, Component::Tikv>},
     {{.name = "unreserved-memory",
-      .summary = "the block cache or the server's own limit needs more memory than the pod "
-                 "requests, so it may not fit on the node",
+      .summary =
+          "the configured cache or memory limit of the server exceeds 90 % of the pod's memory "
+          "request, so the server can run out of memory on a busy node",
       .consequence = Consequence::Unknown,
       .before = "tikv: {limits: null}",
       .failing = R"(tikv: {config: "[storage.block-cache]\ncapacity = '16GB'"})",

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
@@ -415,12 +416,17 @@ class StoreCheck {
     if (after.pod.empty()) return;
     Value before_value = state_value(forecast_.fullest_before);
     Value after_value = state_value(after, most);
+    const std::string start = std::to_string(percent(forecast_.fullest_before.share));
+    const std::string end = percent(least) == percent(most)
+                                ? std::to_string(percent(most))
+                                : fmt::format("between {} % and {}", percent(least), percent(most));
+    const bool is_resized =
+        is_tikv_ && contains(outcome_.notes, "N-STORE-SPACE", &plan::CodedText::code);
     std::string text =
-        fmt::format("the fullest {} store goes from {} % to {} % ({})",
-                    is_tikv_ ? "TiKV" : "TiFlash", percent(forecast_.fullest_before.share),
-                    percent(least) == percent(most)
-                        ? std::to_string(percent(most))
-                        : fmt::format("between {} % and {}", percent(least), percent(most)),
+        fmt::format("{}the fullest {} store {} ({})", is_resized ? "with the old sizes, " : "",
+                    is_tikv_ ? "TiKV" : "TiFlash",
+                    start == end ? fmt::format("is {} % full before and after", end)
+                                 : fmt::format("goes from {} % to {} %", start, end),
                     after.pod);
     const Fullness& peak = expected().peak;
     if (percent(peak.share) > percent(std::max(most, forecast_.fullest_before.share)))
@@ -439,10 +445,10 @@ class StoreCheck {
         (changes_.are_rules_known || input_.live.placement_rules_off)) {
       before_value.set("tolerated_failure", tolerance_value(forecast_.tolerance_before));
       after_value.set("tolerated_failure", tolerance_value(expected().tolerance));
-      const std::string now = tolerance_text(forecast_.tolerance_before);
-      if (const std::string later = tolerance_text(expected().tolerance); later != now)
-        text +=
-            fmt::format(". The Regions then tolerate the failure of {} instead of {}", later, now);
+      // The verdict counts the failures at only one level.
+      if (const Tolerance& later = expected().tolerance;
+          later.count > 0 && later.level != forecast_.tolerance_before.level)
+        text += ". The Regions then tolerate the failure of " + tolerance_text(later);
     }
     outcome_.notes.push_back({"N-PLACEMENT", std::move(text)});
     const double highest = std::ranges::max(
