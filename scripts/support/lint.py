@@ -112,10 +112,10 @@ def fingerprint(source: pathlib.Path, options: list[str], flags: list[str]) -> s
         return None
     included = shlex.split(rule.stdout.replace("\\\n", " "))[1:]
     script = pathlib.Path(__file__)
-    files = [".clang-tidy", script, script.with_name("tidy_scope.cpp"), *included]
+    files = [script, script.with_name("tidy_scope.cpp"), *map(pathlib.Path, [".clang-tidy", *included])]
 
     parts = [os.fsencode(word) for word in (str(tidy_program().stat().st_mtime_ns), *options, *flags, *included)]
-    parts += [pathlib.Path(file).read_bytes() for file in files]
+    parts += [file.read_bytes() for file in files]
     return hashlib.sha256(b"\0".join(parts).replace(os.getcwdb() + b"/", b"")).hexdigest()
 
 
