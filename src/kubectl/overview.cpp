@@ -247,7 +247,7 @@ Row plan_row(const Options& options, const Capture& capture, plan::Plan plan) {
 
   row.needs_attention = operators::is_news(plan, review, options.planners.policy(capture.kind));
   if (row.needs_attention) {
-    const report::Verdict verdict = report::verdict_from(plan, review);
+    const report::Verdict verdict = report::lone_verdict(plan, review);
     row.rank = rank_named(report::verdict_word(review.level));
     row.lacks_only_inputs = report::shown_level(review) == report::Level::NoDanger;
     row.summary = verdict.goal;

@@ -44,20 +44,17 @@ void check_completion(Findings& found) {
     found.pass("the plan reaches its goal").is_implied = true;
     return;
   }
-  found.fail(block_clause(plan, plan.blocked.front()));
-}
-
-std::string block_clause(const plan::Plan& plan, const plan::Blocked& blocked) {
-  if (const CodeRow* row = code_row(blocked.code)) {
-    if (!row->block.empty()) return std::string(row->block);
-    if (plan.system != plan::System::Pool && is_unsafe_block(blocked) && !row->clause.empty())
-      return fmt::format("with this change, {}", row->clause);
-  }
-
-  const plan::Subject subject = unnamed_subject(plan, blocked);
+  const plan::Blocked& first = plan.blocked.front();
+  const CodeRow* row = code_row(first.code);
+  const plan::Subject subject = unnamed_subject(plan, first);
   const bool is_about_subject = subject.kind == "instance" || subject.kind == "process_group" ||
-                                (subject.kind == "pod" && blocked.required != Value(blocked.cause));
-  return (is_about_subject ? subject.name + ": " : "") + first_clause(cause_of(blocked));
+                                (subject.kind == "pod" && first.required != Value(first.cause));
+  Judged& check = found.fail(plan.system != plan::System::Pool && is_unsafe_block(first) &&
+                                     row != nullptr && !row->clause.empty()
+                                 ? fmt::format("with this change, {}", row->clause)
+                                 : (is_about_subject ? subject.name + ": " : "") +
+                                       first_clause(cause_of(first)));
+  if (row != nullptr) check.brief = row->block;
 }
 
 std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {

@@ -493,7 +493,7 @@ Recheck::Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Pl
       progress_(progress),
       before_(review_of(saved)),
       now_(review_of(rest)),
-      verdict_(verdict_from(rest, now_)) {
+      verdict_(lone_verdict(rest, now_)) {
   std::vector<std::string_view> codes;
   for (const Review* review : {&now_, &before_}) {
     for (const Judged& check : review->checks) append_once(codes, check.code);

@@ -302,6 +302,7 @@ Review reviewed_in_stages(const plan::Plan& procedure) {
     for (Judged& check : own.checks) {
       if (check.result != CheckResult::NotChecked && !check.is_preexisting) check.text += suffix;
       if (!check.moment.empty()) check.moment += suffix;
+      if (!check.brief.empty()) check.brief += suffix;
       // What one stage passes, such as "no pod is restarted", need not be true of the others.
       if (check.result == CheckResult::Passed) check.is_implied = true;
     }

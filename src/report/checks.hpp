@@ -75,7 +75,10 @@ void merge_inputs(std::vector<std::string_view>& inputs, std::span<const std::st
 /// Whether the verdict is about the change, so that only the warnings describe existing problems.
 bool leaves_problems_to_warnings(const plan::Plan& plan, const Review& review);
 
+/// For the formats of a plan, which also show its causes and warnings.
 Verdict verdict_from(const plan::Plan& plan, const Review& review);
+/// For an output without those, so it quotes them.
+Verdict lone_verdict(const plan::Plan& plan, const Review& review);
 
 /// The label in quotes, and the gravest failure or else the effort.
 std::string short_verdict(const plan::Plan& plan);

@@ -90,6 +90,7 @@ bool is_superseded(const plan::Plan& plan, std::string_view code) {
   if (code == "unbounded-replacement") return plan.totals.extra.has_value();
   if (code == "alias") return contains(plan.warnings, "not-in-crd", &plan::Warning::code);
   if (code == "cluster-new") return contains(plan.notes, "if-running", &plan::CodedText::code);
+  if (code == "A-CORDON") return !plan.start_commands.empty();
   if (code == "N-PROPOSAL") return !plan.steps.empty();
   // Beyond hosts and fault domains, that note also counts data halls and data centers.
   if (const Value* units = plan.before.find("tolerance"); code == "outage-tolerance")
@@ -310,11 +311,13 @@ class Summariser {
   void add_blocks() {
     Groups groups;
     bool has_unsafe_block = false;
+    const Judged* completion = find_by(review_.checks, kCompletion, &Check::code);
+    const bool quotes_cause = completion != nullptr && completion->brief.empty();
     for (auto& [blocked, peers] : distinct_blocks(plan_)) {
       // If the verdict ends with the requirement of the first block, only its finding is new here.
       if (const auto* found = blocked.observed.get<std::string>();
           found != nullptr && groups.is_empty() && blocked.required == Value(blocked.cause) &&
-          block_clause(plan_, blocked) == blocked.cause) {
+          quotes_cause && completion->text == blocked.cause) {
         blocked.required = blocked.cause = std::string(*found);
         blocked.observed = {};
       }
@@ -630,7 +633,7 @@ OutlineItem item_of(const plan::Plan& plan, const Run& run) {
   if (tally.bytes > 0 && (!is_total || !tally.units.empty())) {
     text += fmt::format(" ({} {})",
                         size_text(static_cast<std::int64_t>(std::min(tally.bytes, kMostBytes))),
-                        tally.units.empty() ? "to copy" : "to " + listed(tally.units, 3));
+                        tally.units.empty() ? "to copy" : "to copy to " + listed(tally.units, 3));
   }
   const plan::Step& step = *run.front().step;
   OutlineItem item{step.n, run.back().step->n, text + "."};

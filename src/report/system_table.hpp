@@ -163,6 +163,7 @@ struct Judged : Check {
   std::string outage{};                    ///< what the failure makes unavailable, if anything
   bool lacks_input = false;                ///< not made only because an input is missing
   bool needs_no_status = false;  ///< passed, whatever the database's own status would show
+  std::string brief{};           ///< of a block: replaces `text` if the output also has the cause
 
   /// Empty if the result is not a finding: the check was not made, or there never was a problem.
   [[nodiscard]] std::optional<Origin> origin() const {

@@ -27,6 +27,9 @@ namespace {
 
 constexpr std::string_view kEditedCode = "PLAN_EDITED";
 
+/// What the output shows beside the verdict.
+enum class Beside : std::uint8_t { Findings, Nothing };
+
 /// Every format shows the warnings, so a graver verdict does not list them again.
 bool is_left_to_warning(const plan::Plan& plan, const Review& review, const Judged& check) {
   const Level level = check_level(check);
@@ -43,14 +46,15 @@ struct Clauses {
   std::vector<std::string> unknown;  ///< not checked, and no input would help
   std::vector<std::string_view> inputs;
 
-  Clauses(const plan::Plan& plan, const Review& review) {
+  Clauses(const plan::Plan& plan, const Review& review, Beside beside) {
+    const bool is_alone = beside == Beside::Nothing;
     std::vector<std::string> moments;
     for (const Judged& check : review.checks) {
-      if (check.is_implied || check.is_premised || is_left_to_warning(plan, review, check))
-        continue;
+      if (check.is_implied || check.is_premised) continue;
+      if (!is_alone && is_left_to_warning(plan, review, check)) continue;
       merge_inputs(inputs, check.inputs);
       if (check.moment.empty()) {
-        append_once(list_of(check), check.text);
+        append_once(list_of(check), is_alone || check.brief.empty() ? check.text : check.brief);
       } else {
         append_once(check.is_danger ? dangers : moments, check.moment);
       }
@@ -233,8 +237,8 @@ std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses&
   return is_stuck(plan) ? text + " " + advice_on_block(plan) : text;
 }
 
-void add_judgement(const plan::Plan& plan, const Review& review, Verdict& verdict) {
-  Clauses found(plan, review);
+void add_judgement(const plan::Plan& plan, const Review& review, Beside beside, Verdict& verdict) {
+  Clauses found(plan, review, beside);
   // After a failure, what else holds is a detail, unless the user can still run the steps.
   const bool shows_passes =
       has_operator(plan.system) ? review.level < Level::Caution : found.dangers.empty();
@@ -251,6 +255,16 @@ void add_judgement(const plan::Plan& plan, const Review& review, Verdict& verdic
                      sentence("Existing problem: ", found.existing, 3),
                      sentence("Other findings: ", found.cautions)};
   std::erase(verdict.details, "");
+}
+
+Verdict verdict_beside(const plan::Plan& plan, const Review& review, Beside beside) {
+  Verdict verdict;
+  verdict.goal = headline_text(plan);
+  verdict.safety = safety_of(review.level);
+  add_judgement(plan, review, beside, verdict);
+  append_all(verdict.details, review.side_effects);
+  verdict.effort = effort_of(plan, review.level != Level::Blocked || !has_operator(plan.system));
+  return verdict;
 }
 
 }  // namespace
@@ -322,13 +336,11 @@ std::string assessment_text(const Verdict& verdict) {
 }
 
 Verdict verdict_from(const plan::Plan& plan, const Review& review) {
-  Verdict verdict;
-  verdict.goal = headline_text(plan);
-  verdict.safety = safety_of(review.level);
-  add_judgement(plan, review, verdict);
-  append_all(verdict.details, review.side_effects);
-  verdict.effort = effort_of(plan, review.level != Level::Blocked || !has_operator(plan.system));
-  return verdict;
+  return verdict_beside(plan, review, Beside::Findings);
+}
+
+Verdict lone_verdict(const plan::Plan& plan, const Review& review) {
+  return verdict_beside(plan, review, Beside::Nothing);
 }
 
 std::string short_verdict(const plan::Plan& plan) {

@@ -104,9 +104,6 @@ bool is_planners_block(const plan::Plan& plan, const plan::Blocked& blocked);
 inline constexpr std::string_view kUncheckedByOperator =
     "The operator does not check this. --allow-unsafe shows what it would do.";
 
-/// What the verdict says if this is the first block of the plan.
-std::string block_clause(const plan::Plan& plan, const plan::Blocked& blocked);
-
 /// What the block requires and what was found, as far as its cause does not say so.
 std::vector<std::string> block_values(const plan::Blocked& blocked);
 

@@ -282,8 +282,10 @@ class Run {
       streams_.err(fitted("hplan: there is no state after this plan. " + cause));
       return cli::kBlocked;
     };
-    const report::Level level = report::review_of(today.plan).level;
-    const std::string verdict = report::one_line(report::verdict_of(today.plan).assessment) + "\n";
+    const report::Review review = report::review_of(today.plan);
+    const report::Level level = review.level;
+    const std::string verdict =
+        report::one_line(report::lone_verdict(today.plan, review).assessment) + "\n";
     if (level == report::Level::Blocked) return reject(verdict);
     if (!today.check.holds())
       return reject(report::Recheck(plan, today.check, today.plan, today.progress).text());

@@ -104,6 +104,19 @@ class Summaries(WithScratch):
         self.assertRegex(" ".join(screen(*command).splitlines()), "^Drain zone east .* Can be undone: .* Clients: ")
         self.assertEqual(1, harness.run(*command).stdout.count("Clients:"))
 
+    def test_a_cause_appears_once_even_if_the_verdict_stands_alone(self):
+        cause, saved = "allows 1 eviction, but", self.scratch / "plan.json"
+        inputs = ("--current", harness.ROOT / "data/fdb/orders", "--now", "2026-12-01T12:00:00Z")
+        self.assertEqual(1, prose("hfdb", "drain", "--temporary", "--zone", "west", *inputs, "--save-plan", saved).count(cause))
+        self.assertIn(cause, prose("hplan", "check", saved, *inputs))
+
+    def test_the_upgrade_of_one_hall_depends_on_the_others(self):
+        halls = harness.ROOT / "data/fdb/halls"
+        alone = ("hfdb", "plan", "--current", halls / "hall-a.yaml", "--status", halls / "status.json", "--set", "version=7.4.1")
+        peers = ("--peer", halls / "hall-b.yaml", "--peer", halls / "hall-c.yaml", "--peer-set", "version=7.4.1")
+        for command, is_open in ((alone, True), (alone + peers, False)):
+            self.assertEqual(is_open, any(check.get("needs") == "--peer" for check in harness.plan(*command)["checks"]))
+
     def test_only_some_upgrades_can_be_undone(self):
         self.assertIn("does not downgrade to 7.3", prose("hfdb", "plan", "--current", DENSITY, "--set", "version=7.4.1"))
         self.assertNotIn("does not downgrade", prose("hfdb", "plan", "--current", DENSITY, "--set", "version=7.3.79"))

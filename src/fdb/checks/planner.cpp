@@ -206,6 +206,12 @@ std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const Pla
         {"foreign-assumed",
          "the coordinators of other FoundationDBClusters are healthy and evenly spread"});
   }
+  if (!simulation.world.has_peers &&
+      contains(simulation.steps, "other-objects", &TraceStep::gate)) {
+    list.push_back({"peers-upgraded",
+                    "the other FoundationDBClusters of the database get the same version. Until "
+                    "they do, the operator restarts no process"});
+  }
   if (simulation.world.has_estimated_sizes) {
     list.push_back({"bytes-estimated",
                     "storage processes that report no size hold an equal share of the data"});

@@ -310,11 +310,10 @@ class StoreCheck {
     }
     if (loss && loss->after <= kSurvives) {
       const std::string cause =
-          lacks_label ? "no location label of the stores names their " + loss->level
-          : is_by_rules
-              ? "no better store remains"
-              : fmt::format("the stores that would keep the replicas apart fill up to {} %",
-                            percent(changes_.low_space_ratio));
+          lacks_label   ? "no location label of the stores names their " + loss->level
+          : is_by_rules ? "no better store remains"
+                        : fmt::format("the stores of some fault domains fill up to {} %",
+                                      percent(changes_.low_space_ratio));
       if (emptied.empty()) {
         warn("W-ISOLATION-LOST", "tikv",
              fmt::format("{}, so PD puts replicas of a Region together: {}", cause,

@@ -226,8 +226,12 @@ class WriteCheck {
     if (tightest == nullptr || !changes_.has_sizes) return;
     const Fullness before = fullest_of(std::span(changes_.stores).first(changes_.running));
     const Fullness after = std::ranges::max(fills, {}, &Fullness::share);
-    std::string text = fmt::format("the fullest TiKV store goes from {} % to {} % ({})",
-                                   percent(before.share), percent(after.share), after.pod);
+    // The forecast of the moves has the old sizes, and says how full the stores are now.
+    std::string text = changes_.has_changes()
+                           ? fmt::format("the new sizes leave every TiKV store at most {} % full",
+                                         percent(after.share))
+                           : fmt::format("the fullest TiKV store goes from {} % to {} % ({})",
+                                         percent(before.share), percent(after.share), after.pod);
     if (!rejecting_.empty()) {
       text += fmt::format(". Afterwards, {} {} writes", counted(rejecting_.size(), "store"),
                           of_count(rejecting_.size(), "rejects", "reject"));
@@ -235,12 +239,11 @@ class WriteCheck {
       text += fmt::format(". Each store can then take at least {} before it rejects writes",
                           size_text(whole_amount(tightest->headroom_bytes())));
     }
-    // The forecast of the moves has the old sizes, and a plan has only one in its facts.
-    if (changes_.has_changes()) text.insert(0, "with the new sizes, ");
     outcome_.notes.push_back({"N-STORE-SPACE", std::move(text)});
     if (has_rejections_ && !tightest->is_near_threshold())
       outcome_.notes.push_back(
           {"N-WRITES-RESUME", "After the change, every store accepts writes."});
+    // A plan has only one forecast in its facts.
     if (changes_.has_changes()) return;
     const Fullness& peak = std::ranges::max(before, after, {}, &Fullness::share);
     line.facts.set("forecast", Value::map()
