@@ -159,12 +159,15 @@ std::string tolerated_losses(const plan::FaultTolerance& counts,
 }
 
 /// Empty if it is not known, or if the count says the same.
-std::string_view zone_clause(const plan::FaultTolerance& counts,
+std::string_view zone_clause(const plan::Plan& plan, const plan::FaultTolerance& counts,
                              const plan::FaultDomains& domains) {
   const auto& [unit, survives] = domains.after;
   if (!survives || counts.after == 0) return "";
   if (unit == kAvailabilityZone) return *survives ? "" : ", but the database as a whole does not";
   const bool changes = domains.before.survives_zone_loss == !*survives;
+  // The scheduler picks the zones of new pods, and only a goal tests whether it can spoil a gain.
+  const auto is_new = [](const plan::PlacedPod& pod) { return pod.after && !pod.before; };
+  if (*survives && changes && !plan.goal && std::ranges::any_of(plan.pods, is_new)) return "";
   if (*survives)
     return changes ? ", and in future also of an availability zone"
                    : ", or of an availability zone";
@@ -186,7 +189,7 @@ std::string tolerance_clause(const plan::Plan& plan, const Review& review) {
   const plan::FaultDomains domains =
       plan.fault_domains.value_or(plan::FaultDomains{unnamed, unnamed});
   return fmt::format("{} {}{}", table_of(plan.system).survives, tolerated_losses(counts, domains),
-                     zone_clause(counts, domains));
+                     zone_clause(plan, counts, domains));
 }
 
 Safety safety_of(Level level) {
