@@ -622,7 +622,8 @@ std::string Recheck::json() const {
   Value document = check_value(saved_, steps_);
   document.set("verdict", verdict_word(now_.level))
       .set("saved_verdict", verdict_word(before_.level));
-  if (const std::string text = assessment_text(verdict_); !text.empty())
+  // The key `checks` has the findings, so this is the same sentence as in the remaining plan.
+  if (const std::string text = assessment_text(verdict_from(rest_, now_)); !text.empty())
     document.set("assessment", text);
   if (!saved_.stages.empty()) {
     constexpr std::array kStates{"running", "finished", "unknown"};
