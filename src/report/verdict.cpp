@@ -165,13 +165,15 @@ std::string_view zone_clause(const plan::Plan& plan, const plan::FaultTolerance&
   if (!survives || counts.after == 0) return "";
   if (unit == kAvailabilityZone) return *survives ? "" : ", but the database as a whole does not";
   const bool changes = domains.before.survives_zone_loss == !*survives;
-  // The scheduler picks the zones of new pods, and only a goal tests whether it can spoil a gain.
+  if (!*survives)
+    return changes ? ", but no longer of an availability zone"
+                   : ", but not of an availability zone";
+  if (!changes) return ", or of an availability zone";
+
+  // The scheduler picks the zones of new pods, so a gain that may rest on them is not promised.
   const auto is_new = [](const plan::PlacedPod& pod) { return pod.after && !pod.before; };
-  if (*survives && changes && !plan.goal && std::ranges::any_of(plan.pods, is_new)) return "";
-  if (*survives)
-    return changes ? ", and in future also of an availability zone"
-                   : ", or of an availability zone";
-  return changes ? ", but no longer of an availability zone" : ", but not of an availability zone";
+  return std::ranges::any_of(plan.pods, is_new) ? ""
+                                                : ", and in future also of an availability zone";
 }
 
 /// Empty if the inputs leave the number open, or if a danger that it does not count may lower it.

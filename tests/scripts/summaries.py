@@ -118,10 +118,11 @@ class Summaries(WithScratch):
             self.assertEqual(is_open, any(check.get("needs") == "--peer" for check in harness.plan(*command)["checks"]))
 
     def test_guessed_nodes_do_not_promise_the_survival_of_a_zone(self):
-        procedure = ("hfdb", "plan", "--current", harness.ROOT / "data/fdb/orders", "--set", "version=7.4.1",
-                     "--then", "--set", "databaseConfiguration.redundancy_mode=triple")
-        self.assertTrue(harness.plan(*procedure)["fault_domains"]["after"]["survives_zone_loss"])
-        self.assertNotIn("availability zone", prose(*procedure))
+        upgrade = ("hfdb", "plan", "--current", harness.ROOT / "data/fdb/orders", "--set", "version=7.4.1")
+        for words in (("--then", "--set", "databaseConfiguration.redundancy_mode=triple"), ("--goal", "hosts=2")):
+            with self.subTest(words):
+                self.assertTrue(harness.plan(*upgrade, *words)["fault_domains"]["after"]["survives_zone_loss"])
+                self.assertNotIn("availability zone", prose(*upgrade, *words))
 
     def test_only_some_upgrades_can_be_undone(self):
         self.assertIn("does not downgrade to 7.3", prose("hfdb", "plan", "--current", DENSITY, "--set", "version=7.4.1"))
