@@ -189,7 +189,7 @@ std::string changes_for_headline(const Plan& plan, std::span<const Change> chang
     change.to = Value::map();
     return change;
   }));
-  return (changes.size() == 1 ? "a new setting for " : "new settings for ") + names;
+  return (changes.size() == 1 ? "a new value for " : "new values for ") + names;
 }
 
 std::string cluster_label(const Plan& plan) {

@@ -60,6 +60,8 @@ void check_completion(Findings& found) {
 std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
   plan::Subject subject = unnamed_subject(plan, blocked);
   if (subject.kind == "instance") subject.kind.clear();
+  // The name of a pod has its component or its class.
+  if (subject.kind == "pod" || subject.kind == "process_group") subject.group.clear();
   std::string text = cause_of(blocked);
   if (!subject.name.empty()) text = subject_text(subject) + ": " + text;
   return has_operator(plan.system) && text != blocked.code

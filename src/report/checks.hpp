@@ -73,7 +73,9 @@ bool needs_attention(const plan::Plan& plan, const Review& review);
 void merge_inputs(std::vector<std::string_view>& inputs, std::span<const std::string_view> more);
 
 /// Whether the verdict is about the change, so that only the warnings describe existing problems.
-bool leaves_problems_to_warnings(const plan::Plan& plan, const Review& review);
+bool leaves_problems_to_warnings(const Review& review);
+/// How many of them a verdict names otherwise.
+inline constexpr std::int64_t kMostExistingProblems = 3;
 
 /// For the formats of a plan, which also show its causes and warnings.
 Verdict verdict_from(const plan::Plan& plan, const Review& review);

@@ -15,6 +15,8 @@
 namespace ballast::report {
 namespace {
 
+constexpr std::string_view kPossibleOutage = "an outage cannot be ruled out";
+
 bool applies_to(const ConsequenceRow& row, const plan::Step& step) {
   // A suspension keeps all that the cluster needs to resume.
   if (row.list == &Consequences::lasting && step.reason.code == "SUSPENDED") return false;
@@ -76,14 +78,15 @@ std::optional<Remark> undo_remark(const plan::Plan& plan, const Review& review,
   if (!found.lasting.empty())
     return Remark{"Cannot be undone", join(found.lasting, "; ") + ".", {}, Safety::Caution};
   if (is_temporary_drain(plan))
-    return Remark{"Can be undone", "nothing is replaced if the nodes come back in time."};
+    return Remark{"Can be undone",
+                  "the stopped processes restart with their data, unless they have been replaced."};
   if (is_complete)
     return Remark{"Can be undone", stops_early(plan)
                                        ? "nothing irreversible happens before the block."
                                        : "revert the edit."};
   if (!has_danger(plan, review)) return std::nullopt;
   return Remark{"To undo",
-                "reverting the edit may not repair what it has broken by then.",
+                "reverting the edit may not be enough once pods have failed or data is lost.",
                 {},
                 Safety::Caution};
 }
@@ -148,7 +151,7 @@ Remark last_point_of_return(const plan::Plan& procedure) {
             {},
             Safety::Caution};
   }
-  return {"Last point of return", "none, because every planned stage can be undone."};
+  return {"Can be undone", "every planned stage is reversible."};
 }
 
 }  // namespace
@@ -176,11 +179,11 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
     return one.result == CheckResult::Failed && one.code != kCompletion && !only_stalls(one);
   };
   if (!found.clients.empty()) {
-    if (review.level == Level::Unsafe)
-      found.clients.emplace_back("the danger above can affect them too");
+    if (is_harmful && outage_clause(plan, review).empty())
+      found.clients.emplace_back(kPossibleOutage);
     remarks.push_back({"Clients", join(found.clients, "; ") + ".", {}, Safety::Caution});
   } else if (is_harmful) {
-    remarks.push_back({"Clients", "an outage cannot be ruled out.", {}, Safety::Caution});
+    remarks.push_back({"Clients", fmt::format("{}.", kPossibleOutage), {}, Safety::Caution});
   } else if (is_complete && knows_roles && std::ranges::none_of(review.checks, has_failed)) {
     remarks.push_back({"Clients", stops_early(plan)
                                       ? "no interruption is expected before the block."

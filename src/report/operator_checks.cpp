@@ -144,11 +144,12 @@ constexpr auto kFdbActions = std::to_array<ActionRow>({
     {"reset-maintenance", ActionKind::Bookkeeping},
 });
 
+constexpr std::string_view kRemovalsStay = "the old pods are removed even if you revert the spec";
+
 constexpr auto kFdbConsequences = std::to_array<ConsequenceRow>({
-    {"mark-for-removal", "", &Consequences::lasting, "a removal cannot be cancelled", "MARKS_STAY",
+    {"mark-for-removal", "", &Consequences::lasting, kRemovalsStay, "MARKS_STAY",
      "process groups that are marked for removal stay marked, and new ones replace them"},
-    {"delete-process-group-resources", "", &Consequences::lasting, "old volumes are deleted",
-     "VOLUMES_GONE",
+    {"delete-process-group-resources", "", &Consequences::lasting, kRemovalsStay, "VOLUMES_GONE",
      "the volumes of removed process groups are deleted, so their data is copied again"},
 });
 
@@ -176,7 +177,7 @@ void add_fdb_consequences(const plan::Plan& plan, Consequences& found) {
   }
   if (contains(plan.warnings, "coordinator-move", &plan::Warning::code))
     found.clients.emplace_back(
-        "those with a read-only cluster file need the new connection string");
+        "a client with a read-only cluster file needs the new connection string");
   const auto series = [](const Value& version) {
     const std::string text = value_text(version);
     return text.substr(0, text.rfind('.'));

@@ -48,6 +48,11 @@ std::optional<std::int64_t> shared_margin(const std::vector<PlannedWave>& waves)
   return waves.front().margin;
 }
 
+/// The margin is that after the database has reacted, for example by recruiting other logs.
+std::string_view after_recovery(std::optional<std::int64_t> margin) {
+  return margin > 0 ? " once the database has recovered" : "";
+}
+
 void check_availability(Findings& found) {
   const auto margins =
       filtered(found.plan.weakest, [](const auto& one) { return one.what != kLogTime; });
@@ -70,7 +75,7 @@ void check_availability(Findings& found) {
 
 void check_evictions(Findings& found) {
   if (!contains(found.plan.assumptions, "A-BUDGETS", &plan::CodedText::code))
-    found.pass("no budget holds up a drain");
+    found.pass("no PodDisruptionBudget blocks a drain");
 }
 
 constexpr auto kPoolChecks = std::to_array<CheckRow>({
@@ -215,7 +220,9 @@ Outline wave_outline(const plan::Plan& plan) {
     outline.items.push_back(
         {wave.drain->n, wave.drain->n,
          fmt::format("Wave {}: {}{}.", wave.drain->phase, listed(wave.nodes, kMostNodes),
-                     differ ? fmt::format(" ({})", wave.margin_text()) : "")});
+                     differ
+                         ? fmt::format(" ({}{})", wave.margin_text(), after_recovery(wave.margin))
+                         : "")});
   }
   if (waves.size() > kMostWaves) {
     outline.items.resize(kMostWaves);
@@ -235,7 +242,8 @@ std::string wave_effort(const plan::Plan& plan) {
   if (const auto& peak = plan.totals.fullest_disk_percent)
     space += fmt::format(", disks up to {} % full", *peak);
   if (const auto margin = shared_margin(waves_in(plan)))
-    space += fmt::format(", {} tolerated during a wave", further_failures(*margin));
+    space += fmt::format(", {} tolerated during a wave{}", further_failures(*margin),
+                         after_recovery(margin));
   return fmt::format("{} to restart, {}{} down at a time{}.{}",
                      counted(plan.totals.restarted.value_or(0), "database pod"),
                      largest > 1 ? "up to " : "", counted(largest, "node"), space,

@@ -89,6 +89,7 @@ Summary procedure_summary(const plan::Plan& procedure) {
   const Review review = review_of(procedure);
   Summary summary;
   summary.verdict = verdict_from(procedure, review);
+  summary.verdict.effort = sums_of_stages(procedure, review.level != Level::Blocked);
   summary.alerts = stage_remarks(procedure);
 
   // The notes are left to the full text, because each is about one stage.

@@ -6,6 +6,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <tuple>
@@ -68,9 +69,14 @@ std::vector<plan::Difference> pod_count_changes(const plan::Plan& plan) {
 /// that are shut down.
 bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
   const bool follows_from_block = warning.code == "left-unhealthy" && stops_early(plan);
+  const bool is_only_one =
+      warning.severity != plan::Severity::Danger &&
+      std::ranges::count(plan.warnings, warning.code, &plan::Warning::code) == 1;
   const bool repeats_block = std::ranges::any_of(plan.blocked, [&](const plan::Blocked& blocked) {
-    return (blocked.code == warning.code || !warning.rule.empty()) && !blocked.text.empty() &&
-           warning.text == blocked.text;
+    const bool has_code = blocked.code == warning.code;
+    const bool has_text = !blocked.text.empty() && warning.text == blocked.text;
+    return has_text ? has_code || !warning.rule.empty()
+                    : has_code && is_only_one && blocked.subject.kind == "cluster";
   });
   // If steps make a condition of the cluster matter, a second warning repeats it and says so.
   const bool has_twin =
@@ -84,12 +90,36 @@ bool is_said_elsewhere(const plan::Plan& plan, const plan::Warning& warning) {
   return follows_from_block || warning.code == "STOPPED" || repeats_block || has_twin;
 }
 
+/// A finding that adds nothing if the plan also has the block, warning or note `by`.
+struct Implied {
+  std::string_view code;
+  std::string_view by;
+};
+
+constexpr auto kImplied = std::to_array<Implied>({
+    {"alias", "not-in-crd"},
+    {"cluster-new", "if-running"},
+    {"engine-change", "storage-migration"},
+    {"outage-tolerance", "degraded"},
+    {"N-IN-PLACE", "W-STORAGE-SHRINK"},
+    {"W-EVEN-PD", "W-PD-SMALL"},
+    {"W-PD-SMALL", "W-PD-ISOLATION-LOST"},
+    {"W-SINGLE-HOST", "fewer-copies"},
+    {"W-TIKV-BELOW-REPLICAS", "B-TIKV-MAXREPLICAS"},
+});
+
 /// Whether other facts of the plan say what this code says. The plans of earlier releases lack
 /// them.
 bool is_superseded(const plan::Plan& plan, std::string_view code) {
+  const auto has_code = [&](std::string_view other) {
+    return contains(plan.blocked, other, &plan::Blocked::code) ||
+           contains(plan.warnings, other, &plan::Warning::code) ||
+           contains(plan.notes, other, &plan::CodedText::code);
+  };
+  const Implied* row = find_by(kImplied, code, &Implied::code);
+  if (row != nullptr && has_code(row->by)) return true;
+
   if (code == "unbounded-replacement") return plan.totals.extra.has_value();
-  if (code == "alias") return contains(plan.warnings, "not-in-crd", &plan::Warning::code);
-  if (code == "cluster-new") return contains(plan.notes, "if-running", &plan::CodedText::code);
   if (code == "A-CORDON") return !plan.start_commands.empty();
   if (code == "N-PROPOSAL") return !plan.steps.empty();
   // Beyond hosts and fault domains, that note also counts data halls and data centers.
@@ -206,9 +236,12 @@ class Summariser {
     add_changes();
     add_texts(plan_.deferred, "Not in this plan");
     add_texts(plan_.later, "Later");
-    add_texts(plan_.assumptions, kAssumedLabel);
+    // The notes of a drain continue its commands.
+    const bool has_commands = !plan_.start_commands.empty();
+    if (!has_commands) add_texts(plan_.assumptions, kAssumedLabel);
     add_warnings(plan::Severity::Note, kNoteLabel, Safety::Safe, out_.remarks);
     add_texts(plan_.notes, kNoteLabel);
+    if (has_commands) add_texts(plan_.assumptions, kAssumedLabel);
     add_start();
     add_fullest();
     if (!has_operator(plan_.system)) shorten_names();
@@ -263,12 +296,25 @@ class Summariser {
                     code);
   }
 
+  /// A code without a clause of its own gives the verdict the text of its warning.
+  [[nodiscard]] bool is_quoted_by_verdict(const plan::Warning& warning) const {
+    const auto quotes = [&](const Judged& check) {
+      return check.is_preexisting && check.text == warning.text;
+    };
+    // The verdict shortens a longer list.
+    return warning.severity == plan::Severity::Warning && !leaves_problems_to_warnings(review_) &&
+           std::ranges::any_of(review_.checks, quotes) &&
+           std::ranges::count(review_.checks, Level::ExistingProblem, check_level) <=
+               kMostExistingProblems;
+  }
+
   void add_warnings(plan::Severity severity, std::string_view label, Safety level,
                     std::vector<Remark>& into) {
     Groups groups;
     std::vector<std::string> overridden;
     for (plan::Warning warning : merged_warnings(plan_, severity)) {
       if (severity != plan::Severity::Danger && is_hidden(warning.code)) continue;
+      if (warning.subject.name.empty() && is_quoted_by_verdict(warning)) continue;
       if (severity == plan::Severity::Warning && is_overridden(warning.code)) {
         append_once(overridden, "[" + warning.code + "]");
         continue;
@@ -282,7 +328,7 @@ class Summariser {
       text = with_steps(plan_, text, warning.steps);
       const bool is_existing = severity == plan::Severity::Warning && warning.steps.empty() &&
                                has_effect(warning.code, Effect::Existing) &&
-                               leaves_problems_to_warnings(plan_, review_);
+                               leaves_problems_to_warnings(review_);
       groups.add(warning.code, {is_existing ? "Existing problem" : label,
                                 with_code(plan_, text, warning.code),
                                 {},
@@ -310,6 +356,8 @@ class Summariser {
 
   void add_blocks() {
     Groups groups;
+    // Below a danger, "Cause" alone would seem to explain that danger.
+    const std::string_view label = out_.alerts.empty() ? "Cause" : "Cause of the block";
     bool has_unsafe_block = false;
     const Judged* completion = find_by(review_.checks, kCompletion, &Check::code);
     const bool quotes_cause = completion != nullptr && completion->brief.empty();
@@ -322,7 +370,7 @@ class Summariser {
         blocked.observed = {};
       }
 
-      Remark remark{"Cause", cause_text(plan_, blocked), {}, Safety::Blocked};
+      Remark remark{label, cause_text(plan_, blocked), {}, Safety::Blocked};
       if (!peers.empty()) remark.lines.push_back({"The same applies to " + listed(peers) + "."});
       // The cause of a Ganeti block already states its values.
       if (has_operator(plan_.system)) {
@@ -402,6 +450,10 @@ class Summariser {
     Groups groups;
     for (const plan::CodedText& text : texts) {
       if (is_hidden(text.code)) continue;
+      if (text.code == "GROW_COMMAND") {
+        groups.add(text.code, {"Afterwards", "grow the instance", {{text.text, true}}});
+        continue;
+      }
       const CodeRow* row = code_row(text.code);
       const bool has_short_form =
           row != nullptr && row->effect == Effect::None && !row->clause.empty();
@@ -605,7 +657,7 @@ std::string run_text(const plan::Plan& plan, const Run& run, const Tally& tally)
     return (row == nullptr || row->phrase.empty()
                 ? fmt::format("Run {} on {}", step.action, subjects)
                 : fmt::format(fmt::runtime(row->phrase), subjects)) +
-           (plan::parallel_copies(plan) > 0 ? "" : tally.pace());
+           (shows_phases(plan) ? tally.pace() : "");
   };
   const std::string noun =
       row == nullptr || row->noun.empty() ? subject_noun(plan, step) : std::string(row->noun);
@@ -630,12 +682,15 @@ OutlineItem item_of(const plan::Plan& plan, const Run& run) {
   std::string text = run_text(plan, run, tally);
   // The total is at the end of the summary.
   const bool is_total = tally.bytes == static_cast<double>(plan.totals.bytes.value_or(0));
-  if (tally.bytes > 0 && (!is_total || !tally.units.empty())) {
-    text += fmt::format(" ({} {})",
-                        size_text(static_cast<std::int64_t>(std::min(tally.bytes, kMostBytes))),
-                        tally.units.empty() ? "to copy" : "to copy to " + listed(tally.units, 3));
-  }
   const plan::Step& step = *run.front().step;
+  const std::string target = tally.units.empty() ? "" : " to " + listed(tally.units, 3);
+  if (tally.bytes > 0 && !is_total) {
+    text += fmt::format(" ({} to copy{})",
+                        size_text(static_cast<std::int64_t>(std::min(tally.bytes, kMostBytes))),
+                        target);
+  } else if (tally.bytes > 0 && !target.empty() && step.action != "change_tier") {
+    text += fmt::format(" (copies{})", target);
+  }
   OutlineItem item{step.n, run.back().step->n, text + "."};
   if (const ActionRow* row = action_row(run.front().action)) item.sign = row->sign;
   constexpr std::size_t kMostNumbers = 4;

@@ -409,16 +409,18 @@ class SummaryPrinter {
 
   void print_conclusion() {
     const Verdict& verdict = summary_.verdict;
-    // A headline that stands alone already says that nothing changes, and a warning may contradict
-    // it.
+    // The headline says that nothing changes, but a changed value or a note can raise a doubt. A
+    // warning may even contradict it.
+    const auto is_assumption = [](const Remark& one) { return one.label == kAssumedLabel; };
     const bool repeats_no_change =
         has_operator(plan_.system) && plan_.result == plan::Outcome::NoChange &&
-        summary_.alerts.empty() && summary_.remarks.size() + summary_.changes.size() > 0;
+        summary_.alerts.empty() &&
+        !(summary_.changes.empty() && std::ranges::all_of(summary_.remarks, is_assumption));
     if (verdict.assessment.empty() && !repeats_no_change) return;
     out_ += '\n';
     if (verdict.effort.ends_with('.')) {
       std::string more = "-v: " + counted(plan_.steps.size(), "step");
-      if (effort_counts_steps(plan_))
+      if (effort_counts_steps(plan_) || !plan_.stages.empty())
         more = numbers_steps(plan_) ? "-v shows the commands" : "see -v";
       paragraph("Plan: ",
                 fmt::format("{} ({}).", verdict.effort.substr(0, verdict.effort.size() - 1), more),

@@ -34,7 +34,7 @@ enum class Beside : std::uint8_t { Findings, Nothing };
 bool is_left_to_warning(const plan::Plan& plan, const Review& review, const Judged& check) {
   const Level level = check_level(check);
   const bool is_lesser = level == Level::ExistingProblem
-                             ? leaves_problems_to_warnings(plan, review) && !check.is_danger
+                             ? leaves_problems_to_warnings(review) && !check.is_danger
                              : level == Level::Caution && review.level > Level::Caution;
   return is_lesser && contains(plan.warnings, check.cause, &plan::Warning::code);
 }
@@ -194,6 +194,15 @@ std::string tolerance_clause(const plan::Plan& plan, const Review& review) {
                      zone_clause(plan, counts, domains));
 }
 
+/// Whether the fault tolerance falls to zero, and a warning says so.
+bool warns_of_lost_tolerance(const plan::Plan& plan) {
+  const auto says_so = [](const plan::Warning& one) {
+    return one.code == "W-SINGLE-HOST" || one.code == "W-ISOLATION-LOST";
+  };
+  return plan.tolerance && plan.tolerance->after == 0 &&
+         std::ranges::any_of(plan.warnings, says_so);
+}
+
 Safety safety_of(Level level) {
   if (level == Level::Blocked) return Safety::Blocked;
   if (level == Level::Unsafe) return Safety::Unsafe;
@@ -218,14 +227,16 @@ std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses&
     case Level::NoDanger:
       return fmt::format("{}{}.", label, premise);
     case Level::ExistingProblem:
-      return fmt::format("{}: no danger found in the change{}.{}", label, premise,
-                         sentence(" Existing problem: ", take(found.existing), 3));
+      return fmt::format(
+          "{}: no danger found in the change{}.{}", label, premise,
+          sentence(" Existing problem: ", take(found.existing), kMostExistingProblems));
     case Level::Unchecked: {
       const std::string open = unchecked_sentence(found);
       found.lacking = found.unknown = {};
       if (found.existing.empty()) return fmt::format("{}. {}", label, open);
-      return fmt::format("{}: no danger found in the change.{} {}", label,
-                         sentence(" Existing problem: ", take(found.existing), 3), open);
+      return fmt::format(
+          "{}: no danger found in the change.{} {}", label,
+          sentence(" Existing problem: ", take(found.existing), kMostExistingProblems), open);
     }
     case Level::Caution:
       return because(": ", found.cautions, 6);
@@ -247,7 +258,8 @@ void add_judgement(const plan::Plan& plan, const Review& review, Beside beside, 
   // After a failure, what else holds is a detail, unless the user can still run the steps.
   const bool shows_passes =
       has_operator(plan.system) ? review.level < Level::Caution : found.dangers.empty();
-  std::string tolerance = tolerance_clause(plan, review);
+  const bool is_repeated = beside == Beside::Findings && warns_of_lost_tolerance(plan);
+  std::string tolerance = is_repeated ? "" : tolerance_clause(plan, review);
   if (review.level == Level::Safe && !tolerance.empty())
     found.passed.insert(found.passed.begin(), std::exchange(tolerance, ""));
   verdict.assessment = assessment_of(plan, review, found);
@@ -257,7 +269,7 @@ void add_judgement(const plan::Plan& plan, const Review& review, Beside beside, 
   verdict.details = {tolerance.empty() ? "" : capitalized(tolerance) + ".",
                      shows_passes ? sentence("Passed: ", found.passed) : "",
                      is_stuck(plan) ? "" : unchecked_sentence(found),
-                     sentence("Existing problem: ", found.existing, 3),
+                     sentence("Existing problem: ", found.existing, kMostExistingProblems),
                      sentence("Other findings: ", found.cautions)};
   std::erase(verdict.details, "");
 }
@@ -311,9 +323,7 @@ std::string_view verdict_label(Level level) {
       .at(static_cast<std::size_t>(level));
 }
 
-bool leaves_problems_to_warnings(const plan::Plan& plan, const Review& review) {
-  return has_operator(plan.system) && review.level >= Level::Caution;
-}
+bool leaves_problems_to_warnings(const Review& review) { return review.level >= Level::Caution; }
 
 Level check_level(const Judged& check) {
   if (check.result == CheckResult::Passed) return Level::Safe;
@@ -404,7 +414,7 @@ std::vector<std::string> work_counts(const plan::Plan& plan) {
     return {steps + (plan.totals.replaced && stops_early(plan) ? " before the block" : "")};
 
   const std::size_t phases = phases_of(plan).size();
-  if (phases == plan.steps.size()) return {steps};
+  if (phases == plan.steps.size() || !shows_phases(plan)) return {steps};
   return {fmt::format("{} in {}", steps, counted(phases, phase_word(plan.system)))};
 }
 
@@ -422,6 +432,11 @@ std::string rebalancing_text(const plan::Plan& plan) {
 }  // namespace
 
 bool effort_counts_steps(const plan::Plan& plan) { return pod_counts(plan).empty(); }
+
+bool shows_phases(const plan::Plan& plan) {
+  // Parallel copies do not wait for the phases, and a rolling reboot counts its groups of nodes.
+  return plan::parallel_copies(plan) == 0 && !contains(plan.steps, "reboot", &plan::Step::action);
+}
 
 bool is_estimated_in_full(const plan::Plan& plan) {
   return !has_operator(plan.system) && plan::is_paced(plan) &&
@@ -443,33 +458,60 @@ bool has_uncounted_bytes(const plan::Plan& plan) {
           std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; }));
 }
 
-std::string effort_of(const plan::Plan& plan, bool finishes) {
-  if (plan.steps.empty()) return "";
-  if (plan.system == plan::System::Pool) return wave_effort(plan);
+namespace {
+
+bool is_amount_unknown(const plan::Plan& plan) {
   const auto& bytes = plan.totals.bytes;
-  const bool is_partial = has_uncounted_bytes(plan);
-  const bool has_bytes = bytes.value_or(0) > 0;
-  const bool is_unknown = !has_bytes && table_of(plan.system).tracks_data && (!bytes || is_partial);
-  std::vector<std::string> parts = work_counts(plan);
-  if (has_bytes) {
-    parts.push_back(fmt::format("{}{} to copy{}", is_partial ? "at least " : "", size_text(*bytes),
-                                rebalancing_text(plan)));
-  } else {
-    parts.emplace_back(is_unknown ? "an unknown amount of data to copy" : "no data to copy");
-  }
-  const bool omits_copying = is_unknown || (has_bytes && !has_copy_times(plan));
+  return bytes.value_or(0) <= 0 && table_of(plan.system).tracks_data &&
+         (!bytes || has_uncounted_bytes(plan));
+}
+
+std::string data_text(const plan::Plan& plan) {
+  const std::int64_t bytes = plan.totals.bytes.value_or(0);
+  if (bytes <= 0)
+    return is_amount_unknown(plan) ? "an unknown amount of data to copy" : "no data to copy";
+  return fmt::format("{}{} to copy{}", has_uncounted_bytes(plan) ? "at least " : "",
+                     size_text(bytes), rebalancing_text(plan));
+}
+
+/// A sentence after a space. Empty if the plan has no time, and no rate would give it one.
+std::string time_sentence(const plan::Plan& plan) {
+  const bool has_bytes = plan.totals.bytes > 0;
+  const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0);
+  if (seconds <= 0) return has_bytes ? " Add --rate to estimate the time." : "";
+
+  // No step has the data that FoundationDB rebalances, but a rate still gives it a time.
+  const bool has_rate = has_copy_times(plan) ||
+                        (plan.system == plan::System::Fdb && plan.options.find("rate") != nullptr);
+  const bool omits_copying = is_amount_unknown(plan) || (has_bytes && !has_rate);
   const bool is_estimate =
       !omits_copying &&
       (has_operator(plan.system) ? plan::is_paced(plan) : is_estimated_in_full(plan));
-  const std::string work = join(parts, ", ");
-  if (!finishes) return work + ".";
-  if (const std::int64_t seconds = plan.totals.seconds_at_least.value_or(0); seconds > 0) {
-    return fmt::format(
-        "{}. {} {}{}.", work, is_estimate ? "About" : "At least",
-        duration_text(is_estimate ? plan.totals.seconds_expected.value_or(seconds) : seconds),
-        omits_copying ? ", plus copying" : "");
-  }
-  return work + (has_bytes ? ". Add --rate to estimate the time." : ".");
+  return fmt::format(
+      " {} {}{}.", is_estimate ? "About" : "At least",
+      duration_text(is_estimate ? plan.totals.seconds_expected.value_or(seconds) : seconds),
+      omits_copying ? ", plus copying" : "");
+}
+
+}  // namespace
+
+std::string effort_of(const plan::Plan& plan, bool finishes) {
+  if (plan.steps.empty()) return "";
+  if (plan.system == plan::System::Pool) return wave_effort(plan);
+  return fmt::format("{}, {}.{}", join(work_counts(plan), ", "), data_text(plan),
+                     finishes ? time_sentence(plan) : "");
+}
+
+std::string sums_of_stages(const plan::Plan& procedure, bool finishes) {
+  if (procedure.steps.empty()) return "";
+  const auto is_sum = [&](std::optional<std::int64_t> plan::Totals::*total) {
+    const auto adds = [&](const plan::Plan& stage) { return stage.totals.*total > 0; };
+    return std::ranges::count_if(procedure.stages, adds) > 1;
+  };
+  return fmt::format(
+      "{} in all{}.{}", counted(procedure.steps.size(), "step"),
+      is_sum(&plan::Totals::bytes) ? ", " + data_text(procedure) : "",
+      finishes && is_sum(&plan::Totals::seconds_at_least) ? time_sentence(procedure) : "");
 }
 
 namespace {

@@ -47,8 +47,14 @@ bool is_estimated_in_full(const plan::Plan& plan);
 /// Counts, data and, if the change finishes, its time. Empty if the plan has no steps.
 std::string effort_of(const plan::Plan& plan, bool finishes);
 
-/// Whether that text counts the steps instead of the pods.
+/// The same below the stages of a procedure. A total to which only one stage adds is left out.
+std::string sums_of_stages(const plan::Plan& procedure, bool finishes);
+
+/// Whether effort_of() counts the steps instead of the pods.
 bool effort_counts_steps(const plan::Plan& plan);
+
+/// Whether a summary says how the steps are spread over the phases of the plan.
+bool shows_phases(const plan::Plan& plan);
 
 /// Only --rate or a rate limit gives a duration to a step that copies.
 bool has_copy_times(const plan::Plan& plan);

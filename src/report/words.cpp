@@ -174,7 +174,7 @@ std::string change_text(const plan::Change& change) {
 
 std::string difference_text(const plan::Difference& difference) {
   std::string remark = difference.reason;
-  if (difference.coverage == plan::Coverage::Tuning) remark = "tuning";
+  if (difference.coverage == plan::Coverage::Tuning) remark = "a performance or logging setting";
   if (difference.coverage == plan::Coverage::Reported) remark = "see the findings";
   if (difference.coverage == plan::Coverage::NoEffect) remark.insert(0, "no effect: ");
   if (difference.coverage == plan::Coverage::Unchecked)

@@ -89,7 +89,7 @@ class Summaries(WithScratch):
                          r" \+ Create .* Plan: .* No danger found")
 
     def test_a_refused_plan_still_answers_for_undo_and_clients(self):
-        self.assertIn("To undo: reverting the edit may not repair",
+        self.assertIn("To undo: reverting the edit may not be enough",
                       prose("hfdb", "plan", "--current", DENSITY, "--set", "databaseConfiguration.redundancy_mode=single"))
         self.assertRegex(prose("htidb", "drain", "--current", LEDGER, "--node", "node-1", "--node", "node-2"), "Can be undone: .* Clients: an outage")
         self.assertRegex(prose("htidb", "plan", "--current", LEDGER, "--set", "tikv.replicas=2"), "Cannot be undone: .* Clients: ")
@@ -109,6 +109,40 @@ class Summaries(WithScratch):
         inputs = ("--current", harness.ROOT / "data/fdb/orders", "--now", "2026-12-01T12:00:00Z")
         self.assertEqual(1, prose("hfdb", "drain", "--temporary", "--zone", "west", *inputs, "--save-plan", saved).count(cause))
         self.assertIn(cause, prose("hplan", "check", saved, *inputs))
+
+    def test_a_fact_is_stated_once(self):
+        data = harness.ROOT / "data"
+        orders, billing = ("hfdb", "plan", data / "fdb/orders"), ("htidb", "plan", data / "tidb/billing")
+        for command, fact in (
+                (orders, "nothing to do|No changes"),
+                ((*orders, "--set", "version=7.1.60"), "fdbcli"),
+                ((*orders, "--set", "databaseConfiguration.redundancy_mode=single"), "now, but not afterwards"),
+                ((*billing, "--set", "tikv.replicas=2"), "3 replicas"),
+                ((*billing, "--set", "tikv.replicas=9", "--then", "--set", "version=v8.5.6"), "GiB to copy"),
+                (("hbal", "-t", data / "ganeti/office.data", "-O", "hv06", "-E", "--summary"), "exclusion tag"),
+                (("hroller", "-t", data / "ganeti/two-tiers.data", "--summary"), "[Dd]owntime"),
+                (("hcheck", "-t", data / "ganeti/two-tiers.data", "--what-if", "tier=mail:vg-hdd", "--summary"), "390.4 GiB")):
+            with self.subTest(command):
+                self.assertEqual(1, len(re.findall(fact, prose(*command))), screen(*command))
+
+    def test_a_block_does_not_hide_a_possible_outage(self):
+        edits = ("--set", "pd.replicas=2", "--set", "tikv.requests.storage=400Gi")
+        self.assertRegex(prose("htidb", "plan", harness.ROOT / "data/tidb/billing", *edits), "Danger: .* Cause of the block: .* an outage cannot be ruled out")
+
+    def test_a_fix_lowers_only_the_request_that_is_too_large(self):
+        plan = harness.plan("htidb", "plan", harness.ROOT / "data/tidb/billing", "--set", "tikv.requests.cpu=64", status=3)
+        self.assertIn(["tikv.requests.cpu=16"], [remedy.get("set") for remedy in plan["blocked"][0]["remedies"]])
+
+    def test_a_rate_gives_the_rebalancing_a_time(self):
+        command = ("hfdb", "plan", harness.ROOT / "data/fdb/orders", "--set", "processCounts.storage=7")
+        self.assertIn("plus copying", prose(*command))
+        self.assertNotIn("plus copying", prose(*command, "--rate", 80))
+
+    def test_a_procedure_sums_up_what_several_stages_do(self):
+        text = prose("htidb", "plan", harness.ROOT / "data/tidb/billing", "--set", "tikv.replicas=9", "--then", "--set", "tikv.replicas=6")
+        *stages, total = map(float, re.findall(r"([\d.]+) GiB to copy", text))
+        self.assertEqual(2, len(stages))
+        self.assertAlmostEqual(sum(stages), total, delta=0.1)
 
     def test_the_upgrade_of_one_hall_depends_on_the_others(self):
         halls = harness.ROOT / "data/fdb/halls"

@@ -259,7 +259,7 @@ class Table : RemedyContext {
   }
 
   void space() {
-    count_class(ProcessClass::Storage, "add storage pods to hold the data");
+    count_class(ProcessClass::Storage, "use enough storage pods to hold the data");
     larger_volumes();
     const auto groups = static_cast<int>(
         std::ranges::count(snapshot.groups, ProcessClass::Storage, &ProcessGroup::process_class));

@@ -39,7 +39,7 @@ std::string fact_lines(const Analysis& analysis, const std::string& unit, bool h
   std::string text = status_line("available", available);
   // The conditions below say what is missing.
   if (analysis.is_available)
-    text += status_line("replication", analysis.replication.empty() ? "full" : "see below");
+    text += status_line("replication", analysis.replication.empty() ? "full" : "degraded");
   std::string coordinators = fmt::format("{} of {} reachable", analysis.coordinators_reachable,
                                          analysis.coordinators_total);
   if (!analysis.coordinators.empty()) coordinators += "; " + analysis.coordinators;
@@ -154,8 +154,7 @@ operators::Activity activity_of(const Analysis& analysis, const World& now,
       activity.unfinished.insert(group.id);
   }
   if (!rest.steps.empty() && rest.steps.front().reason.code == "failure-detection")
-    activity.change =
-        "None yet. The operator replaces the failed process groups unless they recover.";
+    activity.change = "None, unless the unhealthy process groups stay down.";
   if (rest.steps.empty() && !analysis.is_available)
     activity.change = "None while the database is unavailable.";
   const auto emptied =

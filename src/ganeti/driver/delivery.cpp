@@ -23,6 +23,7 @@
 #include "ganeti/model/ganeti_release.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "report/checks.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -153,9 +154,8 @@ Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& se
     fails = ballast::cli::fails(*plan, how.fail_on);
     // The text of htools has no verdict, so it would not say why the status is 3.
     if (fails && output.is_text()) {
-      const report::Verdict verdict = report::verdict_of(*plan);
-      output.note(fmt::format("{}: {} {}\n", output.role(), verdict.assessment,
-                              fmt::join(verdict.details, " ")));
+      const report::Verdict verdict = report::lone_verdict(*plan, report::review_of(*plan));
+      output.note(fmt::format("{}: {}\n", output.role(), report::assessment_text(verdict)));
     }
     // A broken rule with a penalty has a warning too, but is not worth a mail.
     if (how.quiet_if_nothing && !meets_goals(snapshot.cluster, snapshot.state, part))

@@ -320,7 +320,8 @@ std::string to_string(const RoomSpec& room) {
 
 Instance instance_of(const RoomSpec& room) {
   Instance instance;
-  instance.name = instance.alias = "new instance";
+  instance.name = "(new)";
+  instance.alias = "new instance";
   instance.memory_mib = room.memory_mib;
   instance.vcpus = room.vcpus;
   instance.disk_template = room.disk_template;

@@ -327,7 +327,9 @@ std::string headline_of(const plan::Plan& plan, const std::string& tier, std::si
   if (goes == 0)
     return fmt::format("{} cannot move to {}.", counted(plan.blocked.size(), "instance"), tier);
   if (!plan.blocked.empty()) text += fmt::format("; {} cannot move", plan.blocked.size());
-  if (stopped > 0) text += fmt::format(". {} is copied during downtime", size_text(stopped));
+  // The verdict names the downtime, and the totals have the size of the whole copy.
+  if (stopped > 0 && stopped != plan.totals.bytes)
+    text += fmt::format(". {} is copied during downtime", size_text(stopped));
   return text + ".";
 }
 

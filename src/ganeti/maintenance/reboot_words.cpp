@@ -4,7 +4,6 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/plan/effects.hpp"
 
 #include <fmt/format.h>
 
@@ -134,12 +133,10 @@ plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
 }
 
 plan::CodedText master_risk(const Cluster& cluster, NodeId master) {
-  return {
-      "MASTER",
-      fmt::format("{} is the master, so its reboot ends the script from --format shell. When the "
-                  "node is back, run the script again with --resume-from and the last step that it "
-                  "announced",
-                  cluster[master].name)};
+  return {"MASTER", fmt::format("{} is the master. If you run the plan there as a script (--format "
+                                "shell), the reboot ends that script. When the node is back, run "
+                                "it again with --resume-from and the last step that it announced",
+                                cluster[master].name)};
 }
 
 void add_stop_warnings(plan::Plan& plan, const std::vector<int>& steps,
@@ -205,8 +202,6 @@ std::string reboot_headline(const plan::Plan& plan, std::size_t groups) {
   std::string text =
       fmt::format("Reboot {}{} in {}", part, counted(nodes + plan.deferred.size(), "node"),
                   counted(groups, "group"));
-  if (const std::size_t stopped = plan::downtime_of(plan).names.size(); stopped > 0)
-    text += ", with downtime for " + counted(stopped, "instance");
   if (moved > 0) {
     text += fmt::format("; {} {} away and back", counted(moved, "instance"),
                         of_count(moved, "moves", "move"));

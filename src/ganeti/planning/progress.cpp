@@ -319,7 +319,7 @@ class WatchedState final : public plan::ReplayState {
       plan.warnings.push_back(
           {"N_PLUS_ONE_DEEPER",
            plan::Severity::Warning,
-           fmt::format("{} already fails N+1, and the memory that it lacks grows to {} MiB", name,
+           fmt::format("{} gets further from N+1: it lacks up to {} MiB of memory", name,
                        deeper.most_mib),
            deeper.steps,
            {"node", name, ""}});

@@ -49,6 +49,8 @@ std::string report_text(const HealthReport& health, bool is_verbose) {
   text += resilience_lines(health.resilience);
   std::vector<std::string> assumed;
   std::map<judge::Kind, std::size_t> counts;
+  std::string_view last_label;
+  std::vector<std::string> last_pods;
   for (const judge::Condition& one : health.conditions) {
     const Grade grade = grade_of(one.kind);
     const bool is_work =
@@ -59,7 +61,11 @@ std::string report_text(const HealthReport& health, bool is_verbose) {
       std::string_view label = grade == Grade::Note ? "note" : "problem";
       if (grade == Grade::Progress) label = "in progress";
       if (one.kind == judge::Kind::DangerAhead) label = "danger";
-      text += status_line(label, finding_of(one).text);
+      // Conditions of the same pods describe one fault, so they share a label.
+      const bool continues = label == last_label && !one.pods.empty() && one.pods == last_pods;
+      text += status_line(continues ? "" : label, finding_of(one).text);
+      last_label = label;
+      last_pods = one.pods;
     }
   }
   for (const auto& [kind, count] : counts) {

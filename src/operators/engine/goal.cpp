@@ -550,12 +550,12 @@ void GoalAnswer::add_to(plan::Plan& plan) const {
   else if (plan.totals.added > 0)
     plan.assumptions.push_back(
         {"A-GOAL-PLACEMENT",
-         "the new pods are spread as planned; confirm the goal with status afterwards"});
+         "the new pods are spread as planned; check the goal with the status command afterwards"});
   if (!edit.commands.empty())
     plan.warnings.push_back(
         {"W-GOAL-COMMANDS",
          plan::Severity::Warning,
-         "the goal needs settings that the database stores itself, and it then copies replicas",
+         "the commands change settings that are stored in the database, not in the manifest",
          {},
          {}});
   if (block) plan.blocked.insert(plan.blocked.begin(), *block);

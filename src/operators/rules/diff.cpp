@@ -305,7 +305,8 @@ void claim_settings(const Configuration& before, const Configuration& after,
         before.settings.is_null() && finding.judgement == Judgement::Sensitive;
     if (!is_listed && coverage == Coverage::Unchecked && !is_new_server)
       append_once(plan.assumptions,
-                  {"A-SETTING-UNKNOWN", fmt::format("{} works ({})", where, finding.text)});
+                  {"A-SETTING-UNKNOWN",
+                   fmt::format("{} is valid after the change: {}", where, finding.text)});
     for (plan::Warning& one : warnings) {
       if (!is_said || one.severity == plan::Severity::Danger)
         append_once(plan.warnings, std::move(one));

@@ -463,10 +463,11 @@ class DrainPlanner {
     for (const DrainedPod& one : pods_) {
       const ComponentRow& row = row_of(one.set->component);
       wave_.add({"stop-pod", {subject_of(one)}, "its node goes down"});
-      if (row.is_store()) wave_.limit_time(1800, "PD by default gives up a store");
+      if (row.is_store())
+        wave_.limit_time(1800, "PD by default gives up a store (max-store-down-time)");
       if (may_fail_over(row))
         wave_.limit_time(input_.options.failover_period_s[index_of(Component::Pd)],
-                         "the operator can replace a PD member");
+                         "the operator can replace a PD member (pd-failover-period)");
     }
   }
 

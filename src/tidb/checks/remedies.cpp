@@ -407,11 +407,15 @@ void smaller_requests(Candidates& into, const BlockedSet& at) {
       std::min(spec.placement.memory_bytes, smallest->memory_bytes - smallest->used_memory_bytes);
   if (cpu == spec.placement.cpu_milli && memory == spec.placement.memory_bytes) return;
   if (cpu <= 0 || memory <= 0) return;
+
+  std::vector<std::string> lowered;
+  if (cpu < spec.placement.cpu_milli)
+    lowered.push_back(at.assignment(at.requests_key() + ".cpu", kube::format_cpu(cpu)));
+  if (memory < spec.placement.memory_bytes)
+    lowered.push_back(at.assignment(at.requests_key() + ".memory", kube::format_bytes(memory)));
   into.add(fmt::format("lower the requests to fit the smallest node, {}", smallest->name),
-           {Loss::Wish, "the pods get fewer resources than desired"},
-           {at.assignment(at.requests_key() + ".cpu", kube::format_cpu(cpu)),
-            at.assignment(at.requests_key() + ".memory", kube::format_bytes(memory))},
-           {}, at.edit([cpu, memory](SetSpec& set) {
+           {Loss::Wish, "the pods get fewer resources than desired"}, std::move(lowered), {},
+           at.edit([cpu, memory](SetSpec& set) {
              set.placement.cpu_milli = cpu;
              set.placement.memory_bytes = memory;
            }));

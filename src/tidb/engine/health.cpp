@@ -78,7 +78,7 @@ std::vector<std::vector<std::string>> lines_of(const report::DataTable& table) {
 
 /// Adds what the inputs show of the assessment to the summary, and returns it in words.
 std::string add_assessment(const Input& input, const ZoneFinder& zones,
-                           report::Document& document) {
+                           const operators::Resilience& whole, report::Document& document) {
   const Live& live = input.live;
   const StoreChanges stores = tikv_stores(input, live);
   const Assessment state = assess(live, stores);
@@ -89,7 +89,9 @@ std::string add_assessment(const Input& input, const ZoneFinder& zones,
       !contains(live.assumptions, "A-MEMBER-HEALTH", &Remark::code)) {
     document.summary.set("pd_member_failures", state.pd.spare());
     if (state.pd.holds())
-      facts.push_back("PD tolerates the failure of " + counted(state.pd.spare(), "member"));
+      facts.push_back(state.pd.spare() == 0
+                          ? "PD tolerates no further failure"
+                          : "PD tolerates the failure of " + counted(state.pd.spare(), "member"));
   }
   if (const std::string zone = critical_pd_zone(live, zones).value_or("");
       !zone.empty() && !has_unseen_peers(input, Component::Pd))
@@ -97,11 +99,14 @@ std::string add_assessment(const Input& input, const ZoneFinder& zones,
   if (live.stores_known && state.regions.voters > 0 &&
       (stores.are_rules_known || live.placement_rules_off)) {
     document.summary.set("tolerated_failure", tolerance_value(state.tolerance));
-    facts.push_back(state.tolerance.count == 0
-                        ? "Some Regions tolerate no further failure"
-                        : "All Regions tolerate the failure of " + tolerance_text(state.tolerance));
-    if (state.regions.holds() && !state.writes.holds())
-      facts.back() = "Some or all Regions cannot commit writes";
+    if (state.regions.holds() && !state.writes.holds()) {
+      facts.emplace_back("Some or all Regions cannot commit writes");
+    } else if (state.tolerance.count == 0) {
+      facts.emplace_back("Some Regions tolerate no further failure");
+    } else if (state.tolerance.count > 1 || whole.survives_zone_loss() != true) {
+      // Otherwise, the report says the same of the whole database.
+      facts.push_back("All Regions tolerate the failure of " + tolerance_text(state.tolerance));
+    }
     if (stores.zone_label.empty() && !live.nodes_known)
       facts.emplace_back(is_pd_only(live) ? "The stores have no zone label"
                                           : "The zones are not known (give --nodes)");
@@ -406,14 +411,15 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
        {&input.live.assumptions, &input.desired.remarks, &input.live.remarks}) {
     for (const Remark& one : *remarks) assumptions.push_back({one.code, one.text});
   }
-  if (const std::string facts = add_assessment(input, zones, document); !facts.empty()) {
+  health.resilience = resilience_of(input);
+  if (const std::string facts = add_assessment(input, zones, health.resilience, document);
+      !facts.empty()) {
     document.findings.push_back({ballast::Severity::Note, "N-STATE", facts});
     health.facts = operators::status_line("state", facts + ".");
   }
   for (const plan::CodedText& one : assumptions)
     document.findings.push_back({ballast::Severity::Note, one.code, one.text});
 
-  health.resilience = resilience_of(input);
   health.tables = [document] { return tables_text(document); };
   health.has_progress = asked.has_progress;
   if (asked.has_progress && has_operator) {

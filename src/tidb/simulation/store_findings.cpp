@@ -421,12 +421,12 @@ class StoreCheck {
                                 : fmt::format("between {} % and {}", percent(least), percent(most));
     const bool is_resized =
         is_tikv_ && contains(outcome_.notes, "N-STORE-SPACE", &plan::CodedText::code);
-    std::string text =
-        fmt::format("{}the fullest {} store {} ({})", is_resized ? "with the old sizes, " : "",
-                    is_tikv_ ? "TiKV" : "TiFlash",
-                    start == end ? fmt::format("is {} % full before and after", end)
-                                 : fmt::format("goes from {} % to {} %", start, end),
-                    after.pod);
+    std::string text = fmt::format("{}the fullest {} store {} ({})",
+                                   is_resized ? "without the new volume sizes, " : "",
+                                   is_tikv_ ? "TiKV" : "TiFlash",
+                                   start == end ? fmt::format("is {} % full before and after", end)
+                                                : fmt::format("goes from {} % to {} %", start, end),
+                                   after.pod);
     const Fullness& peak = expected().peak;
     if (percent(peak.share) > percent(std::max(most, forecast_.fullest_before.share)))
       text += fmt::format(", and peaks at {} % on the way ({})", percent(peak.share), peak.pod);
