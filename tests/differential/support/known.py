@@ -122,7 +122,25 @@ def request_names_are_matched(case, reference, ours):
         and b"but the cluster of -t or --simulate has" in ours.stderr + ours.stdout
 
 
+CHOICE = re.compile(rb"(?<=score: )[\d.]+|node\d+\.lab")
+CANDIDATE = re.compile(rb"(?m)^ (node\S+) +(\S+) +([\d.]+) fits")
+
+
+def ranked_by_capacity(case, reference, ours):
+    """Only the chosen nodes and their score differ. htools must still choose a candidate with the lowest score in our --explain."""
+    candidates = CANDIDATE.findall(ours.stderr)
+    if case.tool != "hail" or not case.ours_files or not candidates or reference.status != ours.status:
+        return False
+    lowest = min((score for *_, score in candidates), key=float)
+    best = [b'["%s"]' % b'","'.join(node for node in nodes if node != b"-") for *nodes, score in candidates if score == lowest]
+    printed = re.findall(rb"(?<=score: )[\d.]+", reference.stdout)
+    is_best = any(nodes in reference.stdout for nodes in best) and (not printed or lowest in printed)
+    return is_best and CHOICE.sub(b"", reference.stdout) == CHOICE.sub(b"", ours.stdout)
+
+
 DIFFERENCES = [
+    Difference("with storage units, capacity decides instead of the score",
+               "the score would fill small volume groups first; ballast-storage(7) has the order", ranked_by_capacity),
     Difference("advice after an error", "ours adds the HTTP status and the option that helps, or how to mark a dead node offline",
                advice_after_an_error),
     Difference("hscan writes the corrected memory of KVM nodes",

@@ -82,5 +82,5 @@ def with_storage(rng, made):
     elif chance < 0.25 and document.value["nodes"] and document.value["request"]["type"] != "allocate-secondary":
         made.files["request.json"] = storage.make_mirrorable_request(document)
         made.ours_files = {"request.json": storage.mirrored_request}
-        made.only_stdout = True
+        made.ours_words, made.only_stdout = [["--explain"]], True
     return made
