@@ -122,7 +122,7 @@ class OneDiff(Case):
     def test_the_summary_and_the_stored_plan_have_the_same_differences(self):
         after = edited(FDB, **{PARAMETERS: ["knob_max_outstanding=128"]})
         text = " ".join(self.run_tool(FDB, after).stdout.split())
-        self.assertIn("customParameters.knob_max_outstanding: not set -> 128 (tuning)", text)
+        self.assertIn("customParameters.knob_max_outstanding: not set -> 128 (a performance or logging setting)", text)
         shown = subprocess.run([self.bin / "hplan", "show", "-"], input=self.run_tool(FDB, after, "--json").stdout, capture_output=True,
                                text=True, check=True)
         self.assertEqual(" ".join(shown.stdout.split()), text)

@@ -473,13 +473,13 @@ class RollPlanner {
                                                      listed(mapped(kept, std::identity()), 3)});
     const bool is_partial = !planned_.empty() && planned_ != nodes_;
     plan_.headline = fmt::format(
-        "Roll {}{}{}. {}.", is_partial ? fmt::format("{} of ", planned_.size()) : "",
+        "Roll {}{}{}, which affects {}.", is_partial ? fmt::format("{} of ", planned_.size()) : "",
         counted(nodes_.size(), "node"),
         planned_.empty() ? "" : " in " + counted(plan_.totals.phases, "wave"),
-        affected_.empty() ? "No database pod is affected"
-                          : fmt::format("This affects the {} {}",
-                                        of_count(affected_.size(), "database", "databases"),
-                                        listed(mapped(affected_, std::identity()), 3)));
+        affected_.empty()
+            ? "no database pod"
+            : fmt::format("the {} {}", of_count(affected_.size(), "database", "databases"),
+                          listed(mapped(affected_, std::identity()), 3)));
     plan_.tool_version = kVersion;
     plan_.totals.steps = std::ssize(plan_.steps);
     plan_.result = plan::outcome_of(plan_);
