@@ -528,7 +528,8 @@ Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
   document.tool = "hspace";
   document.options = capacity_shaping(settings, options);
   document.summary.set("nodes_to_add", is_enough ? Value(last.added) : Value())
-      .set("limited_by", resource.empty() ? Value() : Value(resource));
+      .set("limited_by", resource.empty() ? Value() : Value(resource))
+      .set("instances_needing_moves", last.repacked);
   document.findings = why_findings(findings);
   document.tables.push_back(
       {"added_nodes", {"nodes", "instances"}, mapped(trials, [](const NodeTrial& one) {
