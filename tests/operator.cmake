@@ -61,6 +61,12 @@ ballast_script_test(operator/summaries operator scripts/summaries.py --bin "${CM
 ballast_script_test(operator/directories operator operator/directories_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/samples operator operator/samples_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/stages operator operator/stages_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+# In these clusters, a fault and the timing of new pods make the operator choose other coordinators.
+foreach(law_and_case "fault;4" "progress;19")
+  list(POP_FRONT law_and_case law)
+  ballast_script_test(operator/laws-${law}-${law_and_case} operator operator/laws/run.py --bin "${CMAKE_BINARY_DIR}/bin"
+                      --seed 1 --db fdb --law ${law} --case ${law_and_case})
+endforeach()
 ballast_script_test(operator/routes operator operator/laws/routes.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/survival operator operator/survival_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/intermediate-states operator operator/intermediate_states_test.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -150,15 +150,21 @@ void find_other_contents(const Plan& planned, const Plan& today, const Match& ma
   }
   // If a removal is later than planned, a batch also reaches the pod that is leaving.
   std::set<std::string_view> leaving;
+  // If a pod starts earlier than planned, the operator can choose it as a coordinator.
+  std::set<std::string_view> joining;
   for (const PlacedPod& pod : planned.pods) {
     if (!pod.after) leaving.insert(pod.name);
+    if (pod.after && !pod.before) joining.insert(pod.name);
   }
 
   for (const Match::Pair& pair : match.pairs) {
     const Step& step = step_numbered(planned, pair.planned);
     const Step& now = step_numbered(today, pair.today);
     const auto is_new = [&](const Subject& object) {
-      return --entry_for(allowed, now, object) < 0 && (is_strict || !leaving.contains(object.name));
+      const bool depends_on_timing =
+          leaving.contains(object.name) ||
+          (now.action == "change-coordinators" && joining.contains(object.name));
+      return --entry_for(allowed, now, object) < 0 && (is_strict || !depends_on_timing);
     };
     if (const auto names = filtered(objects_of(now), is_new, &Subject::name); !names.empty()) {
       problems.push_back(

@@ -96,13 +96,34 @@ def applied(case: Case, _draw: Random) -> Iterator[Trial]:
 # A worse situation has no better answer.
 
 
+def loses_only_a_zone(answer: Answer) -> bool:
+    """Whether the plan's only finding is that the database no longer survives the loss of a zone."""
+    findings = [check for check in answer.document.get("checks", []) if check["result"] != "passed"]
+    domains, hosts = answer.document.get("fault_domains"), answer.document.get("tolerance")
+    return (len(findings) == 1 and any(one["code"] == "W-SURVIVAL-LOST" for one in answer.document["warnings"])
+            and bool(domains and hosts) and hosts["after"] >= hosts["before"])
+
+
+def coordinators_after(answer: Answer) -> list[str]:
+    return sorted(answer.document["after"].get("coordinators", []))
+
+
 def fault(case: Case, _draw: Random) -> Iterator[Trial]:
-    """A fault never improves a verdict, and status notices it."""
+    """A fault never improves a verdict, and status notices it.
+
+    Beside a failed coordinator, the operator chooses other new ones. If they survive the loss of a zone, the plan rightly lacks that warning.
+    """
     status = case.ask(STATUS, case.faulty)
     yield Trial(status.level > PASS, f"{case.fault}: status says {status}", (status,))
     for question in case.questions:
-        if (healthy := case.ask(question)).level > PASS:
-            yield no_better(f"{question.name} with {case.fault}", healthy, case.ask(question, case.faulty))
+        if (healthy := case.ask(question)).level == PASS:
+            continue
+        faulty = case.ask(question, case.faulty)
+        if faulty.level == PASS and loses_only_a_zone(healthy) and coordinators_after(healthy) != coordinators_after(faulty):
+            end = case.ask(STATUS, case.state(question, case.faulty))
+            yield Trial(end.summary.get("survives_zone_loss") is True, f"{question.name} with {case.fault}: a lost zone is hidden", (faulty, end))
+        else:
+            yield no_better(f"{question.name} with {case.fault}", healthy, faulty)
 
 
 def fewer_inputs(case: Case, draw: Random) -> Iterator[Trial]:
