@@ -222,7 +222,8 @@ std::vector<Hang> Evictions::hangs(const std::set<std::string>& nodes) const {
     if (allowance->now == 0) {
       add("allows no eviction", allowance->fix());
     } else if (count_stranded(pods, nodes) >= allowance->now) {
-      add(fmt::format("allows {}, but {} pods must go, and not all are known to start elsewhere",
+      add(fmt::format("allows {}, but the drain needs {}, so it hangs if an evicted pod cannot "
+                      "start on another node",
                       counted(allowance->now, "eviction"), pods.size()),
           allowance->fix());
     }

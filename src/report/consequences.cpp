@@ -33,6 +33,7 @@ std::vector<ConsequenceRow> applying_rows(const plan::Plan& plan) {
 /// Empty if everything stays available.
 std::string outage_clause(const plan::Plan& plan, const Review& review) {
   std::vector<std::string> parts;
+  if (contains(plan.blocked, "outage", &plan::Blocked::code)) parts.emplace_back(kWholeDatabase);
   for (const Judged& check : review.checks) {
     if (!check.outage.empty()) append_once(parts, check.outage);
   }
@@ -80,10 +81,12 @@ std::optional<Remark> undo_remark(const plan::Plan& plan, const Review& review,
   if (is_temporary_drain(plan))
     return Remark{"Can be undone",
                   "the stopped processes restart with their data, unless they have been replaced."};
-  if (is_complete)
-    return Remark{"Can be undone", stops_early(plan)
-                                       ? "nothing irreversible happens before the block."
-                                       : "revert the edit."};
+  if (is_complete && stops_early(plan))
+    return Remark{"Can be undone", "nothing irreversible happens before the change is blocked."};
+  if (is_complete && has_goal_commands(plan))
+    return Remark{"Can be undone",
+                  "revert the edit, and restore the settings that the commands change."};
+  if (is_complete) return Remark{"Can be undone", "revert the edit."};
   if (!has_danger(plan, review)) return std::nullopt;
   return Remark{"To undo",
                 "reverting the edit may not be enough once pods have failed or data is lost.",
@@ -186,7 +189,7 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
     remarks.push_back({"Clients", fmt::format("{}.", kPossibleOutage), {}, Safety::Caution});
   } else if (is_complete && knows_roles && std::ranges::none_of(review.checks, has_failed)) {
     remarks.push_back({"Clients", stops_early(plan)
-                                      ? "no interruption is expected before the block."
+                                      ? "no interruption is expected before the change is blocked."
                                       : "no interruption is expected."});
   }
   if (std::string text = capacity_text(plan.totals); !text.empty())

@@ -298,7 +298,7 @@ constexpr auto kTidbChecks = std::to_array<CheckRow>({
     {kCompletion, "whether the operator finishes", check_completion},
     {"quorum", "PD's quorum", check_pd_quorum},
     {"replicas", "Region replicas", check_region_replicas},
-    {"service", "the pods that stay up", check_service},
+    {"service", "service availability", check_service},
     {"changefeeds", "whether TiCDC's changefeeds move before a pod stops", check_changefeeds},
     {"data", "the safety of the data"},
     {"free-space", "free space", check_store_space},

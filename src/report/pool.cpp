@@ -50,7 +50,7 @@ std::optional<std::int64_t> shared_margin(const std::vector<PlannedWave>& waves)
 
 /// The margin is that after the database has reacted, for example by recruiting other logs.
 std::string_view after_recovery(std::optional<std::int64_t> margin) {
-  return margin > 0 ? " once the database has recovered" : "";
+  return margin > 0 ? " as soon as other pods have taken over" : "";
 }
 
 void check_availability(Findings& found) {

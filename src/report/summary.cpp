@@ -103,7 +103,6 @@ constexpr auto kImplied = std::to_array<Implied>({
     {"outage-tolerance", "degraded"},
     {"N-IN-PLACE", "W-STORAGE-SHRINK"},
     {"W-EVEN-PD", "W-PD-SMALL"},
-    {"W-PD-SMALL", "W-PD-ISOLATION-LOST"},
     {"W-SINGLE-HOST", "fewer-copies"},
     {"W-TIKV-BELOW-REPLICAS", "B-TIKV-MAXREPLICAS"},
 });
@@ -345,19 +344,17 @@ class Summariser {
   }
 
   /// The same command is permanent for one database and temporary for the other, so a drain first
-  /// says whether it can be undone.
+  /// says whether it can be undone, unless it cannot start at all.
   void add_consequences() {
     const auto graver = std::ssize(out_.alerts);
     append_all(out_.alerts, consequences_of(plan_, review_));
     const auto first = out_.alerts.begin() + graver;
-    if (is_drain(plan_) && first != out_.alerts.end())
+    if (is_drain(plan_) && !plan_.steps.empty() && first != out_.alerts.end())
       std::rotate(out_.alerts.begin(), first, first + 1);
   }
 
   void add_blocks() {
     Groups groups;
-    // Below a danger, "Cause" alone would seem to explain that danger.
-    const std::string_view label = out_.alerts.empty() ? "Cause" : "Cause of the block";
     bool has_unsafe_block = false;
     const Judged* completion = find_by(review_.checks, kCompletion, &Check::code);
     const bool quotes_cause = completion != nullptr && completion->brief.empty();
@@ -370,7 +367,7 @@ class Summariser {
         blocked.observed = {};
       }
 
-      Remark remark{label, cause_text(plan_, blocked), {}, Safety::Blocked};
+      Remark remark{"Why it is blocked", cause_text(plan_, blocked), {}, Safety::Blocked};
       if (!peers.empty()) remark.lines.push_back({"The same applies to " + listed(peers) + "."});
       // The cause of a Ganeti block already states its values.
       if (has_operator(plan_.system)) {
@@ -392,7 +389,12 @@ class Summariser {
     constexpr std::size_t kMostNames = 30;
     const plan::Downtime downtime = plan::downtime_of(plan_);
     if (downtime.names.empty()) return;
-    out_.alerts.push_back({"Downtime", listed(downtime.names, kMostNames), {}, Safety::Caution});
+    out_.alerts.push_back(
+        {"Downtime",
+         fmt::format("{} {}", of_count(downtime.names.size(), "instance", "instances"),
+                     listed(downtime.names, kMostNames)),
+         {},
+         Safety::Caution});
   }
 
   void add_risks() {

@@ -152,7 +152,7 @@ void skip_scheduling(Findings& found) {
 
 constexpr auto kKubernetesChecks = std::to_array<CheckRow>({
     {kCompletion, "whether the operator finishes", check_completion},
-    {"service", "the pods that stay up", check_service},
+    {"service", "service availability", check_service},
     {"scheduling", "scheduling", skip_scheduling},
     {"settings", "the new settings", check_settings},
     {"operator", "the operator's steps", check_modelled},

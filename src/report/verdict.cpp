@@ -411,7 +411,8 @@ std::vector<std::string> work_counts(const plan::Plan& plan) {
   if (plan::parallel_copies(plan) > 0) return {steps};
   if (!effort_counts_steps(plan)) return pod_counts(plan);
   if (has_operator(plan.system))
-    return {steps + (plan.totals.replaced && stops_early(plan) ? " before the block" : "")};
+    return {steps +
+            (plan.totals.replaced && stops_early(plan) ? " before the change is blocked" : "")};
 
   const std::size_t phases = phases_of(plan).size();
   if (phases == plan.steps.size() || !shows_phases(plan)) return {steps};
@@ -450,11 +451,13 @@ bool has_copy_times(const plan::Plan& plan) {
   });
 }
 
+bool has_goal_commands(const plan::Plan& plan) { return plan.goal && !plan.goal->commands.empty(); }
+
 bool has_uncounted_bytes(const plan::Plan& plan) {
   // htidb leaves out the bytes of a step if the size of its store was not given, and those that PD
-  // moves to new stores in the background.
+  // moves in the background, to new stores or after the commands of a goal.
   return plan.system == plan::System::Tidb &&
-         (contains(plan.notes, "N-REBALANCE", &plan::CodedText::code) ||
+         (has_goal_commands(plan) || contains(plan.notes, "N-REBALANCE", &plan::CodedText::code) ||
           std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; }));
 }
 

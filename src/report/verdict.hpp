@@ -59,6 +59,9 @@ bool shows_phases(const plan::Plan& plan);
 /// Only --rate or a rate limit gives a duration to a step that copies.
 bool has_copy_times(const plan::Plan& plan);
 
+/// Whether the goal also needs commands, whose effects the steps do not show.
+bool has_goal_commands(const plan::Plan& plan);
+
 /// Whether the plan copies more data than its total says.
 bool has_uncounted_bytes(const plan::Plan& plan);
 

@@ -81,6 +81,7 @@ class Capacity(Task):
         self.assertIn("15 more instances fit", run(*words, "--format=markdown").stdout.splitlines()[0])
         self.assertIn("At least 3 more", run(*words, "-l", "3").stdout)
         self.assertIn("N+1 already fails on hv01, hv02", run("hspace", "-t", OFFICE, "--summary").stdout)
+        self.assertIn("the disk size of --standard-alloc is ignored", run("hspace", "-t", TIERS, "--standard-alloc=200g,16g,4", "--summary").stdout)
 
     def test_the_variable_of_other_tools_has_no_effect(self):
         self.assertIn("HTS_OK=1", run("hspace", "-t", OFFICE, "--machine-readable", env={"BALLAST_SUMMARY": "true"}).stdout)

@@ -94,7 +94,7 @@ class Summaries(WithScratch):
         self.assertRegex(prose("htidb", "drain", "--current", LEDGER, "--node", "node-1", "--node", "node-2"), "Can be undone: .* Clients: an outage")
         self.assertRegex(prose("htidb", "plan", "--current", LEDGER, "--set", "tikv.replicas=2"), "Cannot be undone: .* Clients: ")
         self.assertRegex(prose("hfdb", "plan", "--current", DENSITY, "--set", "version=7.1.67"),
-                         "Can be undone: .* before the block.* Clients: .* before the block")
+                         "Can be undone: .* before the change is blocked.* Clients: .* before the change is blocked")
         self.assertRegex(prose("hfdb", "drain", "--temporary", "--current", DENSITY, "--node", "node-1", "--node", "node-2"),
                          "Can be undone: .* Clients: an outage")
         self.assertNotIn("Can be undone", prose("htidb", "plan", "--current", LEDGER, "--set", "tikv.dataSubDir=other"))
@@ -121,13 +121,27 @@ class Summaries(WithScratch):
                 ((*billing, "--set", "tikv.replicas=9", "--then", "--set", "version=v8.5.6"), "GiB to copy"),
                 (("hbal", "-t", data / "ganeti/office.data", "-O", "hv06", "-E", "--summary"), "exclusion tag"),
                 (("hroller", "-t", data / "ganeti/two-tiers.data", "--summary"), "[Dd]owntime"),
+                (("hcheck", "-t", data / "ganeti/two-tiers.data", "-q", "--doctor"), "gnt-instance modify"),
                 (("hcheck", "-t", data / "ganeti/two-tiers.data", "--what-if", "tier=mail:vg-hdd", "--summary"), "390.4 GiB")):
             with self.subTest(command):
                 self.assertEqual(1, len(re.findall(fact, prose(*command))), screen(*command))
 
     def test_a_block_does_not_hide_a_possible_outage(self):
         edits = ("--set", "pd.replicas=2", "--set", "tikv.requests.storage=400Gi")
-        self.assertRegex(prose("htidb", "plan", harness.ROOT / "data/tidb/billing", *edits), "Danger: .* Cause of the block: .* an outage cannot be ruled out")
+        self.assertRegex(prose("htidb", "plan", harness.ROOT / "data/tidb/billing", *edits), "Danger: .* Why it is blocked: .* an outage cannot be ruled out")
+
+    def test_the_commands_of_a_goal_count_for_undo_and_copying(self):
+        text = prose("htidb", "plan", harness.ROOT / "data/tidb/billing", "--goal", "hosts=2")
+        self.assertRegex(text, "max-replicas 5 .*Can be undone: revert the edit, and restore the settings")
+        self.assertNotIn("no data to copy", text)
+
+    def test_a_lost_zone_does_not_hide_that_one_member_stops_pd(self):
+        self.assertRegex(prose("htidb", "plan", harness.ROOT / "data/tidb/billing", "--set", "pd.replicas=2"), "W-PD-ISOLATION-LOST.*W-PD-SMALL")
+
+    def test_a_certain_outage_is_not_a_possibility(self):
+        text = prose("hfdb", "drain", "--temporary", harness.ROOT / "data/fdb/orders", "--zone", "north")
+        self.assertIn("Clients: an outage of", text)
+        self.assertNotIn("cannot be ruled out", text)
 
     def test_a_fix_lowers_only_the_request_that_is_too_large(self):
         plan = harness.plan("htidb", "plan", harness.ROOT / "data/tidb/billing", "--set", "tikv.requests.cpu=64", status=3)

@@ -10,7 +10,7 @@ import re
 
 PROSE_KEYS = {"text", "headline", "assessment", "cause", "condition", "substeps", "cycle", "required", "observed"}
 VERDICTS = ("Safe", "Needs review", "Not safe", "Blocked", "Other findings", "Existing problem", "Not checked", "Passed")
-LABELS = ("Danger", "Warning", "Risk", "Cause", "Downtime", "Assumed", "Note", "Later", "To start", "Fix", "Not enough by itself", "Deadlock",
+LABELS = ("Danger", "Warning", "Risk", "Why it is blocked", "Downtime", "Assumed", "Note", "Later", "To start", "Fix", "Not enough by itself", "Deadlock",
           "Can be undone", "Cannot be undone", "Clients", "Extra capacity")
 LABEL = re.compile(rf"^(?:({'|'.join(VERDICTS)})(?=[:,. ])|\s*- (?:\*\*)?({'|'.join(LABELS)}):|- \*\*([\d,-]+)\.)", re.MULTILINE)
 encode = json.JSONEncoder(ensure_ascii=False).encode

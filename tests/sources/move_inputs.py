@@ -91,7 +91,7 @@ class Downtime(InputTest):
     def test_hypervisor_of_the_instance_counts(self):
         master = draining("kvm")
         master.instances["render"]["fields"]["hypervisor"] = "xen-hvm"
-        self.assertRegex(self.summary("-E", master=master), r"Downtime: render(?!,| and)")
+        self.assertRegex(self.summary("-E", master=master), r"Downtime: instance render(?!,| and)")
 
     def test_new_secondary_restarts_nothing(self):
         master = draining(**RESTARTS)
@@ -108,10 +108,10 @@ class Downtime(InputTest):
     def test_other_tools_and_derived_plans(self):
         master = draining(**RESTARTS)
         master.nodes["n1"]["drained"] = False
-        self.assertIn("Downtime: render", self.succeed("hroller", "--summary", master=master).stdout)
+        self.assertIn("Downtime: instance render", self.succeed("hroller", "--summary", master=master).stdout)
         master = draining(**RESTARTS)
         self.succeed("hbal", "-E", "--save-plan=plan.json", master=master)
-        self.assertIn("Downtime: render", self.succeed("hplan", "resume", "plan.json", "--summary", master=master).stdout)
+        self.assertIn("Downtime: instance render", self.succeed("hplan", "resume", "plan.json", "--summary", master=master).stdout)
 
     def test_exec_warns(self):
         master = draining(**RESTARTS)

@@ -292,8 +292,9 @@ void find_unknown_log_space(const Examined& at, judge::Conditions& found) {
 
 void find_unknown_load(const Examined& at, judge::Conditions& found) {
   if (at.db.is_given && !shows_writes(at.world, workers_of(at.world)))
-    found.push_back(
-        {.text = "the logs do not fill, because the status shows no writes", .role = "storage"});
+    found.push_back({.text = "the log disks would last while a storage server is down (the status "
+                             "has no write rate to check this)",
+                     .role = "storage"});
 }
 
 void find_short_log_time(const Examined& at, judge::Conditions& found) {

@@ -246,8 +246,8 @@ std::string shrink_danger(const WarningList& list, const std::string& id) {
   const ProcessGroup* group = list.snapshot.find(id);
   if (group == nullptr) {
     return id +
-           " is new and does not report yet, so shrinking another class marks it for "
-           "removal. Make the two changes one after the other";
+           " has not yet joined the database when another class shrinks, so the operator "
+           "removes it too. Make the two changes one after the other";
   }
   const bool shrinks = wanted_pods(list.desired)[index(group->process_class)] <
                        unmarked_counts(list.snapshot.groups)[index(group->process_class)];

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <range/v3/view/chunk_by.hpp>
 #include <string_view>
 
 #include "ballast/core/collect.hpp"
@@ -94,17 +95,27 @@ std::string severities_text(std::span<const Finding> findings) {
   return text;
 }
 
+bool have_same_advice(const Finding& first, const Finding& second) {
+  return first.code == second.code && first.action == second.action;
+}
+
 }  // namespace
 
 std::string doctor_text(std::span<const Finding> findings) {
   if (findings.empty()) return "\nDoctor: no problems found.\n";
   std::string text = fmt::format("\nDoctor: {}\n", severities_text(findings));
   for (const Severity severity : {Severity::Error, Severity::Warning, Severity::Note}) {
-    for (const Finding& finding : findings) {
-      if (finding.severity != severity) continue;
-      text +=
-          fmt::format("{}: {} [{}]\n", report::severity_word(severity), finding.text, finding.code);
-      if (!finding.action.empty()) text += fmt::format("    -> {}\n", finding.action);
+    const auto alike =
+        filtered(findings, [&](const Finding& one) { return one.severity == severity; });
+    // Neighbours with the same advice share one line of it.
+    for (const auto run : alike | ranges::views::chunk_by(have_same_advice)) {
+      for (const Finding& one : run)
+        text += fmt::format("{}: {} [{}]\n", report::severity_word(severity), one.text, one.code);
+
+      const std::string& action = run.front().action;
+      if (action.empty()) continue;
+      text += fmt::format("    -> {}{}\n",
+                          run.size() > 1 ? fmt::format("for these {}: ", run.size()) : "", action);
     }
   }
   return text;

@@ -264,6 +264,11 @@ class CapacityPresentation::Impl {
                         : size_text(standard.size.disk_mib * kBytesPerMib) + " of",
                     size_text(standard.size.memory_mib * kBytesPerMib),
                     counted(standard.size.vcpus, "vCPU"), text_of(found_.options.disk_template))};
+    if (found_.options.disk_template == DiskTemplate::Diskless && settings_.tool.standard_size &&
+        standard_size().disk_mib > 0)
+      lines.emplace_back(
+          "Warning: the disk size of --standard-alloc is ignored. To count instances with disks, "
+          "give another --disk-template.");
     if (asks_for_tiers()) {
       const std::size_t placed = tiered.run.filled.placed();
       lines.push_back(fmt::format("With decreasing sizes instead, {} {}.",

@@ -112,8 +112,8 @@ std::vector<InstanceAtPlace> explain_group(const Cluster& cluster, const State& 
 namespace {
 
 constexpr std::string_view kLegend =
-    "\nf is a failover or migration, and r:NODE replaces the secondary. During f r:NODE f, the "
-    "instance runs on its secondary, so the rules apply there too.\n";
+    "\nIn a move, f is a failover or migration to the secondary node, and r:NODE makes NODE the "
+    "secondary. The rules also apply to a node that runs the instance only during the move.\n";
 
 std::string move_text(const Cluster& cluster, const ExplainedMove& move) {
   return fmt::format("{} ({})", moves_text(cluster, move.move, move.after),

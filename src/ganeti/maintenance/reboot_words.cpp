@@ -133,9 +133,9 @@ plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
 }
 
 plan::CodedText master_risk(const Cluster& cluster, NodeId master) {
-  return {"MASTER", fmt::format("{} is the master. If you run the plan there as a script (--format "
-                                "shell), the reboot ends that script. When the node is back, run "
-                                "it again with --resume-from and the last step that it announced",
+  return {"MASTER", fmt::format("{} is the master, so its reboot ends a script (--format shell) "
+                                "that runs there. Afterwards, continue the script with "
+                                "--resume-from N, where N is the last step that it printed",
                                 cluster[master].name)};
 }
 

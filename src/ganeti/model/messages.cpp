@@ -63,8 +63,9 @@ class Teller {
   /// Ganeti also rejects an instance that fits exactly.
   [[nodiscard]] std::string memory_shortage() const {
     if (refusal_.wanted <= refusal_.available)
-      return fmt::format("{} MiB of memory, which would leave none unallocated{}", wanted(),
-                         where());
+      return fmt::format(
+          "{} MiB of memory, which is all that is unallocated{}, but some must stay free", wanted(),
+          where());
     return fmt::format("{} MiB of memory, but only {} MiB is unallocated{}", wanted(), available(),
                        where());
   }

@@ -319,7 +319,7 @@ class WatchedState final : public plan::ReplayState {
       plan.warnings.push_back(
           {"N_PLUS_ONE_DEEPER",
            plan::Severity::Warning,
-           fmt::format("{} gets further from N+1: it lacks up to {} MiB of memory", name,
+           fmt::format("{} already fails N+1, and its shortage of memory grows to {} MiB", name,
                        deeper.most_mib),
            deeper.steps,
            {"node", name, ""}});

@@ -329,9 +329,10 @@ void RollFindings::add_deadlines(const std::map<std::int64_t, std::string>& dead
   plan_.warnings.push_back(
       {"W-TIME-LIMIT",
        plan::Severity::Warning,
-       fmt::format("each node takes {}, but {}. Raise the limit for the roll, or shorten the work "
+       fmt::format("each node takes {}, but {}. Raise {} for the roll, or shorten the work "
                    "on each node",
-                   duration_text(60 * node_minutes.value_or(0)), join(missed, "; ")),
+                   duration_text(60 * node_minutes.value_or(0)), join(missed, "; "),
+                   of_count(missed.size(), "that limit", "these limits")),
        {},
        {}});
 }
