@@ -99,12 +99,8 @@ struct Implied {
 constexpr auto kImplied = std::to_array<Implied>({
     {"alias", "not-in-crd"},
     {"cluster-new", "if-running"},
-    {"engine-change", "storage-migration"},
     {"outage-tolerance", "degraded"},
     {"N-IN-PLACE", "W-STORAGE-SHRINK"},
-    {"W-EVEN-PD", "W-PD-SMALL"},
-    {"W-SINGLE-HOST", "fewer-copies"},
-    {"W-TIKV-BELOW-REPLICAS", "B-TIKV-MAXREPLICAS"},
 });
 
 /// Whether other facts of the plan say what this code says. The plans of earlier releases lack

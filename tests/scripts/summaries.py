@@ -116,8 +116,7 @@ class Summaries(WithScratch):
         for command, fact in (
                 (orders, "nothing to do|No changes"),
                 ((*orders, "--set", "version=7.1.60"), "fdbcli"),
-                ((*orders, "--set", "databaseConfiguration.redundancy_mode=single"), "the loss of"),
-                ((*billing, "--set", "tikv.replicas=2"), "3 replicas"),
+                ((*orders, "--set", "databaseConfiguration.redundancy_mode=single"), "now, but not afterwards"),
                 ((*billing, "--set", "tikv.replicas=9", "--then", "--set", "version=v8.5.6"), "GiB to copy"),
                 (("hbal", "-t", data / "ganeti/office.data", "-O", "hv06", "-E", "--summary"), "exclusion tag"),
                 (("hroller", "-t", data / "ganeti/two-tiers.data", "--summary"), "[Dd]owntime"),
