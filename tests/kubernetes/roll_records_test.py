@@ -194,7 +194,9 @@ class Released(RecordTest):
 
     def test_no_wait_is_lost(self):
         def waits(data):
-            return sorted(re.findall("(?m)^(?:ready-pod|settled-pods|processes|peers|healthy-data|replication|budget|settling|deadline) .*", data["facts"]))
+            """A deadline keeps the description that its release gave it, so only its seconds are compared."""
+            kinds = "ready-pod|settled-pods|processes|peers|healthy-data|replication|budget|settling"
+            return sorted(re.findall(rf"(?m)^(?:(?:{kinds}) .*|deadline \d+)", data["facts"]))
 
         for kind in (Tidb, Fdb):
             expected = waits(self.stop_at_the_command(kind))
