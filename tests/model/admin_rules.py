@@ -60,7 +60,9 @@ class World:
         if "together" in rule:
             return [-self.pairs(rule["together"])]
         if "reserve-memory" in rule:
-            return [max(0, rule["reserve-memory"] - self.unallocated(node)) for node in rule["on"] if node in self.total]
+            # If several of these rules match a node, the last one applies.
+            applying = {node: one for one in self.rules if "reserve-memory" in one for node in one["on"]}
+            return [max(0, rule["reserve-memory"] - self.unallocated(node)) for node in rule["on"] if node in self.total and applying[node] is rule]
         return []
 
     def pairs(self, names):
