@@ -469,7 +469,10 @@ std::optional<BalanceResult> better_drain(const DrainTask& task, const BalanceRe
     fewest = faults;
     best = std::move(plan);
   };
-  offer(packed_plan(task, judge), prefers_placer);
+  // If no instance can leave, there are no nodes to choose, and the plan remains that of htools.
+  BalanceResult packed = packed_plan(task, judge);
+  const bool has_chosen = !packed.steps.empty();
+  offer(std::move(packed), prefers_placer && has_chosen);
   // The packer stops at its first clean plan, even if that copies an instance twice.
   const bool has_detour = best && std::ssize(best->steps) > judge.faults_in(task.start).left;
   if (judge.is_clean(fewest) && !has_detour) return best;

@@ -111,8 +111,11 @@ def source(rng):
 
 
 def mirror_options(options):
-    """Without those whose output shows that there are storage units."""
-    return [option for option in options if not option[0].startswith(("-v", "-S", "--save"))]
+    """Without those whose output shows that there are storage units.
+
+    With storage units, a drain chooses its nodes by capacity. A goal for the score selects the greedy drain, which htools can judge."""
+    goal = [["-e", "1e-8"]] if ["-E"] in options else []
+    return [option for option in options if not option[0].startswith(("-v", "-S", "--save"))] + goal
 
 
 def case(seed):
@@ -136,6 +139,9 @@ def case(seed):
         snapshot = storage.make_mirrorable(snapshot)
         options = mirror_options(options)
         made.ours_files, made.only_stdout, made.merged = {"cluster.data": storage.mirrored}, True, False
+    # htools reads only the last -U. To take the mean of several files is an extension.
+    for option in [one for one in options if one[0] == "-U"][:-1]:
+        options.remove(option)
     made.files["cluster.data"] = snapshot
     made.words = [words_of_source] + options
     if ["-U", "broken"] in options:
