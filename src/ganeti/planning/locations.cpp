@@ -81,13 +81,15 @@ class LocationGoal final : public Goal {
     if (choices_.empty()) return {};
     std::vector<Violation> found;
     for (const InstanceId id : part_.instances) {
-      for (const TagId location : shared_locations(state[id])) {
-        found.push_back({.node = state[id].secondary,
-                         .text = fmt::format("the primary and the secondary of {} are both in {}",
-                                             cluster_[id].alias, name(location)),
-                         .instances = {id},
-                         .identity = fmt::format("{} {}", id.value(), name(location))});
-      }
+      const auto shared =
+          mapped(shared_locations(state[id]), [&](TagId location) { return name(location); });
+      if (shared.empty()) continue;
+      found.push_back({.node = state[id].secondary,
+                       .text = fmt::format("the primary and the secondary of {} are both in {}",
+                                           cluster_[id].alias, join(shared, " and ")),
+                       .amount = static_cast<double>(shared.size()),
+                       .instances = {id},
+                       .identity = std::to_string(id.value())});
     }
 
     for (const auto& [tag, members] : members_) {
