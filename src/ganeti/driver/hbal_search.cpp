@@ -414,7 +414,14 @@ FoundPlan search_for_goals(const Snapshot& snapshot, const Snapshot& held, const
   };
   const auto walk_after = [&](const BalanceResult& repaired) {
     FoundPlan plan = search_after(repaired, snapshot, held, part, settings, wish, clock, progress);
-    return beats(repaired, plan) ? FoundPlan{repaired, ""} : plan;
+    if (!beats(repaired, plan)) return plan;
+
+    const std::string text =
+        "The cluster is not balanced further, because the steps that were found would undo a "
+        "repair.";
+    FoundPlan only_repairs{repaired, text + "\n"};
+    only_repairs.notes.push_back({"REPAIRS_ONLY", text});
+    return only_repairs;
   };
   if (!found && unscored_violations(cluster, repairs.state, part) >= unscored) found = walk();
   if (!found || beats(repairs, *found)) found = walk_after(repairs);
