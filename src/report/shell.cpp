@@ -394,7 +394,7 @@ class ScriptPrinter {
     // If a resumed plan has steps, the first one waits for the copies of the finished steps.
     const auto* unseen = find_by(plan_.warnings, "SYNC_UNKNOWN", &plan::Warning::code);
     if (unseen != nullptr && plan_.steps.empty()) notice = unseen->text;
-    if (notice.empty() && plan_.goal && !plan_.goal->commands.empty())
+    if (notice.empty() && has_goal_commands(plan_))
       notice = "The goal is not reached until you run: " + joined(plan_.goal->commands, "; ");
     if (notice.empty() && plan_.blocked.empty()) notice = unconfirmed_notice();
     // Earlier releases stored some blocks only as warnings.

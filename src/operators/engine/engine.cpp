@@ -9,6 +9,7 @@
 #include "operators/engine/recheck.hpp"
 #include "operators/input/evidence.hpp"
 #include "report/checks.hpp"
+#include "report/verdict.hpp"
 #include <algorithm>
 #include <cassert>
 #include <fmt/format.h>
@@ -69,7 +70,7 @@ std::vector<Remark> doubts_about_state(const Request& request, const plan::Plan&
       contains(report::review_of(plan).checks, report::Level::Unsafe, report::check_level))
     doubts.push_back(
         {"A-UNSAFE-STATE", "the database has survived an earlier edit that was not safe"});
-  if (plan.goal && !plan.goal->commands.empty() && !request.stop_after)
+  if (report::has_goal_commands(plan) && !request.stop_after)
     doubts.push_back(
         {"A-GOAL-SETTINGS", "the commands of an earlier goal do not affect this result"});
   return doubts;

@@ -9,6 +9,7 @@
 #include "operators/engine/recheck.hpp"
 #include "plan/procedure.hpp"
 #include "report/checks.hpp"
+#include "report/verdict.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 
@@ -123,7 +124,7 @@ class ProcedureCheck {
 
       // The plan keeps only those commands of a goal that have not taken effect.
       const plan::Plan& rest = rest_.back().plan;
-      if (is_applied && rest.goal && !rest.goal->commands.empty()) progress.state = State::Running;
+      if (is_applied && report::has_goal_commands(rest)) progress.state = State::Running;
       if (report::review_of(rest).level == report::Level::Blocked) break;
       if (is_last) {
         state = answer->state;
