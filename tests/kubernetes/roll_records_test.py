@@ -194,9 +194,9 @@ class Released(RecordTest):
 
     def test_no_wait_is_lost(self):
         def waits(data):
-            """A deadline keeps the description that its release gave it, so only its seconds are compared."""
+            """The deadlines of release 0.6.0 lack the name of their setting, which now follows in escaped parentheses."""
             kinds = "ready-pod|settled-pods|processes|peers|healthy-data|replication|budget|settling"
-            return sorted(re.findall(rf"(?m)^(?:(?:{kinds}) .*|deadline \d+)", data["facts"]))
+            return sorted(re.findall(rf"(?m)^(?:(?:{kinds}) .*|deadline .*?(?= \\x28[a-z-]+\\x29$|$))", data["facts"]))
 
         for kind in (Tidb, Fdb):
             expected = waits(self.stop_at_the_command(kind))
