@@ -329,7 +329,6 @@ std::vector<StepProblem> mismatches(const Plan& planned, const Plan& today, cons
     // On another snapshot the operator may take another order, which today's verdict judges.
     find_disorder(match, problems);
   }
-  if (planned.steps.empty()) return problems;
   find_other_contents(planned, today, match, problems);
   std::map<Key, int> number_in_plan;
   for (const int left : match.left) {

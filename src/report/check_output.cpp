@@ -33,7 +33,8 @@ bool only_keeps_records(const plan::Plan& plan, int step) {
 std::size_t failed_steps(const PlanCheck& check) {
   std::set<int> steps;
   for (const plan::StepProblem& problem : check.problems) steps.insert(problem.step);
-  return steps.size();
+  // The problems of a plan without steps have the number 0.
+  return steps.size() - steps.count(0);
 }
 
 std::size_t steps_that_hold(const plan::Plan& plan, const PlanCheck& check) {
@@ -56,6 +57,7 @@ std::string_view problem_word(plan::ProblemKind kind) {
 }
 
 std::string problem_text(const plan::Plan& plan, const plan::StepProblem& problem) {
+  if (problem.step == 0) return one_line(problem.problem.text);
   const plan::Step& step = step_of(plan, problem.step);
   // The action of a move names one of several command sequences, which says little to a reader.
   const bool is_move = is_instance_move(step);
@@ -120,6 +122,7 @@ std::string check_summary(const plan::Plan& plan, const PlanCheck& check) {
   const std::size_t hold = steps_that_hold(plan, check);
   const std::string_view elsewhere =
       check.end_drifts.empty() ? "" : ", but the result differs from the planned one";
+  if (all == 0 && !check.problems.empty()) return "The plan has no steps, but some are needed now.";
   if (all == 0) return fmt::format("The plan has no steps{}.", elsewhere);
   if (check.made.empty() && failed == 0) {
     return all == 1 ? fmt::format("The only step is valid{}.", elsewhere)
