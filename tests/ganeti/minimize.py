@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """hbal --minimize keeps its promises on random clusters, with drains, rules, loads and storage units.
 
-Each plan is compared with the greedy plan. Random orders that its dependencies allow are then replayed, by the independent models and by
-hplan check, which knows N+1 and the storage units.
+Each plan is compared with the greedy plan. hbal(1) lists rules that come before that comparison. If the greedy plan conflicts with one of
+them, the plan need only get half of its gain. Random orders that the plan's dependencies allow are then replayed, by the independent models and
+by hplan check, which knows N+1 and the storage units.
 
 Usage: minimize.py --bin DIR [--seeds N] [--first SEED]      One seed for each kind of cluster by default, 400 with BALLAST_LONG=1."""
 import argparse
@@ -25,14 +26,23 @@ from ganeti_rules import replay, sections
 
 KINDS = ["drbd", "new", "mixed", "drained", "skewed", "paired", "drained"]
 FAULTS = ("n1_cnt", "offline_all_cnt", "offline_pri_cnt", "pri_tags_score", "location_score", "location_exclusion_score")
+# A plan with one of these codes gives up N+1 or free space for balance, or starts in a cluster that needs a repair first.
+CONFLICTS = {"AGAINST_POLICY", "N_PLUS_ONE_DEEPER", "NO_TAKEOVER", "NO_TAKEOVER_MEANWHILE", "NO_TAKEOVER_NOW", "TAKEOVER_RESTORED", "NEARLY_FULL"}
+NEARLY_FULL = 0.95
 
 
-def keeps_n_plus_one(plan):
-    return all(step["ganeti"].get("soft_limit") != "n_plus_one" for step in plan["steps"]) and \
-        all(warning["code"] != "N_PLUS_ONE_DEEPER" for warning in plan.get("warnings", []))
+def conflicts_with_a_rule(greedy):
+    has_full_unit = any(share >= NEARLY_FULL for name, share in fullest({"after": greedy["before"]}).items() if name != "memory")
+    return has_full_unit or any(one["code"] in CONFLICTS for one in greedy["warnings"] + greedy["notes"])
 
 
-def broken_promises(plan, greedy):
+def gain_of(plan):
+    return plan["score"]["before"] - plan["score"]["after"]
+
+
+def broken_promises(plan, greedy, goal):
+    if plan["totals"]["bytes"] > greedy["totals"]["bytes"] if goal == "data" else by_dependencies(plan) > by_job_sets(greedy):
+        yield f"the greedy plan takes less {goal}"
     if plan["score"]["after"] > greedy["score"]["after"] + 1e-8:
         yield "the score is higher"
     yield from (f"{name} is fuller" for name, share in fullest(plan).items() if share > fullest(greedy)[name] + 0.02 + 1e-9)
@@ -42,6 +52,11 @@ def broken_promises(plan, greedy):
     ours, theirs = ([warning["code"] for warning in one.get("warnings", [])].count("RULE_BROKEN") for one in (plan, greedy))
     if ours > theirs:
         yield "more rules are broken"
+
+
+def faults_in_any_case(plan, greedy):
+    if gain_of(plan) < gain_of(greedy) / 2:
+        yield "the plan gets less than half of the greedy plan's gain"
     for _, steps in itertools.groupby(plan["steps"], lambda step: step["phase"]):
         nodes = [node for step in steps for node in {*step["from"].values(), *step["to"].values()}]
         if len(nodes) > len(set(nodes)):
@@ -60,7 +75,7 @@ def reordered(plan, rng):
 
 
 def check(binaries, folder, seed):
-    """Returns the faults, and how many times faster than the greedy plan the plan is."""
+    """Returns the faults, and how many times faster than the greedy plan the plan is. That is None if they are not comparable."""
     rng, data = random.Random(seed), folder / "cluster.data"
     nodes, kind = rng.randint(10, 16), KINDS[seed % len(KINDS)]
     make_cluster(data, nodes, 8 * nodes, seed, f"--kind={kind}", f"--loads={folder / 'loads'}", *["--storage"] * (seed % 3 == 0),
@@ -77,19 +92,18 @@ def check(binaries, folder, seed):
     goal = rng.choice(["time", "data"])
     search = [f"--minimize={goal}", "--search-steps=100000", "--parallel=1000"]
     greedy, plan = plan_of(), plan_of(*search, "--threads=1")
-    faults = [*broken_promises(plan, greedy), first_fault(text, rules, plan, seed)]
+    faults, speedup = [*faults_in_any_case(plan, greedy), first_fault(text, rules, plan, seed)], None
+    if not conflicts_with_a_rule(greedy):
+        faults += broken_promises(plan, greedy, goal)
+        speedup = by_job_sets(greedy) / by_dependencies(plan) if plan["steps"] else 1
     if plan["steps"] != plan_of(*search, "--threads=2")["steps"]:
         faults.append("the plan depends on the number of threads")
-    is_dearer = plan["totals"]["bytes"] > greedy["totals"]["bytes"] if goal == "data" else by_dependencies(plan) > by_job_sets(greedy)
-    # The way around an N+1 failure may cost more than the way through it. harm.py checks that it is taken.
-    if is_dearer and keeps_n_plus_one(greedy):
-        faults.append(f"the greedy plan takes less {goal}")
     for _ in range(5):
         other = reordered(plan, rng)
         (folder / "other.json").write_text(json.dumps(other))
         checked = subprocess.run([binaries / "hplan", "check", "-t", data, folder / "other.json"], capture_output=True, text=True, check=False)
         faults += [replay(text, other), checked.stdout + checked.stderr if checked.returncode else None]
-    return [fault for fault in faults if fault], by_job_sets(greedy) / by_dependencies(plan) if plan["steps"] else 1
+    return [fault for fault in faults if fault], speedup
 
 
 def loses_to_other_goal(binaries):
@@ -110,14 +124,15 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         for seed in range(options.first, options.first + options.seeds):
             faults, speedup = check(options.bin, pathlib.Path(folder), seed)
-            print(f"seed {seed}: {speedup:.1f} times faster", *faults, sep="\n  ")
+            print(f"seed {seed}: {speedup:.1f} times faster" if speedup else f"seed {seed}: the greedy plan conflicts with a rule", *faults, sep="\n  ")
             failures += bool(faults)
-            speedups.append(speedup)
+            speedups += [speedup] if speedup else []
     if loses_to_other_goal(options.bin):
         sys.exit("--minimize gives a better plan for one goal if it is asked for the other.")
     # The greedy plan keeps every promise too, so the search must be seen to gain.
-    print(f"{failures} of {options.seeds} seeds failed. In the median, the plan is {statistics.median(speedups):.1f} times faster.")
-    return 1 if failures or statistics.median(speedups) < 2.5 else 0
+    median = statistics.median(speedups or [0])
+    print(f"{failures} of {options.seeds} seeds failed. In the median of {len(speedups)} comparisons, the plan is {median:.1f} times faster.")
+    return 1 if failures or median < 2.5 or len(speedups) < options.seeds // 4 else 0
 
 
 if __name__ == "__main__":

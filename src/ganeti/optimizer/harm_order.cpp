@@ -309,8 +309,6 @@ void order_for_time(const OrderTask& task, std::optional<double> rate_mib, Balan
   plan = plan_of_steps(task, std::move(order));
 }
 
-namespace {
-
 bool is_needless_interruption(const Cluster& cluster, const State& state, InstanceId id,
                               Move move) {
   const NodeId primary = state[id].primary;
@@ -324,6 +322,8 @@ bool is_needless_interruption(const Cluster& cluster, const State& state, Instan
     return changed.node == primary && n1_shortfall(cluster[primary], changed.state) < shortfall;
   });
 }
+
+namespace {
 
 /// A drain and the repair of N+1 rank above free space.
 bool fills_unit_needlessly(const Cluster& cluster, const State& state, InstanceId id, Move move) {
@@ -487,10 +487,13 @@ std::size_t steps_within(const OrderTask& task, const std::vector<BalanceStep>& 
 }
 
 Takeovers guarded_takeovers(const OrderTask& task, const State& state) {
-  const bool is_guarded =
-      !task.options.ignore_soft_errors && std::ranges::any_of(task.part.instances, [&](auto id) {
-        return mirroring_of(task.cluster[id].disk_template) == Mirroring::External;
-      });
+  const auto needs_simulation = [&](InstanceId id) {
+    return mirroring_of(task.cluster[id].disk_template) == Mirroring::External ||
+           !task.cluster[id].rules.empty();
+  };
+  const bool is_guarded = !task.options.ignore_soft_errors &&
+                          (task.cluster.rules.limits_nodes ||
+                           std::ranges::any_of(task.part.instances, needs_simulation));
   return {task.cluster, state, is_guarded ? task.part.nodes : std::span<const NodeId>()};
 }
 

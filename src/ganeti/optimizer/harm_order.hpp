@@ -16,12 +16,16 @@ enum class Harm : std::uint8_t {
   Forbidden,
 };
 
-/// An instance may be interrupted once, to leave an offline node or to lower an N+1 shortfall.
+/// An instance that cannot migrate live may be interrupted once, to leave an offline node or to
+/// lower an N+1 shortfall.
+bool is_needless_interruption(const Cluster& cluster, const State& state, InstanceId id, Move move);
+
 /// With BalanceOptions::ignore_soft_errors, shortfalls may grow.
 Harm harm_of(const OrderTask& task, const State& state, InstanceId id, Move move);
 
-/// A step also deepens N+1 if it adds to what these strand. They watch no node if there is no
-/// shared storage, because the shortfalls then cover the memory, or if soft errors are ignored.
+/// A step also deepens N+1 if it adds to what these strand. Without shared storage and placement
+/// rules, they watch no node, because the shortfalls cover the memory. Neither do they if soft
+/// errors are ignored.
 Takeovers guarded_takeovers(const OrderTask& task, const State& state);
 
 /// The greedy plan if no step may do harm, except as the last resort of a drain. It is `greedy`

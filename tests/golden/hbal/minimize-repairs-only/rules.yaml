@@ -1,1 +1,1 @@
-{"rules": [{"keep-instances": ["inst5", "inst15", "inst26", "inst29", "inst32", "inst38", "inst47", "inst53", "inst78"]}, {"reserve-memory": 2048, "on": ["node1", "node3", "node5", "node6", "node8", "node9"]}, {"reserve-memory": 8192, "on": ["node1", "node4", "node7", "node8", "node9", "node10"]}]}
+{"rules": [{"together": ["inst29.example.com", "inst57.example.com", "inst59.example.com"]}, {"exclude-nodes": ["node8.example.com"]}, {"exclude-nodes": ["node6.example.com"]}]}
