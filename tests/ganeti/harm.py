@@ -19,6 +19,8 @@ import sys
 
 UUID = "0a0a0a0a-1111-4222-8333-444444444444"
 SEARCH = ("--minimize=time", "--search-steps=10000")
+# The short form includes these. Their drains tempt a restart, or their second runs a repair that fixes nothing.
+HARD_SEEDS = {428, 439, 896, 1204, 1252, 2346, 2919}
 seen = collections.Counter()
 
 
@@ -174,7 +176,8 @@ def main():
     parser.add_argument("--seeds", type=int, default=3000 if os.environ.get("BALLAST_LONG") else 20)
     parser.add_argument("--first", type=int, default=1)
     options = parser.parse_args()
-    faults = [f"seed {seed}: {fault}" for seed in range(options.first, options.first + options.seeds) for fault in check(options.bin / "hbal", seed)]
+    seeds = sorted(HARD_SEEDS.union(range(options.first, options.first + options.seeds)))
+    faults = [f"seed {seed}: {fault}" for seed in seeds for fault in check(options.bin / "hbal", seed)]
     # The clusters must provoke every kind of harm in the greedy plan.
     kinds = ("is down", "for balance", "deepens", "a deeper shortfall", "a long outage", "a small gain", "a shortened plan", "an instance that stays down")
     faults += [f"no cluster had this case: {kind}" for kind in kinds if not seen[kind]]

@@ -408,9 +408,9 @@ FoundPlan search_for_goals(const Snapshot& snapshot, const Snapshot& held, const
     return FoundPlan{routine_repair(cluster, urgent, part, how.balance, window), ""};
   };
   const BalanceResult repairs = within_limits(snapshot, settings, wish, repair).result;
+  const RepairTask goals{cluster, part, settings.balance, true};
   const auto beats = [&](const BalanceResult& repaired, const FoundPlan& plan) {
-    return !repaired.steps.empty() && is_nearer_to_goals({cluster, part, settings.balance, true},
-                                                         repaired.state, plan.result.state);
+    return !repaired.steps.empty() && is_nearer_to_goals(goals, repaired.state, plan.result.state);
   };
   const auto walk_after = [&](const BalanceResult& repaired) {
     FoundPlan plan = search_after(repaired, snapshot, held, part, settings, wish, clock, progress);
@@ -423,7 +423,10 @@ FoundPlan search_for_goals(const Snapshot& snapshot, const Snapshot& held, const
     only_repairs.notes.push_back({"REPAIRS_ONLY", text});
     return only_repairs;
   };
-  if (!found && unscored_violations(cluster, repairs.state, part) >= unscored) found = walk();
+  // A failed takeover also leaves that count if it only turns into an N+1 failure of a secondary.
+  if (!found && (unscored_violations(cluster, repairs.state, part) >= unscored ||
+                 !is_nearer_to_goals(goals, repairs.state, snapshot.state)))
+    found = walk();
   if (!found || beats(repairs, *found)) found = walk_after(repairs);
   // The walks can make a repair possible, which would otherwise wait for the next run.
   while (!found->result.steps.empty() && !meets_goals(cluster, found->result.state, part)) {
@@ -578,7 +581,12 @@ OrExit<FoundPlan> plan_quietly(const Snapshot& snapshot, const Part& part,
     const auto fits = [&](const auto& steps) {
       return keeps_limits(cluster, steps, settings, wish);
     };
-    const DrainTask task{cluster, snapshot.state, part, settings.balance, wish.is_wanted, fits};
+    DrainTask task{cluster, snapshot.state, part, settings.balance, wish.is_wanted, fits};
+    if (wish.minimized) {
+      task.may_make = [&](const State& state, InstanceId id, Move move) {
+        return !is_needless_interruption(cluster, state, id, move);
+      };
+    }
     if (auto better = better_drain(task, found->result))
       found = FoundPlan{*better, window_text(cluster, better->steps, window_of(settings, wish))};
   }

@@ -10,6 +10,7 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/random.hpp"
 #include "ballast/ganeti/balance/candidates.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ganeti/allocate/local_disks.hpp"
@@ -20,6 +21,13 @@
 
 namespace ballast::ganeti {
 namespace {
+
+/// No disk can be copied from a node that is down.
+bool is_allowed(const DrainTask& task, const State& state, InstanceId id, Move move) {
+  const bool has_source = copied_mib(task.cluster, id, move) == 0 ||
+                          !is_down(task.cluster[copy_source(move.kind, state[id])]);
+  return has_source && (!task.may_make || task.may_make(state, id, move));
+}
 
 /// What a drain leaves wrong, in the order of the goals.
 struct DrainFaults {
@@ -83,6 +91,10 @@ class DrainJudge {
             *evaluate_unchecked(task_.cluster, state, step.instance, step.move));
     }
     return mib;
+  }
+
+  [[nodiscard]] std::size_t broken_rules(const BalanceResult& plan) const {
+    return breaches_of(task_.cluster, plan.state, task_.part).size();
   }
 
   /// Whether the drain is complete, and adds no fault.
@@ -276,8 +288,7 @@ class DrainPacker {
   bool make(InstanceId id, Move move) {
     const State& state = trial_.state();
     --work_;
-    if (copied_mib(cluster_, id, move) > 0 && is_down(cluster_[copy_source(move.kind, state[id])]))
-      return false;
+    if (!is_allowed(task_, state, id, move)) return false;
     auto effect = evaluate(cluster_, state, id, move, task_.options.ignore_soft_errors);
     if (!effect) return false;
     for (const auto& [node, now] : changed_nodes(*effect)) {
@@ -466,6 +477,10 @@ std::optional<BalanceResult> better_drain(const DrainTask& task, const BalanceRe
     if (task.is_optimized && faults.left == fewest.left && faults.without_n1 == fewest.without_n1 &&
         judge.shortfall_of(plan) > judge.shortfall_of(known))
       return;
+    // Its placement rules come even before N+1.
+    if (task.is_optimized && faults.left == fewest.left &&
+        judge.broken_rules(plan) > judge.broken_rules(known))
+      return;
     fewest = faults;
     best = std::move(plan);
   };
@@ -477,12 +492,8 @@ std::optional<BalanceResult> better_drain(const DrainTask& task, const BalanceRe
   const bool has_detour = best && std::ssize(best->steps) > judge.faults_in(task.start).left;
   if (judge.is_clean(fewest) && !has_detour) return best;
 
-  const auto has_source = [&](const State& state, InstanceId id, Move move) {
-    return copied_mib(cluster, id, move) == 0 ||
-           !is_down(cluster[copy_source(move.kind, state[id])]);
-  };
-  BalanceResult repaired =
-      repair_goals({cluster, task.part, options, true, has_source}, task.start);
+  const MoveFilter may_make = std::bind_front(is_allowed, std::cref(task));
+  BalanceResult repaired = repair_goals({cluster, task.part, options, true, may_make}, task.start);
   append_non_redundant_moves(cluster, task.part, options, repaired);
   offer(std::move(repaired), has_detour);
   return best;

@@ -13,6 +13,7 @@
 #include <optional>
 
 #include "ballast/ganeti/balance/balance.hpp"
+#include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {
 
@@ -25,6 +26,7 @@ struct DrainTask {
   bool is_optimized = false;
   /// Whether steps keep the limits on data and time; may be empty.
   std::function<bool(const std::vector<BalanceStep>&)> fits{};
+  MoveFilter may_make{};  ///< may be empty
 };
 
 /// A plan to use instead of `known`, if one is found. It is never further from the goals. The moves
