@@ -3,6 +3,7 @@
 """--goal on random clusters. The printed edit is planned without --goal, and drain and status then test the state that it leaves.
 
 The inputs are generated, and the states are simulated. For small clusters, an enumeration looks for a cheaper edit.
+If the search finds no edit, the enumeration must find none either.
 """
 import argparse
 import collections
@@ -203,10 +204,19 @@ class TidbScenario(Scenario):
 
 
 class RandomGoals(unittest.TestCase):
+    def assert_unreachable(self, scenario, before):
+        scenario.add_nodes(dict.fromkeys(scenario.zones.values(), 6))
+        for edit in filter(scenario.is_enforced, scenario.edits()):
+            self.assertFalse(scenario.carry_out(edit) is not None and scenario.status_confirms(before), edit)
+
     def check(self, scenario, counts):
         before = scenario.ask("status", "in")["summary"]
         plan = scenario.ask("plan", "in", *scenario.goals())
         goal = plan["goal"]
+        if [one["code"] for one in plan["blocked"]] == ["B-GOAL-UNREACHED"]:
+            counts["unreachable"] += 1
+            self.assert_unreachable(scenario, before)
+            return
         self.assertEqual([one["code"] for one in plan["blocked"]], ["B-GOAL-NODES"] * ("nodes" in goal), plan["blocked"])
         self.assertEqual(plan["options"].get("set", []), goal["set"])
         scenario.add_nodes(goal.get("nodes", {}))
@@ -236,6 +246,7 @@ class RandomGoals(unittest.TestCase):
                     self.check(scenario, counts)
         print(dict(counts))
         self.assertLessEqual(counts["with a cheaper edit"], counts["enumerated"] / 10)
+        self.assertLessEqual(counts["unreachable"], math.ceil(harness.OPTIONS.count / 10))
 
 
 if __name__ == "__main__":

@@ -175,6 +175,14 @@ class GoalSearch {
     return true;
   }
 
+  [[nodiscard]] bool ends_zone_survival(const std::vector<Resilience>& components) const {
+    for (std::size_t i = 0; i < std::min(components.size(), start_.size()); ++i) {
+      if (start_[i].survives_zone_loss() == true && components[i].survives_zone_loss() != true)
+        return true;
+    }
+    return false;
+  }
+
   [[nodiscard]] Passed* find_passed(const GoalChoice& choice, const kube::SchedulingState& added) {
     const auto names = mapped(added.nodes, &kube::Machine::name);
     return find_where(passed_, [&](const Passed& known) {
@@ -209,9 +217,12 @@ class GoalSearch {
       if (!rejected_ && !trial.lacks_nodes) rejected_ = trial.plan;
       return {.lacks_nodes = trial.lacks_nodes};
     }
-    if (!reaches_goal(trial.components, count))
-      return {.lacks_space = weakest_of(trial.components).growth_factor().value_or(goal_.growth) <
-                             goal_.growth};
+    if (!reaches_goal(trial.components, count)) {
+      const bool lacks_space =
+          weakest_of(trial.components).growth_factor().value_or(goal_.growth) < goal_.growth;
+      loses_zone_ |= !lacks_space && ends_zone_survival(trial.components);
+      return {.lacks_space = lacks_space};
+    }
 
     if (is_estimate) return {edit_cost(choice, choice.pods, 0)};
     const std::optional<double> cost = cost_of(choice, trial);
@@ -314,6 +325,7 @@ class GoalSearch {
     std::optional<GoalChoice> choice = GoalChoice();
     std::size_t count = 0;
     rejected_ = nullptr;
+    loses_zone_ = false;
     for (const auto& ladders :
          space_.ladders(mapped(nodes, [](const auto& one) { return one.first; }))) {
       if (choice) choice = cheapest(ladders, *choice, added, ++count);
@@ -346,8 +358,11 @@ class GoalSearch {
   }
 
   [[nodiscard]] std::string obstacle() const {
-    return rejected_ ? ". One that was tried gets the verdict " + report::short_verdict(rejected_())
-                     : "";
+    if (rejected_)
+      return ". One that was tried gets the verdict " + report::short_verdict(rejected_());
+    return loses_zone_ ? ". After one that was tried, the data no longer survives the loss of an "
+                         "availability zone, as it does now"
+                       : "";
   }
 
   [[nodiscard]] GoalAnswer unreached(std::string cause, std::string fix) const {
@@ -391,6 +406,7 @@ class GoalSearch {
   const kube::Machine& model_;
   std::vector<Resilience> start_;  ///< without an edit; empty if the operator is blocked then
   std::function<plan::Plan()> rejected_;
+  bool loses_zone_ = false;  ///< after a tried edit that has enough space
   std::vector<Passed> passed_;
   bool is_edit_given_ = false;  ///< a danger of the desired state itself counts too
 };
