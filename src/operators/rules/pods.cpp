@@ -536,7 +536,7 @@ void check_pods(std::span<const PodEdit> edits, plan::System system,
                 std::vector<plan::Warning>& warnings) {
   std::vector<const PodEdit*> relevant;
   for (const PodEdit& edit : edits) {
-    if (edit.starts_pods || edit.before != edit.after) relevant.push_back(&edit);
+    if (edit.is_relevant()) relevant.push_back(&edit);
   }
   for (const PodRule& rule : pod_rules::all_rules()) {
     assert(rule.about.needs == Needs::Manifests);

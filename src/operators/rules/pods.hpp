@@ -53,6 +53,9 @@ struct PodEdit {
   std::optional<DatabasePod> before;  ///< none if no such pod runs
   DatabasePod after;
   bool starts_pods = false;  ///< whether the plan creates or recreates such a pod
+
+  /// Whether any rule looks at it.
+  [[nodiscard]] bool is_relevant() const { return starts_pods || before != after; }
 };
 
 using PodRule = Rule<const PodEdit>;

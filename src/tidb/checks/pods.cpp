@@ -105,6 +105,8 @@ std::vector<operators::PodEdit> pod_edits(const Input& input, const Outcome& out
                              : nullptr;
     if (old != nullptr && old->replicas > 0)
       edit.before = database_pod(input.current ? *input.current : input.desired, *old);
+    // The manifests of thousands of unchanged sets would take a third of all memory.
+    if (!edit.is_relevant()) edits.pop_back();
   }
   add_discovery_pods(input, edits);
   return edits;
