@@ -245,6 +245,27 @@ void doubt_completion(const SystemTable& table, std::vector<Judged>& checks) {
   completion->is_premised = open->is_premised;
 }
 
+/// Without the inputs for scheduling, the simulation starts every pod, which may not happen.
+void doubt_started_pods(const SystemTable& table, std::vector<Judged>& checks) {
+  const Judged* open = find_where(checks, [](const Judged& one) {
+    return one.code == "scheduling" && (!one.needs.empty() || one.is_denied);
+  });
+  // A premise already states that the pods are assumed to fit.
+  if (open == nullptr || open->is_premised) return;
+
+  for (Judged& check : checks) {
+    const CheckRow* row = find_by(table.checks, check.code, &CheckRow::code);
+    // review_of() withdraws a cure, so that the existing problem is reported.
+    if (row == nullptr || !row->needs_scheduling || check.result != CheckResult::Passed ||
+        check.needs_no_status || check.origin() == Origin::Cured)
+      continue;
+    std::string clause = check.is_implied ? "" : check.text;
+    check = {{row->code, CheckResult::NotChecked, std::string(row->subject), open->needs}};
+    check.is_implied = true;
+    check.if_scheduled = std::move(clause);
+  }
+}
+
 Review reviewed(const plan::Plan& plan, bool counts_cures) {
   Review review;
   const std::vector<Mention> mentions = mentions_in(plan);
@@ -275,6 +296,7 @@ Review reviewed(const plan::Plan& plan, bool counts_cures) {
       append_all(review.side_effects, found.side_effects);
     }
   }
+  doubt_started_pods(table_of(plan.system), review.checks);
   if (has_operator(plan.system)) doubt_completion(table_of(plan.system), review.checks);
   review.level = level_from(plan, review.checks);
   if (premise != nullptr && review.level == Level::Safe) review.level = Level::NoDanger;
@@ -305,6 +327,7 @@ Review reviewed_in_stages(const plan::Plan& procedure) {
       if (!check.brief.empty()) check.brief += suffix;
       // What one stage passes, such as "no pod is restarted", need not be true of the others.
       if (check.result == CheckResult::Passed) check.is_implied = true;
+      if (check.if_scheduled) check.if_scheduled = "";
     }
     append_all(results, own.checks);
     append_all(review.by_cause, own.by_cause);

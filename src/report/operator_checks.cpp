@@ -110,10 +110,10 @@ void check_clients(Findings& found) {
 
 constexpr auto kFdbChecks = std::to_array<CheckRow>({
     {kCompletion, "whether the operator finishes", check_completion},
-    {"fault-tolerance", "fault tolerance", check_fault_tolerance},
-    {"quorum", "the coordinators", check_coordinators},
+    {"fault-tolerance", "fault tolerance", check_fault_tolerance, true},
+    {"quorum", "the coordinators", check_coordinators, true},
     {"data", "the safety of the data"},
-    {"free-space", "free space", check_storage_space},
+    {"free-space", "free space", check_storage_space, true},
     {"version", "the new version"},
     {"clients", "the versions of the clients", check_clients},
     {"scheduling", "scheduling", check_scheduling},

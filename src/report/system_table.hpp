@@ -25,6 +25,8 @@ struct CheckRow {
   std::string_view subject;  ///< follows "Not checked:"
   /// Reports what the steps and margins show. Null if only codes decide this check.
   void (*assess)(Findings&) = nullptr;
+  /// A pod that stays Pending can fail this check, because the operator goes on without that pod.
+  bool needs_scheduling = false;
 };
 
 enum class ActionKind : std::uint8_t {
@@ -164,6 +166,9 @@ struct Judged : Check {
   bool lacks_input = false;                ///< not made only because an input is missing
   bool needs_no_status = false;  ///< passed, whatever the database's own status would show
   std::string brief{};           ///< of a block: replaces `text` if the output also has the cause
+  /// Set if the check is open only because scheduling is. It is what holds if the pods can start,
+  /// and empty if another result says as much.
+  std::optional<std::string> if_scheduled{};
 
   /// Empty if the result is not a finding: the check was not made, or there never was a problem.
   [[nodiscard]] std::optional<Origin> origin() const {

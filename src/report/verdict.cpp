@@ -45,11 +45,13 @@ struct Clauses {
   std::vector<std::string> lacking;  ///< not checked for lack of `inputs`
   std::vector<std::string> unknown;  ///< not checked, and no input would help
   std::vector<std::string_view> inputs;
+  std::vector<std::string> if_scheduled;
 
   Clauses(const plan::Plan& plan, const Review& review, Beside beside) {
     const bool is_alone = beside == Beside::Nothing;
     std::vector<std::string> moments;
     for (const Judged& check : review.checks) {
+      if (!check.if_scheduled.value_or("").empty()) if_scheduled.push_back(*check.if_scheduled);
       if (check.is_implied || check.is_premised) continue;
       if (!is_alone && is_left_to_warning(plan, review, check)) continue;
       merge_inputs(inputs, check.inputs);
@@ -180,6 +182,7 @@ std::string_view zone_clause(const plan::Plan& plan, const plan::FaultTolerance&
 std::string tolerance_clause(const plan::Plan& plan, const Review& review) {
   const auto is_in_doubt = [](const Judged& check) {
     return check.result == CheckResult::NotChecked && check.cause != "A-DATABASE-ONLY" &&
+           !check.if_scheduled &&
            (check.code == "fault-tolerance" || check.code == "replicas" || check.code == "input");
   };
   if (!plan.tolerance || plan.steps.empty() || std::ranges::any_of(review.checks, is_in_doubt))
@@ -262,11 +265,18 @@ void add_judgement(const plan::Plan& plan, const Review& review, Beside beside, 
   std::string tolerance = is_repeated ? "" : tolerance_clause(plan, review);
   if (review.level == Level::Safe && !tolerance.empty())
     found.passed.insert(found.passed.begin(), std::exchange(tolerance, ""));
+  if (!shows_passes) found.if_scheduled.clear();
+  if (!tolerance.empty() && std::ranges::any_of(review.checks, [](const Judged& check) {
+        return check.code == "fault-tolerance" && check.if_scheduled;
+      }))
+    found.if_scheduled.insert(found.if_scheduled.begin(), std::exchange(tolerance, ""));
+
   verdict.assessment = assessment_of(plan, review, found);
   for (const plan::CodedText& note : plan.notes) {
     if (has_effect(note.code, Effect::Qualifies)) verdict.assessment += " " + note.text;
   }
   verdict.details = {tolerance.empty() ? "" : capitalized(tolerance) + ".",
+                     sentence("If the pods can be scheduled: ", found.if_scheduled),
                      shows_passes ? sentence("Passed: ", found.passed) : "",
                      is_stuck(plan) ? "" : unchecked_sentence(found),
                      sentence("Existing problem: ", found.existing, kMostExistingProblems),
