@@ -59,6 +59,7 @@ def freeze_saved_pool(stored, programs, source):
 def freeze_programs(release, programs, source):
     (release / "stored").mkdir()
     freeze_saved_directories(release / "stored", programs, source)
+    subprocess.run([sys.executable, observe.HERE / "freeze_roll.py", "--bin", programs, release / "stored/roll.json"], check=True)
     plans = {name: inputs for name, (_, inputs) in commands.PLANS.items()} | freeze_saved_pool(release / "stored", programs, source)
     with observe.workspace(programs, release) as (run, directory):
         for command in [f"{command} --json > stored/{name}.json" for name, (command, _) in commands.PLANS.items()] + commands.WRITERS:

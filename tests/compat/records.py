@@ -56,6 +56,14 @@ def compress_stored_files(release):
     shutil.rmtree(release / "stored")
 
 
+def stored_text(release, name):
+    """None if the release has no such file in its archive."""
+    if not (release / ARCHIVE).exists():
+        return None
+    with tarfile.open(release / ARCHIVE) as archive:
+        return archive.extractfile(f"stored/{name}").read().decode() if f"stored/{name}" in archive.getnames() else None
+
+
 def copy_stored_files(release, directory):
     """Creates `stored` in the directory."""
     if (release / ARCHIVE).exists():

@@ -1,23 +1,31 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""What the script of a roll takes from the cluster and from its lock: hostile text, other holders, and the records of release 0.6.0."""
+"""What the script of a roll takes from the cluster and from its lock: hostile text, other holders, and the records of earlier releases."""
 import copy
+import itertools
 import json
 import os
 import re
 import shutil
 import subprocess
+import sys
 import unittest
 
 from roll_faults_test import UPGRADE, MemoryTest, harness
 from rolls.memory import Fdb, Tidb
 from server import HERE
 
+sys.path.insert(0, str(HERE.parent / "compat"))
+import observe
+import records
+
 # Each part creates the file in another context. The first is for the search of release 0.6.0 in the text of a command.
 SHELL = """ -n a;};:>marker;{ exec true -c y $(:>marker) `:>marker` a[$(:>marker)] ';:>marker;' ";:>marker;" """
 HOSTILE = SHELL + "\x1b[2J\x9b\u202e\r\n:>marker"
-# The script and the plugin of release 0.6.0 wrote these, when the user's command had failed on a1.
-OLD_RECORDS = json.loads((HERE / "rolls/records-0.6.0.json").read_text())
+# Each has a script, and the lock and the directory that it left when the user's command had failed on a1.
+RELEASED = {release.name: json.loads(text) for release in observe.RELEASES if (text := records.stored_text(release, "roll.json"))}
+# This is the last release whose records have commands instead of facts. Its script is that of 0.6.0.
+OLD_RECORDS = RELEASED["2027-01-02-a2836a8e"]
 needs_jq = unittest.skipUnless(shutil.which("jq"), "released scripts need jq")
 
 
@@ -29,9 +37,9 @@ class RecordTest(MemoryTest):
         shutil.rmtree(self.state)
         return self.cluster.lock()["data"]
 
-    def use_released_script(self):
+    def use_released_script(self, record):
         reviewed = re.search("^reviewed=.*", self.script.read_text(), re.MULTILINE)[0]
-        self.script.write_text(re.sub("(?m)^reviewed=.*", lambda _: reviewed, (HERE / "rolls/script-0.6.0.txt").read_text()))
+        self.script.write_text(re.sub("(?m)^reviewed=.*", lambda _: reviewed, record["script"]))
 
     def assert_harmless(self, output):
         if (marker := self.directory / "marker").exists():
@@ -61,7 +69,7 @@ class HostileCluster(RecordTest):
         for item in self.begin(kind).all("FoundationDBCluster"):
             item["spec"]["labels"] = {"matchLabels": {"foundationdb.org/fdb-cluster-name": "db"}}
         if is_released:
-            self.use_released_script()
+            self.use_released_script(OLD_RECORDS[kind.__name__])
         self.cluster.rewrite = rewrite
         # The databases no longer agree with what they report, so only the script's own machine is observed.
         self.is_observed = False
@@ -170,25 +178,26 @@ class Holder(RecordTest):
 
 
 class Released(RecordTest):
-    def restore_old_record(self, kind, *parts):
+    def restore_old_record(self, kind, *parts, release=OLD_RECORDS):
         self.stop_at_the_command(kind)
-        record = OLD_RECORDS[kind.__name__]
+        record = release[kind.__name__]
         self.cluster.lock()["data"] = dict(record["lock"])
         if "lock" not in parts:
             self.cluster.objects.remove(self.cluster.lock())
         if "directory" in parts:
             (self.state / "done").mkdir(parents=True)
             for name, text in record["directory"].items():
+                (self.state / name).parent.mkdir(exist_ok=True)
                 (self.state / name).write_text(text)
 
     def test_records_are_resumed_and_aborted(self):
-        for kind in (Tidb, Fdb):
+        for (name, release), kind in itertools.product(RELEASED.items(), (Tidb, Fdb)):
             for parts in (["lock"], ["directory"], ["lock", "directory"]):
-                with self.subTest(kind.__name__, parts=parts):
-                    self.restore_old_record(kind, *parts)
+                with self.subTest(kind.__name__, parts=parts, release=name):
+                    self.restore_old_record(kind, *parts, release=release)
                     self.assertNotIn("is unknown", self.roll("--resume", *UPGRADE, status=0).stdout)
                     self.assert_done()
-                    self.restore_old_record(kind, *parts)
+                    self.restore_old_record(kind, *parts, release=release)
                     self.roll("--abort", status=0)
                     self.assertEqual(self.cluster.leftovers(), [])
 
@@ -215,12 +224,12 @@ class Released(RecordTest):
     @needs_jq
     def test_script_works_with_this_plugin(self):
         """Either script can finish what the released one has begun."""
-        for kind in (Tidb, Fdb):
+        for (name, release), kind in itertools.product(RELEASED.items(), (Tidb, Fdb)):
             for is_rewritten in (False, True):
-                with self.subTest(kind.__name__, is_rewritten=is_rewritten):
+                with self.subTest(kind.__name__, is_rewritten=is_rewritten, release=name):
                     self.begin(kind)
                     script = self.script.read_text()
-                    self.use_released_script()
+                    self.use_released_script(release[kind.__name__])
                     self.roll("false", status=1)
                     if is_rewritten:
                         self.script.write_text(script)
