@@ -32,6 +32,8 @@ PLANS = {
     "tidb-remove-set": (f"htidb plan {TIDB} --desired tidb/06-desired.yaml", f"{TIDB} --desired tidb/06-desired.yaml"),
     "tidb-new-machines": (f"htidb plan {TIDB_SETS}", TIDB_SETS),
     "tidb-goal": (f"htidb plan {POOL_TIDB} --goal hosts=2", POOL_TIDB),
+    "fdb-procedure": (f"hfdb plan {FDB} --set processCounts.storage=5 --then --set storageServersPerPod=2", FDB),
+    "tidb-procedure": (f"htidb plan {POOL_TIDB} --set tidb.replicas=3 --then --set pd.replicas=5", POOL_TIDB),
 }
 
 # Run only when a release is frozen: they write the other stored files.
@@ -39,6 +41,8 @@ WRITERS = [
     "hbal -t two-tiers.data -l 2 -S stored/units",
     f"hfdb plan {FDB} --set storageServersPerPod=2 --stop-after 8 --write-state stored/fdb-state",
     f"htidb plan {TIDB_PLAIN} --set tikv.replicas=5 --stop-after 1 --write-state stored/tidb-state",
+    f"htidb plan {POOL_TIDB} --set tidb.replicas=3 --write-state stored/tidb-next",
+    f"hplan after {FDB} stored/fdb-grow.json > stored/fdb-stream.json",
 ]
 
 # The whole standard output is an interface, because it equals that of htools or is a stored format.
@@ -115,6 +119,14 @@ STRUCTURED = [
     "hplan diff fdb stored/fdb-state --json --detailed-exit-code",
     "hplan diff two-tiers.data stored/units.balanced --json",
     "hspace -t two-tiers.data --nodes-for 25 --add-node rack1-a --disk-template drbd --standard-alloc 100g@vg-ssd+500g@vg-hdd,8g,4 --json",
+    "htidb status stored/tidb-next --json",
+    "hfdb status - --json < stored/fdb-stream.json",
+    "hfdb status - --json < fdb/status.json",
+    f"hplan after {FDB} stored/fdb-grow.json | jq 'del(.files)'",
+    f"hplan check {FDB} stored/fdb-procedure.json --json",
+    f"htidb plan {POOL_TIDB} --set tikv.requests.storage=1Gi --json",
+    "hplan diff office.data office.data --quiet-if-nothing",
+    "hcheck -t two-tiers.data --doctor --fail-on unchecked >/dev/null",
     "hbal -t missing.data --json",
     "hfdb plan --current missing.yaml --json",
     "htidb plan --current missing.yaml --json",
