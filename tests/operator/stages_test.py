@@ -223,6 +223,15 @@ class Tidb(Stages):
         (state / "kube.json").write_text(json.dumps(objects))
         self.assertEqual(self.progress(saved, state), (1, "running", False))
 
+    def test_a_stage_runs_while_a_pod_terminates(self):
+        first = "--set=tikv.replicas=9"
+        saved, state = self.saved(BILLING, first, "--then", "--set=version=v8.5.6"), self.state(BILLING, first)
+        objects = json.loads((state / "kube.json").read_text())
+        (pod,) = (one for one in objects["items"] if one["kind"] == "Pod" and one["metadata"]["name"].endswith("-tikv-8"))
+        pod["metadata"]["deletionTimestamp"] = json.loads(saved.read_text())["now"]
+        (state / "kube.json").write_text(json.dumps(objects))
+        self.assertEqual(self.progress(saved, state, status=(0, 3)), (1, "running", False))
+
     def test_the_json_follows_the_schemas(self):
         saved = self.saved(BILLING, "--set=tikv.replicas=9", "--then", "--set=version=v8.5.6")
         for name, document in [("plan", json.loads(saved.read_text())), ("plan", self.ask(self.half_full(), "plan", *SHRINK)),

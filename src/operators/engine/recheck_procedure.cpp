@@ -7,6 +7,7 @@
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "operators/engine/recheck.hpp"
+#include "operators/judge/table.hpp"
 #include "plan/procedure.hpp"
 #include "report/checks.hpp"
 #include "report/verdict.hpp"
@@ -62,10 +63,11 @@ OrErrors<std::vector<StageEdit>> saved_edits(const Query& query) {
 }
 
 bool has_work_left(const plan::Plan& plan) {
-  // The last pod of a stage needs no further step of the operator while it starts.
+  // The last pod of a stage needs no further step of the operator while it starts or ends.
   const auto is_pod_away = [](const auto& finding) { return finding.code == "W-POD-AWAY"; };
   if (std::ranges::any_of(plan.notes, is_pod_away) ||
-      std::ranges::any_of(plan.warnings, is_pod_away))
+      std::ranges::any_of(plan.warnings, is_pod_away) ||
+      contains(plan.warnings, judge::name_of(judge::Kind::PodTerminating), &plan::Warning::rule))
     return true;
 
   return !plan.blocked.empty() || plan.result == plan::Outcome::Skipped || !plan.steps.empty();
