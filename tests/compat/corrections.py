@@ -20,8 +20,9 @@ CORRECTED = {
     **{f"*: htidb drain --current stored/saved-tidb --node worker-1 --json: lost: {fact}":
        "Those releases failed a check for a pod that only waits for its drained node. Only a failed check has an origin."
        for fact in ("code .checks[[]].result = failed", "key .checks[[]].origin: string")},
-    "*-92a1ade0: htidb plan * --goal hosts=2 --json: lost: code .warnings[[]].code = W-GOAL-PLACEMENT":
-        "That release warned without trying other placements. The edit now reaches the goal with each plausible one.",
+    **{f"*-{release}: htidb plan * --goal hosts=2 --json: lost: code .warnings[[]].code = W-GOAL-PLACEMENT":
+       "Those releases warned without trying other placements. The edit now reaches the goal with each plausible one."
+       for release in ("92a1ade0", "a2836a8e")},
     **{f"*-a4a716e5: hbal -t two-tiers.data --minimize=cost --json: lost: code {fact}":
        "That release saw nothing to do although a volume group was 87 % full on one node and empty on another."
        for fact in (".notes[[]].code = SMALL_GAIN", ".result = no_change")},
