@@ -85,7 +85,8 @@ void check_window(const plan::Plan& planned, const plan::Plan& today, PlanCheck&
 
 Value problem_value(const plan::StepProblem& problem) {
   Value value = Value::map();
-  value.set("step", problem.step)
+  // The schema counts from 1, so an empty plan lacks its step 1.
+  value.set("step", std::max(1, problem.step))
       .set("kind", problem_word(problem.problem.kind))
       .set("text", problem.problem.text);
   return value;
@@ -122,7 +123,9 @@ std::string check_summary(const plan::Plan& plan, const PlanCheck& check) {
   const std::size_t hold = steps_that_hold(plan, check);
   const std::string_view elsewhere =
       check.end_drifts.empty() ? "" : ", but the result differs from the planned one";
-  if (all == 0 && !check.problems.empty()) return "The plan has no steps, but some are needed now.";
+  if (contains(check.problems, 0, &plan::StepProblem::step))
+    return fmt::format("The {} has no steps, but some are needed now.",
+                       all == 0 ? "plan" : "first stage");
   if (all == 0) return fmt::format("The plan has no steps{}.", elsewhere);
   if (check.made.empty() && failed == 0) {
     return all == 1 ? fmt::format("The only step is valid{}.", elsewhere)
