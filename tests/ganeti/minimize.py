@@ -21,19 +21,11 @@ import tempfile
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bench"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "model"))
 from admin_rules import first_fault, order_by_waits, random_rules
-from bench_minimize import by_dependencies, by_job_sets, fullest, make_cluster
+from bench_minimize import by_dependencies, by_job_sets, conflicts_with_a_rule, fullest, make_cluster
 from ganeti_rules import replay, sections
 
 KINDS = ["drbd", "new", "mixed", "drained", "skewed", "paired", "drained"]
 FAULTS = ("n1_cnt", "offline_all_cnt", "offline_pri_cnt", "pri_tags_score", "location_score", "location_exclusion_score")
-# A plan with one of these codes gives up N+1 or free space for balance, or starts in a cluster that needs a repair first.
-CONFLICTS = {"AGAINST_POLICY", "N_PLUS_ONE_DEEPER", "NO_TAKEOVER", "NO_TAKEOVER_MEANWHILE", "NO_TAKEOVER_NOW", "TAKEOVER_RESTORED", "NEARLY_FULL"}
-NEARLY_FULL = 0.95
-
-
-def conflicts_with_a_rule(greedy):
-    has_full_unit = any(share >= NEARLY_FULL for name, share in fullest({"after": greedy["before"]}).items() if name != "memory")
-    return has_full_unit or any(one["code"] in CONFLICTS for one in greedy["warnings"] + greedy["notes"])
 
 
 def gain_of(plan):
