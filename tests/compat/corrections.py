@@ -9,9 +9,10 @@ CORRECTED = {
         "On KVM, hscan wrote a node memory that counted the guests twice.",
     "*-99d9cd7a: htidb plan * --json: lost: code .checks[[]].result = passed":
         "That release passed the completion check without the inputs that can show a block.",
-    **{f"*-{release}: hfdb plan * --json: lost: code .checks[[]].result = passed":
+    **{f"*-{release}: hfdb plan * {edit} --json: lost: code .checks[[]].result = passed":
        "Those releases passed the fault tolerance and the free space without knowing whether the new pods can be scheduled."
-       for release in ("99d9cd7a", "92a1ade0")},
+       for release, edit in (("99d9cd7a", "storageServersPerPod=2"), ("99d9cd7a", "processCounts.storage=5"), ("99d9cd7a", "version=7.3.70"),
+                             ("92a1ade0", "--goal data=4"))},
     "*-99d9cd7a: hfdb plan *knob_x=1* --json: lost: code .checks[[]].result = not_checked":
         "That release did not know that fdbserver ignores an unknown knob. The check now fails.",
     **{f"*-a4a716e5: {line}": "That release passed a roll during a pending restart of all pods, which its own status called unhealthy."
