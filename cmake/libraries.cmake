@@ -52,9 +52,9 @@ function(ballast_archive target)
   endif()
 endfunction()
 
-# ballast_library(NAME FOLDER DEPS...): sources are src/FOLDER/*.cpp; DEPS are our libraries or outside targets.
+# ballast_library(NAME FOLDER DEPS...): the sources are those in src/FOLDER and its subdirectories; DEPS are our libraries or outside targets.
 function(ballast_library name folder)
-  file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${folder}/*.cpp")
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${folder}/*.cpp")
   set(archive "${archive_of_ballast_${name}}")
   if(NOT archive)
     message(FATAL_ERROR "Add the library ${name} to a unit in cmake/units.cmake.")

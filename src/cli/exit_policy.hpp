@@ -6,8 +6,8 @@
 #pragma once
 
 #include "ballast/cli/plan_output.hpp"
-#include "report/checks.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
 #include <span>
 
 namespace ballast::cli {

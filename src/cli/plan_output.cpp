@@ -18,8 +18,8 @@
 #include "cli/exit_policy.hpp"
 #include "cli/option_table.hpp"
 #include "cli/options.hpp"
-#include "report/checks.hpp"
 #include "report/pool.hpp"
+#include "report/verdict/checks.hpp"
 
 namespace ballast::cli {
 namespace {

@@ -12,12 +12,12 @@
 #include <vector>
 
 #include "ballast/operators/input/saved_input.hpp"
-#include "kubectl/applier.hpp"
+#include "kubectl/apply/applier.hpp"
+#include "kubectl/apply/manifests.hpp"
+#include "kubectl/apply/unknown_values.hpp"
 #include "kubectl/client.hpp"
 #include "kubectl/cluster_kinds.hpp"
-#include "kubectl/fdbcli_choice.hpp"
-#include "kubectl/manifests.hpp"
-#include "kubectl/unknown_values.hpp"
+#include "kubectl/read/fdbcli_choice.hpp"
 #include "operators/input/files.hpp"
 
 namespace ballast::kubectl {

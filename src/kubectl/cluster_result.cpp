@@ -5,7 +5,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
-#include "kubectl/comparison.hpp"
+#include "kubectl/gate/comparison.hpp"
 #include "kubectl/origins.hpp"
 #include "operators/cli/planner.hpp"
 #include "repository/secrets.hpp"

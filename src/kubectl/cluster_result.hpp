@@ -4,7 +4,7 @@
 
 #include "kubectl/capture.hpp"
 #include "kubectl/options.hpp"
-#include "kubectl/surroundings.hpp"
+#include "kubectl/read/surroundings.hpp"
 #include <optional>
 #include <vector>
 

@@ -19,7 +19,7 @@
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/report/formats.hpp"
 #include "core/strings.hpp"
-#include "kubectl/acceptance.hpp"
+#include "kubectl/gate/acceptance.hpp"
 #include "operators/cli/planner.hpp"
 #include "operators/cli/settings.hpp"
 

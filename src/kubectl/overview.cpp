@@ -17,10 +17,10 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/report/formats.hpp"
 #include "ballast/report/words.hpp"
-#include "kubectl/acceptance.hpp"
-#include "kubectl/comparison.hpp"
+#include "kubectl/gate/acceptance.hpp"
+#include "kubectl/gate/comparison.hpp"
 #include "operators/cli/metrics_file.hpp"
-#include "report/checks.hpp"
+#include "report/verdict/checks.hpp"
 
 namespace ballast::kubectl {
 namespace {

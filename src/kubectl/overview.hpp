@@ -10,7 +10,7 @@
 #include "kubectl/capture.hpp"
 #include "kubectl/options.hpp"
 #include "operators/cli/health.hpp"
-#include "report/free_text.hpp"
+#include "report/text/free_text.hpp"
 
 namespace ballast::kubectl {
 

@@ -11,11 +11,11 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 #include "core/terminal_layout.hpp"
-#include "kubectl/acceptance.hpp"
+#include "kubectl/gate/acceptance.hpp"
 #include "kubectl/overview.hpp"
-#include "report/checks.hpp"
-#include "report/text.hpp"
-#include "report/verdict.hpp"
+#include "report/text/text.hpp"
+#include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -18,10 +18,10 @@
 #include "ballast/operators/input/map_reader.hpp"
 #include "kubectl/capture.hpp"
 #include "kubectl/cluster_result.hpp"
-#include "kubectl/comparison.hpp"
+#include "kubectl/gate/comparison.hpp"
 #include "kubectl/overview.hpp"
-#include "kubectl/readers.hpp"
-#include "kubectl/roll.hpp"
+#include "kubectl/read/readers.hpp"
+#include "kubectl/roll/roll.hpp"
 #include "operators/cli/planner.hpp"
 
 namespace ballast::kubectl {

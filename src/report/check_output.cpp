@@ -17,7 +17,7 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::report {
 namespace {

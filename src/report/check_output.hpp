@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "ballast/report/formats.hpp"
-#include "report/checks.hpp"
+#include "report/verdict/checks.hpp"
 
 namespace ballast::report {
 

@@ -3,7 +3,7 @@
 
 #include "ballast/core/file.hpp"
 #include "ballast/report/verdict.hpp"
-#include "report/checks.hpp"
+#include "report/verdict/checks.hpp"
 
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"

@@ -16,7 +16,7 @@
 #include "ballast/report/verdict.hpp"
 #include "ballast/report/words.hpp"
 #include "core/embedded.hpp"
-#include "report/system_table.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::report {
 namespace {

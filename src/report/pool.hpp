@@ -10,7 +10,7 @@
 
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
-#include "report/consequences.hpp"
+#include "report/verdict/consequences.hpp"
 
 namespace ballast::report {
 
@@ -51,7 +51,7 @@ std::string wave_lines(const plan::Plan& plan);
 /// `today` has the same waves, judged on the current state.
 PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today);
 
-/// The script below its opening comments. The files in report/roll have its functions.
+/// The script below its opening comments. The files in report/shell/roll have its functions.
 std::string roll_script(const plan::Plan& plan);
 
 }  // namespace ballast::report

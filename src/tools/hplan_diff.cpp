@@ -17,8 +17,8 @@
 #include "cli/exit_policy.hpp"
 #include "core/terminal_layout.hpp"
 #include "plan/diff.hpp"
-#include "report/system_table.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/system_table.hpp"
+#include "report/verdict/verdict.hpp"
 #include "tools/hplan_states.hpp"
 
 #include <fmt/format.h>

@@ -12,7 +12,7 @@
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "operators/cli/saved_pool.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 #include "tools/hplan_operators.hpp"
 #include <algorithm>
 #include <array>

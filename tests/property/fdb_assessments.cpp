@@ -15,7 +15,7 @@
 #include "ballast/fdb/checks/queries.hpp"
 #include "ballast/render.hpp"
 #include "ballast/report/checks.hpp"
-#include "fdb/simulation/assessment.hpp"
+#include "fdb/simulation/database/assessment.hpp"
 
 #include "support/fdb_files.hpp"
 

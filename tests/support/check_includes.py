@@ -50,7 +50,9 @@ INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 
 
 def folder_of(header):
-    return posixpath.dirname(header) or "."
+    """The module of the file. A module includes its subdirectories."""
+    directory = posixpath.dirname(header) or "."
+    return next((module for module in ALLOWED if directory.startswith(module + "/")), directory)
 
 
 def problems_of(path, folder):

@@ -15,8 +15,8 @@
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "fdb/checks/states.hpp"
-#include "fdb/simulation/logs.hpp"
-#include "fdb/simulation/operator_flags.hpp"
+#include "fdb/simulation/database/logs.hpp"
+#include "fdb/simulation/operator/flags.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -15,8 +15,8 @@
 #include "ballast/fdb/simulation/exclude.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "fdb/checks/states.hpp"
-#include "fdb/simulation/logs.hpp"
-#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/database/logs.hpp"
+#include "fdb/simulation/database/space.hpp"
 
 namespace ballast::fdb {
 

@@ -20,7 +20,7 @@
 #include "core/notations.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/model/startup.hpp"
-#include "fdb/simulation/pod_settings.hpp"
+#include "fdb/simulation/operator/pod_settings.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -11,9 +11,9 @@
 #include "fdb/checks/warnings.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/model/startup.hpp"
-#include "fdb/simulation/operator_faults.hpp"
-#include "fdb/simulation/operator_flags.hpp"
-#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/operator/faults.hpp"
+#include "fdb/simulation/operator/flags.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -21,10 +21,10 @@
 #include "ballast/report/summary.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
-#include "fdb/simulation/logs.hpp"
+#include "fdb/simulation/database/logs.hpp"
 #include "kube/evictions.hpp"
 #include "report/pool.hpp"
-#include "report/system_table.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "ballast/fdb/simulation/simulate.hpp"
 #include "fdb/checks/resilience.hpp"
-#include "fdb/simulation/replication.hpp"
+#include "fdb/simulation/database/replication.hpp"
 #include "operators/judge/waves.hpp"
 
 namespace ballast::fdb {

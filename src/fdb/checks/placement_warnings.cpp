@@ -15,7 +15,7 @@
 #include "ballast/fdb/model/spec.hpp"
 #include "ballast/fdb/simulation/coordinators.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
-#include "fdb/simulation/replication.hpp"
+#include "fdb/simulation/database/replication.hpp"
 
 namespace ballast::fdb {
 namespace {

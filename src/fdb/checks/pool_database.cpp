@@ -7,9 +7,9 @@
 #include "ballast/fdb/simulation/spread.hpp"
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/outage.hpp"
-#include "fdb/simulation/assessment.hpp"
-#include "fdb/simulation/logs.hpp"
-#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/database/assessment.hpp"
+#include "fdb/simulation/database/logs.hpp"
+#include "fdb/simulation/database/space.hpp"
 
 namespace ballast::fdb {
 namespace {

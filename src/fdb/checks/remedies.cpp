@@ -15,8 +15,8 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/counts.hpp"
-#include "fdb/simulation/assessment.hpp"
-#include "report/verdict.hpp"
+#include "fdb/simulation/database/assessment.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::fdb {
 

@@ -17,7 +17,7 @@
 #include "ballast/fdb/simulation/spread.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "fdb/checks/resilience.hpp"
-#include "fdb/simulation/upgrade.hpp"
+#include "fdb/simulation/operator/upgrade.hpp"
 #include "kube/new_nodes.hpp"
 #include "kube/volume_binder.hpp"
 

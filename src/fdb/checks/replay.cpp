@@ -10,7 +10,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/fdb/model/names.hpp"
 #include "ballast/fdb/simulation/exclude.hpp"
-#include "fdb/simulation/operator_flags.hpp"
+#include "fdb/simulation/operator/flags.hpp"
 
 #include "fdb/checks/replay.hpp"
 

@@ -13,8 +13,8 @@
 #include "ballast/fdb/simulation/world.hpp"
 #include "fdb/checks/replay.hpp"
 #include "fdb/model/spec.hpp"
-#include "fdb/simulation/distributor.hpp"
-#include "fdb/simulation/operator_flags.hpp"
+#include "fdb/simulation/database/distributor.hpp"
+#include "fdb/simulation/operator/flags.hpp"
 
 namespace ballast::fdb {
 

@@ -5,10 +5,10 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
-#include "fdb/simulation/assessment.hpp"
-#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/database/assessment.hpp"
+#include "fdb/simulation/database/space.hpp"
 #include "kube/new_nodes.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::fdb {
 namespace {

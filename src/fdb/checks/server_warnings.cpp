@@ -18,9 +18,9 @@
 #include "ballast/kube/quantity.hpp"
 #include "fdb/checks/warnings.hpp"
 #include "fdb/model/startup.hpp"
-#include "fdb/simulation/distributor.hpp"
-#include "fdb/simulation/pods.hpp"
-#include "fdb/simulation/upgrade.hpp"
+#include "fdb/simulation/database/distributor.hpp"
+#include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/operator/upgrade.hpp"
 
 namespace ballast::fdb {
 

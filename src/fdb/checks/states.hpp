@@ -8,7 +8,7 @@
 
 #include "ballast/fdb/checks/margins.hpp"
 #include "ballast/fdb/checks/warnings.hpp"
-#include "fdb/simulation/assessment.hpp"
+#include "fdb/simulation/database/assessment.hpp"
 
 namespace ballast::fdb {
 

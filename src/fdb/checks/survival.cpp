@@ -6,7 +6,7 @@
 #include "doc/manifest.hpp"
 #include "fdb/checks/resilience.hpp"
 #include "kube/new_nodes.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 

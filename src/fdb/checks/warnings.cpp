@@ -16,7 +16,7 @@
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/model/spec.hpp"
-#include "report/system_table.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::fdb {
 

@@ -7,7 +7,7 @@
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "core/terminal_layout.hpp"
 #include "fdb/model/spec.hpp"
-#include "report/checks.hpp"
+#include "report/verdict/checks.hpp"
 #include <fmt/format.h>
 
 namespace ballast::fdb {

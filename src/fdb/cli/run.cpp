@@ -5,7 +5,7 @@
 #include "ballast/fdb.hpp"
 #include "fdb/cli/present.hpp"
 #include "fdb/cli/settings.hpp"
-#include "report/consequences.hpp"
+#include "report/verdict/consequences.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -9,7 +9,7 @@
 #include "ballast/core/collect.hpp"
 #include "fdb/cli/settings.hpp"
 #include "fdb/model/spec.hpp"
-#include "fdb/simulation/operator_flags.hpp"
+#include "fdb/simulation/operator/flags.hpp"
 #include "operators/cli/settings.hpp"
 
 namespace ballast::fdb {

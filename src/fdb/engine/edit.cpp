@@ -7,7 +7,7 @@
 #include "fdb/checks/survival.hpp"
 #include "fdb/engine/questions.hpp"
 #include "fdb/state/next_state.hpp"
-#include "report/checks.hpp"
+#include "report/verdict/checks.hpp"
 #include <fmt/format.h>
 
 namespace ballast::fdb {

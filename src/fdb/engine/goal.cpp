@@ -11,7 +11,7 @@
 #include "fdb/checks/resilience.hpp"
 #include "fdb/checks/survival.hpp"
 #include "fdb/engine/questions.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -14,10 +14,10 @@
 #include "fdb/checks/resilience.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/engine/questions.hpp"
-#include "fdb/simulation/replication.hpp"
+#include "fdb/simulation/database/replication.hpp"
 #include "operators/engine/progress.hpp"
 #include "operators/input/object_health.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ballast/fdb/simulation/pod_scheduling.hpp"
-#include "fdb/simulation/replication.hpp"
+#include "fdb/simulation/database/replication.hpp"
 
 #include <fmt/format.h>
 
@@ -13,8 +13,8 @@
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/simulation/world.hpp"
 #include "fdb/model/startup.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 #include "fdb/simulation/pod_scheduling.hpp"
-#include "fdb/simulation/pods.hpp"
 #include "operators/plan/volume_gaps.hpp"
 
 namespace ballast::fdb {

@@ -15,8 +15,8 @@
 #include "ballast/fdb/simulation/world.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/model/startup.hpp"
-#include "fdb/simulation/assessment.hpp"
-#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/database/assessment.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 
 namespace ballast::fdb {
 

@@ -19,9 +19,9 @@
 #include "ballast/fdb/simulation/coordinators.hpp"
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "ballast/kube/object.hpp"
-#include "fdb/simulation/assessment.hpp"
-#include "fdb/simulation/operator_faults.hpp"
-#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/database/assessment.hpp"
+#include "fdb/simulation/operator/faults.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -17,8 +17,8 @@
 #include "ballast/fdb/simulation/space.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
 #include "fdb/model/startup.hpp"
-#include "fdb/simulation/assessment.hpp"
-#include "fdb/simulation/operator_flags.hpp"
+#include "fdb/simulation/database/assessment.hpp"
+#include "fdb/simulation/operator/flags.hpp"
 
 namespace ballast::fdb {
 namespace {

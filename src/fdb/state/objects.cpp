@@ -22,8 +22,8 @@
 #include "ballast/kube/quantity.hpp"
 #include "fdb/model/names.hpp"
 #include "fdb/model/spec.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 #include "fdb/simulation/pod_scheduling.hpp"
-#include "fdb/simulation/pods.hpp"
 #include "fdb/state/documents.hpp"
 
 namespace ballast::fdb {

@@ -23,7 +23,7 @@
 #include "ganeti/model/ganeti_release.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
-#include "report/checks.hpp"
+#include "report/verdict/checks.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -25,7 +25,7 @@
 #include "ganeti/optimizer/uneven_units.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

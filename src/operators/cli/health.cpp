@@ -13,7 +13,7 @@
 #include "ballast/report/words.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "operators/engine/progress.hpp"
-#include "report/system_table.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -11,9 +11,9 @@
 #include "operators/cli/health.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "operators/cli/state_directory.hpp"
-#include "report/checks.hpp"
-#include "report/text.hpp"
-#include "report/verdict.hpp"
+#include "report/text/text.hpp"
+#include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <array>
 #include <filesystem>

@@ -8,8 +8,8 @@
 #include "operators/engine/procedure.hpp"
 #include "operators/engine/recheck.hpp"
 #include "operators/input/evidence.hpp"
-#include "report/checks.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <cassert>
 #include <fmt/format.h>

@@ -3,7 +3,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <map>

@@ -16,8 +16,8 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/words.hpp"
 #include "operators/plan/wave.hpp"
-#include "report/checks.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::operators {
 namespace {

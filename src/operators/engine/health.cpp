@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/engine/health.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 #include <set>
 #include <utility>
 

@@ -7,8 +7,8 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/report/summary.hpp"
-#include "report/checks.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::operators {
 namespace {

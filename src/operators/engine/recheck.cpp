@@ -5,8 +5,8 @@
 #include "ballast/plan/match.hpp"
 #include "ballast/report/words.hpp"
 #include "report/check_output.hpp"
-#include "report/consequences.hpp"
 #include "report/pool.hpp"
+#include "report/verdict/consequences.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 

@@ -9,8 +9,8 @@
 #include "operators/engine/recheck.hpp"
 #include "operators/judge/table.hpp"
 #include "plan/procedure.hpp"
-#include "report/checks.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 

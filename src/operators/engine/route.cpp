@@ -8,7 +8,7 @@
 #include "core/strings.hpp"
 #include "core/value_types.hpp"
 #include "operators/engine/route_parts.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <cassert>
 #include <deque>

@@ -16,8 +16,8 @@
 #include "ballast/kube/object.hpp"
 #include "operators/judge/budgets.hpp"
 #include "operators/judge/evictions.hpp"
-#include "report/checks.hpp"
 #include "report/pool.hpp"
+#include "report/verdict/checks.hpp"
 
 namespace ballast::judge {
 namespace {

@@ -9,7 +9,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "operators/plan/wave.hpp"
-#include "report/checks.hpp"
+#include "report/verdict/checks.hpp"
 
 namespace ballast::judge {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "ballast/core/finding.hpp"
 #include "operators/judge/conditions.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::judge {
 

@@ -11,7 +11,7 @@
 #include "ballast/kube/volume_binder.hpp"
 #include "ballast/operators/plan/journal.hpp"
 #include "kube/evictions.hpp"
-#include "report/checks.hpp"
+#include "report/verdict/checks.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -6,8 +6,8 @@
 #include "ballast/doc/access.hpp"
 #include "doc/manifest.hpp"
 #include "kube/object.hpp"
-#include "report/checks.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <cassert>
 #include <fmt/format.h>

@@ -21,7 +21,7 @@
 #include "operators/judge/roll_findings.hpp"
 #include "operators/plan/grouping.hpp"
 #include "report/pool.hpp"
-#include "report/system_table.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -17,7 +17,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "ballast/plan/changes.hpp"
 #include "core/notations.hpp"
-#include "report/system_table.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::operators {
 namespace {

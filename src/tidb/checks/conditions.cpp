@@ -14,7 +14,7 @@
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/rules.hpp"
 #include "tidb/model/live.hpp"
-#include "tidb/simulation/assessment.hpp"
+#include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {

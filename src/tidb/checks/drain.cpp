@@ -20,8 +20,8 @@
 #include "tidb/checks/survival.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
+#include "tidb/simulation/pd/store_labels.hpp"
 #include "tidb/simulation/review.hpp"
-#include "tidb/simulation/store_labels.hpp"
 
 namespace ballast::tidb {
 

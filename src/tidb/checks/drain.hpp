@@ -11,7 +11,7 @@
 #include "ballast/plan/plan.hpp"
 #include "ballast/tidb/simulation/input.hpp"
 #include "operators/judge/waves.hpp"
-#include "tidb/simulation/assessment.hpp"
+#include "tidb/simulation/pd/assessment.hpp"
 
 namespace ballast::tidb {
 

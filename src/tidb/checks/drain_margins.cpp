@@ -8,10 +8,10 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "tidb/checks/drain.hpp"
-#include "tidb/simulation/assessment.hpp"
+#include "tidb/simulation/pd/assessment.hpp"
+#include "tidb/simulation/pd/store_labels.hpp"
+#include "tidb/simulation/pd/tiflash_replicas.hpp"
 #include "tidb/simulation/review.hpp"
-#include "tidb/simulation/store_labels.hpp"
-#include "tidb/simulation/tiflash_replicas.hpp"
 
 namespace ballast::tidb {
 namespace {

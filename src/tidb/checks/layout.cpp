@@ -6,12 +6,12 @@
 
 #include "ballast/core/find.hpp"
 #include "ballast/report/words.hpp"
-#include "report/system_table.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/system_table.hpp"
+#include "report/verdict/verdict.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/survival.hpp"
-#include "tidb/simulation/assessment.hpp"
+#include "tidb/simulation/pd/assessment.hpp"
 
 namespace ballast::tidb {
 namespace {

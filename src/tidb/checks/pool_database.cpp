@@ -7,7 +7,7 @@
 #include "ballast/core/terminal_text.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/drain.hpp"
-#include "tidb/simulation/tiflash_replicas.hpp"
+#include "tidb/simulation/pd/tiflash_replicas.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -17,7 +17,7 @@
 #include "ballast/tidb/simulation/review.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "kube/volume_binder.hpp"
-#include "tidb/simulation/store_labels.hpp"
+#include "tidb/simulation/pd/store_labels.hpp"
 
 namespace ballast::tidb {
 

@@ -12,7 +12,7 @@
 
 #include "ballast/plan/replay.hpp"
 #include "ballast/tidb/simulation/input.hpp"
-#include "tidb/simulation/assessment.hpp"
+#include "tidb/simulation/pd/assessment.hpp"
 
 namespace ballast::tidb {
 

@@ -7,10 +7,10 @@
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/checks/replay.hpp"
 #include "kube/new_nodes.hpp"
-#include "report/verdict.hpp"
-#include "tidb/simulation/assessment.hpp"
-#include "tidb/simulation/store_labels.hpp"
-#include "tidb/simulation/tiflash_replicas.hpp"
+#include "report/verdict/verdict.hpp"
+#include "tidb/simulation/pd/assessment.hpp"
+#include "tidb/simulation/pd/store_labels.hpp"
+#include "tidb/simulation/pd/tiflash_replicas.hpp"
 
 namespace ballast::tidb {
 namespace {

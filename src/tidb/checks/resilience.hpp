@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "operators/judge/resilience.hpp"
-#include "tidb/simulation/store_changes.hpp"
+#include "tidb/simulation/pd/store_changes.hpp"
 
 namespace ballast::tidb {
 

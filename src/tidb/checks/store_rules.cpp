@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The rules about the sizes and the releases of stores. They need only manifests. If PD reports the
-// sizes, simulation/store_writes.cpp follows each store instead.
+// sizes, simulation/pd/store_writes.cpp follows each store instead.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -9,8 +9,8 @@
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "tidb/checks/set_edit.hpp"
-#include "tidb/simulation/store_changes.hpp"
-#include "tidb/simulation/store_space.hpp"
+#include "tidb/simulation/pd/store_changes.hpp"
+#include "tidb/simulation/pd/store_space.hpp"
 
 namespace ballast::tidb {
 namespace {

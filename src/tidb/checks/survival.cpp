@@ -7,7 +7,7 @@
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/rules.hpp"
 #include "tidb/model/spec.hpp"
-#include "tidb/simulation/store_labels.hpp"
+#include "tidb/simulation/pd/store_labels.hpp"
 #include <algorithm>
 #include <array>
 #include <fmt/format.h>

@@ -8,7 +8,7 @@
 #include "ballast/tidb.hpp"
 #include "ballast/tidb/backend/readers.hpp"
 #include "ballast/tidb/backend/writers.hpp"
-#include "report/consequences.hpp"
+#include "report/verdict/consequences.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/cli/settings.hpp"
 #include "tidb/engine/questions.hpp"

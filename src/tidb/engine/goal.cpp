@@ -15,8 +15,8 @@
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/survival.hpp"
 #include "tidb/engine/questions.hpp"
-#include "tidb/simulation/assessment.hpp"
-#include "tidb/simulation/store_labels.hpp"
+#include "tidb/simulation/pd/assessment.hpp"
+#include "tidb/simulation/pd/store_labels.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -13,7 +13,7 @@
 #include "ballast/tidb/simulation/input.hpp"
 #include "core/notations.hpp"
 #include "plan/changes.hpp"
-#include "report/system_table.hpp"
+#include "report/verdict/system_table.hpp"
 #include "tidb/engine/to_plan.hpp"
 
 namespace ballast::tidb {

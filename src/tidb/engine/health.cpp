@@ -18,7 +18,7 @@
 #include "tidb/checks/resilience.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/live.hpp"
-#include "tidb/simulation/assessment.hpp"
+#include "tidb/simulation/pd/assessment.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -19,7 +19,7 @@
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "core/notations.hpp"
-#include "report/system_table.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::tidb {
 

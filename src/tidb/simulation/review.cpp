@@ -15,8 +15,8 @@
 #include "operators/rules/diff.hpp"
 #include "tidb/model/spec.hpp"
 #include "tidb/model/volumes.hpp"
-#include "tidb/simulation/assessment.hpp"
-#include "tidb/simulation/volume_replacer.hpp"
+#include "tidb/simulation/pd/assessment.hpp"
+#include "tidb/simulation/v1/volume_replacer.hpp"
 
 namespace ballast::tidb {
 namespace {

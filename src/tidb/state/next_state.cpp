@@ -14,7 +14,7 @@
 #include "tidb/checks/resilience.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
-#include "tidb/simulation/store_changes.hpp"
+#include "tidb/simulation/pd/store_changes.hpp"
 #include "tidb/state/transition.hpp"
 
 namespace ballast::tidb {

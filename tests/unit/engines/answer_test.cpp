@@ -2,7 +2,7 @@
 // Both planners get the same questions, about inputs that exist only in memory.
 #include "ballast/core/contains.hpp"
 #include "fdb/engine/engine.hpp"
-#include "report/checks.hpp"
+#include "report/verdict/checks.hpp"
 #include "tidb/engine/engine.hpp"
 #include <algorithm>
 #include <doctest/doctest.h>

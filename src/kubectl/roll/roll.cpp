@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// `kubectl ballast roll`: one plan for all clusters.
+#include "kubectl/roll/roll.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/file.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/kube/object.hpp"
+#include "kubectl/origins.hpp"
+#include "kubectl/roll/questions.hpp"
+#include "operators/cli/planner.hpp"
+#include "operators/cli/saved_pool.hpp"
+#include "operators/rules/checked_field.hpp"
+
+namespace ballast::kubectl {
+namespace {
+
+constexpr operators::Program kRollProgram{kTool, "E020", "E015"};
+
+Result<operators::Pool> pool_of_capture(const Options& options, const Capture& capture,
+                                        const std::string& saved_in) {
+  const auto call = options.planners.call(capture.kind->owner);
+  if (!call) return fail(join(operators::error_lines(call.error()), " "));
+  const auto inputs = planner_inputs(capture, call->frontend->files(), saved_in);
+  if (!inputs) return fail(inputs.error());
+
+  engine::Answer answer = call->frontend->answer(*inputs, call->request);
+  if (answer) return std::move(answer->pool).value();
+  return fail(with_user_places(options, capture, *inputs,
+                               join(operators::error_lines(answer.error()), " ")));
+}
+
+/// A roll is one plan for both databases, so the stricter of their defaults applies. No default can
+/// allow an unsafe wave.
+operators::CommonSettings roll_settings(const Options& options) {
+  operators::CommonSettings settings = options.shared;
+  if (options.format != cli::PlanFormat::Text) settings.format = options.format;
+  const cli::ExitPolicy policy = options.planners.policy(nullptr);
+  settings.fail_on = policy.fail_on;
+  settings.detailed_exit_code = policy.reports_work;
+
+  for (const Operator owner : {Operator::Fdb, Operator::TidbV1}) {
+    const operators::CommonSettings& own = options.planners.settings(owner);
+    if (own.max_nodes && (!settings.max_nodes || own.max_nodes < settings.max_nodes))
+      settings.max_nodes = own.max_nodes;
+    settings.node_minutes = std::max(settings.node_minutes, own.node_minutes);
+  }
+  return settings;
+}
+
+/// A save that fails halfway then leaves no index, instead of one for a mix of two states.
+Status clear_saved_pool(const std::string& directory) {
+  std::error_code error;
+  if (::mkdir(directory.c_str(), S_IRWXU) != 0 && !operators::is_saved_pool(directory) &&
+      !std::filesystem::is_empty(directory, error))
+    return fail("expected a new or empty directory, or one that roll --save has written",
+                {directory});
+  const std::string file = directory + operators::kPoolFile;
+  const std::string_view unfinished = R"({"format":"ballast-pool"})";
+  if (!repo::write_scratch_file(file, unfinished)) return fail("cannot write the file", {file});
+  return {};
+}
+
+/// What a cluster lacks only for its scheduling concerns the whole pool, or does not matter here.
+void take_pool_assumptions(Capture& capture, operators::Pool& pool) {
+  std::erase_if(capture.index.assumptions, [&](const Remark& one) {
+    if (one.code == "A-NO-BUDGETS") append_once(pool.assumptions, {one.code, one.text});
+    if (one.code == "A-NO-OTHER-PODS")
+      append_once(pool.assumptions,
+                  {"A-NO-BUDGETS",
+                   "the pods of other namespaces can be evicted (listing them was denied)"});
+    return contains(
+        std::to_array<std::string_view>({"A-NO-BUDGETS", "A-NO-OTHER-PODS", "A-NO-VOLUMES",
+                                         "A-NO-STORAGE-CLASSES", "A-CONTEXT"}),
+        one.code);
+  });
+}
+
+/// The CRD allows any text here, but no pod can have such a label. The labels become part of a
+/// command, and the script of release 0.6.0 would run some of that text.
+Status check_match_labels(const Capture& capture) {
+  using operators::Syntax;
+  for (const doc::Tree& object : capture.current) {
+    for (const auto& [key, value] : doc::entries_of(object.at({"spec", "labels", "matchLabels"}))) {
+      std::string_view demand = unmet_demand(Syntax::LabelKey, key);
+      if (demand.empty() && !value.text().empty())
+        demand = unmet_demand(Syntax::LabelValue, value.text());
+      if (!demand.empty())
+        return fail(fmt::format("spec.labels.matchLabels: {} {}", quoted(key), demand));
+    }
+  }
+  return {};
+}
+
+/// The planners check the names of a database's own objects, but these reach a script too.
+Status check_pool_names(const kube::SchedulingState& objects) {
+  Words names = mapped(objects.nodes, &kube::Machine::name);
+  for (const kube::DisruptionBudget& budget : objects.budgets)
+    names.push_back(budget.meta.name_space);
+  const std::string* invalid = find_where(names, std::not_fn(kube::is_object_name));
+  if (invalid == nullptr) return {};
+  return fail(quoted(*invalid) + " is not a valid name of a node or a namespace");
+}
+
+Value recorded_options(const Options& options, const operators::CommonSettings& settings) {
+  Value recorded =
+      cli::with_recorded(Value::map(), shared_rows, settings, cli::KeyStyle::Underscores);
+  operators::record(recorded, "node", options.nodes);
+  // The script must reach the same cluster, but a plan must not hold a secret.
+  operators::record(recorded, "connection",
+                    filtered(options.connection_flags,
+                             [](const auto& flag) { return !flag.starts_with("--token="); }));
+  return recorded;
+}
+
+}  // namespace
+
+Result<operators::Pool> read_pool(const Options& options, std::vector<Capture>& captures,
+                                  const Surroundings& surroundings,
+                                  const std::function<Status(Capture&)>& complete) {
+  if (!surroundings.has_nodes())
+    return fail(
+        captures.front().error.value_or(Error{"found no nodes; check that you may list them", {}}));
+  if (Status valid = check_pool_names(surroundings.pool); !valid) return fail(valid.error());
+  const bool saves = !options.save.empty();
+  if (Status cleared = saves ? clear_saved_pool(options.save) : Status(); !cleared)
+    return fail(cleared.error());
+  operators::Pool pool{{}, {}, surroundings.pool, {}, surroundings.cluster_uid};
+  for (Capture& listed : captures) {
+    Capture capture = std::move(listed);
+    operators::UnreadDatabase unread{
+        capture.index.name_space + "/" + capture.label(), "",
+        capture.has_pod_list && !capture.error ? std::optional(capture.nodes) : std::nullopt};
+    Status ready = capture.unplanned ? fail(capture.unplanned->summary) : complete(capture);
+    if (ready) ready = check_match_labels(capture);
+    // A plan can name what it assumes in the place of a response, but a running script cannot.
+    if (ready && !options.question.empty() && !capture.status_failure.empty())
+      ready = fail(capture.status_failure);
+    if (!ready) {
+      pool.unread.emplace_back(unread).reason = to_string(ready.error());
+      continue;
+    }
+    take_pool_assumptions(capture, pool);
+    // A wave counts its pods as down until the nodes are back, so the other nodes do not matter.
+    surroundings.add_files(capture, Surroundings::Extent::Own);
+    const std::string directory =
+        saves ? options.save + "/" + operators::saved_name(unread.label) : "";
+    if (Status written = saves ? write_capture(capture, directory) : Status(); !written)
+      return fail(written.error());
+    if (auto one = pool_of_capture(options, capture, directory)) {
+      pool.databases.push_back(std::move(one->databases.front()));
+    } else {
+      const bool lacks_status =
+          !capture.status_failure.empty() && capture.kind->owner == Operator::Fdb;
+      pool.unread.emplace_back(unread).reason =
+          lacks_status ? capture.status_failure : to_string(one.error());
+    }
+  }
+  const std::string file = options.save + operators::kPoolFile;
+  if (saves && !repo::write_scratch_file(
+                   file, operators::saved_pool_text(pool, surroundings.pool_text.text())))
+    return fail("cannot write the file", {file});
+  return pool;
+}
+
+Result<int> run_roll(const Options& options, const std::function<Result<operators::Pool>()>& read,
+                     Client& client, cli::Streams& streams) {
+  if (!options.question.empty())
+    return answer_script(options.question,
+                         {.client = client,
+                          .streams = streams,
+                          .read_pool = read,
+                          .settings = {options.shared.allow_unsafe, options.shared.node_minutes},
+                          .nodes = {options.nodes.begin(), options.nodes.end()}});
+
+  if (const std::string error = options.planners.defaults_error(nullptr); !error.empty())
+    return fail(error);
+  auto pool = read();
+  if (!pool) return fail(pool.error());
+
+  const operators::CommonSettings settings = roll_settings(options);
+  const auto response = engine::answer_roll(
+      std::move(*pool), {.question = operators::roll_of(settings, options.nodes),
+                         .allow_unsafe = settings.allow_unsafe,
+                         .tool = kTool,
+                         .options = recorded_options(options, settings)});
+  if (!response) return fail(response.error());
+  if (!settings.output.empty()) streams.write_to(settings.output);
+  const auto answer = operators::Output(kRollProgram, settings, streams).deliver(*response);
+  if (!answer) return fail(answer.error().front().message, answer.error().front().place);
+  return *answer;
+}
+
+}  // namespace ballast::kubectl
