@@ -7,12 +7,14 @@ tidy:   clang-tidy on every source, header and new C++ test that changed since t
 python: ruff on new Python files, and mypy on those outside tests/.
 shell:  shellcheck on the shell scripts changed since the last release.
 
-A file is new if it was added after these checks were introduced. PATH arguments narrow the selection.
+A file is new if it was added after these checks were introduced. A moved file keeps its history, once git knows of the move.
+PATH arguments narrow the selection.
 
 Like ccache, tidy remembers the units that have passed in the user's cache directory, for all checkouts. It lints one again if the
 linter, its options, or any file that the unit includes has changed.
 """
 import argparse
+import functools
 import hashlib
 import json
 import os
@@ -42,15 +44,37 @@ def git(*words: str) -> list[str]:
     return done.stdout.splitlines()
 
 
-def changed(base: str, kinds: str, *patterns: str) -> list[str]:
-    untracked = git("ls-files", "--others", "--exclude-standard", "--", *patterns)
-    return git("diff", "--name-only", "--no-renames", f"--diff-filter={kinds}", base, "--", *patterns) + untracked
+@functools.cache
+def former_paths(base: str) -> dict[str, str]:
+    """The path in the commit `base` of each file that existed then, by its present path."""
+    paths = {file: file for file in git("ls-tree", "-r", "--name-only", base)}
+    # The moves are followed one commit at a time, because a file may no longer resemble what it was in `base`.
+    options = ("--name-status", "--find-renames", "-l0", "--diff-filter=R")
+    for move in filter(None, git("log", "--reverse", "--topo-order", "--format=", *options, f"{base}..HEAD") + git("diff", *options, "HEAD")):
+        _, old, new = move.split("\t")
+        if old in paths:
+            paths[new] = paths.pop(old)
+    return paths
 
 
-def new_cpp_tests() -> list[str]:
-    """A test that has only moved is not new."""
-    moved = git("diff", "--name-only", "--find-renames", "--diff-filter=R", BEFORE_CHECKS, "--", "tests/unit")
-    return [file for file in changed(BEFORE_CHECKS, "A", "tests/*.[ch]pp") if file not in moved]
+def present(*patterns: str) -> list[str]:
+    return list(filter(os.path.isfile, git("ls-files", "--cached", "--others", "--exclude-standard", "--", *patterns)))
+
+
+def added(base: str, *patterns: str) -> list[str]:
+    return [file for file in present(*patterns) if file not in former_paths(base)]
+
+
+def difference(file: str, base: str) -> list[str]:
+    """The patch without context from the commit `base`, in which the file must have existed under some path."""
+    return git("diff", "--unified=0", f"{base}:{former_paths(base)[file]}", "--", file)
+
+
+def changed(base: str, *patterns: str) -> list[str]:
+    """The files that were added or edited after the commit `base`. A move alone is no edit."""
+    former = former_paths(base)
+    edited = set(git("diff", "--name-only", "--no-renames", base, "--", *patterns))
+    return [file for file in present(*patterns) if file not in former or (file in edited if former[file] == file else difference(file, base))]
 
 
 def last_release() -> str:
@@ -65,7 +89,7 @@ def regrouping() -> str:
 
 def newer_lines(file: str, base: str) -> list[list[int]]:
     """The first and the last number of each run of lines that was written after the commit `base`."""
-    runs = [re.match(r"@@ \S+ \+(\d+)(?:,(\d+))?", line) for line in git("diff", "--unified=0", "--no-renames", base, "--", file)]
+    runs = [re.match(r"@@ \S+ \+(\d+)(?:,(\d+))?", line) for line in difference(file, base)]
     return [[int(run[1]), int(run[1]) + int(run[2] or 1) - 1] for run in runs if run and run[2] != "0"]
 
 
@@ -184,6 +208,24 @@ def lint_shell(files: list[str]) -> bool:
     return not files or subprocess.run(["shellcheck", "--external-sources", "--source-path=SCRIPTDIR", *files], check=False).returncode == 0
 
 
+def selection(linter: str, takes_all: bool) -> tuple[list[str], dict[str, list[list[int]]]]:
+    """The files to lint, and the runs of lines for those that are linted only in part."""
+    if linter == "python":
+        return added(BEFORE_CHECKS, "*.py"), {}
+    if linter == "shell":
+        return list(filter(is_shell_script, changed(last_release()))), {}
+
+    sources = [f"{directory}/*.[ch]pp" for directory in ("src", "include", "examples")]
+    tests = added(BEFORE_CHECKS, "tests/*.[ch]pp")
+    if takes_all:
+        return git("ls-files", *sources) + tests, {}
+    files = changed(last_release(), *sources)
+    base = regrouping()
+    lines = {file: newer_lines(file, base) for file in files if file in former_paths(base)}
+    recent = changed(last_release(), "tests/*.[ch]pp")
+    return [file for file in files if file not in lines or lines[file]] + [file for file in tests if file in recent], lines
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--build", type=pathlib.Path, default=pathlib.Path("build/release"), help="a finished build")
@@ -193,21 +235,7 @@ def main() -> int:
     parser.add_argument("paths", nargs="*", metavar="PATH")
     args = parser.parse_args()
     os.chdir(git("rev-parse", "--show-toplevel")[0])
-    lines: dict[str, list[list[int]]] = {}
-    if args.linter == "python":
-        files = changed(BEFORE_CHECKS, "A", "*.py")
-    elif args.linter == "shell":
-        files = list(filter(is_shell_script, changed(last_release(), "d")))
-    else:
-        sources = [f"{directory}/*.[ch]pp" for directory in ("src", "include", "examples")]
-        files = git("ls-files", *sources) if args.all else changed(last_release(), "d", *sources)
-        if not args.all:
-            moved = regrouping()
-            older = set(git("ls-tree", "-r", "--name-only", moved))
-            lines = {file: newer_lines(file, moved) for file in set(changed(moved, "M", *sources)) & older}
-            files = [file for file in files if lines.get(file) or file not in older]
-        recent = changed(last_release(), "d", "tests/*.[ch]pp")
-        files += [file for file in new_cpp_tests() if args.all or file in recent]
+    files, lines = selection(args.linter, args.all)
     prefixes = tuple(args.paths) or ("",)
     files = [file for file in files if file.startswith(prefixes) or directory_of(file).startswith(prefixes)]
     if args.linter == "tidy":
