@@ -19,6 +19,7 @@
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/report/formats.hpp"
+#include "cli/exit_policy.hpp"
 #include "ganeti/driver/options.hpp"
 
 namespace ballast::ganeti::cli {
@@ -75,16 +76,14 @@ bool is_wanted(const PlanWish& wish, const HailSettings& settings) {
   return wish.file || settings.output.report_file;
 }
 
-/// Where nothing that exists moves.
-Exit status_without_plan(const AllocatorAnswer& answer) {
+/// The policy of --detailed-exit-code. hail has no --fail-on.
+constexpr ballast::cli::ExitPolicy kDetailedPolicy{.reports_work = true};
+
+/// A request that moves no existing instance has no plan to review.
+ballast::cli::Standing standing_without_plan(const AllocatorAnswer& answer) {
   const auto* several = std::get_if<MultiAllocateResult>(&answer.result);
   const bool is_placed = answer.success && (several == nullptr || several->failed.empty());
-  return is_placed ? ballast::cli::kHasChanges : ballast::cli::kBlocked;
-}
-
-Exit status_of(plan::Outcome outcome) {
-  if (outcome == plan::Outcome::Blocked) return ballast::cli::kBlocked;
-  return outcome == plan::Outcome::Changes ? ballast::cli::kHasChanges : ballast::cli::kDone;
+  return {.level = is_placed ? report::Level::Safe : report::Level::Blocked, .has_work = is_placed};
 }
 
 OrExit<void> write_files(const plan::Plan& plan, const PlanWish& wish, const HailSettings& settings,
@@ -125,7 +124,9 @@ OrExit<Exit> write_answer_plan(const PlanWish& wish, const HailSettings& setting
                                const AllocatorAnswer& answer, Output& output) {
   const bool is_detailed = settings.output.detailed_exit_code;
   if (!is_wanted(wish, settings) && !is_detailed) return ballast::cli::kDone;
-  if (!has_plan(request)) return status_without_plan(answer);
+  // As in earlier releases, --explain with --report also gets the detailed status here.
+  if (!has_plan(request))
+    return ballast::cli::exit_status(standing_without_plan(answer), kDetailedPolicy);
   const AllocatorOptions how = allocator_options(settings);
   const bool force = how.ignore_soft_errors || how.ignore_all_soft_errors;
   plan::Plan described = evacuation_plan(snapshot.cluster, snapshot.state, request, answer, how);
@@ -137,7 +138,8 @@ OrExit<Exit> write_answer_plan(const PlanWish& wish, const HailSettings& setting
   if (!plan) return tl::unexpected(plan.error());
   if (const auto written = write_files(*plan, wish, settings, output); !written)
     return tl::unexpected(written.error());
-  return is_detailed ? status_of(plan->result) : ballast::cli::kDone;
+  if (!is_detailed) return ballast::cli::kDone;
+  return ballast::cli::exit_status(ballast::cli::standing_of(*plan), kDetailedPolicy);
 }
 
 namespace {

@@ -19,6 +19,7 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 #include "ballast/report/verdict.hpp"
+#include "cli/exit_policy.hpp"
 #include "ganeti/driver/sources.hpp"
 #include "ganeti/model/ganeti_release.hpp"
 #include "ganeti/planning/goals.hpp"
@@ -130,6 +131,13 @@ OrExit<void> write_files(const plan::Plan& plan, const OutputSettings& how, Outp
   return {};
 }
 
+ballast::cli::ExitPolicy exit_policy_of(const OutputSettings& how) {
+  ballast::cli::PlanOutput output;
+  output.detailed_exit_code = how.detailed_exit_code;
+  output.fail_on = how.fail_on;
+  return ballast::cli::policy_of(output);
+}
+
 }  // namespace
 
 bool may_execute(Exit status, const Settings& settings) {
@@ -140,21 +148,18 @@ bool may_execute(Exit status, const Settings& settings) {
 Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& settings, bool force,
                   const std::function<plan::Plan()>& describe, Output& output) {
   const OutputSettings& how = settings.output;
-  const bool is_detailed = how.detailed_exit_code;
-  bool has_steps = false;
-  bool is_blocked = false;
-  bool fails = false;
+  const ballast::cli::ExitPolicy policy = exit_policy_of(how);
+  ballast::cli::Standing standing;
   std::string unfixed;
   if (how.report_file || how.plan_file || how.metrics_file || how.quiet_if_nothing ||
-      !output.is_text() || is_detailed || how.fail_on != ballast::cli::FailOn::Nothing) {
+      !output.is_text() || how.detailed_exit_code || how.fail_on != ballast::cli::FailOn::Nothing) {
     const auto plan = finish_plan(describe(), snapshot, part, settings, force, output);
     if (!plan) return plan.error();
-    has_steps = !plan->steps.empty();
-    is_blocked = report::verdict_of(*plan).safety == report::Safety::Blocked;
-    fails = ballast::cli::fails(*plan, how.fail_on);
+    const report::Review review = report::review_of(*plan);
+    standing = ballast::cli::standing_of(*plan, review);
     // The text of htools has no verdict, so it would not say why the status is 3.
-    if (fails && output.is_text()) {
-      const report::Verdict verdict = report::lone_verdict(*plan, report::review_of(*plan));
+    if (policy.rejects(standing.level) && output.is_text()) {
+      const report::Verdict verdict = report::lone_verdict(*plan, review);
       output.note(fmt::format("{}: {}\n", output.role(), report::assessment_text(verdict)));
     }
     // A broken rule with a penalty has a warning too, but is not worth a mail.
@@ -166,14 +171,12 @@ Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& se
     const ballast::cli::PlanStyle style{.verbose = how.verbosity > 1, .summary = how.summary};
     if (!output.is_text()) output.document(ballast::cli::display_plan(*plan, how.format, style));
   }
-  if (how.quiet_if_nothing && !has_steps && !is_blocked && !fails) {
+  const bool is_bad = standing.level == report::Level::Blocked || policy.rejects(standing.level);
+  if (how.quiet_if_nothing && !standing.has_work && !is_bad) {
     keep_only_input_warnings(snapshot, output);
     if (!unfixed.empty()) output.note(unfixed);
   }
-  if (fails) return ballast::cli::kBlocked;
-  if (!is_detailed) return ballast::cli::kDone;
-  if (is_blocked) return ballast::cli::kBlocked;
-  return has_steps ? ballast::cli::kHasChanges : ballast::cli::kDone;
+  return ballast::cli::exit_status(standing, policy);
 }
 
 OrExit<void> deliver_document(const report::Document& document,
