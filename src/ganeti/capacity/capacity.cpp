@@ -64,6 +64,7 @@ class CapacityPlanner::Impl {
     if (options_.independent_groups) scene.redundancy.exempt = bad_groups();
     if (options_.no_worse)
       scene.redundancy.exempt_nodes = nodes_that_cannot_be_emptied(cluster_, state_);
+    scene.pair_groups = alloc::groups_that_test_pairs(cluster_, state_, options_);
     const bool is_pair = has_secondary(options_.disk_template);
     for (const NodeId node : allowed) {
       const auto is_partner = [&](NodeId other) {

@@ -169,6 +169,9 @@ class CapacityFinder {
   /// not help.
   std::optional<Attempt> attempt_accepted(const std::function<Verdict(NodeId)>& judge,
                                           const Acceptance& accept = {});
+  /// The same for a mirrored instance in a cluster with storage units. `accept` sees the pairs
+  /// roughly from best to worst, and only those that can still win.
+  Attempt attempt_accepted_pair(const Acceptance& accept);
 
  private:
   /// The nodes to choose from; empty: all.
@@ -182,7 +185,8 @@ class CapacityFinder {
     double score;
   };
   /// With storage units, the Placer chooses, and the classes only say where the instance fits.
-  [[nodiscard]] std::optional<Pair> find_by_placer(const NodeFilter& filter);
+  [[nodiscard]] std::optional<Pair> find_by_placer(const NodeFilter& filter,
+                                                   const Acceptance& accept_pair = {});
   [[nodiscard]] std::optional<Pair> find_pair();
   /// Offers the pairs of these classes whose bounds are not above `best`. Both are sorted by bound.
   void offer_classes(std::span<const BoundedClass> primaries,

@@ -41,6 +41,21 @@ bool answer_of(Evacuation evacuation) {
 
 }  // namespace
 
+std::vector<GroupId> groups_that_test_pairs(const Cluster& cluster, const State& state,
+                                            const CapacityOptions& options) {
+  if (!options.capacity_checks || !options.tests_mirrored || !has_secondary(options.disk_template))
+    return {};
+  const auto has_no_reserve = [&](InstanceId id) {
+    return !has_secondary(cluster[id].disk_template) || !cluster[id].auto_balance;
+  };
+  std::set<GroupId> groups;
+  for (const NodeId node : node_ids(cluster)) {
+    if (std::ranges::any_of(state[node].primaries, has_no_reserve))
+      groups.insert(cluster[node].group);
+  }
+  return {groups.begin(), groups.end()};
+}
+
 CapacityFiller::CapacityFiller(const Cluster& cluster, const State& state,
                                const CapacityScene& scene, std::int64_t* budget)
     : scene_(scene),
@@ -56,6 +71,10 @@ CapacityFiller::CapacityFiller(const Cluster& cluster, const State& state,
       has_broken_instance_(is_broken(cluster, state)) {
   if (cluster.instances.empty() && !is_mirrored())
     equal_nodes_.emplace(cluster_, trial_.state(), tested_);
+  for (const GroupId group : scene.pair_groups) {
+    tested_by_group_[group] =
+        filtered(tested_, [&](NodeId node) { return cluster[node].group == group; });
+  }
   spend_per_node(kCopyWork);
 }
 
@@ -72,10 +91,10 @@ ReasonCounts CapacityFiller::fill(const InstanceSize& size, Limit limit) {
   if (size.memory_mib < 0 || size.disk_mib < 0) is_hopeless_ = false;
   trial_.forget();
   if (!scene_.options.capacity_checks) return fill_plainly(size, false, limit).failures;
-  // Mirrored instances are never placed by a test, and bursts that fail one are made again without:
-  // only the abnormal ends need the bursts.
+  // If a burst of mirrored instances fails the test, htools places it again without one. So only
+  // its abnormal ends need the bursts.
   const bool is_plain = is_mirrored() && !has_broken_instance_ && size.memory_mib != 0;
-  return (is_plain ? fill_plainly(size, false, limit) : fill_in_bursts(size, limit)).failures;
+  return (is_plain ? fill_plainly(size, true, limit) : fill_in_bursts(size, limit)).failures;
 }
 
 CapacityFiller::Ended CapacityFiller::fill_plainly(const InstanceSize& size, bool is_tested,
@@ -87,7 +106,7 @@ CapacityFiller::Ended CapacityFiller::fill_plainly(const InstanceSize& size, boo
   for (;;) {
     spend_per_node(kChoiceWork);
     wanted.id = InstanceId(cluster_.instances.size());
-    const bool tests = is_tested && !is_mirrored();
+    const bool tests = is_tested && (!is_mirrored() || tests_pairs());
     Attempt attempt = tests ? attempt_tested(wanted, limit) : attempt_plain(size, limit == 0);
     if (!attempt.placed) {
       if (!tests) failed_[size] = attempt.failures;
@@ -118,11 +137,25 @@ Attempt CapacityFiller::attempt_plain(const InstanceSize& size, bool with_failur
 }
 
 Attempt CapacityFiller::attempt_tested(const Wanted& wanted, Limit limit) {
+  if (is_mirrored()) {
+    // The best pair usually passes.
+    Attempt best = finder_.attempt(limit == 0);
+    if (!best.placed || stays_redundant(wanted, *best.placed)) return best;
+    return search_tested_pairs(wanted);
+  }
   const auto verdict = [&](NodeId node) { return judge(node, wanted); };
   const Acceptance accept = [&](const Placed& placed) { return stays_redundant(wanted, placed); };
   if (limit != 0 && worse_.is_empty()) {
     if (auto attempt = finder_.attempt_accepted(verdict, accept)) return *std::move(attempt);
   }
+  return place_one_by_one(cluster_, state(), wanted, scene_.candidates, accept);
+}
+
+Attempt CapacityFiller::search_tested_pairs(const Wanted& wanted) {
+  const Acceptance accept = [&](const Placed& placed) { return stays_redundant(wanted, placed); };
+  if (tests_pairs() && cluster_.has_storage) return finder_.attempt_accepted_pair(accept);
+  for (const CapacityCandidate& candidate : scene_.candidates)
+    spend(kPairWork * std::ssize(candidate.secondaries));
   return place_one_by_one(cluster_, state(), wanted, scene_.candidates, accept);
 }
 
@@ -229,21 +262,38 @@ Verdict CapacityFiller::judge(NodeId node, const Wanted& wanted) {
 }
 
 bool CapacityFiller::passes_test(NodeId suspect) {
-  if (!has_broken_instance_) {
-    const std::int64_t before = check_.effort();
-    const bool holds = check_.holds(tested_, contains(tested_, suspect) ? suspect : NodeId());
-    spend(check_.effort() - before);
-    return holds && worse_.holds(cluster_, state());
-  }
+  if (!has_broken_instance_) return are_evacuable(tested_, suspect);
   // The order of the nodes decides whether htools reaches the broken instance.
   return worse_.holds(cluster_, state()) &&
          answer_of(global_redundancy(cluster_, state(), nodes_, scene_.redundancy));
 }
 
+bool CapacityFiller::passes_group_test(NodeId primary) {
+  const auto group = tested_by_group_.find(cluster_[primary].group);
+  return group == tested_by_group_.end() || are_evacuable(group->second, primary);
+}
+
+bool CapacityFiller::are_evacuable(std::vector<NodeId>& nodes, NodeId suspect) {
+  const std::int64_t before = check_.effort();
+  const bool holds = check_.holds(nodes, contains(nodes, suspect) ? suspect : NodeId());
+  spend(check_.effort() - before);
+  return holds && worse_.holds(cluster_, state());
+}
+
 void CapacityFiller::note_rejection() {
   if (equal_nodes_ || has_broken_instance_ || hopeful_at_ == placed()) return;
-  is_hopeless_ = std::ranges::any_of(
-      tested_, [&](NodeId node) { return check_.simulator().count(node) == Verdict::Fails; });
+  const auto is_stuck = [&](NodeId node) {
+    return check_.simulator().count(node) == Verdict::Fails;
+  };
+  std::set<GroupId> closed;
+  for (const auto& [group, nodes] : tested_by_group_) {
+    if (std::ranges::any_of(nodes, is_stuck)) closed.insert(group);
+  }
+  const auto is_closed = [&](const CapacityCandidate& candidate) {
+    return closed.contains(cluster_[candidate.primary].group);
+  };
+  is_hopeless_ = tests_pairs() ? std::ranges::all_of(scene_.candidates, is_closed)
+                               : std::ranges::any_of(tested_, is_stuck);
   hopeful_at_ = placed();
 }
 
@@ -258,7 +308,9 @@ bool CapacityFiller::stays_redundant(const Wanted& wanted, const Placed& placed)
   const Verdict verdict = judge(primary, wanted);
   if (verdict != Verdict::Unknown && (verdict == Verdict::Fails || worse_.is_empty()))
     return verdict == Verdict::Holds;
-  const bool answer = with_placed(wanted, placed, [&] { return passes_test(primary); });
+  const bool answer = with_placed(wanted, placed, [&] {
+    return tests_pairs() ? passes_group_test(primary) : passes_test(primary);
+  });
   if (!answer) note_rejection();
   return answer;
 }
@@ -355,13 +407,10 @@ Attempt CapacityFiller::ask(const InstanceSize& size) {
   if (!untested.placed || !scene_.options.capacity_checks) return untested;
   if (!is_mirrored()) return attempt_tested(wanted, std::nullopt);
   // The caller only asks whether any pair passes, and the best one usually does.
-  const Acceptance accept = [&](const Placed& placed) { return stays_redundant(wanted, placed); };
-  if (accept(*untested.placed)) return untested;
+  if (stays_redundant(wanted, *untested.placed)) return untested;
   // The reasons only lead to smaller sizes, and none of them can pass.
   if (is_hopeless_) return {};
-  for (const CapacityCandidate& candidate : scene_.candidates)
-    spend(kPairWork * std::ssize(candidate.secondaries));
-  return place_one_by_one(cluster_, state(), wanted, scene_.candidates, accept);
+  return search_tested_pairs(wanted);
 }
 
 std::optional<InstanceSize> shrunk(const InstanceSize& size, FailReason reason) {

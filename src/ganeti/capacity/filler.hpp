@@ -37,6 +37,12 @@ class NoWorse {
   std::vector<std::pair<NodeId, std::size_t>> nodes_;  ///< with instances without a place
 };
 
+/// The groups in which a new DRBD instance needs the global N+1 test, in index order. They have an
+/// instance for which no secondary node reserves memory, so the new one may take what that needs
+/// after a failure. Empty unless the options ask for such instances and for this test.
+std::vector<GroupId> groups_that_test_pairs(const Cluster& cluster, const State& state,
+                                            const CapacityOptions& options);
+
 // The loops that fill a cluster: the reference's bursts, tests and tiers.
 
 /// Thrown inside, told as a value outside.
@@ -52,6 +58,9 @@ struct CapacityScene {
   CapacityOptions options;
   std::vector<CapacityCandidate> candidates;
   RedundancyOptions redundancy;  ///< which nodes need not be evacuable
+  /// As groups_that_test_pairs(). Unless it is empty, a pair is tested only on the nodes of its own
+  /// group, as in hail, and only if that group is listed.
+  std::vector<GroupId> pair_groups{};
 };
 
 class CapacityFiller {
@@ -97,6 +106,8 @@ class CapacityFiller {
   Attempt attempt_plain(const InstanceSize& size, bool with_failures);
   /// One that keeps the cluster redundant; the counts of failures as attempt_accepted().
   Attempt attempt_tested(const Wanted& wanted, Limit limit);
+  /// The slow way to do that for a mirrored instance, after the best pair has failed the test.
+  Attempt search_tested_pairs(const Wanted& wanted);
   Ended fill_in_bursts(const InstanceSize& size, Limit limit);
   [[nodiscard]] std::int64_t burst_of(const InstanceSize& size, bool is_huge) const;
   void add(const Wanted& wanted, Placed&& placed);
@@ -113,6 +124,9 @@ class CapacityFiller {
   [[nodiscard]] Verdict judge(NodeId node, const Wanted& wanted);
   /// The exact test of the present state. `suspect` is the node that is most likely to fail it.
   [[nodiscard]] bool passes_test(NodeId suspect);
+  /// The same for the group that has received a pair on this primary node.
+  [[nodiscard]] bool passes_group_test(NodeId primary);
+  [[nodiscard]] bool are_evacuable(std::vector<NodeId>& nodes, NodeId suspect);
   /// Call after a placement that failed the test has been taken back.
   void note_rejection();
   [[nodiscard]] bool is_redundant();
@@ -127,6 +141,7 @@ class CapacityFiller {
   [[nodiscard]] bool is_mirrored() const {
     return scene_.options.disk_template == DiskTemplate::Drbd;
   }
+  [[nodiscard]] bool tests_pairs() const { return !scene_.pair_groups.empty(); }
 
   const CapacityScene& scene_;
   std::int64_t* budget_;
@@ -139,6 +154,8 @@ class CapacityFiller {
   bool keeps_burst_ = false;    ///< what was placed since the burst began may be taken back
   std::vector<NodeId> tested_;  ///< must be evacuable
   NoWorse worse_;               ///< need not be, but may not get worse
+  /// The nodes of `tested_` in each of the scene's `pair_groups`.
+  std::map<GroupId, std::vector<NodeId>> tested_by_group_;
   /// Only if the cluster was empty and no instance is mirrored, because most nodes are equal then.
   std::optional<EqualNodes> equal_nodes_;
   bool is_hopeless_ = false;               ///< no further instance can pass the test

@@ -76,7 +76,8 @@ Attempt CapacityFinder::attempt(bool with_failures) {
   return found;
 }
 
-std::optional<CapacityFinder::Pair> CapacityFinder::find_by_placer(const NodeFilter& filter) {
+std::optional<CapacityFinder::Pair> CapacityFinder::find_by_placer(const NodeFilter& filter,
+                                                                   const Acceptance& accept_pair) {
   std::vector<NodeId> primaries;
   std::vector<NodeId> secondaries;
   for (const ClassId id : classes_.live()) {
@@ -88,7 +89,8 @@ std::optional<CapacityFinder::Pair> CapacityFinder::find_by_placer(const NodeFil
   const auto is_allowed = [&](const Placement& at) {
     if (!is_pair_) return !filter || filter(at.primary);
     const std::int64_t peer_mib = peer_memory(state_[at.secondary], at.primary);
-    return classes_.as_secondary(classes_.of(at.secondary), peer_mib).fits();
+    return classes_.as_secondary(classes_.of(at.secondary), peer_mib).fits() &&
+           (!accept_pair || accept_pair(placed_on(at.primary, at.secondary)));
   };
   const auto best = best_placement(cluster_, state_, *wanted_, primaries, secondaries, is_allowed);
   if (!best) return std::nullopt;
@@ -406,6 +408,19 @@ std::optional<Attempt> CapacityFinder::attempt_accepted(const std::function<Verd
   if (found_infinite_) return std::nullopt;
   count_single_failures(attempt.failures);
   if (node) attempt.placed = placed_on(*node);
+  return attempt;
+}
+
+Attempt CapacityFinder::attempt_accepted_pair(const Acceptance& accept) {
+  assert(is_pair_ && cluster_.has_storage);
+  Attempt attempt;
+  const auto best = find_by_placer({}, [&](const Placed& placed) {
+    if (accept(placed)) return true;
+    ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
+    return false;
+  });
+  count_pair_failures(attempt.failures);
+  if (best) attempt.placed = placed_on(best->first, best->second);
   return attempt;
 }
 

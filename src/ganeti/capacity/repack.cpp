@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ganeti/capacity/repack.hpp"
 
+#include <algorithm>
 #include <cassert>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/random.hpp"
+#include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/move_trials.hpp"
+#include "ganeti/capacity/filler.hpp"
 #include "ganeti/capacity/place.hpp"
 
 namespace ballast::ganeti {
@@ -40,6 +44,26 @@ class Repacker {
       trial_.forget();
     }
     return placed_.size() >= count;
+  }
+
+  /// Adds the first `count` instances of the arrangement to the cluster with which the run began.
+  /// False if a node rejects one of them.
+  bool add_to(Cluster& cluster, State& state, std::size_t count) const {
+    for (InstanceRef one : std::span(placed_).first(count)) {
+      one.id = InstanceId(cluster.instances.size());
+      cluster.instances.push_back(*one.instance);
+      state.placements.push_back(one.placement);
+      const NodeId primary = one.placement.primary;
+      const NodeId secondary = one.placement.secondary;
+      NodeState first;
+      NodeState second;
+      if (alloc::put_primary(cluster, state[primary], one, first) ||
+          alloc::put_secondary(cluster, secondary, state[secondary], one, second))
+        return false;
+      state[primary] = std::move(first);
+      state[secondary] = std::move(second);
+    }
+    return true;
   }
 
  private:
@@ -110,15 +134,37 @@ class Repacker {
   std::int64_t work_ = 500'000;  ///< in tried nodes; it takes a fraction of a second
 };
 
+/// The global N+1 test of the filler. It is too slow for each step of the walk.
+bool keeps_redundancy(const Cluster& cluster, const State& state, const CapacityOptions& options,
+                      const Repacker& repacker) {
+  const std::vector<GroupId> groups = alloc::groups_that_test_pairs(cluster, state, options);
+  if (groups.empty()) return true;
+  Cluster filled = cluster;
+  State after = state;
+  if (!repacker.add_to(filled, after, static_cast<std::size_t>(options.max_length))) return false;
+
+  RedundancyOptions redundancy{options.accept_existing_errors, {}};
+  if (options.no_worse) redundancy.exempt_nodes = nodes_that_cannot_be_emptied(cluster, state);
+  const auto added = std::span(after.placements).subspan(cluster.instances.size());
+  redundancy.exempt = filtered(group_ids(cluster), [&](GroupId group) {
+    const auto is_inside = [&](const Placement& at) { return cluster[at.primary].group == group; };
+    return !contains(groups, group) || std::ranges::none_of(added, is_inside);
+  });
+  return global_redundancy(filled, after, whole_part(filled).nodes, redundancy) ==
+             Evacuation::Possible &&
+         alloc::NoWorse(cluster, state, redundancy.exempt_nodes).holds(filled, after);
+}
+
 }  // namespace
 
-bool fits_repacked(const CapacityRun& run, const CapacityOptions& options,
-                   std::span<const CapacityCandidate> candidates) {
+bool fits_repacked(const Cluster& cluster, const State& state, const CapacityRun& run,
+                   const CapacityOptions& options, std::span<const CapacityCandidate> candidates) {
   const auto count = static_cast<std::size_t>(options.max_length);
   assert(has_secondary(options.disk_template) && run.filled.placed() < count);
   // Another arrangement gains a few instances at best.
   if (count - run.filled.placed() > std::min(2 + count / 4, candidates.size())) return false;
-  return Repacker(run, options, candidates).reaches(count);
+  Repacker repacker(run, options, candidates);
+  return repacker.reaches(count) && keeps_redundancy(cluster, state, options, repacker);
 }
 
 }  // namespace ballast::ganeti

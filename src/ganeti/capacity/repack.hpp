@@ -10,8 +10,8 @@
 namespace ballast::ganeti {
 
 /// Whether some arrangement was found for all `options.max_length` mirrored instances, of which
-/// `run` has placed fewer.
-bool fits_repacked(const CapacityRun& run, const CapacityOptions& options,
-                   std::span<const CapacityCandidate> candidates);
+/// `run` has placed fewer. The run began with `cluster` and `state`.
+bool fits_repacked(const Cluster& cluster, const State& state, const CapacityRun& run,
+                   const CapacityOptions& options, std::span<const CapacityCandidate> candidates);
 
 }  // namespace ballast::ganeti

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <cmath>
 #include <optional>
+#include <set>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/capacity/capacity.hpp"
@@ -280,7 +282,10 @@ class Refusing {
 
   std::vector<FullNode> all() {
     for (const CapacityCandidate& candidate : scene_.candidates) ask(candidate);
-    if (scene_.options.capacity_checks && !has_secondary(scene_.options.disk_template)) ask_rest();
+    if (scene_.options.capacity_checks && !has_secondary(scene_.options.disk_template))
+      ask_rest(whole_part(filled_.cluster).nodes);
+    for (const GroupId group : scene_.pair_groups)
+      ask_rest(part_of(filled_.cluster, filled_.state, group).nodes);
     return std::move(found_);
   }
 
@@ -301,16 +306,21 @@ class Refusing {
     }
   }
 
-  /// Those that have room for it: which node could then not be emptied?
-  void ask_rest() {
+  /// For each of these nodes that has room for the instance, notes which of them could then not be
+  /// evacuated. The best pair of a primary node stands for all of its pairs.
+  void ask_rest(std::vector<NodeId> tested) {
     Cluster cluster = filled_.cluster;
-    std::vector<NodeId> tested = whole_part(cluster).nodes;
+    const auto candidates = filtered(scene_.candidates, [&](const CapacityCandidate& candidate) {
+      return contains(tested, candidate.primary);
+    });
+    std::set<NodeId> asked;
     std::erase_if(
         tested, [&](NodeId node) { return !must_be_evacuable(cluster, node, scene_.redundancy); });
     FailureCheck check(cluster, filled_.state);
     wanted_.id = InstanceId(cluster.instances.size());
     const Acceptance note = [&](const Placed& placed) {
       const NodeId primary = placed.placement.primary;
+      if (!asked.insert(primary).second) return false;
       cluster.instances.push_back(wanted_.of(cluster[primary].group));
       check.with(placed.placement, placed.states, [&] {
         return note_stuck(cluster, tested, check, primary) ||
@@ -319,7 +329,7 @@ class Refusing {
       cluster.instances.pop_back();
       return false;
     };
-    (void)place_one_by_one(filled_.cluster, filled_.state, wanted_, scene_.candidates, note);
+    (void)place_one_by_one(filled_.cluster, filled_.state, wanted_, candidates, note);
   }
 
   /// The cluster has one more instance on `primary`. False if every node can still be emptied.

@@ -42,6 +42,7 @@ CapacityOptions capacity_options(const Cluster& cluster, const HspaceSettings& s
   options.no_worse = settings.tool.no_worse;
   options.max_length = settings.balance.max_length;
   options.units = std::move(units);
+  options.tests_mirrored = settings.tool.forecast || !repeats_htools(settings, cluster);
   return options;
 }
 
@@ -475,7 +476,7 @@ OrCapacityFailure<NodeTrial> try_nodes(Snapshot snapshot, std::size_t existing, 
   }
   if (snapshot.cluster.has_storage && has_secondary(options.disk_template) && !run->is_suppressed &&
       std::cmp_less(trial.placed, options.max_length) &&
-      fits_repacked(*run, options, *planner.candidates())) {
+      fits_repacked(snapshot.cluster, snapshot.state, *run, options, *planner.candidates())) {
     trial.repacked = static_cast<std::size_t>(options.max_length) - trial.placed;
     trial.placed += trial.repacked;
   }

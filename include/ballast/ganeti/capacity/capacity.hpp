@@ -46,6 +46,9 @@ struct CapacityOptions {
   /// The disks of each new instance, which share its disk size in the proportion of their sizes.
   /// One without a unit gets that of `units`. Empty: one disk.
   std::vector<Disk> disks{};
+  /// With `capacity_checks`, new DRBD instances must keep their group globally N+1 redundant, as
+  /// in hail. The hspace of htools places them without that test.
+  bool tests_mirrored = false;
 };
 
 inline constexpr std::size_t kReasonCount = 9;
