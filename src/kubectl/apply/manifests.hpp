@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The user's manifests, and the mistakes in them.
+// This directory predicts what applying the user's manifests does to the live objects. This header
+// has the manifests, and the mistakes in them.
 #pragma once
 
 #include <optional>

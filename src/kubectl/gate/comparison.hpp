@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What a change touches: the differences between the base revision and the input.
+// This directory finds what a change touches, and which of its findings are accepted. This header
+// has the differences between the base revision and the input.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The stages that fill a Capture, in the order in which they run.
+// This directory reads the inputs of a plan into a Capture. This header has the stages, in the
+// order in which they run.
 #pragma once
 
 #include <string>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// `kubectl ballast roll`: one plan for all clusters.
+// This directory plans `kubectl ballast roll`, and answers the questions of its script. This header
+// makes the one plan for all clusters.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The parts that all HTML pages share.
+// This directory renders plans and reports as HTML pages. This header has the parts that all pages
+// share.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// A plan as JSON.
+// This directory writes plans and reports as JSON, and reads saved plans. This header writes a
+// plan.
 #pragma once
 
 #include <string>

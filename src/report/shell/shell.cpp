@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// A plan as a shell script.
+// This directory renders a plan as a shell script. The fixed parts of a roll's script are in
+// `roll`.
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What the texts of a plan share, and how a planner adds lines of its own to them.
+// This directory renders a plan as text or Markdown. This header has what those formats share, and
+// lets a planner add lines of its own.
 #pragma once
 
 #include <string>

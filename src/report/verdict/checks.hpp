@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The one judgement of a plan, from which every format and every exit status follows.
+// This directory judges a plan. Every format and every exit status follows from that one judgement.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The one assessment of a state of the database. Health reports, plans and drains all use it.
+// This directory models FoundationDB itself: its replicas, logs, disk space and data movement. This
+// header has the one assessment of a state, which health reports, plans and drains all use.
 #pragma once
 
 #include <optional>

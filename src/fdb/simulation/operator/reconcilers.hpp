@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Groups on their way out, sorted by how far they are.
+// This directory simulates the reconcilers of the FoundationDB operator. The released header of
+// this name declares them, and this one has what those that exclude and remove groups share.
 #pragma once
 
 #include <vector>

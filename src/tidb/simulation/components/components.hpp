@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The rules of a component, and those that all stores share.
+// This directory has the rules by which the operators treat each component. This header has their
+// base class, and the rules that all stores share.
 #pragma once
 
 #include <cstdint>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The model of PD, applied to the steps of a plan.
+// This directory models PD and its stores: where the replicas are, how they move, and whether they
+// fit. This header applies that model to the steps of a plan.
 #pragma once
 
 #include <optional>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The parts of operator v1 that act on one component. They have the operator's own names.
+// This directory simulates the control loop of TiDB Operator v1. This header has the parts that act
+// on one component, under the operator's own names.
 #pragma once
 
 #include <cstdint>

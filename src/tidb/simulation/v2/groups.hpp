@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The control loop of operator v2.
+// This directory simulates the control loop of TiDB Operator v2, which manages groups of instances.
 #pragma once
 
 #include <cstddef>
