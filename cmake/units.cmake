@@ -18,7 +18,7 @@ ballast_unit(HOT ganeti_model ganeti_score ganeti_balance ganeti_allocate ganeti
 ballast_unit(COLD ganeti_loading ganeti_planning)
 # The backend cannot join the next unit, because `Value` means json::Value in it and ballast::Value there.
 ballast_unit(COLD ganeti_backend)
-ballast_unit(COLD ganeti_explain ganeti_driver)
+ballast_unit(COLD ganeti_explain ganeti_engine ganeti_driver)
 
 ballast_unit(HOT ganeti_capacity)
 ballast_unit(COLD ganeti_maintenance ganeti_cli)

@@ -18,7 +18,8 @@ ballast_library(ganeti_planning ganeti/planning ballast_ganeti_allocate)
 ballast_library(ganeti_optimizer ganeti/optimizer ballast_ganeti_planning Threads::Threads)
 ballast_library(ganeti_maintenance ganeti/maintenance ballast_ganeti_planning)
 ballast_library(ganeti_explain ganeti/explain ballast_ganeti_loading ballast_ganeti_optimizer)
-ballast_library(ganeti_driver ganeti/driver ballast_ganeti_backend ballast_ganeti_explain ballast_cli nlohmann_json::nlohmann_json)
+ballast_library(ganeti_engine ganeti/engine ballast_ganeti_explain)
+ballast_library(ganeti_driver ganeti/driver ballast_ganeti_backend ballast_ganeti_engine ballast_cli nlohmann_json::nlohmann_json)
 ballast_library(ganeti_cli ganeti/cli ballast_ganeti_driver ballast_ganeti_capacity ballast_ganeti_maintenance)
 
 ballast_library(kube kube ballast_doc)
@@ -91,4 +92,4 @@ ballast_no_source_forgotten()
 # lanes). Values stay the same. Functions that are worth a second version are marked BALLAST_WIDE_VECTORS.
 ballast_compile_libraries(HOT_LOOPS
   ganeti/score/kernels.cpp ganeti/balance/kernels.cpp ganeti/allocate/class_bounds.cpp ganeti/allocate/failure_arrays.cpp
-  ganeti/optimizer/end_state.cpp)
+  ganeti/optimizer/end_state.cpp ganeti/optimizer/occupancy.cpp ganeti/optimizer/annealing.cpp)

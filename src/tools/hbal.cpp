@@ -125,7 +125,7 @@ OrExit<void> print_plan(const ganeti::Snapshot& snapshot, const ganeti::Part& pa
   return {};
 }
 
-using Steps = std::vector<ganeti::BalanceStep>;
+using ganeti::Steps;
 
 /// The steps are the same in every format, so they fit into --max-time only as -X runs them.
 void warn_of_slow_script(const ganeti::Cluster& cluster, const Steps& steps,
@@ -184,7 +184,10 @@ OrExit<BalanceReport> plan_group(const ganeti::Snapshot& snapshot, const ganeti:
     if (!has_preamble(settings) && !broken.empty()) output.say("\n" + broken);
     return tl::unexpected(ballast::cli::kDone);
   }
-  if (!wish.has_other_aim() && !cluster.is_recovering && broken.empty() &&
+  // The score does not show whether a node needs relief, so only the user's -e ends that run here.
+  const bool heeds_score = wish.minimized != ganeti::Minimized::Cost ||
+                           settings.balance.min_score > ganeti::BalanceOptions{}.min_score;
+  if (heeds_score && !wish.has_other_aim() && !cluster.is_recovering && broken.empty() &&
       initial.is_good_enough(settings.balance) && !settings.balance.non_redundant_moves &&
       (!wish.minimized || ganeti::meets_goals(cluster, snapshot.state, part))) {
     output.say(initial.nothing_to_do(settings.balance));

@@ -23,11 +23,11 @@ import tempfile
 
 import measured
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "model"))
+from plan_faults import kept_rules
+
 MAKE = pathlib.Path(__file__).resolve().with_name("make_cluster.py")
 NODES = (12, 40, 100, 20, 60, 160)
-# A plan with one of these codes gives up N+1 or free space for balance, or starts in a cluster that needs a repair first.
-CONFLICTS = {"AGAINST_POLICY", "N_PLUS_ONE_DEEPER", "NO_TAKEOVER", "NO_TAKEOVER_MEANWHILE", "NO_TAKEOVER_NOW", "TAKEOVER_RESTORED", "NEARLY_FULL"}
-NEARLY_FULL = 0.95
 
 
 def seconds_of(step):
@@ -67,12 +67,6 @@ def fullest(plan):
     return shares
 
 
-def conflicts_with_a_rule(greedy):
-    """hbal(1) lists the rules that --minimize puts before the comparison with the greedy plan."""
-    has_full_unit = any(share >= NEARLY_FULL for name, share in fullest({"after": greedy["before"]}).items() if name != "memory")
-    return has_full_unit or any(one["code"] in CONFLICTS for one in greedy["warnings"] + greedy["notes"])
-
-
 def make_cluster(path, nodes, instances, seed, *words):
     """In a small cluster, a large instance may find no place. A derived seed is then used."""
     for attempt in range(20):
@@ -102,7 +96,7 @@ def compare_times(hbal, folder, first_seed, count):
         words = ["-t", folder / "data", *["-U", folder / "loads"] * has_loads]
         greedy, _ = plan_of(hbal, *words)
         plan, cpu = plan_of(hbal, *words, "--minimize=time", "--parallel=1000000")
-        has_conflict = conflicts_with_a_rule(greedy)
+        has_conflict = bool(kept_rules(plan, greedy))
         assert has_conflict or plan["score"]["after"] <= greedy["score"]["after"] + 1e-8
         assert has_conflict or all(share <= fullest(greedy)[name] + 0.02 + 1e-9 for name, share in fullest(plan).items())
         speedups.append(by_job_sets(greedy) / by_dependencies(plan))

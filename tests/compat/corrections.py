@@ -27,4 +27,10 @@ CORRECTED = {
     **{f"*-a4a716e5: hbal -t two-tiers.data --minimize=cost --json: lost: code {fact}":
        "That release saw nothing to do although a volume group was 87 % full on one node and empty on another."
        for fact in (".notes[[]].code = SMALL_GAIN", ".result = no_change")},
+    **{f"*-294e5894: hbal -t two-tiers.data --minimize=cost --json: lost: {fact}":
+       "That release also moved instances, with a disk on vg-hdd, only to even out their counts. The plan no longer has those steps."
+       for fact in ("code .steps[[]].action = replace_secondary", "key .steps[[]].*.rack2-b.dc.example.*",
+                    "key .steps[[]].ganeti.storage_units.drbd8/vg-hdd: number")},
+    "*-294e5894: names in the source: lost: REPAIRS_ONLY":
+        "That release gave up all balancing if it would undo a repair. The note MINIMIZED now names the goal that comes first.",
 }

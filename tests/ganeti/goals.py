@@ -140,7 +140,8 @@ class Agreement(unittest.TestCase):
         cluster = cluster_of("abc", **{f"vm{i}": guest(2, *("ab", "ba")[i % 2]) for i in range(12)})
         cluster.space["c", "hdd"] = 41 * 1024
         self.assertIn("NEARLY_FULL", codes(plan_of(cluster), "warnings"))
-        self.assertEqual(after(cluster, plan_of(cluster, "--minimize=cost")).free_space("c", "hdd"), 11 * 1024)
+        self.assertEqual(after(cluster, plan_of(cluster, "--minimize=time")).free_space("c", "hdd"), 11 * 1024)
+        self.assertIn(after(cluster, plan_of(cluster, "--minimize=cost")).free_space("c", "hdd"), range(11 * 1024, 41 * 1024))
 
 
 class ExactSearch(unittest.TestCase):

@@ -101,7 +101,30 @@ def codes_of(plan):
     return {one["code"] for key in ("warnings", "notes") for one in plan.get(key, [])}
 
 
-def harm_of(cluster, plan, may_make_room):
+def faults_after(start, plan):
+    """What the goals count, the most important first."""
+    end = start.copy()
+    for step in plan["steps"]:
+        guest = end.guests[step["subject"]["name"]]
+        guest.primary, guest.secondary = places_of(step)[-1]
+    offline = {start.crashed, start.drained} - {""}
+    places = [node for guest in end.guests.values() for node in (guest.primary, guest.secondary) if node in offline]
+    shortfalls = [mib for mib in end.shortfalls().values() if mib]
+    return (len(end.down()), places.count(start.crashed), len(places) + len(shortfalls),
+            sum(guest.primary in offline for guest in end.guests.values()) + len(places) + sum(shortfalls) / start.memory,
+            any(code.startswith("NO_TAKEOVER") for code in codes_of(plan)))
+
+
+def restarts_to_repair(hbal, start, plan, *words):
+    """The goals rank above a restart, so the plan may have one if it would otherwise leave more faults."""
+    names = {step["subject"]["name"] for step in plan["steps"] if step["reason"]["code"] == "REPAIR" and step["from"]["primary"] != step["to"]["primary"]
+             and start.guests[step["subject"]["name"]].always_failover and step["from"]["primary"] not in (start.crashed, start.drained)}
+    if names and faults_after(start, plan) < faults_after(start, start.plan(hbal, *words, f"--exclude-instances={','.join(names)}")):
+        return names
+    return set()
+
+
+def harm_of(cluster, plan, may_make_room, may_restart=()):
     """Applies the plan, and yields what is wrong with it."""
     has_copied = False
     for step in plan["steps"]:
@@ -120,7 +143,7 @@ def harm_of(cluster, plan, may_make_room):
                     yield f"step {step['n']} copies from the crashed node"
             else:
                 seconds += 30 + (0 if guest.always_failover or guest.primary == cluster.crashed else math.ceil(guest.memory / 32))
-                if guest.always_failover and before.get(guest.primary) == 0:
+                if guest.always_failover and before.get(guest.primary) == 0 and name not in may_restart:
                     yield f"step {step['n']} restarts {name} for balance"
             guest.primary, guest.secondary = primary, secondary
             if any(mib > before[node] for node, mib in cluster.shortfalls().items()):
@@ -146,7 +169,7 @@ def check(hbal, seed):
     start = random_cluster(rng)
     words = ["-E"] * (bool(start.crashed or start.drained) and rng.random() < 0.5)
     greedy, plan, end = start.plan(hbal, *words), start.plan(hbal, *words, *SEARCH, "--parallel=1"), start.copy()
-    yield from harm_of(end, plan, "-E" not in words)
+    yield from harm_of(end, plan, "-E" not in words, restarts_to_repair(hbal, start, plan, *words, *SEARCH, "--parallel=1"))
     seen["an instance that stays down"] += bool(end.down())
     if bool(end.down()) != ("STAYS_DOWN" in codes_of(plan)):
         yield f"STAYS_DOWN does not agree with the instances that stay down: {end.down()}"
@@ -163,8 +186,9 @@ def check(hbal, seed):
     if second["steps"] and second["score"]["after"] > 0.95 * second["score"]["before"] and min(faults_of(second)) >= 0:
         yield "the second run gains too little"
     if limit := plan["totals"].get("seconds_at_least", 0) // 3:
-        short = start.plan(hbal, *words, *SEARCH, "--parallel=1", f"--max-time={limit}")
-        yield from (f"--max-time: {fault}" for fault in harm_of(start.copy(), short, "-E" not in words))
+        limited = (*words, *SEARCH, "--parallel=1", f"--max-time={limit}")
+        short = start.plan(hbal, *limited)
+        yield from (f"--max-time: {fault}" for fault in harm_of(start.copy(), short, "-E" not in words, restarts_to_repair(hbal, start, short, *limited)))
         seen["a shortened plan"] += bool(short["steps"])
         if short["totals"].get("seconds_at_least", 0) > limit:
             yield "the plan exceeds --max-time"

@@ -1,80 +1,193 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""hspace must not count DRBD instances that take the memory which other instances need after a node failure."""
+"""hbal --minimize=cost gives the nodes free capacity, and every aim searches within every limit.
+
+The objective is computed here from the manual's formula, on a model of its own. The searches are heuristics, so a larger budget may lose
+a tenth of the gain of a smaller one, but it may never leave more faults.
+
+Usage: headroom.py --bin DIR [--first SEED] [--count N] [TEST...]"""
+import argparse
+import itertools
 import json
+import math
 import pathlib
+import random
 import sys
 import tempfile
 import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "model"))
 import harness
+from crash_model import GROUPS
+from plan_faults import placement_faults, space_faults, warnings_of
+from recovery import cluster_of, guest, plan_of
 
-GIB = 1024
-POLICY = "|4096,1,1024,1,1,1|128,1,128,1,0,0;65536,8,1048576,16,8,12|drbd,plain,sharedfile|8.0|32.0"
-NEW = ("--disk-template=drbd", "--standard-alloc=1g,4g,1", "--tiered-alloc=1g,4g,1")
-UNITS = {"sharedfile": "sharedfile,pool", "plain": "lvm-vg,ssd", "drbd": "drbd8,ssd"}
+COST = "--minimize=cost"
+LIMITS = {"--max-time": lambda plan: plan["totals"].get("seconds_at_least", 0), "--max-data": lambda plan: plan["totals"]["bytes"] >> 20,
+          "--max-steps": lambda plan: len(plan["steps"]),
+          "--max-per-node": lambda plan: max((max(node["in"], node["out"]) >> 20 for node in plan["totals"].get("per_node", [])), default=0)}
 
 
-def snapshot(*templates, has_units=True, auto_balance="Y", plain_gib=28):
-    """A group of four nodes with 60 GiB of memory for each template. Every node runs one instance of that template."""
-    groups, nodes, instances = [], [], []
-    for template in templates:
-        memory_gib = {"drbd": 20, "plain": plain_gib}.get(template, 28)
-        groups.append(f"{template}|{template}|preferred||")
-        for n in range(4):
-            units = "".join(f";900000,1000000,{unit}" for unit in UNITS.values())[1:]
-            nodes.append(f"{template}{n}|{60 * GIB}|0|{(60 - memory_gib) * GIB}|1000000|900000|16|{'N' if nodes else 'M'}|{template}|12||N|0|1|1.0"
-                         + f"|{units}" * has_units)
-            secondary = f"{template}{(n + 1) % 4}" if template == "drbd" else ""
-            instances.append(f"vm-{template}{n}|{memory_gib * GIB}|1024|1|running|{auto_balance}|{template}{n}|{secondary}|{template}||1|-|N"
-                             + f"|1024,{UNITS[template]}" * has_units)
-    return "\n".join([*groups, "", *nodes, "", *instances, "", "", POLICY, *(template + POLICY for template in templates), ""])
+def seeds():
+    return range(harness.OPTIONS.first, harness.OPTIONS.first + harness.OPTIONS.count)
+
+
+def after(cluster, plan):
+    end = cluster.without()
+    for step in plan["steps"]:
+        end.place(step)
+    return end
+
+
+def random_cluster(rng, tightness):
+    """The nodes are unevenly filled. From a tightness of about 0.6 on, some fail N+1 or have a nearly full unit."""
+    nodes = "abcdefg"[:rng.randint(4, 7)]
+    cluster = cluster_of(nodes).without()
+    weights = [rng.uniform(0.4, 1.6) for _ in nodes]
+    for number in range(400):
+        primary, secondary = rng.choices(nodes, weights, k=2)
+        new = guest(rng.choice([1, 2, 4, 4, 8, 16]), primary, secondary, rng.choice([10, 20, 40, 80, 160]))
+        if primary != secondary and cluster.free(primary) > new.memory and all(cluster.free_space(node, "hdd") > 170 * 1024 * (1 - tightness) + new.disk
+                                                                               for node in (primary, secondary)):
+            cluster.guests[f"vm{number}"] = new
+        if sum(one.memory for one in cluster.guests.values()) > tightness * sum(cluster.memory.values()):
+            break
+    return cluster
+
+
+def fullest_memory(cluster):
+    return max(1 - (cluster.free(node) - cluster.reserved(node)) / mib for node, mib in cluster.memory.items())
+
+
+def objective(plan, moment="after"):
+    """The nodes are equal, so the formula needs no sizes. It leaves out the vCPUs, of which these clusters have plenty."""
+    nodes = list(plan[moment].values())
+    gauges = [[node["memory_bytes"] for node in nodes], *([node["storage_bytes"][f"drbd8/{group}"] for node in nodes] for group in GROUPS)]
+    plain = [[gauge["used"] / gauge["total"] for gauge in row] for row in gauges]
+    shares = [*(share + node["memory_reserved_bytes"] / node["memory_bytes"]["total"] for share, node in zip(plain[0], nodes, strict=True)),
+              *itertools.chain(*plain[1:])]
+    mean = sum(node["primaries"] for node in nodes) / len(nodes)
+
+    points = len(nodes) * 100 * (sum(share**5 for share in shares) / len(nodes)) ** 0.2
+    points += sum(400 * max(0, share - 0.8) + 30 * (share >= 0.85) for share in shares)
+    points += sum(700 * max(0, sum(row) / len(row) / 4 - share) for row in plain for share in row)
+    points += sum(8 * (node["primaries"] / mean - 1) ** 2 for node in nodes)
+    steps = plan["steps"] if moment == "after" else []
+    return points + sum(0.2 + (50 * step["ganeti"]["copy_seconds"] + 6 * step["ganeti"]["other_seconds"]) / 3600 for step in steps)
+
+
+def faults(plan):
+    return placement_faults(plan), len(warnings_of(plan, "NO_TAKEOVER", "NO_TAKEOVER_NOW")), space_faults(plan)
+
+
+def one_full_node():
+    """All nodes run six instances and hold six mirrors, so the greedy search is stuck."""
+    pairs = list(itertools.permutations("abcd", 2)) * 2
+    return cluster_of("abcd", **{f"vm{i}": guest(8 if pair[0] == "a" else 1, *pair, 50) for i, pair in enumerate(pairs)}).without()
 
 
 class Headroom(unittest.TestCase):
-    def setUp(self):
-        self.directory = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+    def test_a_full_node_is_relieved_although_the_counts_are_even(self):
+        cluster = one_full_node()
+        self.assertEqual(plan_of(cluster)["steps"], [])
+        plan = plan_of(cluster, COST)
+        self.assertEqual(plan["totals"]["bytes"], 0)
+        self.assertLess(fullest_memory(after(cluster, plan)), 0.6)
+        self.assertRegex(plan["headline"], r"the fullest node goes from 78 % \(memory of a, with its N\+1 reserve\) to")
 
-    def hspace(self, text, *args):
-        (self.directory / "cluster.data").write_text(text)
-        return harness.run("hspace", "-t", "cluster.data", *NEW, *args, cwd=self.directory).stdout
+    def test_an_empty_plan_says_what_is_fullest_and_why_nothing_helps(self):
+        for words, code, reason in (((), "SMALL_GAIN", "evenly filled"), (("--max-time=1",), "BEYOND_LIMITS", "--max-time"),
+                                    (("--select-instances=vm4",), "SMALL_GAIN", "no instance of a may move")):
+            with self.subTest(reason):
+                cluster = one_full_node()
+                for one in cluster.guests.values() if not words else ():
+                    one.memory = 8 * 1024
+                plan = plan_of(cluster, COST, *words)
+                self.assertRegex(plan["headline"], "^Nothing to do.*the fullest node is at .* %")
+                self.assertIn(reason, next(note["text"] for note in plan["notes"] if note["code"] == code))
 
-    def summary(self, text, *args):
-        return json.loads(self.hspace(text, "--json", *args))["summary"]
+    def test_a_small_limit_still_makes_progress(self):
+        cluster = cluster_of("abc", **{f"vm{i}": guest(1, "a") for i in range(36)}).without()
+        self.assertEqual(len(plan_of(cluster, COST, "-l1")["steps"]), 1)
 
-    def test_both_runs_leave_a_healthy_cluster(self):
-        clusters = [snapshot(template, has_units=has_units) for template in ("sharedfile", "plain") for has_units in (True, False)]
-        for text in (*clusters, snapshot("drbd", auto_balance="N"), snapshot("drbd", "plain")):
-            for options in ((), ("--thorough",), ("--no-worse",)):
-                with self.subTest(text=text, options=options):
-                    self.assertGreater(self.summary(text, "-S", "full", *options)["standard_instances"], 0)
-                    for run in ("standard", "tiered"):
-                        health = harness.run("hcheck", "-t", self.directory / f"full.{run}", "--no-simulation", "--machine-readable").stdout
-                        self.assertIn("HCHECK_INIT_CLUSTER_GN1_FAIL=0", health.split())
+    def test_instances_that_stay_together_move_together(self):
+        cluster = one_full_node()
+        for one in cluster.guests.values():
+            one.tags = f"ballast:together:{one.secondary}" if one.primary == "a" else ""
+        end = after(cluster, plan_of(cluster, COST))
+        self.assertLess(fullest_memory(end), fullest_memory(cluster) - 0.1)
+        self.assertEqual(len({(one.tags, one.primary) for one in end.guests.values() if one.tags}), 3)
 
-    def test_the_limit_is_named(self):
-        self.assertIn("could no longer be evacuated, because instance vm-sharedfile", " ".join(self.hspace(snapshot("sharedfile"), "--explain").split()))
+    def test_measured_load_is_spread(self):
+        cluster = cluster_of("abcd", **{one + other: guest(1, one, other) for one, other in itertools.permutations("abcd", 2)}).without()
+        with tempfile.NamedTemporaryFile("w") as loads:
+            print(*(f"{name} {8 if name[0] == 'a' else 0.1} 1 1 1" for name in cluster.guests), sep="\n", file=loads, flush=True)
+            end = after(cluster, plan_of(cluster, COST, "-U", loads.name))
+        self.assertEqual(len({end.guests[name].primary for name in ("ab", "ac", "ad")}), 3)
 
-    def test_only_the_output_of_htools_keeps_the_shortcut(self):
-        def count(text, *args):
-            return int(self.hspace(text, "--machine-readable", *args).partition("HTS_ALLOC_INSTANCES=")[2].split()[0])
+    def test_a_second_run_has_nothing_to_do(self):
+        for seed, mode in itertools.product(seeds(), (COST, "--repair")):
+            rng = random.Random(seed)
+            cluster = random_cluster(rng, rng.uniform(0.4, 0.75))
+            self.assertEqual(plan_of(after(cluster, plan_of(cluster, mode)), mode)["steps"], [], (seed, mode))
 
-        text = snapshot("sharedfile", has_units=False)
-        self.assertEqual(count(text), count(text, "--no-capacity-checks"))
-        self.assertLess(self.summary(text)["standard_instances"], count(text))
-        self.assertLess(count(snapshot("sharedfile")), count(text))
+    def test_a_repair_is_quick_rather_than_short(self):
+        # One copy of the large disk would restore N+1 on b, and so do two migrations.
+        guests = {"large": guest(24, "a", "b", 800), **{f"vm{i}": guest(8, "b", "cd"[i % 2]) for i in range(6)}}
+        plan = plan_of(cluster_of("abcd", **guests).without(), "--repair")
+        self.assertEqual((plan["totals"]["bytes"], faults(plan)[0]), (0, (0, 0)))
 
-    def test_a_group_without_global_redundancy_bars_only_itself(self):
-        stuck, both, mirrored = (self.summary(snapshot(*groups, plain_gib=40))["standard_instances"] for groups in (["plain"], ["plain", "drbd"], ["drbd"]))
-        self.assertEqual((stuck, both), (0, mirrored))
 
-    def test_another_arrangement_must_pass_too(self):
-        # Two nodes must keep 28 GiB free, so they take no primary of 12 GiB. The other two take at most two each.
-        question = (snapshot("sharedfile"), "--standard-alloc=1g,12g,1", "--nodes-for=5", "--add-node=sharedfile0")
-        self.assertEqual(self.summary(*question, "--no-capacity-checks")["nodes_to_add"], 0)
-        self.assertEqual(self.summary(*question)["nodes_to_add"], 1)
+class Budgets(unittest.TestCase):
+    def limited_plans(self, cluster, rng, *words):
+        """The plans for a rising series of one limit, which ends without a limit."""
+        whole = plan_of(cluster, *words)
+        option, spent = rng.choice([limit for limit in LIMITS.items() if limit[1](whole)] or list(LIMITS.items()))
+        for share in (rng.uniform(0.1, 0.4), rng.uniform(0.5, 0.9)):
+            limit = math.ceil(share * spent(whole))
+            plan = plan_of(cluster, *words, f"{option}={limit}")
+            self.assertLessEqual(spent(plan), limit, option)
+            yield f"{option}={limit}", plan
+        yield "--max-length=-1", whole
+
+    def test_a_larger_budget_never_gives_a_worse_plan(self):
+        for seed in seeds():
+            rng = random.Random(seed)
+            plans = list(self.limited_plans(random_cluster(rng, rng.uniform(0.4, 0.7)), rng, COST))
+            for (less, small), (more, large) in itertools.pairwise(plans):
+                with self.subTest(seed=seed, less=less, more=more):
+                    self.assertLessEqual(faults(large), faults(small))
+                    if faults(large) == faults(small):
+                        gain = objective(small, "before") - objective(small)
+                        self.assertLessEqual(objective(large), objective(small) + abs(gain) / 10 + 1)
+
+    def test_no_plan_is_further_from_the_goals_than_a_repair(self):
+        for seed in seeds():
+            rng = random.Random(seed)
+            cluster = random_cluster(rng, rng.uniform(0.6, 0.8))
+            for limit, repair in self.limited_plans(cluster, rng, "--repair", "--parallel=4"):
+                mode = rng.choice([COST, COST, "--minimize=time", "--minimize=data"])
+                with self.subTest(seed=seed, mode=mode, limit=limit):
+                    self.assertLessEqual(faults(plan_of(cluster, mode, limit)), faults(repair))
+
+    def test_every_aim_takes_every_limit(self):
+        cluster = cluster_of("abcd", **{f"vm{i}": guest(6, *("ab", "ba")[i % 2], 10 + 10 * i) for i in range(10)}).without()
+        aims = ("--search-steps=5000", "--minimize=time", "--minimize=data", COST, "--only-above=disk=30%", "--only-storage=drbd8/hdd", "--repair -O a")
+        for aim, (option, spent) in itertools.product(aims, LIMITS.items()):
+            with self.subTest(aim=aim, option=option):
+                limit = spent(plan_of(cluster, *aim.split())) * 2 // 3
+                self.assertIn(spent(plan_of(cluster, *aim.split(), f"{option}={limit}")), range(1, limit + 1))
+
+    def test_room_is_made_within_the_limits(self):
+        cluster = cluster_of("abc", **{f"{node}{i}": guest(6, node) for node in "abc" for i in range(6)}).without()
+        room = ("hbal", "-t", "-", "--json", "--make-room=memory=30g,template=drbd,disk=1g@hdd")
+        self.assertTrue(json.loads(harness.run(*room, "--max-time=1h", input=cluster.text()).stdout)["steps"])
+        self.assertIn("within the limits", harness.run(*room, "--max-time=1m", input=cluster.text(), status=1).stderr)
 
 
 if __name__ == "__main__":
-    harness.main()
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--first", type=int, default=1)
+    parser.add_argument("--count", type=int, default=100 if harness.IS_LONG else 5)
+    harness.main(parser)

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """hbal --minimize keeps its promises on random clusters, with drains, rules, loads and storage units.
 
-Each plan is compared with the greedy plan. hbal(1) lists rules that come before that comparison. If the greedy plan conflicts with one of
-them, the plan need only get half of its gain. Random orders that the plan's dependencies allow are then replayed, by the independent models and
-by hplan check, which knows N+1 and the storage units.
+Each plan is compared with the greedy plan. It may break a promise only if its note names a higher rule, and it is measurably better than
+the greedy plan on that rule. Random orders that the plan's dependencies allow are then replayed, by the independent models and by hplan check,
+which knows N+1 and the storage units.
 
 Usage: minimize.py --bin DIR [--seeds N] [--first SEED]      One seed for each kind of cluster by default, 400 with BALLAST_LONG=1."""
 import argparse
@@ -21,15 +21,12 @@ import tempfile
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "bench"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "model"))
 from admin_rules import first_fault, order_by_waits, random_rules
-from bench_minimize import by_dependencies, by_job_sets, conflicts_with_a_rule, fullest, make_cluster
+from bench_minimize import by_dependencies, by_job_sets, fullest, make_cluster
+from plan_faults import kept_rules
 from ganeti_rules import replay, sections
 
 KINDS = ["drbd", "new", "mixed", "drained", "skewed", "paired", "drained"]
 FAULTS = ("n1_cnt", "offline_all_cnt", "offline_pri_cnt", "pri_tags_score", "location_score", "location_exclusion_score")
-
-
-def gain_of(plan):
-    return plan["score"]["before"] - plan["score"]["after"]
 
 
 def broken_promises(plan, greedy, goal):
@@ -46,9 +43,7 @@ def broken_promises(plan, greedy, goal):
         yield "more rules are broken"
 
 
-def faults_in_any_case(plan, greedy):
-    if gain_of(plan) < gain_of(greedy) / 2:
-        yield "the plan gets less than half of the greedy plan's gain"
+def crowded_job_sets(plan):
     for _, steps in itertools.groupby(plan["steps"], lambda step: step["phase"]):
         nodes = [node for step in steps for node in {*step["from"].values(), *step["to"].values()}]
         if len(nodes) > len(set(nodes)):
@@ -67,7 +62,7 @@ def reordered(plan, rng):
 
 
 def check(binaries, folder, seed):
-    """Returns the faults, and how many times faster than the greedy plan the plan is. That is None if they are not comparable."""
+    """Returns the faults, how many times faster than the greedy plan the plan is, and the rules that excuse a broken promise."""
     rng, data = random.Random(seed), folder / "cluster.data"
     nodes, kind = rng.randint(10, 16), KINDS[seed % len(KINDS)]
     make_cluster(data, nodes, 8 * nodes, seed, f"--kind={kind}", f"--loads={folder / 'loads'}", *["--storage"] * (seed % 3 == 0),
@@ -84,10 +79,11 @@ def check(binaries, folder, seed):
     goal = rng.choice(["time", "data"])
     search = [f"--minimize={goal}", "--search-steps=100000", "--parallel=1000"]
     greedy, plan = plan_of(), plan_of(*search, "--threads=1")
-    faults, speedup = [*faults_in_any_case(plan, greedy), first_fault(text, rules, plan, seed)], None
-    if not conflicts_with_a_rule(greedy):
-        faults += broken_promises(plan, greedy, goal)
-        speedup = by_job_sets(greedy) / by_dependencies(plan) if plan["steps"] else 1
+    faults = [*crowded_job_sets(plan), first_fault(text, rules, plan, seed)]
+    broken = list(broken_promises(plan, greedy, goal))
+    excuses = kept_rules(plan, greedy) if broken else []
+    faults += [] if excuses else broken
+    speedup = by_job_sets(greedy) / by_dependencies(plan) if plan["steps"] else 1
     if plan["steps"] != plan_of(*search, "--threads=2")["steps"]:
         faults.append("the plan depends on the number of threads")
     for _ in range(5):
@@ -95,7 +91,7 @@ def check(binaries, folder, seed):
         (folder / "other.json").write_text(json.dumps(other))
         checked = subprocess.run([binaries / "hplan", "check", "-t", data, folder / "other.json"], capture_output=True, text=True, check=False)
         faults += [replay(text, other), checked.stdout + checked.stderr if checked.returncode else None]
-    return [fault for fault in faults if fault], speedup
+    return [fault for fault in faults if fault], speedup, excuses
 
 
 def loses_to_other_goal(binaries):
@@ -115,16 +111,16 @@ def main():
     failures, speedups = 0, []
     with tempfile.TemporaryDirectory() as folder:
         for seed in range(options.first, options.first + options.seeds):
-            faults, speedup = check(options.bin, pathlib.Path(folder), seed)
-            print(f"seed {seed}: {speedup:.1f} times faster" if speedup else f"seed {seed}: the greedy plan conflicts with a rule", *faults, sep="\n  ")
+            faults, speedup, excuses = check(options.bin, pathlib.Path(folder), seed)
+            print(f"seed {seed}: {speedup:.1f} times faster", *(f"excused, because it {rule}" for rule in excuses), *faults, sep="\n  ", flush=True)
             failures += bool(faults)
-            speedups += [speedup] if speedup else []
+            speedups += [] if excuses else [speedup]
     if loses_to_other_goal(options.bin):
         sys.exit("--minimize gives a better plan for one goal if it is asked for the other.")
     # The greedy plan keeps every promise too, so the search must be seen to gain.
     median = statistics.median(speedups or [0])
-    print(f"{failures} of {options.seeds} seeds failed. In the median of {len(speedups)} comparisons, the plan is {median:.1f} times faster.")
-    return 1 if failures or median < 2.5 or len(speedups) < options.seeds // 4 else 0
+    print(f"{failures} of {options.seeds} seeds failed. In the median of {len(speedups)} that no rule excuses, the plan is {median:.1f} times faster.")
+    return 1 if failures or median < 2.5 or len(speedups) < options.seeds // 2 else 0
 
 
 if __name__ == "__main__":

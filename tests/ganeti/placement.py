@@ -62,8 +62,9 @@ class Allocation(unittest.TestCase):
 
     def test_no_node_is_added_for_what_fits(self):
         # All 12 fit only if each has one half on c. It is the fullest node, so an allocator avoids it.
+        # The old instance fits nowhere else, so the group fails global N+1 from the start.
         cluster = Cluster(nodes(a=690, b=690, c=6000), {"old": on("c", 4790)})
-        found = plan("hspace", cluster, "--nodes-for=12", "--add-node=a", "--disk-template=drbd", "--standard-alloc=100g@ssd,1g,1")
+        found = plan("hspace", cluster, "--nodes-for=12", "--add-node=a", "--disk-template=drbd", "--standard-alloc=100g@ssd,1g,1", "--no-worse")
         self.assertEqual(found["summary"]["nodes_to_add"], 0)
 
     def test_a_count_of_nodes_says_if_it_fills_their_units(self):

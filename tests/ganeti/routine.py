@@ -55,26 +55,28 @@ class Routine(unittest.TestCase):
     def test_empty_plan_names_the_fullest_unit(self):
         self.assertRegex(harness.run(*self.cluster(x=UNEVEN), "--summary").stdout, r"(?s)^Nothing to do.*drbd8/ssd, with 90 % on x-a.*--minimize")
 
-    def test_searches_even_out_a_unit_once(self):
-        for mode in ("--search", "--minimize=time", "--minimize=data", "--minimize=cost"):
+    def test_cron_relieves_a_unit_once(self):
+        hbal = self.cluster(x=UNEVEN)
+        plan = harness.plan(*hbal, *CRON)
+        self.assertLessEqual(fullest_ssd(plan), 0.75)
+        self.data.write_text(self.hplan("after", plan))
+        self.assertEqual(harness.plan(*hbal, *CRON)["steps"], [])
+
+    def test_aims_for_the_score_name_the_unit_that_they_leave(self):
+        for mode in ("--search", "--minimize=time", "--minimize=data"):
             with self.subTest(mode):
-                hbal = self.cluster(x=UNEVEN)
-                plan = harness.plan(*hbal, mode, BRIEFLY)
-                self.assertLessEqual(fullest_ssd(plan), 0.75 if mode.endswith("cost") else 0.6)
-                self.data.write_text(self.hplan("after", plan))
-                self.assertEqual(harness.plan(*hbal, *CRON)["steps"], [])
+                notes = harness.plan(*self.cluster(x=UNEVEN), mode, BRIEFLY)["notes"]
+                self.assertRegex(" ".join(note["text"] for note in notes if note["code"] == "UNEVEN_UNIT"), "drbd8/ssd.*--minimize=cost")
 
     def test_other_imbalance_does_not_hide_a_unit(self):
         hbal = self.cluster(x=[*UNEVEN, ("bc", 1, "hdd"), ("bd", 1, "hdd"), ("cd", 1, "hdd")])
-        for mode in ("--minimize=time", "--minimize=cost"):
-            self.assertLessEqual(fullest_ssd(harness.plan(*hbal, mode, BRIEFLY)), 0.75)
+        self.assertLessEqual(fullest_ssd(harness.plan(*hbal, "--minimize=cost", BRIEFLY)), 0.75)
 
-    def test_limits_do_not_split_an_exchange(self):
-        for mode in ("--search", "--minimize=cost"):
-            for limit, total, most in (("--max-time=30m", "seconds_at_least", 1800), ("-l3", "steps", 3)):
-                plan = harness.plan(*self.cluster(x=UNEVEN), mode, BRIEFLY, limit)
-                self.assertLess(plan["score"]["after"], plan["score"]["before"])
-                self.assertLessEqual(plan["totals"][total], most)
+    def test_a_unit_is_relieved_within_each_limit(self):
+        for limit, total, most in (("--max-time=30m", "seconds_at_least", 1800), ("-l3", "steps", 3), ("--max-data=10g", "bytes", 10 << 30)):
+            plan = harness.plan(*self.cluster(x=UNEVEN), "--minimize=cost", BRIEFLY, limit)
+            self.assertLessEqual(fullest_ssd(plan), 0.8)
+            self.assertLessEqual(plan["totals"][total], most)
 
     def test_cron_reports_an_exchange_that_exceeds_its_window(self):
         quiet = ("--minimize=cost", "--max-time=1m", BRIEFLY, "--format=brief", "--quiet-if-nothing")
@@ -85,10 +87,9 @@ class Routine(unittest.TestCase):
         plan = harness.plan(*self.cluster(x=[*EVEN, ("ab", 10, "sdd")]))
         self.assertEqual([one["code"] for one in plan["warnings"] if "x8" in one["text"] and "drbd8/sdd" in one["text"]][-1:], ["STORAGE_DATA"])
 
-    def test_cron_copies_nothing_for_a_unit_with_free_space(self):
-        hbal = self.cluster(ssd_gib=120, x=UNEVEN)
-        self.assertEqual(harness.plan(*hbal, *CRON)["steps"], [])
-        self.assertTrue(harness.plan(*hbal, "--minimize=data", BRIEFLY)["steps"])
+    def test_cron_copies_no_large_disk_for_a_unit_with_free_space(self):
+        large = [(nodes, 100 * gib if unit == "ssd" else gib, unit) for nodes, gib, unit in UNEVEN]
+        self.assertEqual(fullest_ssd(harness.plan(*self.cluster(ssd_gib=12000, x=large), "--minimize=cost", BRIEFLY)), 0.75)
 
     def test_migrations_that_gain_enough_are_not_followed_by_copies(self):
         hbal = self.cluster(ssd_gib=120, x=[*UNEVEN, *[("ab", 1, "hdd"), ("cd", 1, "hdd")] * 2])

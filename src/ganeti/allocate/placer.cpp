@@ -7,9 +7,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/ganeti/model/tags.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
@@ -21,10 +19,6 @@ constexpr double kAssumedLoadCharge = 0.2;
 constexpr double kMeasuredLoadCharge = 4;
 /// A mirror that fits below the secondary's reserve still uses up some of the slack of its pair.
 constexpr double kPeerCharge = 0.05;
-/// A node that lacks a storage unit may hold as little as this share of the average load.
-constexpr double kSizeWithoutUnit = 0.5;
-
-double congestion(double share) { return share > 0 ? share * share * share * share : 0; }
 
 bool has_assumed_load(const NodeState& state) {
   const double primaries = as_double(std::ssize(state.primaries));
@@ -281,52 +275,6 @@ std::optional<Placement> Placer::best_pair(std::span<const NodeId> primaries,
     }
   }
   return best;
-}
-
-std::optional<State> with_loads_by_size(const Cluster& cluster, const State& state,
-                                        const Part& part) {
-  const std::vector<NodeId> online = target_nodes(cluster, part);
-  if (!cluster.has_storage ||
-      !std::ranges::all_of(online, [&](NodeId id) { return has_assumed_load(state[id]); }))
-    return std::nullopt;
-  const double count = as_double(std::ssize(online));
-
-  std::map<NodeId, std::vector<double>> sizes;
-  bool are_equal = true;
-  const auto add_sizes = [&](const auto& total_of) {
-    const double mean = sum_of(online, total_of) / count;
-    for (const NodeId id : online) {
-      if (!(mean > 0)) return;
-      sizes[id].push_back(total_of(id) > 0 ? total_of(id) / mean : kSizeWithoutUnit);
-      are_equal = are_equal && total_of(id) == total_of(online.front());
-    }
-  };
-  // An even count is accepted too, so that a cluster that htools has balanced is not rebuilt.
-  add_sizes([](NodeId) { return 1.0; });
-  add_sizes([&](NodeId id) { return cluster[id].total_mem; });
-  add_sizes([&](NodeId id) { return cluster[id].total_cpu; });
-  for (const StorageKeyId unit : scored_units(cluster, online)) {
-    const auto uses_it = [&](InstanceId id) {
-      return contains(cluster[id].disks, unit, &Disk::unit);
-    };
-    if (std::ranges::none_of(part.instances, uses_it)) continue;
-    add_sizes([&](NodeId id) {
-      const Capacity* space = local_capacity(cluster[id], state[id], unit);
-      return space == nullptr ? 0 : as_double(space->total_mib);
-    });
-  }
-  if (are_equal) return std::nullopt;
-
-  // An offset leaves the effect of each move as it is, so the searches need not know about it.
-  State sized = state;
-  for (const auto load : {&Load::cpu, &Load::mem, &Load::disk, &Load::net}) {
-    const double mean = sum_of(online, [&](NodeId id) { return state[id].load.*load; }) / count;
-    for (const NodeId id : online) {
-      const auto [least, most] = std::ranges::minmax(sizes[id]);
-      sized[id].load.*load += mean - std::clamp(state[id].load.*load, least * mean, most * mean);
-    }
-  }
-  return sized;
 }
 
 }  // namespace ballast::ganeti

@@ -23,6 +23,9 @@
 
 namespace ballast::ganeti {
 
+/// What one more unit of a resource costs if this share of it is in use.
+inline double congestion(double share) { return share > 0 ? share * share * share * share : 0; }
+
 /// Less is better. The counts are in the order of the goals in planning/goals.hpp.
 struct PlacementRank {
   std::int64_t broken_limits = 0;  ///< N+1, exclusion tags and ratios; only a forced move has any
@@ -88,11 +91,5 @@ class Placer {
   bool is_load_assumed_ = true;
   std::map<TagId, std::int64_t> rivals_;  ///< by location: who shares an exclusion tag with it
 };
-
-/// The state for a rebalance that must not undo these choices. A node's assumed load counts as
-/// balanced anywhere between the average and its share of any resource. None if that changes
-/// nothing: without storage units, with measured loads, or with equal nodes.
-std::optional<State> with_loads_by_size(const Cluster& cluster, const State& state,
-                                        const Part& part);
 
 }  // namespace ballast::ganeti

@@ -17,7 +17,7 @@
 #include "ballast/ganeti/driver/output.hpp"
 #include "ballast/ganeti/optimizer/improve.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
-#include "ganeti/optimizer/minimize.hpp"
+#include "ganeti/engine/engine.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -36,15 +36,14 @@ class Progress {
   ~Progress();
   void step(double score);
   void search(double score, std::int64_t trials, const ImproveOptions& limits);
-  /// For all searches of --minimize in this run.
-  MinimizeProgress& minimizing() { return minimizing_; }
+  /// How much of all searches of --minimize and --repair is done, from 0 to 1.
+  void share(double done);
   /// To standard output at once, above the line.
   void say(std::string_view text);
+  [[nodiscard]] double seconds() const;
 
  private:
-  [[nodiscard]] double seconds() const;
   [[nodiscard]] bool is_due();
-  void show_share(double done);
   void show(std::string line);
 
   Output& output_;
@@ -57,17 +56,17 @@ class Progress {
   std::string line_;                 ///< that is shown
   std::int64_t earlier_trials_ = 0;  ///< of the walks that have ended
   std::int64_t last_trials_ = 0;
-  MinimizeProgress minimizing_{[this](double done) { show_share(done); }};
+  bool has_share_ = false;
 };
 
-// The step-by-step plan, printed while it is sought: with thousands of nodes that takes minutes.
+/// find_plan() within what the steps of earlier node groups leave of the limits.
+OrExit<FoundPlan> find_plan_after(const Steps& earlier, const Snapshot& snapshot, const Part& part,
+                                  const HbalSettings& settings, const SearchWish& wish,
+                                  Output& output);
 
-/// Whether a step that is found stays in the plan, and its line needs nothing that comes later.
-bool are_steps_final(const Cluster& cluster, const Settings& settings, const SearchWish& wish);
-
-/// Says the heading, and each step once a replay has accepted it.
-OrExit<FoundPlan> plan_aloud(const Snapshot& snapshot, const Part& part, const Settings& settings,
-                             Output& output);
+/// Adds the heading and the closing lines of the default text.
+FoundPlan with_text(const Snapshot& snapshot, const Part& part, const MoveRequest& request,
+                    MovePlan plan);
 
 // Stops a search whose output nobody reads any more, as in `hbal | head`.
 
@@ -81,21 +80,9 @@ Cancelled when_output_closes(const Settings& settings);
 /// not older than that.
 OrExit<std::vector<std::string>> moved_before(const SearchWish& wish, Output& output);
 
-struct HeldSnapshot {
-  std::vector<std::string> held;    ///< names of the held instances, in index order
-  std::optional<Snapshot> changed;  ///< in which they do not move; none where nothing is held
-
-  [[nodiscard]] const Snapshot& from(const Snapshot& whole) const {
-    return changed ? *changed : whole;
-  }
-};
-
-/// Instances on offline nodes are not held.
-HeldSnapshot hold(const Snapshot& snapshot, const Part& part,
-                  const std::vector<std::string>& names);
-
-/// "Held, as an earlier plan moved it: ...", for text and plan.
-std::string held_text(const std::vector<std::string>& held);
+/// `names` must be sorted. Instances on offline nodes are not held.
+std::vector<InstanceId> held_instances(const Snapshot& snapshot, const Part& part,
+                                       const std::vector<std::string>& names);
 
 // hbal --recover and --minimize, and the warning that recommends them after a node has crashed.
 
@@ -121,20 +108,6 @@ void measure_copy_rates(Snapshot& snapshot, const Settings& settings);
 /// How the plan runs, and the limits on its time and on the data of each node.
 Window window_of(const HbalSettings& settings, const SearchWish& wish);
 
-/// The plan of --repair with these steps, and what they leave unfixed.
-FoundPlan described_repair(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                           BalanceResult steps);
-
-/// The steps of a recovery, and then those that fix broken rules.
-BalanceResult urgent_steps(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                           bool with_mirrors);
-
-/// The steps that follow `urgent`. In `cluster`, the instances of --since cannot move.
-FoundPlan minimized_plan(const Snapshot& snapshot, const Cluster& cluster,
-                         const BalanceResult& urgent, const Part& part,
-                         const HbalSettings& settings, const SearchWish& wish, const Clock& clock,
-                         Progress& progress);
-
 /// The warnings about instances that stay down, or start only after a copy.
 std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,
                                            const BalanceResult& result,
@@ -159,10 +132,8 @@ struct RoomRequest {
 
 Result<RoomRequest> parse_room_request(std::string_view text);
 
-/// The allocator is asked as Ganeti asks it, global N+1 included. Where it would refuse for global
-/// N+1 alone, the moves that make the room are given all the same, and the remark says so.
-/// Fails where the policy forbids such an instance or no way was found.
-OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                           const SearchWish& wish, Output& output);
+/// Fails if the policy forbids such an instance.
+OrExit<MoveAim> room_aim(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                         const SearchWish& wish, Output& output);
 
 }  // namespace ballast::ganeti::cli

@@ -58,26 +58,6 @@ std::vector<Part> groups_to_join(const Snapshot& snapshot, const HbalSettings& s
   return groups;
 }
 
-OrExit<FoundPlan> find_plan_after(const std::vector<BalanceStep>& earlier, const Snapshot& snapshot,
-                                  const Part& part, HbalSettings settings, SearchWish wish,
-                                  Output& output) {
-  if (auto& most = settings.balance.max_length; most >= 0)
-    most = std::max<std::int64_t>(0, most - std::ssize(earlier));
-  const Window window = window_of(settings, wish);
-
-  // Groups run side by side, so each can have the whole window unless they compete for transfers.
-  for (;;) {
-    auto found = find_plan(snapshot, part, settings, wish, output);
-    if (!found || earlier.empty() || wish.max_seconds.value_or(0) == 0) return found;
-    std::vector<BalanceStep> all = earlier;
-    append_all(all, found->result.steps);
-    const std::int64_t overrun = seconds_of(snapshot.cluster, all, window) - window.seconds.value();
-    if (overrun <= 0) return found;
-    const std::int64_t own = seconds_of(snapshot.cluster, found->result.steps, window);
-    wish.max_seconds = std::clamp<std::int64_t>(own - overrun, 0, *wish.max_seconds * 9 / 10);
-  }
-}
-
 plan::Plan joined_plan(const Snapshot& snapshot, const std::vector<Part>& groups,
                        std::vector<plan::Plan> plans) {
   assert(!plans.empty() && plans.size() == groups.size());

@@ -16,11 +16,6 @@ namespace ballast::ganeti::cli {
 std::vector<Part> groups_to_join(const Snapshot& snapshot, const HbalSettings& settings,
                                  const SearchWish& wish);
 
-/// find_plan() within what the steps of the earlier groups leave of the limits.
-OrExit<FoundPlan> find_plan_after(const std::vector<BalanceStep>& earlier, const Snapshot& snapshot,
-                                  const Part& part, HbalSettings settings, SearchWish wish,
-                                  Output& output);
-
 /// `plans` has one plan for each of `groups`. The result has no score, which only a group has.
 plan::Plan joined_plan(const Snapshot& snapshot, const std::vector<Part>& groups,
                        std::vector<plan::Plan> plans);

@@ -137,7 +137,7 @@ Status set_room(SearchWish& wish, MaybeText value) {
 
 // clang-format off
 OptionTable aim_table(SearchWish& w) {
-  // A limit asks for the search, unless something is to be repaired.
+  // A limit asks for the search, unless there is another aim.
   const auto limit = [&w] { w.is_wanted = true; };
   return {
       {"stop-at", "hbal", kLimitHeading, InPlan::Recorded,
@@ -153,7 +153,7 @@ OptionTable aim_table(SearchWish& w) {
       {"keep", "hbal", kLimitHeading, InPlan::Recorded,
        field::parsed(w.keep_seconds, "TIME", "string", set_time), "with --since: ignore plan files older than TIME (7d, 12h or seconds)"},
       {"repair", "hbal", common(kTaskHeading), InPlan::Recorded,
-       field::flag(w.repair), "make only the fewest moves that fix all broken rules"},
+       field::flag(w.repair), "only fix all broken rules, with the quickest moves"},
       {"recover", "hbal", common(kTaskHeading), InPlan::Recorded,
        field::flag(w.recover), "after a crash: start the instances that are down, then restore the mirrors"},
       {"only-above", "hbal", kTaskHeading, InPlan::Recorded,
@@ -175,9 +175,9 @@ OptionTable improvement_table(SearchWish& w) {
   return {
       TableRow{"minimize", "hbal", common(kTaskHeading), InPlan::Recorded,
        field::choice(w.minimized, {{"time", Minimized::Time}, {"data", Minimized::Data}, {"cost", Minimized::Cost}}).then(search),
-       "balance as well as the greedy plan, in the least time or with the least data; cost: copy only what is worth it"}
+       "cost: give every node as much free capacity as cheap moves can; time or data: reach the greedy score in the least time, or with the least data"}
           // Each of these would trade the score for something else, or make the plan depend on the clock.
-          .excluding({"search", "explain-bound", "move-price", "data-price", "max-steps", "max-data", "max-per-node", "never-worse", "stop-at"}),
+          .excluding({"search", "explain-bound", "move-price", "data-price", "never-worse", "stop-at"}),
       {"search", "hbal", common(kTaskHeading), InPlan::Recorded,
        field::custom("SECONDS", "float", [&improve](MaybeText v) { return v ? set_amount(improve.seconds, v) : Status(); })
            .with_optional_value().then(search).recorded_as(seconds),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What hbal does around its greedy search: progress, early steps and held instances.
+// What hbal does around its greedy search: progress, a closed output, and held instances.
 #include <fmt/format.h>
 #include <poll.h>
 #include <unistd.h>
@@ -10,11 +10,10 @@
 #include <filesystem>
 #include <set>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
 #include "ballast/report/formats.hpp"
 #include "ganeti/driver/hbal.hpp"
 
@@ -91,7 +90,7 @@ void Progress::say(std::string_view text) {
 }
 
 void Progress::step(double score) {
-  if (minimizing_.done > 0) return;
+  if (has_share_) return;
   scores_.push_back(score);
   times_.push_back(seconds());
   if (!is_due()) return;
@@ -115,46 +114,15 @@ void Progress::search(double score, std::int64_t trials, const ImproveOptions& l
                        : ""));
 }
 
-void Progress::show_share(double done) {
+void Progress::share(double done) {
   constexpr double kLeastForEstimate = 0.03;
+  has_share_ = has_share_ || done > 0;
   if (done <= 0 || !is_due()) return;
   // The greedy steps came first, and say nothing about the speed of the search.
   const double spent = seconds() - (times_.empty() ? 0 : times_.back());
   show(fmt::format(
       "searching, {} % done{}", truncated(100 * done),
       done < kLeastForEstimate ? "" : time_left_text("roughly", spent * (1 - done) / done)));
-}
-
-bool are_steps_final(const Cluster& cluster, const Settings& settings, const SearchWish& wish) {
-  const bool tells_reasons = cluster.has_storage && settings.output.verbosity > 1;
-  return !wish.is_wanted && !wish.has_other_aim() && wish.stop_at_percent >= 100 &&
-         wish.earlier_plans.empty() && !wish.keep_seconds && cluster.rules.empty() &&
-         !tells_reasons;
-}
-
-OrExit<FoundPlan> plan_aloud(const Snapshot& snapshot, const Part& part, const Settings& settings,
-                             Output& output) {
-  const BalanceOptions& options = settings.balance;
-  FoundPlan found;
-  found.is_said = true;
-  output.say(found.heading);
-  const StepLines lines(snapshot.cluster, part);
-  std::optional<StepReplay> replay;  // a state of its own, not before there is a step
-  Progress progress(output, most_steps(part, options));
-  Status holds;
-  const auto say = [&](const BalanceStep& step, std::size_t index) {
-    if (!replay) replay.emplace(snapshot.cluster, snapshot.state, part, options.ignore_soft_errors);
-    if (holds) holds = replay->make(step);
-    if (!holds) return;
-    progress.say(lines.line(step, index + 1) + "\n");
-    progress.step(step.score);
-  };
-  found.result = balance_until(snapshot.cluster, snapshot.state, part, options, say,
-                               when_output_closes(settings));
-  if (holds && replay) holds = replay->finish();
-  if (holds) return found;
-  return tl::unexpected(output.fail(fmt::format(
-      "hbal: internal error: the plan stops here, because {}\n", holds.error().message)));
 }
 
 Cancelled when_output_closes(const Settings& settings) {
@@ -184,11 +152,6 @@ bool is_older_than(const std::string& path, std::int64_t seconds) {
   return std::chrono::duration_cast<std::chrono::seconds>(age).count() > seconds;
 }
 
-bool is_on_offline_node(const Cluster& cluster, const Placement& at) {
-  return cluster[at.primary].is_offline ||
-         (!at.secondary.is_none() && cluster[at.secondary].is_offline);
-}
-
 }  // namespace
 
 OrExit<std::vector<std::string>> moved_before(const SearchWish& wish, Output& output) {
@@ -209,25 +172,13 @@ OrExit<std::vector<std::string>> moved_before(const SearchWish& wish, Output& ou
   return std::vector<std::string>(names.begin(), names.end());
 }
 
-HeldSnapshot hold(const Snapshot& snapshot, const Part& part,
-                  const std::vector<std::string>& names) {
-  HeldSnapshot result;
-  if (names.empty()) return result;
-  for (const InstanceId id : part.instances) {
+std::vector<InstanceId> held_instances(const Snapshot& snapshot, const Part& part,
+                                       const std::vector<std::string>& names) {
+  return filtered(part.instances, [&](InstanceId id) {
     const Instance& instance = snapshot.cluster[id];
-    if (!std::ranges::binary_search(names, instance.name) || !instance.is_movable) continue;
-    if (is_on_offline_node(snapshot.cluster, snapshot.state[id])) continue;
-    if (!result.changed) result.changed = snapshot;
-    result.changed->cluster.instances[id.index()].is_movable = false;
-    result.held.push_back(instance.name);
-  }
-  return result;
-}
-
-std::string held_text(const std::vector<std::string>& held) {
-  return fmt::format("kept where {} now, because an earlier plan moved {}: {}",
-                     of_count(held.size(), "it is", "they are"),
-                     of_count(held.size(), "it", "them"), listed(held, 10));
+    return std::ranges::binary_search(names, instance.name) && instance.is_movable &&
+           !is_left_behind(snapshot.cluster, snapshot.state, id);
+  });
 }
 
 }  // namespace ballast::ganeti::cli

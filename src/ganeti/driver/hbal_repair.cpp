@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// `hbal --repair`, `--recover` and `--only-above`.
+// What hbal says about a recovery and about broken rules, and the levels of `--only-above`.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <utility>
 
@@ -17,84 +18,48 @@
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/ganeti/planning/repair.hpp"
 #include "ganeti/driver/hbal.hpp"
+#include "ganeti/engine/findings.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/planning/recovery.hpp"
-#include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
 
-std::string percent(double share) {
-  const std::string text = fixed(share * 100, 1);
-  return text.ends_with(".0") ? text.substr(0, text.size() - 2) : text;
+std::string_view outage_advice(const Settings& settings) {
+  if (!settings.load.recovers) return "; --recover starts every instance that fits before any copy";
+  return settings.balance.evacuation ? "; with --recover and without -E, migrations may make room"
+                                     : "";
 }
 
-std::string counted_as(std::int64_t count, std::string_view one, std::string_view many) {
-  return fmt::format("{} {}", count, of_count(count, one, many));
-}
-
-/// What is left, as lines and as blocks of the plan.
-void add_left(const Cluster& cluster, const std::vector<LeftOver>& left, FoundPlan& found) {
-  for (const LeftOver& one : left) {
-    found.remark += fmt::format("  Not fixed: {}\n", one.text);
-    plan::Blocked blocked;
-    blocked.code = "NOT_MENDED";
-    blocked.text = one.text;
-    if (one.refusal) set_rule(blocked, cluster, *one.refusal);
-    if (!one.instance.is_none()) {
-      blocked.subject = {"instance", cluster[one.instance].name, ""};
-    } else if (!one.node.is_none()) {
-      blocked.subject = {"node", cluster[one.node].name, ""};
+/// None unless an instance that is down starts only after a copy.
+std::optional<plan::Warning> late_start_warning(const Cluster& cluster,
+                                                const std::vector<BalanceStep>& steps,
+                                                const HbalSettings& settings,
+                                                std::string_view advice) {
+  const Window window = window_of(settings, {});
+  const auto recovers = [&](const BalanceStep& step) { return is_recovery(cluster, step); };
+  if (std::ranges::none_of(steps, recovers)) return std::nullopt;
+  const std::vector<plan::Task> tasks = scheduled_tasks(cluster, steps, window);
+  std::vector<int> late;
+  double seconds = 0;
+  bool has_copied = false;
+  for (std::size_t i = 0; i < steps.size(); ++i) {
+    const BalanceStep& step = steps[i];
+    const MoveTime time =
+        move_time(cluster, step.instance, step.move, step.before, window.rate_mib);
+    if (recovers(step) && (has_copied || row_of(step.move.kind).legs.front() == Leg::Replace)) {
+      late.push_back(static_cast<int>(i) + 1);
+      seconds =
+          std::max(seconds, tasks[i].start + static_cast<double>(time.seconds_to_new_primary));
     }
-    found.blocked.push_back(std::move(blocked));
+    has_copied |= time.copy_seconds > 0;
   }
-}
-
-struct Fullest {
-  NodeId node;
-  double share = 0;
-};
-
-template <class Use>
-Fullest fullest_of(const Cluster& cluster, const State& state, const Part& part, Use use) {
-  Fullest found;
-  for (const NodeId node : part.nodes) {
-    if (cluster[node].is_offline) continue;
-    const std::optional<double> share = use(use_of(cluster, node, state[node]));
-    if (share && (found.node.is_none() || *share > found.share)) found = {node, *share};
-  }
-  return found;
-}
-
-/// "memory: n2 has 70.3 %"
-std::string fullest_text(const Cluster& cluster, const State& state, const Part& part,
-                         const Thresholds& thresholds) {
-  std::string text;
-  const auto add = [&](std::string_view what, const Fullest& found) {
-    if (found.node.is_none()) return;
-    text += fmt::format("{}{} {} % on {}", text.empty() ? "" : ", ", what, percent(found.share),
-                        cluster[found.node].alias);
-  };
-  if (thresholds.memory)
-    add("memory",
-        fullest_of(cluster, state, part, [](const NodeShares& use) { return use.memory; }));
-  if (thresholds.disk)
-    add("disk", fullest_of(cluster, state, part, [](const NodeShares& use) { return use.disk; }));
-  if (thresholds.cpu)
-    add("cpu", fullest_of(cluster, state, part, [](const NodeShares& use) { return use.cpu; }));
-  return text;
-}
-
-/// "memory 80 %, cpu 75 %"
-std::string limits_text(const Thresholds& thresholds) {
-  std::string text;
-  const auto add = [&](std::string_view what, std::optional<double> share) {
-    if (share) text += fmt::format("{}{} {} %", text.empty() ? "" : ", ", what, percent(*share));
-  };
-  add("memory", thresholds.memory);
-  add("disk", thresholds.disk);
-  add("cpu", thresholds.cpu);
-  return text;
+  if (late.empty()) return std::nullopt;
+  const std::string text =
+      fmt::format("{} {} down for up to {}, because disks are copied first{}",
+                  ballast::counted(late.size(), "instance"), of_count(late.size(), "stays", "stay"),
+                  duration_text(std::llround(seconds)), advice);
+  return plan::Warning{"LONG_OUTAGE", plan::Severity::Warning, text, late, {}};
 }
 
 }  // namespace
@@ -124,7 +89,8 @@ Result<Thresholds> parse_thresholds(std::string_view text) {
 std::string to_string(const Thresholds& thresholds) {
   std::string text;
   const auto add = [&](std::string_view what, std::optional<double> share) {
-    if (share) text += fmt::format("{}{}={}%", text.empty() ? "" : ",", what, percent(*share));
+    if (share)
+      text += fmt::format("{}{}={}%", text.empty() ? "" : ",", what, short_percent(*share));
   };
   add("memory", thresholds.memory);
   add("disk", thresholds.disk);
@@ -132,59 +98,16 @@ std::string to_string(const Thresholds& thresholds) {
   return text;
 }
 
-FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings) {
-  return described_repair(snapshot, part, settings,
-                          repair_goals({snapshot.cluster, part, settings.balance}, snapshot.state));
-}
-
-FoundPlan described_repair(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                           BalanceResult steps) {
-  const Cluster& cluster = snapshot.cluster;
-  const RepairTask task{cluster, part, settings.balance};
-  const std::int64_t before = count_violations(task, snapshot.state);
-  FoundPlan found{std::move(steps), ""};
-  found.heading = "Looking for the fewest moves that fix all broken rules...\n";
-  if (before == 0) {
-    const std::string text = "No rule is broken.";
-    found.notes.push_back({"NOTHING_BROKEN", text});
-    found.remark = text + "\nSolution length=0\n";
-    found.is_settled = true;
-  } else {
-    const std::int64_t after = count_violations(task, found.result.state);
-    found.remark = fmt::format("Violations: {} before, {} after.\n", before, after);
-    if (after > 0) add_left(cluster, unrepaired(task, found.result.state), found);
+std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,
+                                           const BalanceResult& result,
+                                           const HbalSettings& settings) {
+  const std::string_view advice = outage_advice(settings);
+  std::vector<plan::Warning> warnings;
+  for (const auto& warning : {still_down_warning(cluster, result.state, part, advice),
+                              late_start_warning(cluster, result.steps, settings, advice)}) {
+    if (warning) warnings.push_back(*warning);
   }
-  return found;
-}
-
-FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                      const Thresholds& thresholds) {
-  const Cluster& cluster = snapshot.cluster;
-  const auto goal = threshold_goal(cluster, thresholds);
-  MendResult mended = mend(cluster, snapshot.state, part, settings.balance, *goal);
-  FoundPlan found;
-  found.heading = fmt::format("Looking for the fewest moves that bring every node down to {}...\n",
-                              limits_text(thresholds));
-  if (mended.before.count == 0) {
-    const std::string text =
-        fmt::format("No node is above {}; the maximum is {}.", limits_text(thresholds),
-                    fullest_text(cluster, snapshot.state, part, thresholds));
-    found.notes.push_back({"BELOW_THRESHOLD", text});
-    found.remark = text + "\nSolution length=0\n";
-    found.is_settled = true;
-  } else {
-    const std::string text = fmt::format(
-        "Limit of {1}: {0} before, {2} after; the maximum is then {3}.",
-        counted_as(mended.before.count, "violation", "violations"), limits_text(thresholds),
-        mended.after.count, fullest_text(cluster, mended.plan.state, part, thresholds));
-    found.notes.push_back({"ABOVE_THRESHOLD", text});
-    found.remark = text + "\n";
-    if (mended.after.count > 0)
-      add_left(cluster, left_over(cluster, mended.plan.state, part, settings.balance, *goal),
-               found);
-  }
-  found.result = std::move(mended.plan);
-  return found;
+  return warnings;
 }
 
 std::string recovery_headline(const Snapshot& snapshot, const Part& part, const State& after) {
@@ -263,17 +186,6 @@ void describe_recovery(const Snapshot& snapshot, const Part& part, const Balance
   });
   found.notes.push_back({"LIMITS_EXCEEDED", "Soft limits exceeded afterwards: " + limits + "."});
   found.remark += found.notes.back().text + "\n";
-}
-
-BalanceResult mended_rules(const Snapshot& snapshot, const Part& part,
-                           const HbalSettings& settings) {
-  if (breaches_of(snapshot.cluster, snapshot.state, part).empty()) {
-    BalanceResult nothing;
-    nothing.state = snapshot.state;
-    return nothing;
-  }
-  const auto goal = repair_goal(snapshot.cluster, part, RepairScope::RulesOnly);
-  return mend(snapshot.cluster, snapshot.state, part, settings.balance, *goal).plan;
 }
 
 std::string breach_lines(std::string_view heading, const Cluster& cluster, const State& state,

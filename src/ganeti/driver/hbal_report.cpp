@@ -12,6 +12,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/ganeti/balance/candidates.hpp"
 #include "ballast/ganeti/driver/delivery.hpp"
 #include "ballast/ganeti/driver/hbal.hpp"
 #include "ballast/ganeti/driver/tables.hpp"
@@ -22,7 +23,7 @@
 #include "ballast/ganeti/planning/move_step.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/options.hpp"
-#include "ganeti/optimizer/uneven_units.hpp"
+#include "ganeti/engine/findings.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "report/verdict/verdict.hpp"
@@ -42,8 +43,40 @@ std::string totals_line(std::string_view label, const Cluster& cluster, const St
                      static_cast<std::int64_t>(disk));
 }
 
+/// The used shares of a unit on the online nodes that have it, from 0 to 1.
+struct UnitSpread {
+  StorageKeyId unit;
+  NodeId fullest{};
+  NodeId emptiest{};
+  double most = 0;
+  double least = 0;
+};
+
+/// A larger difference between two nodes is worth a note.
+constexpr double kUnevenSpread = 0.2;
+
+/// Empty without storage lists.
+std::vector<UnitSpread> unit_spreads(const Cluster& cluster, const State& state, const Part& part) {
+  std::vector<UnitSpread> spreads;
+  if (!cluster.has_storage) return spreads;
+  for (const StorageKeyId unit : scored_units(cluster, part.nodes)) {
+    UnitSpread spread{unit};
+    for (const NodeId node : target_nodes(cluster, part)) {
+      const auto free = unit_fraction(cluster, cluster[node], state[node], unit);
+      if (!free || !std::isfinite(free->now)) continue;
+      const double used = 1 - free->now;
+      if (spread.fullest.is_none() || used > spread.most)
+        std::tie(spread.fullest, spread.most) = std::pair(node, used);
+      if (spread.emptiest.is_none() || used < spread.least)
+        std::tie(spread.emptiest, spread.least) = std::pair(node, used);
+    }
+    if (!spread.fullest.is_none()) spreads.push_back(spread);
+  }
+  return spreads;
+}
+
 /// An empty plan does not mean that the storage units are even, or have free space.
-void note_unit_usage(const Snapshot& snapshot, const Part& part, bool has_searched,
+void note_unit_usage(const Snapshot& snapshot, const Part& part, bool has_sought_headroom,
                      plan::Plan& plan) {
   const Cluster& cluster = snapshot.cluster;
   const std::vector<UnitSpread> spreads = unit_spreads(cluster, snapshot.state, part);
@@ -58,7 +91,11 @@ void note_unit_usage(const Snapshot& snapshot, const Part& part, bool has_search
                                                     to_string(cluster[fullest.unit]),
                                                     usage(fullest.most, fullest.fullest))});
   for (const UnitSpread& one : spreads) {
-    if (!kUneven.is_reached_by(one)) continue;
+    const bool has_mirrors = std::ranges::any_of(part.instances, [&](InstanceId id) {
+      return has_secondary(cluster[id].disk_template) &&
+             contains(cluster[id].disks, one.unit, &Disk::unit);
+    });
+    if (!has_mirrors || one.most - one.least < kUnevenSpread) continue;
     const std::string unit = to_string(cluster[one.unit]);
     // The note above has the upper end of the fullest unit's range.
     const std::string least = usage(one.least, one.emptiest);
@@ -67,8 +104,10 @@ void note_unit_usage(const Snapshot& snapshot, const Part& part, bool has_search
                          : fmt::format("ranges from {} to {}", least, usage(one.most, one.fullest));
     plan.notes.push_back(
         {"UNEVEN_UNIT",
-         fmt::format("{} {}; try {}", unit, range,
-                     has_searched ? "--only-storage " + unit + " instead" : "--minimize=data")});
+         fmt::format("{0} {1}; {2}--only-storage {0} evens it out at any cost", unit, range,
+                     has_sought_headroom
+                         ? ""
+                         : "--minimize=cost relieves it if that is worth the copies, and ")});
   }
 }
 
@@ -136,6 +175,16 @@ std::string repair_headline(const Snapshot& snapshot, const Part& part, const St
       "{}, by moving {} in node group {}.",
       repaired.empty() ? "Reduce the violations" : "Fix " + report::joined_with_and(repaired),
       counted(plan.totals.moved.value_or(0), "instance"), snapshot.cluster[part.group].name);
+}
+
+/// The score can rise although the nodes have more free capacity.
+std::string headroom_headline(const Snapshot& snapshot, const Part& part, const State& end,
+                              const plan::Plan& plan) {
+  const std::string action = plan.steps.empty()
+                                 ? "Nothing to do"
+                                 : "Move " + counted(plan.totals.moved.value_or(0), "instance");
+  return fmt::format("{} in node group {}; {}.", action, snapshot.cluster[part.group].name,
+                     fullest_node_text(snapshot.cluster, snapshot.state, end, part));
 }
 
 }  // namespace
@@ -233,15 +282,20 @@ plan::Plan BalanceReport::plan() const {
     const std::string rate = measured_rate(snapshot_.cluster, part_.nodes.front());
     if (!rate.empty()) plan.assumptions.push_back({"MEASURED_RATE", rate});
   }
+  const Value* minimized = more_options_.find("minimize");
+  const bool seeks_headroom = minimized != nullptr && *minimized == Value("cost");
+  if (seeks_headroom) plan.headline = headroom_headline(snapshot_, part_, result_.state, plan);
   const auto stays = [&](InstanceId id) {
     return is_left_behind(snapshot_.cluster, result_.state, id);
   };
   if (plan.steps.empty() && (!blocked_.empty() || std::ranges::any_of(part_.instances, stays) ||
                              contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code))) {
     // There is something to do, but not for hbal.
-    plan.headline =
-        fmt::format("No move was found in node group {}; the score is {}.",
-                    snapshot_.cluster[part_.group].name, fixed(result_.score_before, 2));
+    const Cluster& cluster = snapshot_.cluster;
+    plan.headline = fmt::format(
+        "No move was found in node group {}; {}.", cluster[part_.group].name,
+        seeks_headroom ? fullest_node_text(cluster, snapshot_.state, result_.state, part_)
+                       : "the score is " + fixed(result_.score_before, 2));
   }
   const double min_score = settings_.balance.min_score;
   if (plan.steps.empty() && min_score > BalanceOptions{}.min_score &&
@@ -274,7 +328,7 @@ plan::Plan BalanceReport::plan() const {
   if (plan.steps.empty() && !settings_.balance.evacuation &&
       std::ranges::none_of(
           std::array{"recover", "repair", "make-room", "only-above", "only-storage"}, has_option))
-    note_unit_usage(snapshot_, part_, has_option("search") || has_option("minimize"), plan);
+    note_unit_usage(snapshot_, part_, seeks_headroom, plan);
   append_all(plan.warnings, warnings_);
   add_breaches(snapshot_.cluster, snapshot_.state, result_.state, part_, plan);
   if (!blocked_.empty()) {

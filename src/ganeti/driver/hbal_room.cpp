@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// `hbal --make-room`, for a new instance and for one that grows.
+// Turns `hbal --make-room` into its aim: a new instance, or one that grows.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,70 +7,24 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/allocate/emptying.hpp"
 #include "ballast/ganeti/backend/simulate.hpp"
 #include "ballast/ganeti/driver/sources.hpp"
 #include "ballast/ganeti/model/lookup.hpp"
 #include "ballast/ganeti/model/messages.hpp"
 #include "ballast/ganeti/model/storage_units.hpp"
 #include "ballast/ganeti/model/tier.hpp"
-#include "ballast/ganeti/planning/make_room.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/sources.hpp"
-#include "ganeti/planning/goals.hpp"
-#include "ganeti/planning/growth.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
-
-std::string names_of(const Cluster& cluster, const std::vector<NodeId>& nodes) {
-  std::string text;
-  for (const NodeId node : nodes) text += (text.empty() ? "" : ":") + cluster[node].alias;
-  return text;
-}
-
-/// Of one group where there are several: its nodes are named, since for a named group the
-/// allocator leaves global N+1 out.
-AllocateRequest question_for(const Cluster& cluster, const Part& part, const Instance& wanted) {
-  AllocateRequest question;
-  question.wanted.instance = wanted;
-  question.wanted.required_nodes = has_secondary(wanted.disk_template) ? 2 : 1;
-  if (cluster.groups.size() > 1) {
-    question.restrict_to_nodes.emplace();
-    for (const NodeId node : part.nodes) question.restrict_to_nodes->push_back(cluster[node].name);
-  }
-  return question;
-}
-
-/// Whatever fits, these refuse everything: something on them has to go first.
-std::vector<NodeId> nodes_that_cannot_be_emptied(const Cluster& cluster, const State& state,
-                                                 const Part& part) {
-  std::vector<NodeId> nodes;
-  EvacuationCheck check(cluster, state, part.nodes);
-  for (const NodeId node : part.nodes) {
-    if (check.can_evacuate(node) == Evacuation::Impossible) nodes.push_back(node);
-  }
-  return nodes;
-}
 
 MaybeRefusal policy_refusal(const Cluster& cluster, const Part& part, const Instance& wanted) {
   return part.nodes.empty() ? std::nullopt : check_policy(cluster, part.nodes.front(), wanted);
 }
 
-std::string remark_of(const Cluster& cluster, const std::string& spec, const MakeRoomResult& made,
-                      bool is_accepted) {
-  const std::string_view when = made.plan.steps.empty() ? "already" : "then";
-  const std::string fits =
-      fmt::format("An instance with {} fits {} on {}", spec, when, names_of(cluster, made.nodes));
-  if (is_accepted) return fits + ".\n";
-  return fits +
-         ",\nbut some node could no longer be evacuated, so hail needs --no-capacity-checks to "
-         "place it.\n";
-}
-
-Result<FoundPlan> room_for_new(const Snapshot& snapshot, const Part& part,
-                               const HbalSettings& settings, const RoomRequest& request) {
+Result<MoveAim> new_instance_aim(const Snapshot& snapshot, const Part& part,
+                                 const HbalSettings& settings, const RoomRequest& request) {
   // Storage units of the wanted instance may be new to the cluster.
   Cluster cluster = snapshot.cluster;
   const RoomSpec& room = request.room;
@@ -93,32 +47,7 @@ Result<FoundPlan> room_for_new(const Snapshot& snapshot, const Part& part,
   const bool is_strict = !settings.balance.ignore_soft_errors;
   if (const MaybeRefusal no = policy_refusal(cluster, part, wanted); no && is_strict)
     return fail(refusal_text(cluster, snapshot.state, wanted, *no));
-
-  const AllocateRequest question = question_for(cluster, part, wanted);
-  MakeRoomOptions options;
-  if (const std::int64_t most = settings.balance.max_length; most >= 0)
-    options.most_moves = std::min(options.most_moves, static_cast<std::size_t>(most));
-  options.how.ignore_soft_errors = settings.balance.ignore_soft_errors;
-  options.also_from = nodes_that_cannot_be_emptied(cluster, snapshot.state, part);
-  MakeRoomResult made =
-      make_room(cluster, snapshot.state, part, settings.balance, question, options);
-  const bool is_accepted = made.is_found;
-  if (!is_accepted) {
-    options.how.capacity_checks = false;
-    made = make_room(cluster, snapshot.state, part, settings.balance, question, options);
-  }
-  if (!made.is_found)
-    return fail(fmt::format("no way was found to place an instance with {} in at most {} moves",
-                            spec, options.most_moves));
-  std::string remark = remark_of(cluster, spec, made, is_accepted);
-  const bool fits_already = made.plan.steps.empty();
-  std::string note = remark.substr(0, remark.size() - 1);
-  std::ranges::replace(note, '\n', ' ');
-  return FoundPlan{std::move(made.plan),
-                   std::move(remark),
-                   fits_already,
-                   "Looking for moves that make the instance fit...\n",
-                   {{"ROOM", std::move(note)}}};
+  return aim::RoomForNew{std::move(cluster), std::move(wanted), std::move(spec)};
 }
 
 Result<std::int64_t> increase_of(std::string_view what, std::int64_t now,
@@ -196,69 +125,8 @@ Result<std::vector<std::string>> grow_instance(const Cluster& cluster, const Roo
   return commands;
 }
 
-/// "512 MiB of drbd8/ssd on n1", for each resource of its nodes that the instance takes more of.
-std::vector<std::string> left_after_growth(const Cluster& cluster, InstanceId id,
-                                           const Instance& larger, const State& state) {
-  std::vector<std::string> texts;
-  const Instance& old = cluster[id];
-  for (const NodeId at : touched_nodes(state[id], state[id])) {
-    const Node& node = cluster[at];
-    const auto add = [&](std::int64_t mib, const std::string& what) {
-      append_once(texts, fmt::format("{} MiB of {} on {}", mib, what, node.alias));
-    };
-    if (larger.memory_mib > old.memory_mib)
-      add(available_mem(node, state[at]), "memory beyond N+1");
-    if (!cluster.has_storage && larger.disk_mib > old.disk_mib)
-      add(state[at].free_disk, "disk space");
-    for (std::size_t d = 0; cluster.has_storage && d < old.disks.size(); ++d) {
-      const StorageKeyId unit = old.disks[d].unit;
-      if (larger.disks[d].taken_mib == old.disks[d].taken_mib) continue;
-      const Capacity& space =
-          state[at].capacities[static_cast<std::size_t>(capacity_index(node, unit))];
-      const std::int64_t from_pool =
-          space.is_shared ? admission_mib(larger, unit) - admission_mib(old, unit) : 0;
-      add(space.free_mib - from_pool, to_string(cluster[unit]));
-    }
-  }
-  return texts;
-}
-
-FoundPlan growth_plan(const Cluster& cluster, const Cluster& grown, InstanceId id, const Part& part,
-                      RoomToGrow room, const std::vector<std::string>& commands) {
-  const bool keeps_n1 = Takeovers(grown, room.grown, part.nodes).stranded().empty() &&
-                        std::ranges::none_of(part.nodes, [&](NodeId node) {
-                          return !cluster[node].is_offline && room.grown[node].fails_n1;
-                        });
-  const bool fits_already = room.plan.steps.empty();
-  std::string text = fmt::format(
-      "{} can grow on {} {}, {}.", cluster[id].name, place_aliases(cluster, room.grown[id]),
-      fits_already ? "now" : "after these moves",
-      keeps_n1 ? "and the group keeps N+1" : "but the group fails N+1 (see hcheck --doctor)");
-  if (const auto left = left_after_growth(cluster, id, grown[id], room.grown); !left.empty())
-    text += fmt::format(" That leaves {}.", join(left, ", "));
-
-  std::string remark = text;
-  std::vector<plan::Warning> warnings;
-  const std::vector<Violation> before = full_units(cluster, room.plan.state, part);
-  for (const Violation& full : full_units(grown, room.grown, part)) {
-    const auto is_same = [&](const Violation& old) {
-      return old.node == full.node && old.unit == full.unit && old.amount >= full.amount;
-    };
-    if (std::ranges::any_of(before, is_same)) continue;
-    remark += fmt::format(" Then {}.", full.text);
-    warnings.push_back(
-        {"GROWTH_FILLS_UNIT", plan::Severity::Warning, full.text + " after the growth", {}, {}});
-  }
-  return {.result = std::move(room.plan),
-          .remark = fmt::format("{}\nTo grow it, run:\n  {}\n", remark, join(commands, "\n  ")),
-          .is_settled = fits_already,
-          .heading = "Looking for moves that let the instance grow...\n",
-          .notes = {{"ROOM", text}, {"GROW_COMMAND", join(commands, " && ")}},
-          .warnings = std::move(warnings)};
-}
-
-Result<FoundPlan> room_to_grow(const Snapshot& snapshot, const Part& part,
-                               const HbalSettings& settings, const RoomRequest& request) {
+Result<MoveAim> growth_aim(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                           const RoomRequest& request) {
   const Cluster& cluster = snapshot.cluster;
   const auto index = resolve_name(cluster.instances, request.instance);
   if (!index)
@@ -288,9 +156,7 @@ Result<FoundPlan> room_to_grow(const Snapshot& snapshot, const Part& part,
   if (const MaybeRefusal no = policy_refusal(cluster, part, data);
       no && !settings.balance.ignore_soft_errors)
     return cannot(refusal_text(cluster, snapshot.state, data, *no));
-  auto room = make_room_to_grow(cluster, grown, id, snapshot.state, part, settings.balance);
-  if (!room) return cannot(room.error().message);
-  return growth_plan(cluster, grown, id, part, std::move(*room), *commands);
+  return aim::RoomForGrowth{std::move(grown), id, *commands};
 }
 
 /// Like htools, hbal reads an upper-case unit as decimal. gnt-instance reads it as binary.
@@ -311,15 +177,15 @@ void note_decimal_sizes(std::string_view request, Output& output) {
 
 }  // namespace
 
-OrExit<FoundPlan> room_for(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                           const SearchWish& wish, Output& output) {
+OrExit<MoveAim> room_aim(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                         const SearchWish& wish, Output& output) {
   RoomRequest simple;
   simple.room = wish.room.value_or(RoomSpec());
   const Result<RoomRequest> request =
       wish.room_text.empty() ? simple : parse_room_request(wish.room_text);
   if (request) note_decimal_sizes(wish.room_text, output);
-  Result<FoundPlan> found = request.and_then([&](const RoomRequest& one) {
-    return (one.instance.empty() ? room_for_new : room_to_grow)(snapshot, part, settings, one);
+  Result<MoveAim> found = request.and_then([&](const RoomRequest& one) {
+    return (one.instance.empty() ? new_instance_aim : growth_aim)(snapshot, part, settings, one);
   });
   if (found) return std::move(*found);
   return tl::unexpected(output.fail(fmt::format("hbal: --make-room: {}\n", found.error().message)));

@@ -325,13 +325,23 @@ bool is_needless_interruption(const Cluster& cluster, const State& state, Instan
 
 namespace {
 
+/// The effect of the move if it adds to how nearly full the storage units are.
+std::optional<MoveEffect> filling_effect(const Cluster& cluster, const State& state, InstanceId id,
+                                         Move move) {
+  if (!row_of(move.kind).has(Leg::Replace)) return std::nullopt;
+  auto effect = evaluate_unchecked(cluster, state, id, move);
+  if (!effect || !is_less({}, added_fullness(cluster, state, *effect))) return std::nullopt;
+  return std::move(*effect);
+}
+
 /// A drain and the repair of N+1 rank above free space.
 bool fills_unit_needlessly(const Cluster& cluster, const State& state, InstanceId id, Move move) {
-  const Placement& at = state[id];
-  if (!row_of(move.kind).has(Leg::Replace) || is_left_behind(cluster, state, id)) return false;
-  const auto effect = evaluate_unchecked(cluster, state, id, move);
-  return effect && !state[at.primary].fails_n1 && !state[at.secondary].fails_n1 &&
-         is_less({}, added_fullness(cluster, state, *effect));
+  if (is_left_behind(cluster, state, id)) return false;
+  const auto effect = filling_effect(cluster, state, id, move);
+  return effect && std::ranges::none_of(changed_nodes(*effect), [&](const auto& changed) {
+           const Node& node = cluster[changed.node];
+           return n1_shortfall(node, changed.state) < n1_shortfall(node, state[changed.node]);
+         });
 }
 
 /// The harm of the move that led to `state`, if a node's instances can no longer be taken over.
@@ -366,6 +376,41 @@ struct HarmWatch {
     if (step.move.joined <= 1) count = seen;
   }
 };
+
+/// Makes each block as soon as it does no harm, and tries the blocks in the given order.
+HarmlessOrder first_harmless_order(const OrderTask& task, std::vector<MoveSequence> blocks) {
+  HarmlessOrder order{{}, std::move(blocks)};
+  TrialState trial(task.start);
+  std::optional<Takeovers> takeovers(guarded_takeovers(task, task.start));
+  bool are_takeovers_stale = false;
+  const auto make_move = [&](const InstanceMove& one) {
+    const auto [id, move] = one;
+    const Placement before = trial.state()[id];
+    auto effect = evaluate(task.cluster, trial.state(), id, move, task.options.ignore_soft_errors);
+    if (!effect || harm_of(task, trial.state(), id, move) != Harm::None) return false;
+    order.steps.push_back({id, move, before, effect->placement});
+    trial.make(id, std::move(*effect));
+    are_takeovers_stale = true;
+    return takeovers->follow(trial.state(), id, before);
+  };
+  const auto make_block = [&](const MoveSequence& block) {
+    const std::size_t count = order.steps.size();
+    are_takeovers_stale = false;
+    trial.forget();
+    if (std::ranges::all_of(block, make_move)) return true;
+    trial.back_to(0);
+    order.steps.resize(count);
+    if (are_takeovers_stale) takeovers.emplace(guarded_takeovers(task, trial.state()));
+    return false;
+  };
+
+  for (bool has_progress = true; has_progress;) {
+    const std::size_t count = order.steps.size();
+    order.stuck = filtered(order.stuck, std::not_fn(make_block));
+    has_progress = order.steps.size() > count;
+  }
+  return order;
+}
 
 class HarmlessSearch {
  public:
@@ -466,18 +511,72 @@ class HarmlessSearch {
 
 }  // namespace
 
+bool is_unsafe_copy(const Cluster& cluster, InstanceId id, MoveKind kind, const Placement& before) {
+  return row_of(kind).has(Leg::Replace) &&
+         (is_down(cluster, id, before) || is_down(cluster[copy_source(kind, before)]));
+}
+
 Harm harm_of(const OrderTask& task, const State& state, InstanceId id, Move move) {
   const Cluster& cluster = task.cluster;
-  // An instance that is down starts in a step of its own, and can then migrate live.
-  if (row_of(move.kind).has(Leg::Replace) &&
-      (is_down(cluster, id, state[id]) || is_down(cluster[copy_source(move.kind, state[id])])))
-    return Harm::Forbidden;
-  if (is_needless_interruption(cluster, state, id, move) ||
+  if (is_unsafe_copy(cluster, id, move.kind, state[id]) ||
+      is_needless_interruption(cluster, state, id, move) ||
       fills_unit_needlessly(cluster, state, id, move))
     return Harm::Forbidden;
   if (task.options.ignore_soft_errors || added_shortfall(cluster, state, id, move) == 0)
     return Harm::None;
   return is_left_behind(cluster, state, id) ? Harm::DeepensN1 : Harm::Forbidden;
+}
+
+MoveFilter harmless_moves(const OrderTask& task) {
+  return [task](const State& state, InstanceId id, Move move) {
+    return harm_of(task, state, id, move) == Harm::None;
+  };
+}
+
+PlanHarm harm_of_steps(const OrderTask& task, const std::vector<BalanceStep>& steps) {
+  const Cluster& cluster = task.cluster;
+  State state = task.start;
+  Takeovers takeovers = guarded_takeovers(task, state);
+  const std::int64_t stranded_at_start = std::ssize(takeovers.stranded());
+  PlanHarm harm;
+  bool has_copied = false;
+  for (const BalanceStep& step : steps) {
+    const InstanceId id = step.instance;
+    const bool interrupts = cannot_migrate(cluster[id]) && !is_down(cluster, id, step.before) &&
+                            step.after.primary != step.before.primary;
+    const bool starts_late = has_copied && is_recovery(cluster, step);
+    has_copied = has_copied || copied_mib(cluster, id, step.move) > 0;
+    harm.unsafe_copies +=
+        starts_late || is_unsafe_copy(cluster, id, step.move.kind, step.before) ? 1 : 0;
+    harm.interruptions += interrupts ? 1 : 0;
+    harm.filled_units += filling_effect(cluster, state, id, step.move) ? 1 : 0;
+    if (!task.options.ignore_soft_errors)
+      harm.shortfall_mib += added_shortfall(cluster, state, id, step.move);
+
+    apply(state, id, *evaluate_unchecked(cluster, state, id, step.move));
+    takeovers.follow(state, id, step.before);
+  }
+  harm.lost_takeovers = std::ssize(takeovers.stranded()) - stranded_at_start;
+  return harm;
+}
+
+// A block that finds no capacity at the end may have found it earlier, so it goes first next time.
+HarmlessOrder harmless_order(const OrderTask& task, std::vector<MoveSequence> blocks) {
+  constexpr int kOrderAttempts = 4;
+  HarmlessOrder best = first_harmless_order(task, blocks);
+  std::vector<MoveSequence> stuck = best.stuck;
+  for (int attempt = 1; attempt < kOrderAttempts && !stuck.empty(); ++attempt) {
+    std::set<InstanceId> late;
+    for (const MoveSequence& block : stuck) late.insert(block.front().instance);
+    std::stable_partition(blocks.begin(), blocks.end(), [&](const MoveSequence& block) {
+      return late.contains(block.front().instance);
+    });
+
+    HarmlessOrder order = first_harmless_order(task, blocks);
+    stuck = order.stuck;
+    if (stuck.size() < best.stuck.size()) best = std::move(order);
+  }
+  return best;
 }
 
 std::size_t steps_within(const OrderTask& task, const std::vector<BalanceStep>& steps, Harm most) {

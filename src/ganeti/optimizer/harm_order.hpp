@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The greedy searches that put harm before the score, on which hbal --minimize builds.
+// The harm that a step can do, and the orders and greedy plans that avoid it.
 #pragma once
 
+#include "ballast/ganeti/balance/short_way.hpp"
 #include "ballast/ganeti/optimizer/order.hpp"
 #include "ganeti/allocate/restarts.hpp"
+#include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {
 
@@ -20,8 +22,34 @@ enum class Harm : std::uint8_t {
 /// lower an N+1 shortfall.
 bool is_needless_interruption(const Cluster& cluster, const State& state, InstanceId id, Move move);
 
+/// Whether a move of this kind copies while its instance or its source is down. An instance that is
+/// down starts in a step of its own, and can then migrate live.
+bool is_unsafe_copy(const Cluster& cluster, InstanceId id, MoveKind kind, const Placement& before);
+
 /// With BalanceOptions::ignore_soft_errors, shortfalls may grow.
 Harm harm_of(const OrderTask& task, const State& state, InstanceId id, Move move);
+
+/// Accepts the moves without harm. What the task refers to must outlive the filter.
+MoveFilter harmless_moves(const OrderTask& task);
+
+/// The harm of all steps, also where it was the only way.
+struct PlanHarm {
+  std::int64_t unsafe_copies = 0;  ///< including the starts that come only after a copy
+  std::int64_t interruptions = 0;
+  std::int64_t shortfall_mib = 0;   ///< that they add to what the nodes lack for N+1
+  std::int64_t lost_takeovers = 0;  ///< nodes whose failure would strand an instance at some point
+  std::int64_t filled_units = 0;
+};
+PlanHarm harm_of_steps(const OrderTask& task, const std::vector<BalanceStep>& steps);
+
+struct HarmlessOrder {
+  std::vector<BalanceStep> steps;  ///< valid, but without scores
+  std::vector<MoveSequence> stuck;
+};
+
+/// As many of the blocks as it can order so that no step does harm. A block is one move, or joined
+/// moves. No instance may be in two blocks.
+HarmlessOrder harmless_order(const OrderTask& task, std::vector<MoveSequence> blocks);
 
 /// A step also deepens N+1 if it adds to what these strand. Without shared storage and placement
 /// rules, they watch no node, because the shortfalls cover the memory. Neither do they if soft

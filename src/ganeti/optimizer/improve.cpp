@@ -17,6 +17,7 @@
 #include "ballast/ganeti/optimizer/improve.hpp"
 #include "ballast/ganeti/optimizer/order.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
+#include "ganeti/optimizer/annealing.hpp"
 #include "ganeti/optimizer/minimize.hpp"
 
 namespace ballast::ganeti {
@@ -25,9 +26,9 @@ namespace ballast::ganeti {
 
 /// What all lanes share.
 struct SearchTask {
-  const Cluster& cluster;  ///< priced rules are hard there
-  const Cluster& with_prices;
-  const State& start;
+  const Cluster& cluster;      ///< priced rules are hard there
+  const MoveProblem& problem;  ///< with the prices
+  const State& start;          ///< with a stricter limit on the units
   const Part& part;
   const BalanceOptions& options;
   const Clock& clock;
@@ -97,11 +98,12 @@ Prices prices_of(const PlanFigures& plain, double score_before, const ImproveOpt
 
 /// The step-by-step plan's own figures, but where there are limits. One that the data limit breaks
 /// off early may be followed by one with as many steps as it would have without.
-Cost limits_of(const PlanFigures& whole, const BalanceOptions& options,
-               const ImproveOptions& wish) {
+Cost limits_of(const PlanFigures& whole, const MoveProblem& problem, const ImproveOptions& wish) {
   constexpr std::int64_t kNone = std::numeric_limits<std::int64_t>::max();
+  const BalanceOptions& options = problem.options;
+  const bool has_other_limit = wish.max_steps || problem.budget.window().seconds;
   Cost most{wish.max_steps.value_or(static_cast<std::int64_t>(whole.steps)),
-            wish.max_data_mib.value_or(wish.max_steps ? kNone : whole.copied_mib)};
+            wish.max_data_mib.value_or(has_other_limit ? kNone : whole.copied_mib)};
   if (options.max_length >= 0) most.steps = std::min(most.steps, options.max_length);
   return most;
 }
@@ -162,12 +164,22 @@ void prove(const Cluster& cluster, const State& state, const Part& part, BoundOp
 ImproveResult improve(const Cluster& cluster, const State& state, const Part& part,
                       const BalanceOptions& options, const ImproveOptions& wish,
                       const Clock& clock) {
+  return improve_within({cluster, state, part, options, budget_of(cluster, options)}, wish, clock);
+}
+
+ImproveResult improve_within(const MoveProblem& problem, const ImproveOptions& wish,
+                             const Clock& clock) {
+  const Cluster& cluster = problem.cluster;
+  const State& state = problem.start;
+  const Part& part = problem.part;
+  const BalanceOptions& options = problem.options;
   ImproveResult result;
   plan_greedily(cluster, state, part, options, wish, clock, result);
   const PlanFigures whole = figures_of(cluster, result.plan);
-  const Cost most = limits_of(whole, options, wish);
+  const Cost most = limits_of(whole, problem, wish);
   limit_data(cluster, state, part, options, most.mib, result.plan);
   cut(cluster, state, part, options, static_cast<std::size_t>(most.steps), result.plan);
+  result.plan = greedy_within(problem, std::move(result.plan));
   result.plain = figures_of(cluster, result.plan);
   result.plain.weakest = weakest_moment(cluster, state, part, options, result.plan.steps);
   result.figures = result.plain;
@@ -189,10 +201,12 @@ ImproveResult improve(const Cluster& cluster, const State& state, const Part& pa
                             most.mib,
                             {},
                             result.plain.breaches};
-    const Cluster held = searched_cluster(cluster);
+    Cluster held = searched_cluster(cluster);
+    State start = state;
+    keep_units_from_filling(held, start);
     const SearchTask task{held,
-                          cluster,
-                          state,
+                          problem,
+                          start,
                           part,
                           options,
                           clock,
@@ -215,10 +229,10 @@ ImproveResult improve(const Cluster& cluster, const State& state, const Part& pa
              result.plan.steps.end();
     });
   }
-  if (wish.stop_at_percent < 100) {
-    stop_at(cluster, state, part, options, wish.stop_at_percent, result.plan);
-    result.figures = figures_of(cluster, result.plan);
-  }
+  stop_at(cluster, state, part, options, wish.stop_at_percent, result.plan);
+  // Even fewer steps can take longer, if they then start in another order.
+  result.plan = greedy_within(problem, std::move(result.plan));
+  result.figures = figures_of(cluster, result.plan);
   result.figures.weakest = weakest_moment(cluster, state, part, options, result.plan.steps);
   result.limits = {most.steps, most.mib};
   prove(cluster, state, part, bound_options_of(wish, options.threads, clock), result);
@@ -316,9 +330,10 @@ Found run_lane(const SearchTask& task, const Lane& lane) {
   }
   walk.run(task.clock);
   found.trials += walk.trials();
-  found.plan = plan_towards(task, ends.placements());
+  // The final state must not keep the stricter limits of the search.
+  found.plan = plan_of_steps(order_task(task.problem), plan_towards(task, ends.placements()).steps);
   found.figures = figures_of(task.cluster, found.plan);
-  found.figures.breaches = price_of_breaches(task.with_prices, found.plan.state);
+  found.figures.breaches = price_of_breaches(task.problem.cluster, found.plan.state);
   return found;
 }
 
@@ -337,6 +352,8 @@ constexpr Share kMain{0.68, 0.75};
 constexpr Share kMending{0.05, 0.45};
 constexpr Share kLast{0.05, 0.8};
 
+constexpr double kWindowTime = 0.6;
+
 constexpr double kHot = 1;
 constexpr double kWarm = 0.1;
 constexpr double kCareful = 0.03;
@@ -349,12 +366,15 @@ class Rounds {
  public:
   Rounds(const SearchTask& task, const ImproveOptions& wish, ImproveResult& result)
       : task_(task),
+        wish_(wish),
         result_(result),
+        faults_(faults_at_end(task.problem, result.plan.state)),
         trials_(wish.trials > 0 ? wish.trials
                                 : kTrialsPerInstance * std::ssize(task.part.instances)),
         seed_(wish.seed * 1000) {}
 
   void run() {
+    if (!task_.problem.budget.window().is_open()) anneal_in_window();
     const bool is_drafted =
         trials_ >= kLeastForDrafts * std::ssize(task_.part.instances) && do_drafts_win();
     Lanes lanes = round(is_drafted ? drafts() : walks(), kMain);
@@ -381,6 +401,25 @@ class Rounds {
   }
   [[nodiscard]] Lanes drafts() const {
     return {Lane{best(), Method::Draft, kCool, kFirm}, Lane{best(), Method::Draft, kCool, kSupple}};
+  }
+
+  /// The walks and the drafts know neither the time nor the data of each node. They follow all the
+  /// same, because they are better if these limits hardly bind.
+  void anneal_in_window() {
+    const MoveProblem& problem = task_.problem;
+    SearchProgress progress;
+    if (task_.seen) progress.show = [&](double) { task_.seen(result_.figures.score, 0); };
+    const SearchControl control{wish_, task_.clock, progress,
+                                std::lerp(task_.clock(), task_.seconds, kWindowTime)};
+    anneal(problem.within(problem.budget.at_most(task_.most.steps, task_.most.mib)), Pursuit::Score,
+           control, [&](const BalanceResult& plan) {
+             const bool rises =
+                 std::ranges::adjacent_find(plan.steps, std::less_equal(), &BalanceStep::score) !=
+                     plan.steps.end() ||
+                 (!plan.steps.empty() && plan.steps.front().score >= plan.score_before);
+             return !(task_.never_worse && rises) &&
+                    take_better({plan, figures_of(problem.cluster, plan)});
+           });
   }
 
   /// Mostly they do; not where faults are left, or only exact fits gain anything.
@@ -417,22 +456,31 @@ class Rounds {
     return lanes;
   }
 
-  /// Takes the plan where it keeps the limits, leaves no more on offline nodes, and is worth more
-  /// than the best so far, the step-by-step one at first.
-  void take_better(Found found) {
+  /// A plan takes part only if it keeps the budget and the promises about the greedy plan. Harm
+  /// does not count, as it does not for that plan.
+  bool take_better(Found found) {
+    const MoveProblem& problem = task_.problem;
     result_.trials += found.trials;
-    if (!is_better(found.figures, task_.worst)) return;
-    if (left_on_offline_nodes(task_.cluster, task_.part, found.plan.state) > task_.left_most)
-      return;
-    if (task_.worth(found.figures) >= task_.worth(result_.figures)) return;
+    if (!is_better(found.figures, task_.worst) || !problem.budget.allows(found.plan.steps) ||
+        left_on_offline_nodes(task_.cluster, task_.part, found.plan.state) > task_.left_most)
+      return false;
+    const Faults faults = faults_at_end(problem, found.plan.state);
+    if (std::pair(faults, task_.worth(found.figures)) >=
+        std::pair(faults_, task_.worth(result_.figures)))
+      return false;
+
     found.plan.lower_bound = result_.plan.lower_bound;
     result_.plan = std::move(found.plan);
     result_.figures = found.figures;
     result_.is_better = true;
+    faults_ = faults;
+    return true;
   }
 
   const SearchTask& task_;
+  const ImproveOptions& wish_;
   ImproveResult& result_;
+  Faults faults_;  ///< of the best plan
   std::int64_t trials_;
   std::uint64_t seed_;
 };
@@ -454,6 +502,20 @@ Cluster searched_cluster(const Cluster& cluster) {
     if (is_tied) instance.is_movable = false;
   }
   return held;
+}
+
+void keep_units_from_filling(Cluster& cluster, State& state) {
+  const auto least_free = [](std::int64_t total_mib) {
+    return total_mib * (100 - kNearlyFullPercent) / 100 + 1;
+  };
+  for (Node& node : cluster.nodes)
+    node.low_disk = std::max(node.low_disk, least_free(truncated(node.total_disk)));
+  for (NodeState& node : state.nodes) {
+    for (Capacity& unit : node.capacities) {
+      if (!unit.is_shared)
+        unit.low_water_mib = std::max(unit.low_water_mib, least_free(unit.total_mib));
+    }
+  }
 }
 
 PlanFigures figures_of(const Cluster& cluster, const BalanceResult& plan) {
@@ -521,6 +583,18 @@ BalanceResult plan_of_steps(const OrderTask& task, std::vector<BalanceStep> step
     step.score = work.score();
   }
   return {std::move(steps), work.state(), before, work.score()};
+}
+
+BalanceResult greedy_within(const MoveProblem& problem, BalanceResult plan) {
+  if (problem.budget.allows(plan.steps)) return plan;
+  plan = fitting_steps(problem, plan.steps);
+
+  // A step may have been worth making only after one that is left out.
+  const auto lowest = std::ranges::min_element(plan.steps, {}, &BalanceStep::score);
+  const bool gains = lowest != plan.steps.end() && lowest->score < plan.score_before;
+  cut(problem.cluster, problem.start, problem.part, problem.options,
+      gains ? static_cast<std::size_t>(lowest - plan.steps.begin()) + 1 : 0, plan);
+  return plan;
 }
 
 void limit_data(const Cluster& cluster, const State& start, const Part& part,

@@ -4,13 +4,25 @@
 
 #include "ballast/ganeti/optimizer/improve.hpp"
 #include "ballast/ganeti/optimizer/order.hpp"
+#include "ganeti/planning/budget.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {
 
+/// improve() within a budget. ImproveOptions::max_steps and max_data_mib must be within it too.
+ImproveResult improve_within(const MoveProblem& problem, const ImproveOptions& wish,
+                             const Clock& clock);
+
+/// level_unit() within a budget.
+BalanceResult level_within(const MoveProblem& problem, StorageKeyId unit);
+
 /// The end state is searched one instance at a time: what a rule keeps together stays where it is.
 /// It knows no prices either: what they are put on is not made worse.
 Cluster searched_cluster(const Cluster& cluster);
+
+/// The walks know no goal, but they keep what --min-disk asks for. This raises that limit until it
+/// keeps the disks and the units from becoming nearly full.
+void keep_units_from_filling(Cluster& cluster, State& state);
 
 PlanFigures figures_of(const Cluster& cluster, const BalanceResult& plan);
 
@@ -25,6 +37,9 @@ bool is_better(const PlanFigures& a, const PlanFigures& b);
 /// The first `count` steps only; the state is computed anew.
 void cut(const Cluster& cluster, const State& start, const Part& part,
          const BalanceOptions& options, std::size_t count, BalanceResult& plan);
+
+/// The steps of a plan for the score that fit the budget, up to the one with the lowest score.
+BalanceResult greedy_within(const MoveProblem& problem, BalanceResult plan);
 
 /// Cuts the plan where the data that it copies would pass the limit.
 void limit_data(const Cluster& cluster, const State& start, const Part& part,

@@ -12,6 +12,7 @@
 #include "ballast/ganeti/optimizer/order.hpp"
 #include "ballast/ganeti/planning/builder.hpp"
 #include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/optimizer/improve.hpp"
 
 namespace ballast::ganeti {
 
@@ -139,8 +140,9 @@ NodeId left_by(const Placement& placement, MoveKind kind) {
 class Leveller {
  public:
   Leveller(const Cluster& cluster, const State& state, const Part& part,
-           const BalanceOptions& options, StorageKeyId unit)
-      : cluster_(cluster),
+           const BalanceOptions& options, StorageKeyId unit, MoveFilter may_make)
+      : may_make_(std::move(may_make)),
+        cluster_(cluster),
         part_(part),
         options_(options),
         unit_(unit),
@@ -209,6 +211,7 @@ class Leveller {
     const NodeId from = left_by(placement, move.kind);
     // From a fuller node to an emptier one, or nothing is gained.
     if (!cluster_[from].is_offline && fractions_.on(move.target) <= fractions_.on(from)) return;
+    if (may_make_ && !may_make_(state_, id, move)) return;
     const auto effect = work_.effect(id, move);
     if (!effect) return;
     const auto changed = changed_nodes(*effect);
@@ -233,6 +236,7 @@ class Leveller {
         {choice.instance, choice.move, before, state_[choice.instance], choice.score});
   }
 
+  MoveFilter may_make_;
   const Cluster& cluster_;
   const Part& part_;
   const BalanceOptions& options_;
@@ -263,9 +267,20 @@ void compose(const Cluster& cluster, const State& start, const Part& part,
 
 LevelResult level_unit(const Cluster& cluster, const State& state, const Part& part,
                        const BalanceOptions& options, StorageKeyId unit) {
-  LevelResult result = Leveller(cluster, state, part, options, unit).run();
+  LevelResult result = Leveller(cluster, state, part, options, unit, {}).run();
   compose(cluster, state, part, options, result.plan);
   return result;
+}
+
+BalanceResult level_within(const MoveProblem& problem, StorageKeyId unit) {
+  return search_within(problem, [&](const MoveProblem& rest) {
+    BalanceResult plan =
+        Leveller(rest.cluster, rest.start, rest.part, rest.options, unit, rest.affordable())
+            .run()
+            .plan;
+    compose(rest.cluster, rest.start, rest.part, rest.options, plan);
+    return plan;
+  });
 }
 
 }  // namespace ballast::ganeti

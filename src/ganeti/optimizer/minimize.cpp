@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// `hbal --minimize`: the least effort for nearly the same score.
 #include "ganeti/optimizer/minimize.hpp"
 
 #include <algorithm>
@@ -19,7 +18,6 @@
 #include "ballast/ganeti/score/metrics.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
-#include "ganeti/optimizer/uneven_units.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {
@@ -32,25 +30,20 @@ constexpr std::int64_t kTrialsForEachInstance = 25'000;
 constexpr std::int64_t kLongStart = 1'000'000;
 constexpr std::int64_t kMostTrials = 6'000'000;
 constexpr std::int64_t kTrialsWithRestarts = 4'000'000;
-constexpr std::int64_t kExchangeTrials = 10'000;  // for each instance
 /// A thorough start takes about half a CPU second, and a few of them shorten a plan by about a
 /// tenth.
 constexpr std::int64_t kThoroughTrials = 400'000;
 constexpr std::int64_t kThoroughTrialsForEachInstance = 12'500;
 constexpr std::int64_t kPlanSecondsForEachThoroughStart = 2700;
-constexpr std::int64_t kBisections = 4;
+constexpr std::int64_t kLeastTrialsOfStart = 60'000;
+constexpr std::int64_t kMostStarts = 8;
+constexpr std::int64_t kMostIdleStarts = 4;  // in a row, without a gain
+constexpr std::int64_t kMostThoroughStarts = 6;
 constexpr double kLeastGainOfStart = 0.01;
 constexpr double kShareOfLastSearch = 0.9;
 constexpr int kMostOffenders = 8;
 constexpr double kRounding = 2e-9;
 constexpr double kStepPriceMib = 64;  // Among plans that copy as much, the shorter one wins.
-/// With --minimize=cost, a copy of average size must gain this much, in units of
-/// score_of_one_instance() divided by the nodes. One from a full node to an empty one gains over 2.
-constexpr double kCopyPrice = 1.8;
-constexpr double kStepShare = 0.1;  // The price of any step, as a share of that.
-/// All copies together must gain more than the imbalance that so many new instances cause.
-constexpr double kToleratedChanges = 15;
-constexpr double kForgoneShare = 0.04;  // Of the greedy plan's gain, if that saves copying.
 /// The share of the trials, and the heat. The later stages repair what no order of steps reaches.
 constexpr std::array kStages{std::pair(0.8, 0.9), std::pair(0.15, 0.1), std::pair(0.05, 0.02)};
 
@@ -131,28 +124,55 @@ bool gains_enough(const BalanceResult& plan) {
   return plan.score_after <= (1 - kLeastGainShare) * plan.score_before;
 }
 
-struct SearchEffort {
-  std::int64_t least_trials;  ///< of one start
-  std::int64_t most_starts;
-  std::int64_t idle_starts;  ///< The search ends after this many starts in a row without a gain.
-  std::int64_t most_thorough_starts;
-};
-constexpr SearchEffort kEffortForCost{20'000, 3, 2, 0};  // That plan takes up to five searches.
-constexpr SearchEffort kEffortForScore{60'000, 8, 4, 6};
-
 /// The trials of one start. The walk of a small group soon ends in a local optimum.
-std::int64_t default_trials(const Part& part, const SearchEffort& effort) {
+std::int64_t default_trials(const Part& part) {
   const std::int64_t nodes = std::clamp<std::int64_t>(std::ssize(part.nodes), 10, 40);
   const std::int64_t each = std::min(kTrialsForEachInstance, nodes * nodes * nodes * 2 / 5);
-  return std::clamp(each * std::ssize(part.instances), effort.least_trials, kMostTrials);
+  return std::clamp(each * std::ssize(part.instances), kLeastTrialsOfStart, kMostTrials);
 }
 
-/// What the searches of one plan share.
-struct Pacing {
-  const Clock& clock;
-  MinimizeProgress& progress;
-  SearchEffort effort;
-};
+/// What is minimized, and then the other of time and data.
+std::pair<double, double> effort_of(const Cluster& cluster, const Window& window, Minimized what,
+                                    const BalanceResult& plan) {
+  const auto seconds = static_cast<double>(seconds_of(cluster, plan.steps, window));
+  const auto mib = static_cast<double>(total_copied_mib(cluster, plan.steps));
+  return what == Minimized::Time ? std::pair(seconds, mib) : std::pair(mib, seconds);
+}
+
+/// Whether the fullest node is more than two points fuller than in `reference`, for the memory, or
+/// for the disk or a storage unit. These are the walls of EndState::match.
+bool has_fuller_node(const Cluster& cluster, const Part& part, const State& state,
+                     const State& reference) {
+  constexpr StorageKeyId kDisk;
+  const auto peaks = [&](const State& one) {
+    std::map<std::optional<StorageKeyId>, double> shares;
+    const auto note = [&](std::optional<StorageKeyId> resource, std::int64_t free, double total) {
+      if (total > 0)
+        shares[resource] = std::max(shares[resource], 1 - static_cast<double>(free) / total);
+    };
+    for (const NodeId id : target_nodes(cluster, part)) {
+      const Node& node = cluster[id];
+      note(std::nullopt, unallocated_mem(node, one[id]), node.total_mem);
+      if (!cluster.has_storage) note(kDisk, one[id].free_disk, node.total_disk);
+      for (const StorageUnit& unit :
+           std::span(node.units).first(cluster.has_storage ? node.units.size() : 0)) {
+        const Capacity& space = one[id].capacities[static_cast<std::size_t>(unit.capacity)];
+        note(unit.key, space.free_mib, static_cast<double>(space.total_mib));
+      }
+    }
+    return shares;
+  };
+  const auto theirs = peaks(reference);
+  return std::ranges::any_of(peaks(state), [&](const auto& peak) {
+    return peak.second > lookup(theirs, peak.first) + 0.02 + kRounding;
+  });
+}
+
+Snapshot without_filling(const Cluster& cluster, const State& state) {
+  Snapshot stricter{cluster, state, {}};
+  keep_units_from_filling(stricter.cluster, stricter.state);
+  return stricter;
+}
 
 struct Minimizer {
   /// What a lane carries from one stage to the next.
@@ -165,17 +185,19 @@ struct Minimizer {
 
   const OrderTask& task;
   Minimized goal;
-  const Window& window;
-  const Pacing& pacing;
-  const BalanceResult& reference;  ///< Its final state is to be matched.
-  const BalanceResult& harmless;   ///< It sets the limit for harm, and one lane starts from it.
-  Prices prices{};                 ///< in points of the score, for Minimized::Cost
-  std::int64_t most_mib = Toll::kNoLimit;
-  Minimization best{harmless};
+  const Budget& budget;
+  const SearchControl& control;
+  const State& reference;      ///< It is to be matched.
+  const BalanceResult& known;  ///< A plan that reaches it, or comes near, as a guess of the effort.
+  const BalanceResult& harmless;  ///< It sets the limit for harm, and one lane starts from it.
+  const Window& window = budget.window();
+  BalanceResult best = harmless;
   bool has_short_starts = false;
   bool is_reached = false;
+  bool fits = false;  ///< `best` is within the budget.
   BalanceResult tied = tied_steps(task, harmless);
   Cluster searched = searched_cluster(task.cluster);
+  Snapshot walked = without_filling(searched, tied.state);
 
   [[nodiscard]] EndState::Weights weights_of(Minimized what, InstanceId id) const {
     const Placement& home = task.start[id];
@@ -193,39 +215,35 @@ struct Minimizer {
   [[nodiscard]] WalkOptions walk_options(Minimized what, double score) const {
     WalkOptions walk{};
     walk.prices = {kStepPriceMib, 1};
-    walk.most = {Toll::kNoLimit, most_mib};
+    walk.most = {Toll::kNoLimit, Toll::kNoLimit};
     walk.most_score = score;
     walk.until = std::numeric_limits<double>::max();
     walk.softness = 0;
     if (task.options.max_length >= 0)
       walk.most.steps = task.options.max_length - std::ssize(tied.steps);
-    if (what == Minimized::Cost) {
-      walk.prices = prices;
-      return walk;
-    }
-    const BalanceResult& known = reference.score_after <= score + kRounding ? reference : harmless;
-    Cost spent{std::ssize(known.steps) + 1, total_copied_mib(searched, known.steps)};
+    const BalanceResult& guess = known.score_after <= score + kRounding ? known : harmless;
+    Cost spent{std::ssize(guess.steps) + 1, total_copied_mib(searched, guess.steps)};
     if (what == Minimized::Time) {
       // All work counts too: it makes steps wait for each other, and takes up the parallel copies.
       const double share = 3 / static_cast<double>(task.part.nodes.size());
       walk.prices = {0, share + 1 / static_cast<double>(window.parallel)};
       walk.node_seconds = {0, 1};
-      const auto tasks = move_tasks(searched, known.steps, window.rate_mib);
+      const auto tasks = move_tasks(searched, guess.steps, window.rate_mib);
       spent.mib = std::llround(kStepSeconds + sum_of(tasks, &plan::Task::seconds));
     }
     // The last points of score cost several times the average.
-    const double gain = std::abs(reference.score_before - std::min(score, known.score_after));
+    const double gain = std::abs(known.score_before - std::min(score, guess.score_after));
     walk.score_weight = 5 * walk.prices.of(spent) / std::max(1e-3, std::min(gain, 3 * score));
     return walk;
   }
 
   void advance(Track& lane, Minimized what, std::uint64_t seed) const {
-    EndState ends(searched, tied.state, task.part, task.options);
-    ends.match(reference.state, lane.held);
+    EndState ends(walked.cluster, walked.state, task.part, task.options);
+    ends.match(reference, lane.held);
     ends.weigh([&](InstanceId id) { return weights_of(what, id); });
     Walk walk(ends, lane.walk, seed);
     ends.adopt(lane.plan.state.placements);
-    walk.run(pacing.clock);
+    walk.run(control.clock);
     lane.walk.score_weight = walk.score_weight();
     const OrderTask rest{searched,       tied.state, task.part, task.options, false,
                          lane.walk.most, {},         {},        task.may_make};
@@ -252,7 +270,7 @@ struct Minimizer {
     ends.adopt(plan.state.placements);
     lane.is_acceptable =
         is_promising && is_harmless && plan.score_after <= lane.walk.most_score + kRounding &&
-        ends.walls() <= kRounding && fixes_as_much(task, plan.state, reference.state) &&
+        ends.walls() <= kRounding && fixes_as_much(task, plan.state, reference) &&
         std::ssize(plan.steps) - std::ssize(tied.steps) <= lane.walk.most.steps &&
         (task.options.ignore_soft_errors ||
          sum_of(added_shortfalls(task, plan)) <= sum_of(added_shortfalls(task, harmless)));
@@ -260,10 +278,10 @@ struct Minimizer {
 
   /// To schedule the steps takes longer than a short walk, and changes only their time.
   [[nodiscard]] bool may_be_cheaper(const BalanceResult& plan) const {
-    if (!is_reached) return true;
-    const double least = cost_of(best.plan).first;
+    if (!is_reached || !fits) return true;
+    const double least = cost_of(best).first;
     if (goal != Minimized::Time)
-      return cost_of(plan).first <= least && plan.state.placements != best.plan.state.placements;
+      return cost_of(plan).first <= least && plan.state.placements != best.state.placements;
     std::map<std::size_t, std::int64_t> busy;
     for (const BalanceStep& step : plan.steps) {
       for (const std::size_t resource : resources_of(task.cluster, step))
@@ -275,51 +293,43 @@ struct Minimizer {
         busy, [&](const auto& one) { return static_cast<double>(one.second) <= least; });
   }
 
-  /// What is minimized, and then the other of time and data.
   [[nodiscard]] std::pair<double, double> cost_of(const BalanceResult& plan) const {
-    const auto seconds = static_cast<double>(seconds_of(task.cluster, plan.steps, window));
-    const auto mib = static_cast<double>(total_copied_mib(searched, plan.steps));
-    if (goal == Minimized::Cost)
-      return {plan.score_after + prices.of({std::ssize(plan.steps), std::llround(mib)}), seconds};
-    return goal == Minimized::Time ? std::pair(seconds, mib) : std::pair(mib, seconds);
+    return effort_of(task.cluster, window, goal, plan);
   }
 
   /// In a small cluster, walks end in very different local optima, so they are restarted. Every
   /// second start aims at the other of time and data, which often finds a plan that is better in
-  /// both. The search ends once the starts no longer improve the plan. `share` is its expected part
-  /// of the work that is left. Returns whether `best` reaches the score.
-  bool run(double score, ImproveOptions search, double share = kShareOfLastSearch) {
-    order_for_time(task, window.rate_mib, best.plan);
-    is_reached = harmless.score_after <= score + kRounding &&
-                 fixes_as_much(task, harmless.state, reference.state);
-    if (is_reached && harmless.steps.empty() && goal != Minimized::Cost) return true;
+  /// both. The search ends once the starts no longer improve the plan. Returns whether `best`
+  /// reaches the score.
+  bool run(double score) {
+    order_for_time(task, window.rate_mib, best);
+    fits = budget.allows(best.steps);
+    is_reached =
+        harmless.score_after <= score + kRounding && fixes_as_much(task, harmless.state, reference);
+    if (is_reached && harmless.steps.empty()) return true;
     std::int64_t starts = 1;
-    const ImproveOptions given = search;
+    ImproveOptions search = control.options;
     const bool has_default_effort = search.trials <= 0;
     if (has_default_effort) {
-      search.trials = default_trials(task.part, pacing.effort);
+      search.trials = default_trials(task.part);
       has_short_starts = search.trials < kLongStart;
-      starts = std::clamp<std::int64_t>(kTrialsWithRestarts / search.trials, 1,
-                                        pacing.effort.most_starts);
+      starts = std::clamp<std::int64_t>(kTrialsWithRestarts / search.trials, 1, kMostStarts);
     }
     const Minimized other = goal == Minimized::Time ? Minimized::Data : Minimized::Time;
-    const double end = std::lerp(pacing.progress.done, 1.0, share);
-    const bool may_go_on = has_default_effort && pacing.effort.most_thorough_starts > 0 &&
-                           search.trials < thorough_trials();
-    const double end_of_starts = may_go_on ? std::lerp(pacing.progress.done, end, 0.2) : end;
-    for (std::int64_t start = 0, idle = 0; start < starts && idle < pacing.effort.idle_starts;
-         ++start) {
+    const double end = std::lerp(control.progress.done, 1.0, kShareOfLastSearch);
+    const bool may_go_on = has_default_effort && search.trials < thorough_trials();
+    const double end_of_starts = may_go_on ? std::lerp(control.progress.done, end, 0.2) : end;
+    for (std::int64_t start = 0, idle = 0; start < starts && idle < kMostIdleStarts; ++start) {
       const double before =
-          is_reached ? cost_of(best.plan).first : std::numeric_limits<double>::infinity();
+          is_reached ? cost_of(best).first : std::numeric_limits<double>::infinity();
       const double until =
-          std::lerp(pacing.progress.done, end_of_starts, 1 / static_cast<double>(starts - start));
-      run_stages(start % 2 == 0 || goal == Minimized::Cost ? goal : other, score, search, until);
-      idle =
-          is_reached && cost_of(best.plan).first < (1 - kLeastGainOfStart) * before ? 0 : idle + 1;
-      if (start % 2 == 1 || goal == Minimized::Cost) ++search.seed;
+          std::lerp(control.progress.done, end_of_starts, 1 / static_cast<double>(starts - start));
+      run_stages(start % 2 == 0 ? goal : other, score, search, until);
+      idle = is_reached && cost_of(best).first < (1 - kLeastGainOfStart) * before ? 0 : idle + 1;
+      if (start % 2 == 1) ++search.seed;
     }
-    if (may_go_on && is_reached) run_thoroughly(score, given, end);
-    pacing.progress.done = end;
+    if (may_go_on && is_reached) run_thoroughly(score, control.options, end);
+    control.progress.done = end;
     return is_reached;
   }
 
@@ -329,21 +339,21 @@ struct Minimizer {
   }
 
   /// Short walks miss the best plans. What longer ones can save grows with the time that the plan
-  /// takes, and so does their number. A plan that the window will cut in half is not worth them.
+  /// takes, and so does their number. A plan that needs twice the window is not worth them.
   void run_thoroughly(double score, ImproveOptions search, double done_after) {
-    const std::int64_t seconds = seconds_of(task.cluster, best.plan.steps, window);
+    const std::int64_t seconds = seconds_of(task.cluster, best.steps, window);
     if (window.seconds && seconds / 2 > *window.seconds) return;
     has_short_starts = false;
     search.trials = thorough_trials();
     // Runs with adjacent seeds would otherwise share most of these walks.
     search.seed *= 100;
-    for (std::int64_t left = std::min(seconds / kPlanSecondsForEachThoroughStart,
-                                      pacing.effort.most_thorough_starts);
+    for (std::int64_t left =
+             std::min(seconds / kPlanSecondsForEachThoroughStart, kMostThoroughStarts);
          left > 0; --left) {
       ++search.seed;
       // Both goals choose among the same walks, so that neither finds the other's best plan alone.
       run_stages(Minimized::Time, score, search,
-                 std::lerp(pacing.progress.done, done_after, 1 / static_cast<double>(left)));
+                 std::lerp(control.progress.done, done_after, 1 / static_cast<double>(left)));
     }
   }
 
@@ -351,7 +361,7 @@ struct Minimizer {
   void run_stages(Minimized what, double score, const ImproveOptions& search, double done_after) {
     const WalkOptions walk = walk_options(what, score);
     std::array lanes{Track{tied, walk}, Track{harmless, walk}};
-    MinimizeProgress& progress = pacing.progress;
+    SearchProgress& progress = control.progress;
     const double done_before = progress.done;
     // With two threads, only the first lane runs on this one.
     const bool is_parallel = task.options.threads > 1;
@@ -377,271 +387,115 @@ struct Minimizer {
           is_parallel, [&] { advance(lanes[0], what, seed); },
           [&] { advance(lanes[1], what, seed + 1); });
       for (const Track& lane : lanes) {
-        if (!lane.is_acceptable || (is_reached && cost_of(lane.plan) >= cost_of(best.plan)))
+        if (!lane.is_acceptable) continue;
+        const bool lane_fits = budget.allows(lane.plan.steps);
+        if (is_reached &&
+            std::pair(!lane_fits, cost_of(lane.plan)) >= std::pair(!fits, cost_of(best)))
           continue;
-        best = {lane.plan, lane.plan.state.placements != harmless.state.placements ||
-                               lane.plan.steps.size() < harmless.steps.size()};
+        best = lane.plan;
+        fits = lane_fits;
         is_reached = true;
       }
     }
   }
 };
 
-/// Tries the goals from the most demanding down: that of --min-score, the result of the greedy
-/// plan, and the result of the harmless plan, which is always reached.
-Minimization cheapest_plan(const OrderTask& task, const BalanceResult& greedy,
-                           BalanceResult& harmless, Minimized what, const Window& window,
-                           const ImproveOptions& search, const Pacing& pacing) {
-  const BalanceOptions& options = task.options;
-  if (options.min_score > BalanceOptions{}.min_score) {
-    Minimizer minimizer{task, what, window, pacing, harmless, harmless};
-    if (minimizer.run(greedy.lower_bound + options.min_score, search)) return minimizer.best;
-  }
-  // A plan that -l cuts short is one part of a longer one, which has to gain enough.
-  BalanceOptions unlimited = options;
-  unlimited.max_length = -1;
-  const bool is_part = greedy.stop == BalanceStop::LengthLimit && options.max_length > 0 &&
-                       gains_enough(balance(task.cluster, task.start, task.part, unlimited));
-  const std::size_t all_steps = harmless.steps.size();
-  if (!is_part && !gains_enough(harmless)) harmless = repairs_of(task, harmless);
-  if ((is_part || gains_enough(greedy)) && harmless.state.placements != greedy.state.placements) {
-    Minimizer minimizer{task, what, window, pacing, greedy, harmless};
-    if (minimizer.run(greedy.score_after, search)) return minimizer.best;
-  }
-  Minimizer minimizer{task, what, window, pacing, harmless, harmless};
-  minimizer.run(harmless.score_after, search);
-  minimizer.best.skips_balance = harmless.steps.size() < all_steps;
-  return minimizer.best;
-}
-
-/// The score of a group in which every node has the disks of one average instance too many or too
-/// few. It makes the limits of --minimize=cost independent of the units of the loads.
-double score_of_one_instance(const OrderTask& task, const std::vector<NodeId>& online) {
-  double sum = 0;
-  double residents = 0;
-  for (const NodeId node : online) {
-    const NodeState& now = task.start[node];
-    sum += now.load.disk + (1 - now.disk_fraction) + (1 - now.mem_fraction);
-    residents += static_cast<double>(now.primaries.size() + now.secondaries.size());
-  }
-  return sum / std::max(1.0, residents);
-}
-
-/// The online nodes that run no instance, and those of them that hold no mirror either.
-std::pair<std::size_t, std::size_t> idle_nodes(const OrderTask& task, const State& state) {
-  const auto idle = filtered(target_nodes(task.cluster, task.part),
-                             [&](NodeId node) { return state[node].primaries.empty(); });
-  return {idle.size(),
-          filtered(idle, [&](NodeId node) { return state[node].secondaries.empty(); }).size()};
-}
-
-/// In a small group, a node that has returned empty is no larger an imbalance than the usual noise.
-/// If `best` leaves it empty, this is the cheapest plan that is nearly as good as the greedy one.
-Minimization refilling_plan(const OrderTask& task, const BalanceResult& harmless, Minimization best,
-                            const Window& window, const ImproveOptions& search,
-                            const Pacing& pacing) {
-  const std::size_t empty = idle_nodes(task, harmless.state).second;
-  const auto refills = [&](const BalanceResult& plan) {
-    return idle_nodes(task, plan.state).second <= empty;
-  };
-  if (refills(best.plan) || !gains_enough(harmless)) return best;
-  Minimizer minimizer{task, Minimized::Data, window, pacing, harmless, harmless};
-  minimizer.run(std::lerp(harmless.score_after, harmless.score_before, kForgoneShare), search);
-  if (refills(minimizer.best.plan)) return minimizer.best;
-  best = {harmless};
-  order_for_time(task, window.rate_mib, best.plan);
-  return best;
-}
-
-/// Three plans build on each other: the cheapest repair, the best plan that copies no more than
-/// that, and the best plan if copies have a price. Each must gain enough over the one before.
-Minimization worthwhile_plan(const OrderTask& task, const BalanceResult& harmless,
-                             const Window& window, const ImproveOptions& search,
-                             const Pacing& pacing) {
-  const Cluster& cluster = task.cluster;
-  const BalanceResult repairs = repairs_of(task, harmless);
-  const double most_score = std::max(repairs.score_before, repairs.score_after);
-  Minimizer repairer{task, Minimized::Data, window, pacing, repairs, repairs};
-  repairer.run(most_score, search, 1.0 / 4);
-  Minimization best = repairer.best;
-  best.skips_balance = repairs.steps.size() < harmless.steps.size();
-  if (harmless.steps.empty()) return best;
-
-  const std::vector<NodeId> online = target_nodes(cluster, task.part);
-  const auto nodes = static_cast<double>(online.size());
-  const double unit = score_of_one_instance(task, online);
-  const auto sizes = filtered(
-      task.part.instances, [&](InstanceId id) { return has_secondary(cluster[id].disk_template); },
-      [&](InstanceId id) { return static_cast<double>(cluster[id].disk_mib); });
-  const double copy_price = kCopyPrice * unit / nodes;
-  const Prices prices{kStepShare * copy_price, copy_price * static_cast<double>(sizes.size()) /
-                                                   std::max(1.0, sum_of(sizes))};
-  const auto best_within = [&](std::int64_t mib) {
-    Minimizer minimizer{task, Minimized::Cost, window, pacing, repairs, best.plan, prices, mib};
-    minimizer.run(most_score, search, mib == Toll::kNoLimit ? 1.0 / 2 : 1.0 / 3);
-    // The walks cannot move the instances that a rule keeps together.
-    Minimization greedy{harmless};
-    if (total_copied_mib(cluster, harmless.steps) > mib ||
-        minimizer.cost_of(minimizer.best.plan) <= minimizer.cost_of(harmless))
-      return minimizer.best;
-    order_for_time(task, window.rate_mib, greedy.plan);
-    return greedy;
-  };
-  // A new instance adds its disks to 2 of the nodes, and the variances of such changes add up.
-  const double noise = unit * std::sqrt(kToleratedChanges * 2 * std::max(1.0, nodes - 2)) / nodes;
-  const double repaired = best.plan.score_after;
-  const Minimization migrated = best_within(total_copied_mib(cluster, best.plan.steps));
-  const double score = migrated.plan.score_after;
-  if (repaired - score >= std::max(kLeastGainShare * repaired, noise / 2) ||
-      idle_nodes(task, migrated.plan.state).first < idle_nodes(task, best.plan.state).first)
-    best = migrated;
-  const std::size_t empty = idle_nodes(task, best.plan.state).second;
-  if (sizes.empty() || (score < noise && empty == 0)) return best;
-  Minimization copied = best_within(Toll::kNoLimit);
-  // A cluster that is far from balance cannot have been balanced recently, so it needs no rest.
-  const double least_gain = repairs.score_before - score > 2 * noise ? noise / 2 : noise;
-  if (score - copied.plan.score_after < least_gain &&
-      idle_nodes(task, copied.plan.state).second >= empty)
-    return best;
-  // The last percent of the gain cost the most. What is given up must not start the next run.
-  const double enough =
-      std::min(std::lerp(harmless.score_after, harmless.score_before, kForgoneShare),
-               copied.plan.score_after + noise / 2);
-  if (enough <= copied.plan.score_after) return copied;
-  Minimizer trimmer{task, Minimized::Data, window, pacing, repairs, copied.plan};
-  trimmer.run(enough, search);
-  return {trimmer.best.plan, true};
-}
-
-/// The cheapest plan that evens out the storage units which `stalled` leaves uneven.
-tl::expected<Minimization, NotEvened> evening_plan(const OrderTask& task,
-                                                   const BalanceResult& stalled, Minimized what,
-                                                   const Window& window,
-                                                   const ImproveOptions& search,
-                                                   const Pacing& pacing) {
-  const bool weighs_cost = what == Minimized::Cost;
-  ImproveOptions exchanges = search;
-  exchanges.bound_work = 0;
-  if (search.trials <= 0)
-    exchanges.trials = std::min(kMostTrials, kExchangeTrials * std::ssize(task.part.instances));
-  // A plan that gains enough by migrations alone takes minutes, and copies would take hours.
-  const bool needs_urgency = weighs_cost || gains_enough(stalled);
-  const auto found =
-      even_out_units(task, stalled.state, needs_urgency ? kUnevenAndFilling : kUneven, window,
-                     exchanges, pacing.clock);
-  if (!found) return tl::unexpected(found.error());
-  if (!fixes_as_much(task, found->plan.state, stalled.state))
-    return tl::unexpected(NotEvened::NoExchange);
-
-  // That search knows no harm, so the walks may have to find another way to its result.
-  const BalanceResult& even = found->plan;
-  const bool is_harmless = steps_within(task, even.steps, Harm::None) == even.steps.size();
-  const Minimized goal = weighs_cost ? Minimized::Data : what;
-  Minimizer minimizer{task, goal, window, pacing, even, is_harmless ? even : stalled};
-  const bool is_reached =
-      minimizer.run(std::lerp(even.score_after, stalled.score_after, kForgoneShare), search);
-  if (is_reached && is_within(task.cluster, minimizer.best.plan.steps, window))
-    return Minimization{.plan = minimizer.best.plan, .is_better = true, .evens_units = true};
-  if (!is_harmless) return tl::unexpected(NotEvened::NoExchange);
-  return Minimization{.plan = even, .is_better = true, .evens_units = true};
-}
-
-/// The harmless plan of the instances whose disks can be copied within the window.
-BalanceResult without_long_copies(const OrderTask& task, const Window& window) {
-  Cluster cluster = task.cluster;
-  for (const InstanceId id : task.part.instances) {
-    const MoveTime time =
-        move_time(cluster, id, {MoveKind::ReplaceSecondary, {}}, task.start[id], window.rate_mib);
-    if (has_secondary(cluster[id].disk_template) && time.seconds() > window.seconds)
-      cluster.instances[id.index()].is_movable = false;
-  }
-  return harmless_plan({cluster, task.start, task.part, task.options, false, {}, {}},
-                       balance(cluster, task.start, task.part, task.options));
-}
-
-/// The lowest score within the window. This bisects for the longest start of a harmless plan
-/// whose result can be reached in time, and trims each plan that takes too long.
-Minimization best_in_time(const OrderTask& task, const BalanceResult& harmless, Minimization best,
-                          Minimized what, const Window& window, ImproveOptions search,
-                          const Pacing& pacing) {
-  const auto trim = [&](BalanceResult& plan) {
-    fit_allowed_steps(task.cluster, task.start, task.part, task.options, window, task.may_make,
-                      plan, 0);
-    plan = first_steps(task, plan, steps_within(task, plan.steps, Harm::DeepensN1));
-  };
-  trim(best.plan);
-  best.is_cut_short = true;
-  // The other plans would fill the time with copies that are not worth their price.
-  if (what == Minimized::Cost) return best;
-  const auto by_harm = [&](const BalanceResult& plan) {
-    std::vector<BalanceStep> steps;
-    for (const auto& group : split_by_harm(task, window.rate_mib, plan.steps))
-      append_all(steps, group);
-    return plan_of_steps(task, std::move(steps));
-  };
-  const BalanceResult urgent_first = by_harm(without_long_copies(task, window));
-  const Pacing brief{pacing.clock, pacing.progress, kEffortForCost};
-  const std::int64_t usual = default_trials(task.part, brief.effort);
-  if (search.trials <= 0 && usual >= kLongStart) search.trials = usual;
-  if (search.trials > 0) search.trials = 1 + search.trials / kBisections;
-  const auto offer = [&](Minimization other) {
-    trim(other.plan);
-    if (other.plan.score_after < best.plan.score_after) best = std::move(other);
-  };
-  offer({by_harm(harmless)});
-  offer({urgent_first});
-  std::size_t fits = 0;
-  std::size_t too_many = urgent_first.steps.size() + 1;
-  for (std::int64_t round = 0; round < kBisections && fits + 1 < too_many; ++round) {
-    const std::size_t count = (fits + too_many) / 2;
-    const BalanceResult start = first_steps(task, urgent_first, count);
-    Minimizer minimizer{task, Minimized::Time, window, brief, start, start};
-    minimizer.run(start.score_after, search, 1 / static_cast<double>(kBisections + 1 - round));
-    (is_within(task.cluster, minimizer.best.plan.steps, window) ? fits : too_many) = count;
-    offer(std::move(minimizer.best));
-  }
-  best.is_cut_short = true;
-  return best;
-}
-
 }  // namespace
 
-Minimization minimize_within(const OrderTask& task, const BalanceResult& greedy, Minimized what,
-                             const Window& window, const ImproveOptions& search, const Clock& clock,
-                             MinimizeProgress& progress) {
-  const Pacing pacing{clock, progress, what == Minimized::Cost ? kEffortForCost : kEffortForScore};
-  if (greedy.stop == BalanceStop::ReferenceWouldDie || !std::isfinite(greedy.score_before))
-    return {greedy};
-  BalanceResult harmless = harmless_plan(task, greedy);
-  OrderTask guarded = task;
-  guarded.may_make = harm_filter(task, harmless);
-  Minimization best = what == Minimized::Cost
-                          ? worthwhile_plan(guarded, harmless, window, search, pacing)
-                          : cheapest_plan(guarded, greedy, harmless, what, window, search, pacing);
-  if (what == Minimized::Cost)
-    best = refilling_plan(guarded, harmless, std::move(best), window, search, pacing);
-  const bool is_good_enough = best.plan.score_after - greedy.lower_bound < task.options.min_score;
-  // A unit has little weight in the score, so a small gain does not mean that the units are even.
-  if (total_copied_mib(task.cluster, best.plan.steps) == 0 && !is_good_enough) {
-    const auto evened = evening_plan(guarded, best.plan, what, window, search, pacing);
-    best = evened.value_or(best);
-    best.postpones_evening = !evened && evened.error() == NotEvened::ExceedsWindow;
-  }
-  if (!is_within(task.cluster, best.plan.steps, window))
-    best = best_in_time(guarded, harmless, std::move(best), what, window, search, pacing);
-  assert(steps_within(task, best.plan.steps, Harm::DeepensN1) == best.plan.steps.size());
-  best.plan.lower_bound = greedy.lower_bound;
-  return best;
+bool is_searchable(const BalanceResult& greedy) {
+  return greedy.stop != BalanceStop::ReferenceWouldDie && std::isfinite(greedy.score_before);
 }
 
-BalanceResult minimize(const Cluster& cluster, const State& state, const Part& part,
-                       const BalanceOptions& options, const BalanceResult& greedy,
-                       const MinimizeOptions& goal, const ImproveOptions& search,
-                       const Clock& clock) {
-  MinimizeProgress unseen;
-  return minimize_within({cluster, state, part, options, false, {}, {}}, greedy, goal.what,
-                         {{}, goal.rate_mib, goal.parallel, {}, true}, search, clock, unseen)
-      .plan;
+ScoreTarget::ScoreTarget(const MoveProblem& problem, const BalanceResult& greedy, Minimized what)
+    : problem_(problem), greedy_(greedy), what_(what), is_worth_balancing_(gains_enough(greedy)) {
+  assert(what != Minimized::Cost);
+  // A plan that -l cuts short is one part of a longer one, which has to gain enough.
+  if (is_worth_balancing_ || greedy.stop != BalanceStop::LengthLimit || greedy.steps.empty())
+    return;
+  BalanceOptions unlimited = problem.options;
+  unlimited.max_length = -1;
+  is_worth_balancing_ =
+      gains_enough(balance(problem.cluster, problem.start, problem.part, unlimited));
+}
+
+std::optional<double> ScoreTarget::wanted_score() const {
+  if (problem_.options.min_score <= BalanceOptions{}.min_score) return std::nullopt;
+  return greedy_.lower_bound + problem_.options.min_score;
+}
+
+ScoreTarget::Shortcomings ScoreTarget::shortcomings_of(const BalanceResult& plan) const {
+  const Cluster& cluster = problem_.cluster;
+  const auto wanted = wanted_score();
+  Shortcomings lacks{.misses_min_score = wanted && plan.score_after > *wanted + kRounding,
+                     .fixes_less = !fixes_as_much(order_task(problem_), plan.state, greedy_.state),
+                     .score = std::max(0.0, price_of_breaches(cluster, plan.state) -
+                                                price_of_breaches(cluster, greedy_.state))};
+  if (!is_worth_balancing_ || (wanted && !lacks.misses_min_score)) return lacks;
+
+  // A small gain counts as none, unless a limit spreads the work over several runs.
+  const bool counts =
+      gains_enough(plan) || problem_.budget.limits_sum() || plan.score_after > plan.score_before;
+  const double score = counts ? plan.score_after : plan.score_before;
+  if (score > greedy_.score_after + kRounding) lacks.score += score - greedy_.score_after;
+  lacks.has_fuller_node =
+      lacks.score == 0 && has_fuller_node(cluster, problem_.part, plan.state, greedy_.state);
+  return lacks;
+}
+
+AimValue ScoreTarget::value_of(const BalanceResult& plan) const {
+  const Shortcomings lacks = shortcomings_of(plan);
+  const auto [effort, other_effort] =
+      effort_of(problem_.cluster, problem_.budget.window(), what_, plan);
+  const auto one_if = [](bool is_so) { return is_so ? 1.0 : 0.0; };
+  return {one_if(lacks.misses_min_score),
+          one_if(lacks.fixes_less),
+          lacks.score,
+          one_if(lacks.has_fuller_node),
+          effort,
+          other_effort};
+}
+
+// The walks try the targets from the most demanding down: that of --min-score, the score of the
+// greedy plan, and the score of the harmless plan, which is always reached.
+void ScoreTarget::search(const MoveProblem& rest, const SearchControl& control,
+                         const Propose& propose) const {
+  const OrderTask unguarded = order_task(rest);
+  const bool is_at_start = rest.start.placements == problem_.start.placements;
+  const BalanceResult greedy =
+      is_at_start ? greedy_ : balance(rest.cluster, rest.start, rest.part, rest.options);
+  BalanceResult harmless = harmless_plan(unguarded, greedy);
+  OrderTask task = unguarded;
+  task.may_make = harm_filter(unguarded, harmless);
+
+  // The result says whether no lower target need be tried.
+  std::optional<BalanceResult> too_large;
+  const auto walk_to = [&](double score, const State& reference, const BalanceResult& known) {
+    Minimizer minimizer{task, what_, rest.budget, control, reference, known, harmless};
+    const bool is_reached = minimizer.run(score);
+    if (!minimizer.fits) too_large = minimizer.best;
+    return (propose(minimizer.best) || !minimizer.fits) && is_reached;
+  };
+
+  const auto wanted = wanted_score();
+  bool is_done = wanted && walk_to(*wanted, harmless.state, harmless) && !too_large;
+  if (!is_done && is_worth_balancing_ && harmless.state.placements != greedy_.state.placements) {
+    // The walks copy the faults of their reference, so they follow the plan that has fewer.
+    const bool is_faultier =
+        faults_at_end(rest, harmless.state) < faults_at_end(rest, greedy_.state);
+    is_done = walk_to(greedy_.score_after, is_faultier ? harmless.state : greedy_.state, greedy);
+  }
+  if (!is_done) {
+    const bool gains_little = !rest.budget.limits_sum() &&
+                              harmless.score_after > (1 - kLeastGainShare) * greedy_.score_before;
+    if (!is_worth_balancing_ || gains_little) harmless = repairs_of(task, harmless);
+    const double enough = is_worth_balancing_ ? greedy_.score_after : 0;
+    walk_to(std::max(harmless.score_after, enough), harmless.state, harmless);
+  }
+  if (!too_large) return;
+
+  const BalanceResult part = fitting_steps(rest, too_large->steps, task.may_make);
+  propose(first_steps(task, part, steps_within(task, part.steps, Harm::DeepensN1)));
+  anneal(rest, is_worth_balancing_ ? Pursuit::Score : Pursuit::Nothing, control, propose);
 }
 
 namespace {

@@ -1,42 +1,56 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// `hbal --minimize`: the least effort for nearly the same score.
+// `hbal --minimize=time` and `data`: the least effort for the score of the greedy plan.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "ballast/ganeti/optimizer/end_costs.hpp"
 #include "ballast/ganeti/optimizer/improve.hpp"
-#include "ballast/ganeti/optimizer/order.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
+#include "ganeti/optimizer/annealing.hpp"
 
 namespace ballast::ganeti {
-
-// hbal --minimize: the plan that does the urgent work first, and balances with the least effort.
 
 /// Steps that repair nothing are made only if the plan gains this share of the score.
 inline constexpr double kLeastGainShare = 0.05;
 
-struct Minimization {
-  BalanceResult plan;
-  bool is_better = false;          ///< Otherwise these are greedy steps, in a better order.
-  bool skips_balance = false;      ///< It only repairs, because of kLeastGainShare.
-  bool is_cut_short = false;       ///< The whole plan does not fit into the window.
-  bool evens_units = false;        ///< It copies disks because a storage unit is uneven.
-  bool postpones_evening = false;  ///< Those copies do not fit into the window.
-};
+/// False if htools would end abnormally, or the score is not a number.
+bool is_searchable(const BalanceResult& greedy);
 
-/// How far all searches of a run have come. It is not known in advance how many follow, so each
-/// takes a share of what is left.
-struct MinimizeProgress {
-  std::function<void(double done)> show{};  ///< may be empty
-  double done = 0;                          ///< from 0 to 1; it never falls
-};
+/// What a plan must reach, and what it should save.
+class ScoreTarget {
+ public:
+  /// `greedy` is the greedy plan of the problem, whatever time and data it needs. Both must outlive
+  /// the target.
+  ScoreTarget(const MoveProblem& problem, const BalanceResult& greedy, Minimized what);
 
-/// minimize() within a window of time, by default at the cluster's own rates.
-Minimization minimize_within(const OrderTask& task, const BalanceResult& greedy, Minimized what,
-                             const Window& window, const ImproveOptions& search, const Clock& clock,
-                             MinimizeProgress& progress);
+  /// The promises that a plan breaks, the most important first.
+  struct Shortcomings {
+    bool misses_min_score = false;
+    bool fixes_less = false;  ///< of the faults that the score counts
+    double score = 0;         ///< above that of the greedy plan, including the penalties of rules
+    bool has_fuller_node = false;
+  };
+  [[nodiscard]] Shortcomings shortcomings_of(const BalanceResult& plan) const;
+  /// The shortcomings, and then the effort.
+  [[nodiscard]] AimValue value_of(const BalanceResult& plan) const;
+
+  /// Proposes plans for `rest`, which is the problem or what some first steps leave of it.
+  void search(const MoveProblem& rest, const SearchControl& control, const Propose& propose) const;
+
+  [[nodiscard]] const BalanceResult& greedy() const { return greedy_; }
+  /// False if the greedy plan gains too little, so that only its repairs are wanted.
+  [[nodiscard]] bool is_worth_balancing() const { return is_worth_balancing_; }
+  /// The score that --min-score asks for.
+  [[nodiscard]] std::optional<double> wanted_score() const;
+
+ private:
+  const MoveProblem& problem_;
+  const BalanceResult& greedy_;
+  Minimized what_;
+  bool is_worth_balancing_;
+};
 
 /// Leaves out, one after the other, the moves that gain less than their price; those of one
 /// instance go together. Longer plans than 400 steps stay as they are, and

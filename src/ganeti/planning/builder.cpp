@@ -42,6 +42,9 @@ plan::Step step_of(const Scene& scene, std::size_t index, NodeUse& use) {
   out.reason.code = "BALANCE";
   out.reason.text = fmt::format("lowers the score by {}, mostly through {}", fixed(reason.gain, 8),
                                 reason_text(cluster, reason));
+  if (reason.gain < 0)
+    out.reason.text = fmt::format("raises the score by {}, but serves the aim of the whole plan",
+                                  fixed(-reason.gain, 8));
   if (!step.purpose.empty()) {
     out.reason.code = "REPAIR";
     out.reason.text = step.purpose;

@@ -59,11 +59,6 @@ std::string measured_rate(const Cluster& cluster, NodeId node);
 /// Whether a move may be made in a state.
 using MoveFilter = std::function<bool(const State&, InstanceId, Move)>;
 
-/// fit_into(), which also leaves out the steps that `may_make` rejects after others are gone.
-void fit_allowed_steps(const Cluster& cluster, const State& start, const Part& part,
-                       const BalanceOptions& options, const Window& window,
-                       const MoveFilter& may_make, BalanceResult& plan, std::size_t settled);
-
 // What users of a cluster feel: instances that are down or restarted, and a lack of N+1 memory.
 
 /// Whether the instance should run, but its primary node in this placement is down.

@@ -50,6 +50,25 @@ void add_purposes(const MendTask& task, State state, std::vector<BalanceStep>& s
   }
 }
 
+BalanceResult mend_allowed(const MendTask& task, const State& start) {
+  const std::int64_t work = usual_work(task.part);
+  const Way way = shortened(task, start, mend_greedily(task, start, work), work);
+  BalanceResult plan = plan_of_way(task.cluster, start, task.part, task.options, way);
+  add_purposes(task, start, plan.steps);
+  return plan;
+}
+
+/// The same filter for MendTask::allows.
+std::function<bool(const State&, InstanceId, const MoveEffect&)> allowed_effects(
+    const Cluster& cluster, MoveFilter may_make) {
+  if (!may_make) return {};
+  return [&cluster, may_make = std::move(may_make)](const State& state, InstanceId id,
+                                                    const MoveEffect& effect) {
+    const auto move = move_between(cluster[id], state[id], effect.placement);
+    return move && may_make(state, id, *move);
+  };
+}
+
 }  // namespace
 
 Deficit& Deficit::operator+=(const Deficit& other) {
@@ -66,14 +85,19 @@ bool is_less(const Deficit& a, const Deficit& b) {
 MendResult mend(const Cluster& cluster, const State& state, const Part& part,
                 const BalanceOptions& options, const Goal& goal) {
   const MendTask task{cluster, part, options, goal};
-  const std::int64_t work = usual_work(part);
-  const Way way = shortened(task, state, mend_greedily(task, state, work), work);
   MendResult result;
-  result.plan = plan_of_way(cluster, state, part, options, way);
-  add_purposes(task, state, result.plan.steps);
+  result.plan = mend_allowed(task, state);
   result.before = task.total(state);
   result.after = task.total(result.plan.state);
   return result;
+}
+
+BalanceResult mend_within(const MoveProblem& problem, const Goal& goal) {
+  return search_within(problem, [&](const MoveProblem& rest) {
+    return mend_allowed({rest.cluster, rest.part, rest.options, goal,
+                         allowed_effects(rest.cluster, rest.affordable())},
+                        rest.start);
+  });
 }
 
 Deficit MendTask::total(const State& state) const {
@@ -397,8 +421,33 @@ class GoalRepair {
       if (rank(other) < rank(way)) way = other;
     }
     append_all(way, separate_locations(end_of(start, way), way.size()));
-    return described(start, way);
+    BalanceResult plan = plan_of_way(cluster_, start, task_.part, task_.options, way);
+    describe(start, plan);
+    return plan;
   }
+
+  void describe(const State& start, BalanceResult& plan) {
+    State state = start;
+    for (BalanceStep& step : plan.steps) {
+      step.purpose = placement_->purpose(step.instance, state, step.after);
+      if (step.purpose.empty()) step.purpose = space_->purpose(step.instance, state, step.after);
+      if (step.purpose.empty())
+        step.purpose = locations_->purpose(step.instance, state, step.after);
+      const std::int64_t shortage =
+          step.purpose.empty() ? estimate_.shortage_mib(state, hosts_) : 0;
+      make(state, {step.instance, step.move});
+      if (!step.purpose.empty()) continue;
+      const bool helps =
+          &step == &plan.steps.back() || estimate_.shortage_mib(state, hosts_) < shortage;
+      step.purpose = helps && step.move.joined == 0
+                         ? "fixes N+1: it makes room for the instances of a node that fails"
+                         : side_purpose(cluster_, step);
+    }
+  }
+
+ private:
+  /// A beam search in a large group works on this many failures at a time.
+  static constexpr std::size_t kMostWatched = 4;
 
   /// The violations of each rank, and then their amounts in millionths.
   [[nodiscard]] std::pair<FaultCounts, std::pair<std::int64_t, std::int64_t>> distance(
@@ -409,12 +458,8 @@ class GoalRepair {
             {truncated(1e6 * placement.amount), truncated(1e6 * space.amount)}};
   }
 
- private:
-  /// A beam search in a large group works on this many failures at a time.
-  static constexpr std::size_t kMostWatched = 4;
-
   [[nodiscard]] std::int64_t beam_work() const {
-    return task_.is_routine ? kBeamWork / 8 : kBeamWork;
+    return task_.is_brief ? kBeamWork / 8 : kBeamWork;
   }
 
   [[nodiscard]] Takeovers::Stranded stranded_in(const State& state) const {
@@ -430,15 +475,9 @@ class GoalRepair {
     return state;
   }
 
-  [[nodiscard]] bool may_make(const State& state, InstanceId id, const MoveEffect& effect) const {
-    if (!task_.may_make) return true;
-    const auto move = move_between(cluster_[id], state[id], effect.placement);
-    return move && task_.may_make(state, id, *move);
-  }
-
   [[nodiscard]] Way mended(const MendTask& task, const State& start) const {
     if (task.total(start).count == 0) return {};
-    const std::int64_t work = usual_work(task.part) / (task_.is_routine ? 16 : 1);
+    const std::int64_t work = usual_work(task.part) / (task_.is_brief ? 16 : 1);
     return shortened(task, start, mend_greedily(task, start, work), work);
   }
 
@@ -471,7 +510,8 @@ class GoalRepair {
     if (is_less(freeing_.total(start), freeing_.total(end))) {
       MendTask sparing = placing_;
       sparing.allows = [&](const State& state, InstanceId id, const MoveEffect& effect) {
-        return !is_less({}, added_fullness(cluster_, state, effect)) && may_make(state, id, effect);
+        return !is_less({}, added_fullness(cluster_, state, effect)) &&
+               (!placing_.allows || placing_.allows(state, id, effect));
       };
       Way other = mended(sparing, start);
       if (!is_less(placing_.total(end), placing_.total(end_of(start, other))))
@@ -553,27 +593,6 @@ class GoalRepair {
     return beam_way(placing_, start, aim, most_moves, work);
   }
 
-  BalanceResult described(const State& start, const Way& way) {
-    BalanceResult plan = plan_of_way(cluster_, start, task_.part, task_.options, way);
-    State state = start;
-    for (BalanceStep& step : plan.steps) {
-      step.purpose = placement_->purpose(step.instance, state, step.after);
-      if (step.purpose.empty()) step.purpose = space_->purpose(step.instance, state, step.after);
-      if (step.purpose.empty())
-        step.purpose = locations_->purpose(step.instance, state, step.after);
-      const std::int64_t shortage =
-          step.purpose.empty() ? estimate_.shortage_mib(state, hosts_) : 0;
-      make(state, {step.instance, step.move});
-      if (!step.purpose.empty()) continue;
-      const bool helps =
-          &step == &plan.steps.back() || estimate_.shortage_mib(state, hosts_) < shortage;
-      step.purpose = helps && step.move.joined == 0
-                         ? "fixes N+1: it makes room for the instances of a node that fails"
-                         : side_purpose(cluster_, step);
-    }
-    return plan;
-  }
-
   const RepairTask& task_;
   const Cluster& cluster_;
   std::unique_ptr<Goal> placement_;
@@ -582,7 +601,7 @@ class GoalRepair {
   std::vector<NodeId> hosts_;
   TakeoverEstimate estimate_;
   MendTask placing_{cluster_, task_.part, task_.options, *placement_,
-                    std::bind_front(&GoalRepair::may_make, this)};
+                    allowed_effects(cluster_, task_.may_make)};
   MendTask freeing_{cluster_, task_.part, task_.options, *space_};
   MendTask separating_{cluster_, task_.part, task_.options, *locations_};
   bool is_cut_ = false;  ///< keeping_takeovers() has dropped a repair.
@@ -615,15 +634,8 @@ BalanceResult repair_goals(const RepairTask& task, const State& start) {
   return GoalRepair(task).run(start);
 }
 
-bool is_nearer_to_goals(const RepairTask& task, const State& state, const State& other) {
-  const GoalRepair repair(task);
-  // The score weighs the size of a violation of the first rank, but not how full a unit is.
-  const auto distance = [&](const State& one) {
-    const auto [counts, amounts] = repair.distance(one);
-    return std::tuple(counts, amounts.second,
-                      location_goal(task.cluster, task.part)->of_whole(one).count);
-  };
-  return distance(state) < distance(other);
+void describe_repair(const RepairTask& task, const State& start, BalanceResult& plan) {
+  GoalRepair(task).describe(start, plan);
 }
 
 std::int64_t count_violations(const RepairTask& task, const State& state) {

@@ -4,6 +4,7 @@
 
 #include "ballast/ganeti/balance/short_way.hpp"
 #include "ballast/ganeti/planning/repair.hpp"
+#include "ganeti/planning/budget.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {
@@ -29,23 +30,27 @@ struct MendTask {
   [[nodiscard]] std::size_t steps_left(std::size_t made) const;
 };
 
+/// mend() within a budget.
+BalanceResult mend_within(const MoveProblem& problem, const Goal& goal);
+
 // The repair of all goals of goals.hpp.
 
 struct RepairTask {
   const Cluster& cluster;
   const Part& part;
   const BalanceOptions& options;
-  /// The repair is part of a rebalance. It then ignores rules with a penalty, searches less, and
+  /// The repair is part of a rebalance. It then ignores rules with a penalty, and
   /// does not give up a takeover even between two steps.
   bool is_routine = false;
   MoveFilter may_make{};
+  bool is_brief = is_routine;  ///< It does a fraction of the work.
 };
 
 /// As few steps as the searches find that fix as much as they can.
 BalanceResult repair_goals(const RepairTask& task, const State& start);
 
-/// Whether `state` violates less than `other`, by the ranks of the goals.
-bool is_nearer_to_goals(const RepairTask& task, const State& state, const State& other);
+/// Gives each step of a repair its purpose.
+void describe_repair(const RepairTask& task, const State& start, BalanceResult& plan);
 
 std::int64_t count_violations(const RepairTask& task, const State& state);
 

@@ -102,12 +102,6 @@ bool is_within(const Cluster& cluster, const std::vector<BalanceStep>& steps,
 void fit_into(const Cluster& cluster, const State& start, const Part& part,
               const BalanceOptions& options, const Window& window, BalanceResult& plan,
               std::size_t settled) {
-  fit_allowed_steps(cluster, start, part, options, window, {}, plan, settled);
-}
-
-void fit_allowed_steps(const Cluster& cluster, const State& start, const Part& part,
-                       const BalanceOptions& options, const Window& window,
-                       const MoveFilter& may_make, BalanceResult& plan, std::size_t settled) {
   if (window.is_open() || is_within(cluster, plan.steps, window)) return;
   // The settled steps may be those of a recovery, which exceeds soft limits.
   const BalanceOptions forced{.ignore_soft_errors = true};
@@ -128,8 +122,7 @@ void fit_allowed_steps(const Cluster& cluster, const State& start, const Part& p
     bool is_possible = true;
     for (std::size_t i = first; i < last && is_possible; ++i) {
       trial.push_back(plan.steps[i]);
-      is_possible = (!may_make || may_make(after, trial.back().instance, trial.back().move)) &&
-                    make(cluster, part, options, trial.back(), after);
+      is_possible = make(cluster, part, options, trial.back(), after);
     }
     first = last;
     if (!is_possible || !is_within(cluster, trial, window)) continue;

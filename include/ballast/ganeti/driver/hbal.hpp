@@ -151,7 +151,7 @@ struct SearchWish {
   std::string room_text{};
 
   [[nodiscard]] bool asks_for_search() const {
-    return repair || recover || !only_above.empty() ? is_more_than_limits : is_wanted;
+    return has_other_aim() ? is_more_than_limits : is_wanted;
   }
   /// The score does not say whether there is anything to do.
   [[nodiscard]] bool has_other_aim() const {

@@ -87,6 +87,8 @@ class EndState {
   /// Online nodes: all that an instance can move to.
   [[nodiscard]] std::size_t target_count() const { return layout_.targets.size(); }
   [[nodiscard]] std::size_t node_count() const { return nodes_.size(); }
+  [[nodiscard]] InstanceId instance(std::size_t i) const { return movable_[i].id; }
+  [[nodiscard]] NodeId node(std::size_t n) const { return nodes_[n]; }
   [[nodiscard]] bool is_mirrored(std::size_t i) const { return movable_[i].home.secondary >= 0; }
   [[nodiscard]] const Spot& spot(std::size_t i) const { return spots_[i]; }
   [[nodiscard]] const Spot& home(std::size_t i) const { return movable_[i].home; }

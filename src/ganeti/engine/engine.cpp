@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ganeti/engine/engine.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <utility>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ballast/ganeti/planning/replay.hpp"
+#include "ganeti/allocate/local_disks.hpp"
+#include "ganeti/engine/findings.hpp"
+#include "ganeti/engine/room.hpp"
+#include "ganeti/optimizer/harm_order.hpp"
+#include "ganeti/optimizer/improve.hpp"
+#include "ganeti/optimizer/rebalance.hpp"
+#include "ganeti/planning/drain.hpp"
+#include "ganeti/planning/recovery.hpp"
+#include "ganeti/planning/repair.hpp"
+
+namespace ballast::ganeti {
+namespace {
+
+/// In a larger group, a limit on the data of each node alone does not start a search.
+constexpr std::size_t kMostSearchedForNodeLimit = 2000;
+
+bool is_balancing(const MoveRequest& request) {
+  return request.aims_at<aim::Greedy, aim::LowerScore, aim::LeastEffort, aim::Headroom>();
+}
+
+/// The greedy plan of htools knows nothing of plain instances, and a recovery is more urgent.
+bool provides_for_local_disks(const Snapshot& snapshot, const Part& part,
+                              const MoveRequest& request) {
+  if (request.aims_at<aim::Recovery, aim::RoomForNew, aim::RoomForGrowth>()) return false;
+  const bool is_own_search = !request.aims_at<aim::Greedy, aim::Relief, aim::EvenUnit>() ||
+                             snapshot.cluster.has_storage || request.options.non_redundant_moves;
+  return is_own_search && !non_redundant_to_drain(snapshot.cluster, snapshot.state, part).empty();
+}
+
+/// Whether this is a drain whose plan need not be that of htools.
+bool is_own_drain(const Cluster& cluster, const MoveRequest& request) {
+  return request.options.evacuation && is_balancing(request) &&
+         request.search.stop_at_percent >= 100 &&
+         (cluster.has_storage || !request.aims_at<aim::Greedy>() ||
+          request.options.non_redundant_moves);
+}
+
+/// --minimize must match the drain that hbal makes without it. The walks cannot follow one that
+/// moves an instance again after it has left the drained nodes.
+BalanceResult reference_drain(const MoveProblem& problem, const BalanceResult& greedy) {
+  const Cluster& cluster = problem.cluster;
+  BalanceOptions options = problem.options;
+  options.non_redundant_moves = false;
+  const auto is_direct = [&](const Steps& steps) {
+    return std::ranges::all_of(steps, [&](const BalanceStep& step) {
+      const Placement& from = step.before;
+      return cluster[from.primary].is_offline ||
+             (!from.secondary.is_none() && cluster[from.secondary].is_offline);
+    });
+  };
+  return better_drain({cluster, problem.start, problem.part, options, false, is_direct}, greedy)
+      .value_or(greedy);
+}
+
+/// What the search for an aim yields.
+struct AimResult {
+  MovePlan plan;
+  /// The plan of aim::Greedy, if the search made it.
+  std::optional<BalanceResult> greedy{};
+};
+
+/// The first stage: the steps for each aim.
+class AimSearch {
+ public:
+  AimSearch(const MoveProblem& problem, const MoveRequest& request, const SearchControl& control)
+      : problem_(problem), request_(request), control_(control) {
+    if (request.held.empty()) return;
+    held_copy_ = problem.cluster;
+    for (const InstanceId id : request.held) held_copy_->instances[id.index()].is_movable = false;
+  }
+
+  Result<AimResult> operator()(const aim::Greedy& /*aim*/) const {
+    const BalanceResult fixes = rule_fixes(problem_);
+    const MoveProblem rest = held(problem_.after(fixes));
+    BalanceResult greedy = greedy_plan(rest);
+    stop_at(rest.cluster, rest.start, rest.part, rest.options, request_.search.stop_at_percent,
+            greedy);
+    return found(followed_by(fixes, greedy_within(rest, std::move(greedy))));
+  }
+
+  Result<AimResult> operator()(const aim::LowerScore& aim) const {
+    if (aim.is_optional && problem_.part.instances.size() > kMostSearchedForNodeLimit) {
+      Result<AimResult> greedy = (*this)(aim::Greedy{});
+      greedy->plan.notes.push_back(not_searched_note(kMostSearchedForNodeLimit));
+      return greedy;
+    }
+
+    const BalanceResult fixes = rule_fixes(problem_);
+    MoveProblem rest = held(problem_.after(fixes));
+    ImproveOptions search = request_.search;
+    if (search.max_steps) search.max_steps = rest.budget.steps_left();
+    if (search.max_data_mib) search.max_data_mib = std::llround(rest.budget.left().mib);
+    // The greedy plan sets the prices of the search, so only its own limit may shorten it.
+    const std::int64_t length = request_.options.max_length;
+    if (length < 0) rest.options.max_length = -1;
+
+    ImproveResult improved = improve_within(rest, search, control_.clock);
+    MovePlan plan{.result = followed_by(fixes, improved.plan), .rule_fixes = fixes.steps.size()};
+    plan.comparison = std::move(improved);
+    return AimResult{std::move(plan)};
+  }
+
+  Result<AimResult> operator()(const aim::LeastEffort& aim) const {
+    const BalanceResult urgent = urgent_steps(problem_, false);
+    const MoveProblem rest = held(problem_.after(urgent));
+    BalanceResult greedy = greedy_plan(rest);
+    if (rest.options.evacuation && rest.cluster.has_storage) greedy = reference_drain(rest, greedy);
+    greedy = followed_by(urgent, std::move(greedy));
+    if (!is_searchable(greedy)) return found(std::move(greedy));
+
+    const MoveProblem searched = held(problem_);
+    const ScoreTarget target(searched, greedy, aim.effort);
+    BalanceResult best = rebalance_for_score(problem_, searched.cluster, target, control_);
+    return AimResult{.plan = {.result = std::move(best)}, .greedy = greedy};
+  }
+
+  Result<AimResult> operator()(const aim::Headroom& /*aim*/) const {
+    return found(rebalance_for_headroom(problem_, held(problem_).cluster, control_));
+  }
+
+  Result<AimResult> operator()(const aim::Repair& /*aim*/) const {
+    return found(quick_repair(problem_, control_));
+  }
+
+  Result<AimResult> operator()(const aim::Recovery& /*aim*/) const {
+    return found(search_within(problem_, [](const MoveProblem& rest) {
+      return recover(rest.cluster, rest.start, rest.part, rest.options);
+    }));
+  }
+
+  Result<AimResult> operator()(const aim::Relief& aim) const {
+    const MoveProblem problem = held(problem_);
+    return found(mend_within(problem, *threshold_goal(problem.cluster, aim.levels)));
+  }
+
+  Result<AimResult> operator()(const aim::EvenUnit& aim) const {
+    // The deviation of a unit is not counted in points of the score, as prices are.
+    const Cluster hard = without_prices(held(problem_).cluster);
+    return found(level_within(problem_.with_cluster(hard), aim.unit));
+  }
+
+  Result<AimResult> operator()(const aim::RoomForNew& aim) const {
+    return room_for_new(problem_, aim).map([](MovePlan plan) {
+      return AimResult{std::move(plan)};
+    });
+  }
+
+  Result<AimResult> operator()(const aim::RoomForGrowth& aim) const {
+    return room_for_growth(problem_, aim).map([](MovePlan plan) {
+      return AimResult{std::move(plan)};
+    });
+  }
+
+  /// The same problem, in which the held instances cannot move.
+  [[nodiscard]] MoveProblem held(const MoveProblem& problem) const {
+    return held_copy_ ? problem.with_cluster(*held_copy_) : problem;
+  }
+
+ private:
+  static AimResult found(BalanceResult result) { return {{.result = std::move(result)}}; }
+
+  [[nodiscard]] BalanceResult greedy_plan(const MoveProblem& problem) const {
+    return balance_until(problem.cluster, problem.start, problem.part, problem.options,
+                         request_.observer.on_greedy_step, request_.observer.is_cancelled);
+  }
+
+  const MoveProblem& problem_;
+  const MoveRequest& request_;
+  const SearchControl& control_;
+  std::optional<Cluster> held_copy_;
+};
+
+/// Searches until the plain instances of a drain have room too, and appends their moves.
+Result<AimResult> search_with_local_disks(const MoveProblem& problem, const MoveRequest& request,
+                                          const SearchControl& control) {
+  Result<AimResult> last = AimResult();
+  AimResult best;
+  search_leaving_room(
+      problem.cluster, problem.start, problem.part,
+      [&](const Cluster& cluster, const State& state) {
+        const MoveProblem reserving(cluster, state, problem.part, problem.options, problem.budget);
+        last = std::visit(AimSearch(reserving, request, control), request.aim);
+        return last ? last->plan.result.state : state;
+      },
+      [&](State end) {
+        if (last) best = *last;
+        best.plan.result.state = std::move(end);
+      });
+  if (!last) return last;
+
+  BalanceResult& result = best.plan.result;
+  const std::size_t searched = result.steps.size();
+  append_non_redundant_moves(problem.cluster, problem.part, problem.options, result,
+                             [&](const Steps& steps) { return problem.budget.allows(steps); });
+  best.plan.non_redundant_moves = result.steps.size() - searched;
+  return best;
+}
+
+Result<AimResult> find_steps(const Snapshot& snapshot, const MoveProblem& problem,
+                             const MoveRequest& request, const SearchControl& control) {
+  Result<AimResult> found = provides_for_local_disks(snapshot, problem.part, request)
+                                ? search_with_local_disks(problem, request, control)
+                                : std::visit(AimSearch(problem, request, control), request.aim);
+  if (!found || !is_own_drain(problem.cluster, request)) return found;
+
+  DrainTask task{.cluster = problem.cluster,
+                 .start = problem.start,
+                 .part = problem.part,
+                 .options = problem.options,
+                 .is_optimized = !request.aims_at<aim::Greedy>(),
+                 .fits = [&](const Steps& steps) { return problem.budget.allows(steps); }};
+  if (request.aims_at<aim::LeastEffort, aim::Headroom>()) {
+    task.may_make = [&](const State& state, InstanceId id, Move move) {
+      return !is_needless_interruption(problem.cluster, state, id, move);
+    };
+  }
+  if (auto better = better_drain(task, found->plan.result))
+    found->plan = {.result = std::move(*better)};
+  return found;
+}
+
+/// What hbal plans without an aim and without limits on time and data.
+BalanceResult default_plan(const Snapshot& snapshot, const MoveProblem& problem,
+                           const MoveRequest& request, const SearchControl& control) {
+  const MoveRequest greedy{.aim = aim::Greedy{},
+                           .options = problem.options,
+                           .budget = budget_of(problem.cluster, problem.options),
+                           .held = request.held};
+  return find_steps(snapshot, problem.within(greedy.budget), greedy, control).value().plan.result;
+}
+
+void add_findings(const Snapshot& snapshot, const MoveProblem& problem, const MoveRequest& request,
+                  const SearchControl& control, AimResult& found) {
+  MovePlan& plan = found.plan;
+  const AimSearch search(problem, request, control);
+  if (const auto* lower = std::get_if<aim::LowerScore>(&request.aim)) {
+    note_search(problem.cluster, lower->explains_bound, plan);
+  } else if (const auto* least = std::get_if<aim::LeastEffort>(&request.aim)) {
+    const bool differs = problem.options.evacuation || problem.options.non_redundant_moves ||
+                         problem.cluster.is_recovering || !found.greedy;
+    const BalanceResult greedy =
+        differs ? default_plan(snapshot, problem, request, control) : *found.greedy;
+    note_effort(search.held(problem), greedy, least->effort, plan);
+  } else if (request.aims_at<aim::Headroom>()) {
+    note_headroom(search.held(problem), control, plan);
+  } else if (request.aims_at<aim::Repair>()) {
+    note_repair(problem, plan);
+  } else if (const auto* relief = std::get_if<aim::Relief>(&request.aim)) {
+    note_relief(search.held(problem), relief->levels, plan);
+  } else if (request.aims_at<aim::Recovery>()) {
+    plan.is_settled = plan.result.steps.empty();
+  }
+
+  note_held(problem.cluster, request.held, plan);
+  note_non_redundant_moves(problem, plan);
+  if (request.aims_at<aim::Greedy>()) note_large_plan(problem, plan);
+}
+
+}  // namespace
+
+Result<MovePlan> plan_moves(const Snapshot& snapshot, const Part& part,
+                            const MoveRequest& request) {
+  const Cluster& cluster = snapshot.cluster;
+  const MoveProblem problem(cluster, snapshot.state, part, request.options, request.budget);
+  const Clock clock = [&observer = request.observer] {
+    // Once the run is cancelled, any time limit has passed.
+    if (observer.is_cancelled && observer.is_cancelled()) return std::numeric_limits<double>::max();
+    return observer.clock ? observer.clock() : 0;
+  };
+  // Only the progress of aim::LowerScore is measured in trials and seconds.
+  ImproveOptions trials = request.search;
+  trials.seen = {};
+  SearchProgress progress{.show = request.observer.on_progress};
+  const SearchControl control{trials, clock, progress};
+
+  Result<AimResult> found = find_steps(snapshot, problem, request, control);
+  if (!found) return tl::unexpected(found.error());
+  const Steps& steps = found->plan.result.steps;
+  const bool is_forced = request.options.ignore_soft_errors || cluster.is_recovering;
+  if (const Status replayed =
+          steps.empty() ? Status() : replay(cluster, snapshot.state, part, steps, is_forced);
+      !replayed)
+    return fail("internal error: the plan is not shown, because " + replayed.error().message);
+  if (!request.budget.allows(steps))
+    return fail("internal error: the plan is not shown, because it exceeds its limits");
+
+  add_findings(snapshot, problem, request, control, *found);
+  return std::move(found->plan);
+}
+
+bool are_steps_final(const Snapshot& snapshot, const Part& part, const MoveRequest& request) {
+  const Cluster& cluster = snapshot.cluster;
+  return request.aims_at<aim::Greedy>() && request.search.stop_at_percent >= 100 &&
+         !request.budget.limits_effort() && cluster.rules.empty() &&
+         !is_own_drain(cluster, request) && !provides_for_local_disks(snapshot, part, request);
+}
+
+}  // namespace ballast::ganeti

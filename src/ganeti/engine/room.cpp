@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ganeti/engine/room.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ballast/ganeti/model/messages.hpp"
+#include "ballast/ganeti/model/storage_units.hpp"
+#include "ballast/ganeti/planning/make_room.hpp"
+#include "ballast/ganeti/planning/move_step.hpp"
+#include "ganeti/planning/goals.hpp"
+#include "ganeti/planning/growth.hpp"
+
+namespace ballast::ganeti {
+namespace {
+
+/// Of one group where there are several: its nodes are named, since for a named group the
+/// allocator leaves global N+1 out.
+AllocateRequest question_for(const Cluster& cluster, const Part& part, const Instance& wanted) {
+  AllocateRequest question;
+  question.wanted.instance = wanted;
+  question.wanted.required_nodes = has_secondary(wanted.disk_template) ? 2 : 1;
+  if (cluster.groups.size() > 1) {
+    question.restrict_to_nodes.emplace();
+    for (const NodeId node : part.nodes) question.restrict_to_nodes->push_back(cluster[node].name);
+  }
+  return question;
+}
+
+/// Whatever fits, these refuse everything: something on them has to go first.
+std::vector<NodeId> nodes_that_cannot_be_emptied(const Cluster& cluster, const State& state,
+                                                 const Part& part) {
+  std::vector<NodeId> nodes;
+  EvacuationCheck check(cluster, state, part.nodes);
+  for (const NodeId node : part.nodes) {
+    if (check.can_evacuate(node) == Evacuation::Impossible) nodes.push_back(node);
+  }
+  return nodes;
+}
+
+/// The searches for room count only steps. If their plan exceeds the budget, they run again without
+/// the instance that takes longest. `search` gets the instances that must stay, and returns null if
+/// it finds no way. The result says whether its last plan fits.
+bool search_for_room(const MoveProblem& problem,
+                     const std::function<const Steps*(const std::vector<InstanceId>&)>& search) {
+  constexpr std::size_t kMostStaying = 16;
+  const auto seconds = [&](const BalanceStep& step) {
+    return problem.budget.charge_of(step.instance, step.move.kind, step.before).seconds;
+  };
+  for (std::vector<InstanceId> staying; staying.size() < kMostStaying;) {
+    const Steps* steps = search(staying);
+    if (steps == nullptr) return false;
+    if (problem.budget.allows(*steps)) return true;
+    staying.push_back(std::ranges::max(*steps, {}, seconds).instance);
+  }
+  return false;
+}
+
+Cluster with_staying(Cluster cluster, const std::vector<InstanceId>& staying) {
+  for (const InstanceId id : staying) cluster.instances[id.index()].is_movable = false;
+  return cluster;
+}
+
+/// "512 MiB of drbd8/ssd on n1", for each resource of its nodes that the instance takes more of.
+std::vector<std::string> left_after_growth(const Cluster& cluster, InstanceId id,
+                                           const Instance& larger, const State& state) {
+  std::vector<std::string> texts;
+  const Instance& old = cluster[id];
+  for (const NodeId at : touched_nodes(state[id], state[id])) {
+    const Node& node = cluster[at];
+    const auto add = [&](std::int64_t mib, const std::string& what) {
+      append_once(texts, fmt::format("{} MiB of {} on {}", mib, what, node.alias));
+    };
+    if (larger.memory_mib > old.memory_mib)
+      add(available_mem(node, state[at]), "memory beyond N+1");
+    if (!cluster.has_storage && larger.disk_mib > old.disk_mib)
+      add(state[at].free_disk, "disk space");
+    for (std::size_t d = 0; cluster.has_storage && d < old.disks.size(); ++d) {
+      const StorageKeyId unit = old.disks[d].unit;
+      if (larger.disks[d].taken_mib == old.disks[d].taken_mib) continue;
+      const Capacity& space =
+          state[at].capacities[static_cast<std::size_t>(capacity_index(node, unit))];
+      const std::int64_t from_pool =
+          space.is_shared ? admission_mib(larger, unit) - admission_mib(old, unit) : 0;
+      add(space.free_mib - from_pool, to_string(cluster[unit]));
+    }
+  }
+  return texts;
+}
+
+MovePlan growth_plan(const MoveProblem& problem, const aim::RoomForGrowth& wanted,
+                     RoomToGrow room) {
+  const Cluster& cluster = problem.cluster;
+  const Cluster& grown = wanted.grown;
+  const Part& part = problem.part;
+  const InstanceId id = wanted.instance;
+  const bool keeps_n1 = Takeovers(grown, room.grown, part.nodes).stranded().empty() &&
+                        std::ranges::none_of(part.nodes, [&](NodeId node) {
+                          return !cluster[node].is_offline && room.grown[node].fails_n1;
+                        });
+  const bool fits_already = room.plan.steps.empty();
+  std::string text = fmt::format(
+      "{} can grow on {} {}, {}.", cluster[id].name, place_aliases(cluster, room.grown[id]),
+      fits_already ? "now" : "after these moves",
+      keeps_n1 ? "and the group keeps N+1" : "but the group fails N+1 (see hcheck --doctor)");
+  if (const auto left = left_after_growth(cluster, id, grown[id], room.grown); !left.empty())
+    text += fmt::format(" That leaves {}.", join(left, ", "));
+
+  std::vector<plan::Warning> warnings;
+  const std::vector<Violation> before = full_units(cluster, room.plan.state, part);
+  for (const Violation& full : full_units(grown, room.grown, part)) {
+    const auto is_same = [&](const Violation& old) {
+      return old.node == full.node && old.unit == full.unit && old.amount >= full.amount;
+    };
+    if (std::ranges::any_of(before, is_same)) continue;
+    warnings.push_back(
+        {"GROWTH_FILLS_UNIT", plan::Severity::Warning, full.text + " after the growth", {}, {}});
+  }
+  return {.result = std::move(room.plan),
+          .notes = {{"ROOM", text}, {"GROW_COMMAND", join(wanted.commands, " && ")}},
+          .warnings = std::move(warnings),
+          .is_settled = fits_already};
+}
+
+}  // namespace
+
+Result<MovePlan> room_for_new(const MoveProblem& problem, const aim::RoomForNew& wanted) {
+  const Cluster& cluster = wanted.cluster;
+  const AllocateRequest question = question_for(cluster, problem.part, wanted.instance);
+  MakeRoomOptions options;
+  if (const std::int64_t most = problem.options.max_length; most >= 0)
+    options.most_moves = std::min(options.most_moves, static_cast<std::size_t>(most));
+  options.how.ignore_soft_errors = problem.options.ignore_soft_errors;
+  options.also_from = nodes_that_cannot_be_emptied(cluster, problem.start, problem.part);
+
+  MakeRoomResult made;
+  const auto search = [&](const std::vector<InstanceId>& staying) {
+    made = make_room(with_staying(cluster, staying), problem.start, problem.part, problem.options,
+                     question, options);
+    return made.is_found ? &made.plan.steps : nullptr;
+  };
+  const bool is_accepted = search_for_room(problem, search);
+  options.how.capacity_checks = false;
+  if (!is_accepted && !search_for_room(problem, search)) {
+    return fail(fmt::format(
+        "--make-room: no way was found to place an instance with {} in at most {} moves{}",
+        wanted.description, options.most_moves,
+        problem.budget.limits_effort() ? ", within the limits of the plan" : ""));
+  }
+
+  const bool fits_already = made.plan.steps.empty();
+  const std::string text = fmt::format(
+      "An instance with {} fits {} on {}{}.", wanted.description, fits_already ? "already" : "then",
+      joined(made.nodes, ":", [&](NodeId node) { return cluster[node].alias; }),
+      is_accepted ? ""
+                  : ", but some node could no longer be evacuated, so hail needs "
+                    "--no-capacity-checks to place it");
+  return MovePlan{
+      .result = std::move(made.plan), .notes = {{"ROOM", text}}, .is_settled = fits_already};
+}
+
+Result<MovePlan> room_for_growth(const MoveProblem& problem, const aim::RoomForGrowth& wanted) {
+  Result<RoomToGrow> room = RoomToGrow();
+  bool has_overspent = false;
+  const bool is_found = search_for_room(problem, [&](const std::vector<InstanceId>& staying) {
+    has_overspent = !staying.empty();
+    room = make_room_to_grow(with_staying(problem.cluster, staying),
+                             with_staying(wanted.grown, staying), wanted.instance, problem.start,
+                             problem.part, problem.options);
+    return room ? &room->plan.steps : nullptr;
+  });
+  if (is_found) return growth_plan(problem, wanted, std::move(*room));
+  return fail(fmt::format("--make-room: {} cannot grow: {}", problem.cluster[wanted.instance].name,
+                          has_overspent ? "the moves that make room exceed the limits of the plan"
+                                        : room.error().message));
+}
+
+}  // namespace ballast::ganeti

@@ -1,0 +1,165 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// How full the nodes are, as the objective of `hbal --minimize=cost`, and in a form that a search
+// can change quickly.
+//
+// The objective is in points. A point is about one percent of fullness on one node:
+//
+//   nodes * 100 * (mean over the nodes of the sum of size * share^5)^(1/5)
+//     + surcharges on crowded and on idle resources + uneven load + the penalties of rules
+//
+// The shares are those of memory with its N+1 reserve, of the vCPUs that the policy allows, and of
+// each storage unit. `size` is the node's total over the mean total. The Placer charges the slope
+// of the same fifth power, so hail and hbal do not undo each other's choices.
+//
+// The class also estimates the goals and the limits of the model. These only guide a search: the
+// exact model checks each step, and optimizer/ranking.hpp judges the result.
+#pragma once
+
+#include <limits>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "ballast/ganeti/planning/repair.hpp"
+#include "ganeti/planning/budget.hpp"
+
+namespace ballast::ganeti {
+
+/// From this share on, a resource is worth relieving soon.
+inline constexpr double kFillingShare = 0.85;
+
+/// The points for each node that one point of the printed score, or of a rule's penalty, is worth.
+inline constexpr double kPointsOfScore = 4;
+
+/// The fullest node for one resource.
+struct PeakUsage {
+  enum class Resource : std::uint8_t { Memory, Vcpus, Storage };
+  Resource resource = Resource::Memory;
+  StorageKeyId unit{};  ///< none without storage units
+  NodeId node{};
+  double share = 0;
+  double mean_share = 0;  ///< of all online nodes together
+};
+
+class Occupancy {
+ public:
+  /// The problem must outlive this.
+  Occupancy(const MoveProblem& problem, const State& state);
+  Occupancy(const Occupancy&) = delete;
+  Occupancy& operator=(const Occupancy&) = delete;
+
+  [[nodiscard]] double points() const;
+  /// The part of the points that comes from rules with a penalty. Only differences have a meaning.
+  [[nodiscard]] double penalty_points() const { return totals_.penalty_points; }
+  /// The unmet goals, where 1 is about one exclusion conflict. Only differences have a meaning.
+  [[nodiscard]] double violations() const { return totals_.violations; }
+  /// False if a node exceeds a limit or lacks memory for N+1, or more rules are broken, beyond what
+  /// the first state had.
+  [[nodiscard]] bool keeps_limits() const;
+
+  /// For each resource that an online node has, in an order that is the same for every state.
+  [[nodiscard]] std::vector<PeakUsage> peaks() const;
+  /// High if it is worth relieving the node.
+  [[nodiscard]] double pressure(NodeId node) const { return pressures_[node.index()]; }
+  /// Whether the instance breaks a rule or a goal by where it is, whatever its nodes hold.
+  [[nodiscard]] bool is_misplaced(InstanceId id) const;
+  /// Whether its secondary node would keep N+1 while the instance ran there.
+  [[nodiscard]] bool can_run_on_secondary(InstanceId id) const;
+  /// The number of instances that a change must look at, on average.
+  [[nodiscard]] double mean_relations() const;
+
+  void place(InstanceId id, const Placement& to);
+  void keep();
+  /// Undoes what was placed since keep().
+  void take_back();
+
+ private:
+  static constexpr double kNoLimit = std::numeric_limits<double>::infinity();
+
+  /// One resource of one node.
+  struct Gauge {
+    double used = 0;
+    double most = kNoLimit;  ///< that a step may use
+    double goal = kNoLimit;  ///< that a repair brings it down to
+    double idle = 0;         ///< Less than this costs a surcharge.
+    double fault = 1;        ///< what it counts to be above `goal`
+    double inverse_total = 0;
+    double size = 0;  ///< 0: its share does not count
+    /// A load costs `spread_weight` times the square of its distance from `even`.
+    double even = 0;
+    double spread_weight = 0;
+  };
+  struct Demand {
+    std::size_t gauge;
+    double amount;
+  };
+  struct Demands {
+    std::vector<Demand> running;  ///< of the primary node
+    std::vector<Demand> stored;   ///< of both nodes
+    double reserved_mib = 0;      ///< on the secondary node
+  };
+  struct Sums {
+    double powers = 0;
+    double extra_points = 0;
+    double penalty_points = 0;
+    double violations = 0;
+    double exceeded_limits = 0;
+    double breaches = 0;  ///< of exclusion tags and of rules without a penalty
+  };
+  struct Memory {
+    std::vector<std::pair<NodeId, double>> peers;
+    double size = 0;
+    double first_shortfall = 0;
+    Sums sums;
+  };
+
+  void read_pools();
+  void read_node(NodeId id, const NodeState& state);
+  void read_units(NodeId id, const NodeState& state);
+  void read_sizes();
+  void read_idle_levels();
+  void read_loads(const State& state);
+  void read_demands(InstanceId id);
+
+  [[nodiscard]] Gauge& gauge(NodeId node, std::size_t index) {
+    return gauges_[node.index() * width_ + index];
+  }
+  [[nodiscard]] const Gauge& gauge(NodeId node, std::size_t index) const {
+    return gauges_[node.index() * width_ + index];
+  }
+  [[nodiscard]] double reserved_mib(NodeId node) const;
+  [[nodiscard]] double shortfall_mib(NodeId node, double reserved) const;
+  [[nodiscard]] double memory_share(NodeId node, double reserved) const;
+  [[nodiscard]] static Sums sums_of(const Gauge& gauge);
+  [[nodiscard]] Sums memory_sums(NodeId node) const;
+  [[nodiscard]] Sums relation_sums(InstanceId id, const Placement& at) const;
+  void add_rule(InstanceId id, RuleId rule, const Placement& at, Sums& sums) const;
+
+  void add(const Sums& after, const Sums& before, NodeId node = {});
+  void shift(NodeId node, const std::vector<Demand>& demands, double sign);
+  void reserve(InstanceId id, const Placement& at, double sign);
+
+  const MoveProblem& problem_;
+  const Cluster& cluster_;
+  std::vector<NodeId> online_;
+  std::vector<std::size_t> gauge_of_unit_;             ///< by StorageKeyId; 0: no instance uses it
+  std::vector<StorageKeyId> pools_;                    ///< a unit for each of these gauges
+  std::size_t width_ = 0;                              ///< gauges of a node
+  std::vector<Gauge> gauges_;                          ///< [node][gauge]
+  std::vector<Memory> memories_;                       ///< by NodeId
+  std::vector<double> pressures_;                      ///< by NodeId
+  std::vector<Demands> demands_;                       ///< by InstanceId
+  std::vector<std::vector<InstanceId>> rule_members_;  ///< by RuleId
+  std::vector<std::vector<InstanceId>> tag_members_;   ///< by TagId
+  std::unique_ptr<Goal> locations_;                    ///< null without location tags
+  State placed_;                                       ///< has only the placements
+  Sums totals_;
+
+  // What take_back() restores.
+  Sums kept_totals_;
+  std::vector<std::pair<double*, double>> old_values_;
+  std::vector<std::pair<NodeId, Sums>> old_memory_sums_;
+  std::vector<std::pair<InstanceId, Placement>> old_placements_;
+};
+
+}  // namespace ballast::ganeti

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The one comparison of plans.
+//
+// The searches of hbal work on estimates, and each knows only some of what matters. So none of them
+// decides. They propose valid plans, and a Contest keeps the best one that fits the budget. Plans
+// are compared on the exact model, criterion by criterion, and the user's aim comes last. The empty
+// plan is the first candidate, so no plan is further from the goals than its start.
+#pragma once
+
+#include <array>
+#include <compare>
+#include <cstdint>
+#include <functional>
+#include <utility>
+
+#include "ballast/ganeti/optimizer/order.hpp"
+#include "ballast/ganeti/planning/repair.hpp"
+#include "ganeti/planning/budget.hpp"
+
+namespace ballast::ganeti {
+
+/// The most important first.
+enum class Criterion : std::uint8_t {
+  // What is still wrong at the end. planning/goals.hpp has the goals.
+  Recovery,
+  Drain,  ///< only in an evacuation; otherwise, it is a part of Placement
+  Rules,
+  Placement,
+  Takeover,
+  Space,
+  Location,
+  // The harm of the steps.
+  UnsafeCopy,
+  Interruption,
+  Shortfall,
+  LostTakeover,
+  FilledUnit,
+};
+inline constexpr std::size_t kCriteria = static_cast<std::size_t>(Criterion::FilledUnit) + 1;
+inline constexpr std::size_t kEndCriteria = static_cast<std::size_t>(Criterion::UnsafeCopy);
+
+/// By Criterion: the number of faults, and then their amount. Less is better.
+using Faults = std::array<std::pair<std::int64_t, std::int64_t>, kCriteria>;
+
+/// The faults of a final state. The criteria of harm are 0.
+Faults faults_at_end(const MoveProblem& problem, const State& end,
+                     RepairScope scope = RepairScope::Unpriced);
+Faults faults_of(const MoveProblem& problem, const BalanceResult& plan,
+                 RepairScope scope = RepairScope::Unpriced);
+
+/// How far a plan is from the user's aim, the most important value first. Less is better.
+using AimValue = std::array<double, 6>;
+using AimMeasure = std::function<AimValue(const BalanceResult&)>;
+
+/// A search calls this with each of its plans. It returns whether the plan is the best so far.
+using Propose = std::function<bool(const BalanceResult&)>;
+
+class Contest {
+ public:
+  /// The problem must outlive the contest.
+  Contest(const MoveProblem& problem, AimMeasure aim, RepairScope scope = RepairScope::Unpriced);
+
+  /// The plan must be valid. Returns whether it is the best so far. Of equal plans, the first wins.
+  bool offer(const BalanceResult& plan);
+  [[nodiscard]] Propose proposer() { return std::bind_front(&Contest::offer, this); }
+  /// For a search that starts after `opening`, which must outlive the result.
+  [[nodiscard]] Propose after(const BalanceResult& opening);
+
+  [[nodiscard]] const BalanceResult& best() const { return best_; }
+  /// Whether the best plan leaves anything wrong at its end.
+  [[nodiscard]] bool leaves_faults() const;
+  [[nodiscard]] bool does_harm() const;
+  /// Whether the plan does more of any kind of harm than the best one.
+  [[nodiscard]] bool adds_harm(const BalanceResult& plan) const;
+  /// Whether the plan beats the best one whatever the aim is.
+  [[nodiscard]] bool has_fewer_faults(const BalanceResult& plan) const;
+
+ private:
+  const MoveProblem& problem_;
+  AimMeasure aim_;
+  RepairScope scope_;
+  BalanceResult best_;
+  std::pair<Faults, AimValue> rank_;
+};
+
+/// What the ordering of steps needs of a problem, which must outlive the result.
+inline OrderTask order_task(const MoveProblem& problem) {
+  return {problem.cluster, problem.start, problem.part, problem.options, false, {}, {}};
+}
+
+}  // namespace ballast::ganeti
