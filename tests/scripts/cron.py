@@ -28,7 +28,7 @@ def run(command, bin_folder):
 def balanced(bin_folder, folder):
     """The cluster as it is after hbal's plan: then there is nothing left."""
     plan, after, start = folder / "first.json", folder / "after.data", ROOT / "data/ganeti/office.data"
-    subprocess.run([bin_folder / "hbal", "-t", start, "-G", "office", "--save-plan", plan], capture_output=True, check=True)
+    subprocess.run([bin_folder / "hbal", "-t", start, "-G", "office", "--minimize=cost", "--save-plan", plan], capture_output=True, check=True)
     subprocess.run([bin_folder / "hplan", "after", plan, "-t", start, "--output", after], capture_output=True, check=True)
     return after
 

@@ -30,6 +30,9 @@ constexpr double kPointsOfInterruption = 1000;
 /// The printed score is wanted at any price that the budget allows, so the time only breaks ties.
 constexpr double kPriceShareForScore = 0.02;
 
+/// A smaller difference comes from the order of a sum, which the source of the snapshot decides.
+constexpr double kRoundingOfPoints = 1e-4;
+
 constexpr double kHottest = 10;
 constexpr double kFinalTemperature = 0.1;
 /// The points of a violation rise from the first value to the last. The third ranks the states.
@@ -50,9 +53,9 @@ constexpr int kRetries = 3;
 constexpr double kProgressOfRetry = 0.8;
 
 double points_of(const Charge& charge) {
-  return kPointsOfStep + (kPointsOfHour * (charge.seconds - charge.copy_seconds) +
-                          kPointsOfCopyHour * charge.copy_seconds) /
-                             3600;
+  return kPointsOfStep +
+         (kPointsOfHour * charge.other_seconds + kPointsOfCopyHour * charge.serial_copy_seconds) /
+             3600;
 }
 
 /// None: the instance stays.
@@ -421,7 +424,6 @@ void Annealer::keep_changes() {
     std::iota(unsaved_.begin(), unsaved_.end(), std::size_t{0});
   }
 
-  constexpr double kRoundingOfPoints = 1e-4;
   const double now = energy(kRankedFaultPoints, 0);
   if (now >= least_ - kRoundingOfPoints || !occupancy_.keeps_limits()) return;
   least_ = now;
@@ -444,7 +446,7 @@ void Annealer::trial(double temperature, double fault_points, double toll_points
   if (make_changes(false)) {
     const double next = energy(fault_points, toll_points);
     const double rise = (next - current) / temperature;
-    if (rise <= 0 || (rise < 20 && random_.unit() < std::exp(-rise))) {
+    if (next - current < kRoundingOfPoints || (rise < 20 && random_.unit() < std::exp(-rise))) {
       current = next;
       return keep_changes();
     }
@@ -467,7 +469,7 @@ void Annealer::drop_needless() {
     changes_.clear();
     if (!put(index, std::nullopt)) continue;
     const double before = energy(kRankedFaultPoints, 0);
-    if (make_changes(false) && energy(kRankedFaultPoints, 0) < before) {
+    if (make_changes(false) && energy(kRankedFaultPoints, 0) < before - kRoundingOfPoints) {
       keep_changes();
     } else {
       undo_changes();

@@ -368,7 +368,8 @@ class Rounds {
       : task_(task),
         wish_(wish),
         result_(result),
-        faults_(faults_at_end(task.problem, result.plan.state)),
+        greedy_faults_(faults_of(task.problem, result.plan)),
+        faults_(greedy_faults_),
         trials_(wish.trials > 0 ? wish.trials
                                 : kTrialsPerInstance * std::ssize(task.part.instances)),
         seed_(wish.seed * 1000) {}
@@ -457,14 +458,16 @@ class Rounds {
   }
 
   /// A plan takes part only if it keeps the budget and the promises about the greedy plan. Harm
-  /// does not count, as it does not for that plan.
+  /// counts only where it exceeds that plan's, because the user has asked for the lowest score.
   bool take_better(Found found) {
     const MoveProblem& problem = task_.problem;
     result_.trials += found.trials;
     if (!is_better(found.figures, task_.worst) || !problem.budget.allows(found.plan.steps) ||
         left_on_offline_nodes(task_.cluster, task_.part, found.plan.state) > task_.left_most)
       return false;
-    const Faults faults = faults_at_end(problem, found.plan.state);
+    Faults faults = faults_of(problem, found.plan);
+    for (std::size_t harm = kEndCriteria; harm < kCriteria; ++harm)
+      faults[harm] = std::max(faults[harm], greedy_faults_[harm]);
     if (std::pair(faults, task_.worth(found.figures)) >=
         std::pair(faults_, task_.worth(result_.figures)))
       return false;
@@ -480,6 +483,7 @@ class Rounds {
   const SearchTask& task_;
   const ImproveOptions& wish_;
   ImproveResult& result_;
+  Faults greedy_faults_;
   Faults faults_;  ///< of the best plan
   std::int64_t trials_;
   std::uint64_t seed_;

@@ -240,9 +240,13 @@ void Occupancy::read_loads(const State& state) {
 void Occupancy::read_demands(InstanceId id) {
   const Instance& instance = cluster_[id];
   Demands& demands = demands_[id.index()];
+  // With one demand for each gauge, the rounding does not depend on how a source lists the disks.
   const auto need = [&](std::size_t index, double amount, bool is_stored) {
-    if (amount > 0 && std::isfinite(amount))
-      (is_stored ? demands.stored : demands.running).push_back({index, amount});
+    if (!(amount > 0) || !std::isfinite(amount)) return;
+    std::vector<Demand>& list = is_stored ? demands.stored : demands.running;
+    auto demand = std::ranges::find(list, index, &Demand::gauge);
+    if (demand == list.end()) demand = list.insert(demand, {index, 0});
+    demand->amount += amount;
   };
 
   const limits::PerResource amounts = limits::demands_of(instance);

@@ -13,6 +13,7 @@
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/occupancy.hpp"
+#include "ganeti/planning/drain.hpp"
 #include "ganeti/planning/recovery.hpp"
 #include "ganeti/planning/repair.hpp"
 
@@ -49,11 +50,15 @@ std::optional<BalanceResult> with_further_starts(const MoveProblem& problem, Bal
 }
 
 /// It may deepen an N+1 shortfall if an instance has no other way off its node.
-BalanceResult greedy_drain(const MoveProblem& problem) {
+BalanceResult drain_plan(const MoveProblem& problem) {
   return search_within(problem, [](MoveProblem rest) {
     rest.options.evacuation = true;
-    return harmless_plan(order_task(rest),
-                         balance(rest.cluster, rest.start, rest.part, rest.options));
+    rest.options.non_redundant_moves = false;
+    BalanceResult greedy =
+        harmless_plan(order_task(rest), balance(rest.cluster, rest.start, rest.part, rest.options));
+    if (left_on_offline_nodes(rest.cluster, rest.part, greedy.state) == 0) return greedy;
+    return better_drain({rest.cluster, rest.start, rest.part, rest.options, true}, greedy)
+        .value_or(greedy);
   });
 }
 
@@ -182,7 +187,7 @@ class Openings {
     if (!contest_.leaves_faults()) return;
 
     if (left_on_offline_nodes(problem_.cluster, problem_.part, contest_.best().state) > 0)
-      try_opening(followed_by(urgent, greedy_drain(problem_.after(urgent))));
+      try_opening(followed_by(urgent, drain_plan(problem_.after(urgent))));
     if (problem_.options.evacuation || !contest_.leaves_faults()) return;
     try_repair_after(problem_.empty_plan());
   }
@@ -272,6 +277,16 @@ BalanceResult quick_repair(const MoveProblem& problem, const SearchControl& cont
   const auto pass = [&](const MoveProblem& rest) { return repair_pass(rest, control); };
   Contest contest(problem, time_of_steps(problem), RepairScope::Everything);
   finish_passes(problem, pass(problem), pass, contest);
+
+  // The smaller repairs can use up the only space that a large instance of an offline node fits.
+  const auto left_after = [&](const BalanceResult& plan) {
+    return left_on_offline_nodes(problem.cluster, problem.part, plan.state);
+  };
+  if (left_after(contest.best()) > 0 && !problem.cluster.is_recovering) {
+    BalanceResult drain = drain_plan(problem);
+    if (left_after(drain) < left_after(contest.best()))
+      finish_passes(problem, std::move(drain), pass, contest);
+  }
 
   BalanceResult plan = contest.best();
   describe_repair({problem.cluster, problem.part, problem.options}, problem.start, plan);

@@ -30,7 +30,10 @@ struct BudgetLimits {
 struct Charge {
   double mib = 0;
   double seconds = 0;
-  double copy_seconds = 0;   ///< the part of `seconds` in which disks are copied
+  /// As if the disks were copied one after the other. Not every source lists the disks, and the
+  /// price of a move must not depend on the source.
+  double serial_copy_seconds = 0;
+  double other_seconds = 0;  ///< as in MoveTime
   bool is_transfer = false;  ///< It counts against Window::parallel.
 };
 
