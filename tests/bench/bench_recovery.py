@@ -91,17 +91,23 @@ def roomy_cluster(rng):
     return crash_model.random_cluster(rng, rng.uniform(0.5, 0.7), 0, space_gib=[4000])
 
 
+def fullest_memory(nodes):
+    return max((node["memory_bytes"]["used"] + node["memory_reserved_bytes"]) / node["memory_bytes"]["total"] for node in nodes.values())
+
+
 def cost(hbal, first):
-    shares, copied = [], collections.Counter()
+    shares, copied = collections.defaultdict(list), collections.Counter()
     for seed in range(first, first + 20):
         cluster = roomy_cluster(random.Random(seed))
         if seed % 2 and len(cluster.memory) > 3:  # The node is new.
             cluster.guests = {name: one for name, one in cluster.guests.items() if "n0" not in (one.primary, one.secondary)}
         plans = {"greedy": cluster.ask(hbal), "cost": cluster.ask(hbal, "--minimize=cost")}
-        gains = {name: plan["score"]["before"] - plan["score"]["after"] for name, plan in plans.items()}
-        shares.append(gains["cost"] / gains["greedy"])
-        copied.update({name: plan["totals"]["bytes"] for name, plan in plans.items()})
-    return f"gain: median {statistics.median(shares):.1%}, least {min(shares):.1%}; copying: {copied['cost'] / copied['greedy']:.1%}"
+        shares["before"].append(fullest_memory(plans["cost"]["before"]))
+        for name, plan in plans.items():
+            shares[name].append(fullest_memory(plan["after"]))
+            copied[name] += plan["totals"]["bytes"]
+    means = ", ".join(f"{name} {statistics.mean(values):.0%}" for name, values in shares.items())
+    return f"mean of the fullest memory with its N+1 reserve: {means}; copying: {copied['cost'] / copied['greedy']:.1%}"
 
 
 def daily(hbal, first):

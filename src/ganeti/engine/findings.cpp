@@ -100,8 +100,10 @@ std::string reservations(const MoveProblem& problem, const ScoreTarget& target,
 
 std::string resource_text(const Cluster& cluster, const PeakUsage& peak) {
   const std::string& node = cluster[peak.node].alias;
-  if (peak.resource == PeakUsage::Resource::Memory)
-    return fmt::format("memory of {}, with its N+1 reserve", node);
+  if (peak.resource == PeakUsage::Resource::Memory) {
+    return fmt::format("memory of {}, with its N+1 reserve{}", node,
+                       peak.has_stopped ? " and stopped instances" : "");
+  }
   if (peak.resource == PeakUsage::Resource::Vcpus) return "vCPUs of " + node;
   return fmt::format("{} of {}", peak.unit.is_none() ? "disk" : to_string(cluster[peak.unit]),
                      node);

@@ -296,6 +296,8 @@ std::vector<PeakUsage> Occupancy::peaks() const {
       if (!peak.node.is_none() && share <= peak.share) continue;
       peak.node = node;
       peak.share = share;
+      peak.has_stopped =
+          index == limits::Memory && gauge(node, limits::ForthcomingMemory).used > one.used;
     }
     if (peak.node.is_none()) return;
     peak.mean_share /= total;

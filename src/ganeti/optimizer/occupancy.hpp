@@ -38,7 +38,8 @@ struct PeakUsage {
   StorageKeyId unit{};  ///< none without storage units
   NodeId node{};
   double share = 0;
-  double mean_share = 0;  ///< of all online nodes together
+  double mean_share = 0;     ///< of all online nodes together
+  bool has_stopped = false;  ///< The share includes memory of instances that do not run.
 };
 
 class Occupancy {

@@ -88,10 +88,10 @@ struct MinimizeOptions {
   std::int64_t parallel;  ///< copies and live migrations at a time
 };
 
-/// The cheapest plan found that reaches the score of `greedy`, or if possible that of
-/// BalanceOptions::min_score, and that matches its end state as EndState::match describes. No step
-/// does avoidable harm, even if the score is then higher, and a plan that gains less than 5 % only
-/// repairs. Of `search`, only `trials`, `seed` and `seen` apply. The clock serves only to cancel.
+/// The plan of `hbal --minimize`. For Time and Data, it is the cheapest plan found that reaches the
+/// score of `greedy`, or if possible that of BalanceOptions::min_score. For Cost, it gives the
+/// nodes free capacity, whatever the score. Repairs and the avoidance of harm come first in each
+/// case. Of `search`, only `trials`, `seed` and `seen` apply. The clock serves only to cancel.
 BalanceResult minimize(const Cluster& cluster, const State& state, const Part& part,
                        const BalanceOptions& options, const BalanceResult& greedy,
                        const MinimizeOptions& goal, const ImproveOptions& search,
