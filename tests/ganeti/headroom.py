@@ -71,6 +71,7 @@ def objective(plan, moment="after"):
 
     points = len(nodes) * 100 * (sum(share**5 for share in shares) / len(nodes)) ** 0.2
     points += sum(400 * max(0, share - 0.8) + 30 * (share >= 0.85) for share in shares)
+    points += sum(50 * max(0, gauge["used"] - 0.85 * gauge["total"]) / (3600 * 40 * 2**20) for row in gauges[1:] for gauge in row)
     points += sum(700 * max(0, sum(row) / len(row) / 4 - share) for row in plain for share in row)
     points += sum(8 * (node["primaries"] / mean - 1) ** 2 for node in nodes)
     steps = plan["steps"] if moment == "after" else []
@@ -110,6 +111,16 @@ class Headroom(unittest.TestCase):
     def test_a_small_limit_still_makes_progress(self):
         cluster = cluster_of("abc", **{f"vm{i}": guest(1, "a") for i in range(36)}).without()
         self.assertEqual(len(plan_of(cluster, COST, "-l1")["steps"]), 1)
+
+    def test_a_filling_unit_is_relieved_however_long_the_copy_takes(self):
+        cluster = cluster_of("abcd", **{f"vm{i}": guest(1, *("ab", "ac", "ad")[i % 3], 62) for i in range(15)}).without()
+        plan = plan_of(cluster, COST, "--rate=2")
+        self.assertGreater(after(cluster, plan).free_space("a", "hdd"), cluster.free_space("a", "hdd"))
+
+    def test_a_plan_says_if_only_its_limits_prevent_a_repair(self):
+        cluster = cluster_of("abc", **{f"vm{i}": guest(12, *("ab", "ba")[i % 2]) for i in range(6)}).without()
+        self.assertIn("BEYOND_LIMITS", [note["code"] for note in plan_of(cluster, COST, "--max-data=1g")["notes"]])
+        self.assertNotIn("BEYOND_LIMITS", [note["code"] for note in plan_of(cluster, COST, "--max-data=1000g")["notes"]])
 
     def test_instances_that_stay_together_move_together(self):
         cluster = one_full_node()
@@ -161,6 +172,11 @@ class Budgets(unittest.TestCase):
                     if faults(large) == faults(small):
                         gain = objective(small, "before") - objective(small)
                         self.assertLessEqual(objective(large), objective(small) + abs(gain) / 10 + 1)
+
+    def test_a_limit_that_the_plan_keeps_changes_nothing(self):
+        for seed in seeds():
+            cluster = random_cluster(random.Random(seed), 0.45)
+            self.assertEqual(plan_of(cluster, COST, "--max-time=100h")["steps"], plan_of(cluster, COST)["steps"], seed)
 
     def test_no_plan_is_further_from_the_goals_than_a_repair(self):
         for seed in seeds():

@@ -26,6 +26,7 @@ SCENARIOS = {
     "guide-package": partial(guide.follow, guide.install_package),
     "allocation": allocation.allocate,
     "rebalance": rebalance.compare,
+    "headroom": rebalance.headroom,
     "estimate": rebalance.estimate,
 }
 

@@ -153,7 +153,7 @@ OptionTable aim_table(SearchWish& w) {
       {"keep", "hbal", kLimitHeading, InPlan::Recorded,
        field::parsed(w.keep_seconds, "TIME", "string", set_time), "with --since: ignore plan files older than TIME (7d, 12h or seconds)"},
       {"repair", "hbal", common(kTaskHeading), InPlan::Recorded,
-       field::flag(w.repair), "only fix all broken rules, with the quickest moves"},
+       field::flag(w.repair), "only fix violations, with the quickest moves"},
       {"recover", "hbal", common(kTaskHeading), InPlan::Recorded,
        field::flag(w.recover), "after a crash: start the instances that are down, then restore the mirrors"},
       {"only-above", "hbal", kTaskHeading, InPlan::Recorded,

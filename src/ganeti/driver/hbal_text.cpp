@@ -120,7 +120,7 @@ struct AimWording {
   }
 
   AimLines operator()(const aim::Repair& /*aim*/) const {
-    AimLines lines{.heading = "Looking for the quickest moves that fix all broken rules...\n"};
+    AimLines lines{.heading = "Looking for the quickest moves that fix all violations...\n"};
     const RepairTask task{cluster, part, request.options};
     if (plan.is_settled) {
       lines.after_notes = "Solution length=0\n";

@@ -142,7 +142,16 @@ class AimSearch {
 
   Result<AimResult> operator()(const aim::Relief& aim) const {
     const MoveProblem problem = held(problem_);
-    return found(mend_within(problem, *threshold_goal(problem.cluster, aim.levels)));
+    const auto goal = threshold_goal(problem.cluster, aim.levels);
+
+    // The last steps can make room for more, which would otherwise wait for the next run.
+    BalanceResult plan = problem.empty_plan();
+    for (bool has_gained = true; has_gained;) {
+      BalanceResult more = mend_within(problem.after(plan), *goal);
+      has_gained = !more.steps.empty();
+      plan = followed_by(plan, std::move(more));
+    }
+    return found(std::move(plan));
   }
 
   Result<AimResult> operator()(const aim::EvenUnit& aim) const {

@@ -80,7 +80,7 @@ std::string reservations(const MoveProblem& problem, const ScoreTarget& target,
                                      total_copied_mib(problem.cluster, greedy.steps))
     worse.emplace_back("copies more");
   if (lacks.score > 0) worse.emplace_back("scores higher");
-  if (lacks.fixes_less) worse.emplace_back("leaves more of the faults that the score counts");
+  if (lacks.fixes_less) worse.emplace_back("fixes other problems");
   if (lacks.has_fuller_node) worse.emplace_back("leaves a node fuller");
 
   std::string text;
@@ -98,22 +98,20 @@ std::string reservations(const MoveProblem& problem, const ScoreTarget& target,
   return text;
 }
 
-std::string resource_text(const Cluster& cluster, const PeakUsage& peak) {
-  const std::string& node = cluster[peak.node].alias;
-  if (peak.resource == PeakUsage::Resource::Memory) {
-    return fmt::format("memory of {}, with its N+1 reserve{}", node,
-                       peak.has_stopped ? " and stopped instances" : "");
-  }
-  if (peak.resource == PeakUsage::Resource::Vcpus) return "vCPUs of " + node;
-  return fmt::format("{} of {}", peak.unit.is_none() ? "disk" : to_string(cluster[peak.unit]),
-                     node);
+std::string resource_name(const Cluster& cluster, const PeakUsage& peak) {
+  if (peak.resource == PeakUsage::Resource::Memory) return "memory";
+  if (peak.resource == PeakUsage::Resource::Vcpus) return "vCPUs";
+  return peak.unit.is_none() ? "disk" : to_string(cluster[peak.unit]);
 }
 
 /// Like the summary of a plan, this rounds down.
 std::string whole_percent(double share) { return fixed(std::floor(100 * share + 1e-9), 0) + " %"; }
 
 std::string peak_text(const Cluster& cluster, const PeakUsage& peak) {
-  return fmt::format("{} ({})", whole_percent(peak.share), resource_text(cluster, peak));
+  const bool is_memory = peak.resource == PeakUsage::Resource::Memory;
+  return fmt::format("{} ({} of {}{}{})", whole_percent(peak.share), resource_name(cluster, peak),
+                     cluster[peak.node].alias, is_memory ? ", with its N+1 reserve" : "",
+                     peak.has_stopped ? " and stopped instances" : "");
 }
 
 const PeakUsage& highest(const std::vector<PeakUsage>& peaks) {
@@ -148,6 +146,22 @@ std::string why_nothing_helps(const MoveProblem& problem, const PeakUsage& peak)
     return "only a copy of disks would free that space";
   return fmt::format("the allowed moves would gain too little for their time; the average is {}",
                      whole_percent(peak.mean_share));
+}
+
+/// Returns whether only the limits keep the plan from fixing more.
+bool note_postponed_repair(const MoveProblem& problem, const SearchControl& control,
+                           MovePlan& plan) {
+  const Faults left = faults_at_end(problem, plan.result.state);
+  if (!problem.budget.limits_sum() || problem.options.evacuation || left == Faults{}) return false;
+  const MoveProblem unlimited = problem.after(plan.result).within(problem.budget.unlimited());
+  const BalanceResult repair = quick_repair(unlimited, control);
+  if (!(faults_at_end(problem, repair.state) < left)) return false;
+
+  plan.notes.push_back(
+      {"BEYOND_LIMITS",
+       fmt::format("More problems could be fixed without --max-time and the other limits: {}.",
+                   effort_text(problem.cluster, repair, problem.budget.window()))});
+  return true;
 }
 
 /// The reasons for what is left name the limits of a plan only if it has a limit on its length.
@@ -270,6 +284,7 @@ void note_headroom(const MoveProblem& problem, const SearchControl& control, Mov
   const BalanceResult& result = plan.result;
   const std::vector<PeakUsage> before = Occupancy(problem, problem.start).peaks();
   if (before.empty() || (problem.options.evacuation && result.steps.empty())) return;
+  const bool postpones_repair = note_postponed_repair(problem, control, plan);
   if (!result.steps.empty()) {
     if (relieves_unit(before, Occupancy(problem, result.state).peaks()))
       plan.notes.push_back(
@@ -282,6 +297,7 @@ void note_headroom(const MoveProblem& problem, const SearchControl& control, Mov
   }
 
   plan.is_settled = true;
+  if (postpones_repair) return;
   BalanceResult unlimited;
   if (problem.budget.limits_sum())
     unlimited = worthwhile_relief(problem.within(problem.budget.unlimited()), control);
@@ -392,12 +408,16 @@ std::string fullest_node_text(const Cluster& cluster, const State& start, const 
 
   // The gain lies in another resource, if in any.
   const auto fall = [&](std::size_t i) { return before[i].share - after[i].share; };
+  const auto rank = [&](std::size_t i) {
+    return std::pair(fall(i) >= kVisibleFall, before[i].share);
+  };
   std::size_t best = 0;
   for (std::size_t i = 1; i < before.size(); ++i) {
-    if (fall(i) > fall(best)) best = i;
+    if (rank(i) > rank(best)) best = i;
   }
   if (fall(best) < kVisibleFall) return text;
-  return fmt::format("{}, and another peak from {} to {}", text, peak_text(cluster, before[best]),
+  return fmt::format("{}, and the peak of {} falls from {} to {}", text,
+                     resource_name(cluster, before[best]), whole_percent(before[best].share),
                      whole_percent(after[best].share));
 }
 

@@ -21,10 +21,8 @@
 namespace ballast::ganeti {
 namespace {
 
-// The prices, in the points of Occupancy. A copy costs far more than a live migration, because its
-// instance has no second replica meanwhile.
+// The other prices, in the points of Occupancy.
 constexpr double kPointsOfHour = 6;
-constexpr double kPointsOfCopyHour = 50;
 constexpr double kPointsOfStep = 0.2;
 constexpr double kPointsOfInterruption = 1000;
 /// The printed score is wanted at any price that the budget allows, so the time only breaks ties.

@@ -146,8 +146,11 @@ void Occupancy::read_node(NodeId id, const NodeState& state) {
 
 void Occupancy::read_units(NodeId id, const NodeState& state) {
   const Node& node = cluster_[id];
-  const auto limit_space = [](Gauge& space, double total, std::int64_t low_water_mib) {
+  const double rate_mib = problem_.budget.window().rate_mib.value_or(resync_mib(cluster_, id));
+  const auto limit_space = [&](Gauge& space, double total, std::int64_t low_water_mib) {
     if (!(total > 0)) return;
+    // The data above the level pays for its own copy, however large the unit or slow the network.
+    space.filling_points = kPointsOfCopyHour / (3600 * rate_mib);
     space.goal =
         std::min(std::ceil(total * kNearlyFullPercent / 100) - 1, total - as_double(low_water_mib));
     space.fault = kSpaceFault;
@@ -366,7 +369,10 @@ Occupancy::Sums Occupancy::sums_of(const Gauge& gauge) {
   sums.extra_points = gauge.spread_weight * (gauge.used - gauge.even) * (gauge.used - gauge.even);
   if (gauge.size > 0 && share > kCrowdedShare) {
     sums.extra_points += kCrowdedPoints * 100 * (share - kCrowdedShare);
-    if (share >= kFillingShare) sums.extra_points += kFillingPoints;
+    if (share >= kFillingShare) {
+      sums.extra_points +=
+          kFillingPoints + gauge.filling_points * (share - kFillingShare) / gauge.inverse_total;
+    }
   }
   if (gauge.used < gauge.idle)
     sums.extra_points += kIdlePoints * 100 * (gauge.idle - gauge.used) * gauge.inverse_total;

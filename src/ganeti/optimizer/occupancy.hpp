@@ -28,6 +28,10 @@ namespace ballast::ganeti {
 /// From this share on, a resource is worth relieving soon.
 inline constexpr double kFillingShare = 0.85;
 
+/// A copy costs far more than a live migration, because its instance has no second replica
+/// meanwhile.
+inline constexpr double kPointsOfCopyHour = 50;
+
 /// The points for each node that one point of the printed score, or of a rule's penalty, is worth.
 inline constexpr double kPointsOfScore = 4;
 
@@ -85,7 +89,8 @@ class Occupancy {
     double idle = 0;         ///< Less than this costs a surcharge.
     double fault = 1;        ///< what it counts to be above `goal`
     double inverse_total = 0;
-    double size = 0;  ///< 0: its share does not count
+    double size = 0;            ///< 0: its share does not count
+    double filling_points = 0;  ///< for each MiB of storage above kFillingShare
     /// A load costs `spread_weight` times the square of its distance from `even`.
     double even = 0;
     double spread_weight = 0;

@@ -31,6 +31,10 @@ constexpr std::size_t kMostInstancesForPasses = 2000;
 
 using PassSearch = std::function<BalanceResult(const MoveProblem&)>;
 
+bool is_large(const MoveProblem& problem) {
+  return problem.part.instances.size() > kMostInstancesForPasses;
+}
+
 /// The steps before the first copy, followed by the starts for which they happen to make room.
 /// None if there is no such start.
 std::optional<BalanceResult> with_further_starts(const MoveProblem& problem, BalanceResult plan) {
@@ -57,8 +61,12 @@ BalanceResult drain_plan(const MoveProblem& problem) {
     BalanceResult greedy =
         harmless_plan(order_task(rest), balance(rest.cluster, rest.start, rest.part, rest.options));
     if (left_on_offline_nodes(rest.cluster, rest.part, greedy.state) == 0) return greedy;
-    return better_drain({rest.cluster, rest.start, rest.part, rest.options, true}, greedy)
-        .value_or(greedy);
+
+    DrainTask task{rest.cluster, rest.start, rest.part, rest.options, true};
+    task.may_make = [&](const State& state, InstanceId id, Move move) {
+      return !is_needless_interruption(rest.cluster, state, id, move);
+    };
+    return better_drain(task, greedy).value_or(greedy);
   });
 }
 
@@ -81,9 +89,8 @@ std::optional<BalanceResult> without_detours(const MoveProblem& problem,
 void finish_passes(const MoveProblem& problem, BalanceResult plan, const PassSearch& pass,
                    Contest& contest) {
   contest.offer(plan);
-  const bool is_large = problem.part.instances.size() > kMostInstancesForPasses;
   for (int count = 1; count < kMostPasses && !plan.steps.empty(); ++count) {
-    if (is_large && !contest.leaves_faults()) break;
+    if (is_large(problem) && !contest.leaves_faults()) break;
     BalanceResult more = pass(problem.after(plan));
     if (more.steps.empty()) break;
     plan = followed_by(plan, std::move(more));
@@ -255,6 +262,26 @@ BalanceResult best_relief(const MoveProblem& problem, const SearchControl& contr
   return contest.best();
 }
 
+BalanceResult headroom_passes(const MoveProblem& problem, const Cluster& held,
+                              const SearchControl& control) {
+  const auto pass = [&](const MoveProblem& rest) { return headroom_pass(rest, held, control); };
+  BalanceResult first = pass(problem);
+
+  // If the limits spread the work over several runs, the gain of all of them counts.
+  const MoveProblem searched = problem.with_cluster(held);
+  if (first.steps.empty() && problem.budget.limits_sum()) {
+    first = best_relief(searched, control, false);
+    if (!first.steps.empty() &&
+        best_relief(searched.within(problem.budget.renewed()), control, true).steps.empty())
+      return problem.empty_plan();
+    return first;
+  }
+
+  Contest contest(problem, congestion_of(problem, false));
+  finish_passes(problem, std::move(first), pass, contest);
+  return contest.best();
+}
+
 }  // namespace
 
 BalanceResult urgent_steps(const MoveProblem& problem, bool with_mirrors) {
@@ -299,21 +326,15 @@ BalanceResult worthwhile_relief(const MoveProblem& problem, const SearchControl&
 
 BalanceResult rebalance_for_headroom(const MoveProblem& problem, const Cluster& held,
                                      const SearchControl& control) {
-  const auto pass = [&](const MoveProblem& rest) { return headroom_pass(rest, held, control); };
-  BalanceResult first = pass(problem);
+  if (!problem.budget.limits_sum() || is_large(problem))
+    return headroom_passes(problem, held, control);
 
-  // If the limits spread the work over several runs, the gain of all of them counts.
-  const MoveProblem searched = problem.with_cluster(held);
-  if (first.steps.empty() && problem.budget.limits_sum()) {
-    first = best_relief(searched, control, false);
-    if (!first.steps.empty() &&
-        worthwhile_relief(searched.within(problem.budget.renewed()), control).steps.empty())
-      return problem.empty_plan();
-    return first;
-  }
-
+  // A limit that the best plan keeps anyway must not lead the search elsewhere.
+  BalanceResult unlimited =
+      headroom_passes(problem.within(problem.budget.unlimited()), held, control);
   Contest contest(problem, congestion_of(problem, false));
-  finish_passes(problem, std::move(first), pass, contest);
+  if (contest.offer(unlimited) && !contest.leaves_faults()) return unlimited;
+  contest.offer(headroom_passes(problem, held, control));
   return contest.best();
 }
 

@@ -22,6 +22,8 @@
 namespace ballast::ganeti {
 namespace {
 
+constexpr double kLeastPrintedGain = 5e-9;
+
 /// Everything that one step's description reads.
 struct Scene {
   const Cluster& cluster;
@@ -42,9 +44,8 @@ plan::Step step_of(const Scene& scene, std::size_t index, NodeUse& use) {
   out.reason.code = "BALANCE";
   out.reason.text = fmt::format("lowers the score by {}, mostly through {}", fixed(reason.gain, 8),
                                 reason_text(cluster, reason));
-  if (reason.gain < 0)
-    out.reason.text = fmt::format("raises the score by {}, but serves the aim of the whole plan",
-                                  fixed(-reason.gain, 8));
+  if (reason.gain < kLeastPrintedGain)
+    out.reason.text = "does not lower the score, but serves the aim of the whole plan";
   if (!step.purpose.empty()) {
     out.reason.code = "REPAIR";
     out.reason.text = step.purpose;

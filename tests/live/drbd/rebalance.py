@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""Two nodes are full and two are new. `compare` balances them with htools and with --minimize, and `estimate` times the default plan."""
+"""Two nodes are full and two are new. `compare` balances them with htools and with --minimize=time, `headroom` with --minimize=cost,
+and `estimate` times the default plan."""
 import json
 import time
 
@@ -60,6 +61,18 @@ def compare(cluster, programs, random):
         for hbal in ("hbal --minimize=time", HTOOLS_HBAL):
             create(cluster, programs, sizes)
             say(f"{hbal} -X: {balance(cluster, hbal):.0f} s")
+    finally:
+        restore(cluster)
+
+
+def headroom(cluster, programs, random):
+    sizes = random.choices(DISK_MIB, k=INSTANCES)
+    try:
+        create(cluster, programs, sizes)
+        seconds = balance(cluster, "hbal --minimize=cost --max-time=1h --save-plan=plan.json")
+        say(f"disks of {sizes} MiB, {seconds:.0f} s: {json.loads(cluster.must('cat plan.json'))['headline']}")
+        again = json.loads(cluster.must("hbal -L -G default --minimize=cost --max-time=1h --json --output=again.json >/dev/null && cat again.json"))
+        require(not again["steps"], f"a second run has more to do: {again['headline']}")
     finally:
         restore(cluster)
 
