@@ -351,7 +351,7 @@ BalanceResult rebalance_for_score(const MoveProblem& problem, const Cluster& hel
 
   // The balancing can make a repair possible, which would otherwise wait for the next run.
   for (int count = 1; count < kMostPasses && !problem.options.evacuation; ++count) {
-    const BalanceResult best = contest.best();
+    const BalanceResult& best = contest.best();
     if (best.steps.empty() || !contest.leaves_faults() || !openings.try_repair_after(best)) break;
   }
   return contest.best();
