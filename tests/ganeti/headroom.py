@@ -71,7 +71,7 @@ def objective(plan, moment="after"):
 
     points = len(nodes) * 100 * (sum(share**5 for share in shares) / len(nodes)) ** 0.2
     points += sum(400 * max(0, share - 0.8) + 30 * (share >= 0.85) for share in shares)
-    points += sum(50 * max(0, gauge["used"] - 0.85 * gauge["total"]) / (3600 * 40 * 2**20) for row in gauges[1:] for gauge in row)
+    points += sum(1.5 * 50 * max(0, gauge["used"] - 0.9 * gauge["total"]) / (3600 * 40 * 2**20) for row in gauges[1:] for gauge in row)
     points += sum(700 * max(0, sum(row) / len(row) / 4 - share) for row in plain for share in row)
     points += sum(8 * (node["primaries"] / mean - 1) ** 2 for node in nodes)
     steps = plan["steps"] if moment == "after" else []
@@ -113,7 +113,7 @@ class Headroom(unittest.TestCase):
         self.assertEqual(len(plan_of(cluster, COST, "-l1")["steps"]), 1)
 
     def test_a_filling_unit_is_relieved_however_long_the_copy_takes(self):
-        cluster = cluster_of("abcd", **{f"vm{i}": guest(1, *("ab", "ac", "ad")[i % 3], 62) for i in range(15)}).without()
+        cluster = cluster_of("abcd", **{f"vm{i}": guest(1, *("ab", "ac", "ad")[i % 3], 31) for i in range(30)}).without()
         plan = plan_of(cluster, COST, "--rate=2")
         self.assertGreater(after(cluster, plan).free_space("a", "hdd"), cluster.free_space("a", "hdd"))
 

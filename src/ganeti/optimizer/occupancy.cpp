@@ -32,6 +32,10 @@ constexpr double kCrowdedShare = 0.8;
 constexpr double kCrowdedPoints = 4;
 /// These are charged once, from kFillingShare on.
 constexpr double kFillingPoints = 30;
+/// The data above this share costs a multiple of its own copy, so that a unit is relieved however
+/// large it is and however slow the network is.
+constexpr double kUrgentShare = 0.9;
+constexpr double kUrgentCopies = 1.5;
 /// Memory or a unit is idle below this fraction of its mean share.
 constexpr double kIdleFraction = 1.0 / 4;
 constexpr double kIdlePoints = 7;
@@ -149,8 +153,7 @@ void Occupancy::read_units(NodeId id, const NodeState& state) {
   const double rate_mib = problem_.budget.window().rate_mib.value_or(resync_mib(cluster_, id));
   const auto limit_space = [&](Gauge& space, double total, std::int64_t low_water_mib) {
     if (!(total > 0)) return;
-    // The data above the level pays for its own copy, however large the unit or slow the network.
-    space.filling_points = kPointsOfCopyHour / (3600 * rate_mib);
+    space.urgent_points = kUrgentCopies * kPointsOfCopyHour / (3600 * rate_mib);
     space.goal =
         std::min(std::ceil(total * kNearlyFullPercent / 100) - 1, total - as_double(low_water_mib));
     space.fault = kSpaceFault;
@@ -369,10 +372,9 @@ Occupancy::Sums Occupancy::sums_of(const Gauge& gauge) {
   sums.extra_points = gauge.spread_weight * (gauge.used - gauge.even) * (gauge.used - gauge.even);
   if (gauge.size > 0 && share > kCrowdedShare) {
     sums.extra_points += kCrowdedPoints * 100 * (share - kCrowdedShare);
-    if (share >= kFillingShare) {
-      sums.extra_points +=
-          kFillingPoints + gauge.filling_points * (share - kFillingShare) / gauge.inverse_total;
-    }
+    if (share >= kFillingShare) sums.extra_points += kFillingPoints;
+    if (share > kUrgentShare)
+      sums.extra_points += gauge.urgent_points * (share - kUrgentShare) / gauge.inverse_total;
   }
   if (gauge.used < gauge.idle)
     sums.extra_points += kIdlePoints * 100 * (gauge.idle - gauge.used) * gauge.inverse_total;

@@ -89,8 +89,8 @@ class Occupancy {
     double idle = 0;         ///< Less than this costs a surcharge.
     double fault = 1;        ///< what it counts to be above `goal`
     double inverse_total = 0;
-    double size = 0;            ///< 0: its share does not count
-    double filling_points = 0;  ///< for each MiB of storage above kFillingShare
+    double size = 0;           ///< 0: its share does not count
+    double urgent_points = 0;  ///< for each MiB of storage that is nearly full
     /// A load costs `spread_weight` times the square of its distance from `even`.
     double even = 0;
     double spread_weight = 0;
