@@ -367,7 +367,9 @@ std::optional<InstanceSize> CapacityFiller::fit_by(FailReason reason, const Inst
     }
     tried.push_back(*next);
     const auto smaller = shrunk(*next, reason);
-    if (!smaller || (tried.size() == kLongDescent && !may_fit_by(reason, *next))) break;
+    if (!smaller) break;
+    if (tried.size() == kLongDescent && !(may_fit_by(reason, *next) && may_pass_by(reason, *next)))
+      break;
     const Attempt attempt = ask(*next);
     if (attempt.placed) found = *next;
     if (attempt.placed || attempt.failures[static_cast<std::size_t>(reason)] == 0) break;
@@ -393,6 +395,21 @@ bool CapacityFiller::may_fit_by(FailReason reason, InstanceSize size) const {
     after = state()[node];
     if (is_primary || !add_secondary(cluster_, node, after, ref, {}, Checks::All)) ++usable;
     if (has_primary && usable >= (is_mirrored() ? 2 : 1)) return true;
+  }
+  return false;
+}
+
+// A smaller instance leaves more room for a failure. So if the smallest one that the policy allows
+// fails the test, the larger ones need not be tried.
+bool CapacityFiller::may_pass_by(FailReason reason, const InstanceSize& size) {
+  if (!tests_pairs()) return true;
+  std::vector sizes{size};
+  while (const auto smaller = shrunk(sizes.back(), reason)) sizes.push_back(*smaller);
+
+  for (; !sizes.empty(); sizes.pop_back()) {
+    const Attempt attempt = ask(sizes.back());
+    if (attempt.placed) return true;
+    if (attempt.failures[static_cast<std::size_t>(FailReason::N1)] > 0) return false;
   }
   return false;
 }

@@ -135,6 +135,8 @@ class CapacityFiller {
   std::optional<InstanceSize> fit_by(FailReason reason, const InstanceSize& size);
   /// False if too few nodes have room however far the size shrinks for this reason.
   [[nodiscard]] bool may_fit_by(FailReason reason, InstanceSize size) const;
+  /// The same for the global N+1 test of a mirrored instance.
+  bool may_pass_by(FailReason reason, const InstanceSize& size);
   std::optional<InstanceSize> fit_by_any(const Tier& tier);
   Attempt ask(const InstanceSize& size);
   [[nodiscard]] const State& state() const { return trial_.state(); }
