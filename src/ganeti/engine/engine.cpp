@@ -230,11 +230,8 @@ Result<AimResult> find_steps(const Snapshot& snapshot, const MoveProblem& proble
                  .options = problem.options,
                  .is_optimized = !request.aims_at<aim::Greedy>(),
                  .fits = [&](const Steps& steps) { return problem.budget.allows(steps); }};
-  if (request.aims_at<aim::LeastEffort, aim::Headroom>()) {
-    task.may_make = [&](const State& state, InstanceId id, Move move) {
-      return !is_needless_interruption(problem.cluster, state, id, move);
-    };
-  }
+  if (request.aims_at<aim::LeastEffort, aim::Headroom>())
+    task.may_make = without_needless_interruptions(problem.cluster);
   if (auto better = better_drain(task, found->plan.result))
     found->plan = {.result = std::move(*better)};
   return found;

@@ -323,6 +323,12 @@ bool is_needless_interruption(const Cluster& cluster, const State& state, Instan
   });
 }
 
+MoveFilter without_needless_interruptions(const Cluster& cluster) {
+  return [&cluster](const State& state, InstanceId id, Move move) {
+    return !is_needless_interruption(cluster, state, id, move);
+  };
+}
+
 namespace {
 
 /// The effect of the move if it adds to how nearly full the storage units are.

@@ -22,6 +22,9 @@ enum class Harm : std::uint8_t {
 /// lower an N+1 shortfall.
 bool is_needless_interruption(const Cluster& cluster, const State& state, InstanceId id, Move move);
 
+/// Accepts all other moves. The cluster must outlive the filter.
+MoveFilter without_needless_interruptions(const Cluster& cluster);
+
 /// Whether a move of this kind copies while its instance or its source is down. An instance that is
 /// down starts in a step of its own, and can then migrate live.
 bool is_unsafe_copy(const Cluster& cluster, InstanceId id, MoveKind kind, const Placement& before);

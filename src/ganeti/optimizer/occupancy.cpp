@@ -150,7 +150,7 @@ void Occupancy::read_node(NodeId id, const NodeState& state) {
 
 void Occupancy::read_units(NodeId id, const NodeState& state) {
   const Node& node = cluster_[id];
-  const double rate_mib = problem_.budget.window().rate_mib.value_or(resync_mib(cluster_, id));
+  const double rate_mib = problem_.budget.copy_rate_mib(id);
   const auto limit_space = [&](Gauge& space, double total, std::int64_t low_water_mib) {
     if (!(total > 0)) return;
     space.urgent_points = kUrgentCopies * kPointsOfCopyHour / (3600 * rate_mib);

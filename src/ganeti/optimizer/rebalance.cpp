@@ -63,9 +63,7 @@ BalanceResult drain_plan(const MoveProblem& problem) {
     if (left_on_offline_nodes(rest.cluster, rest.part, greedy.state) == 0) return greedy;
 
     DrainTask task{rest.cluster, rest.start, rest.part, rest.options, true};
-    task.may_make = [&](const State& state, InstanceId id, Move move) {
-      return !is_needless_interruption(rest.cluster, state, id, move);
-    };
+    task.may_make = without_needless_interruptions(rest.cluster);
     return better_drain(task, greedy).value_or(greedy);
   });
 }

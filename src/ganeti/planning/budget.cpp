@@ -126,12 +126,15 @@ bool Budget::may_afford(InstanceId id, Move move, const Placement& before) const
 Charge Budget::charge_of(InstanceId id, MoveKind kind, const Placement& before) const {
   const MoveTime time = move_time(*cluster_, id, {kind, {}}, before, limits_.window.rate_mib);
   const std::int64_t mib = copied_mib(*cluster_, id, {kind, {}});
-  const double rate = limits_.window.rate_mib.value_or(resync_mib(*cluster_, before.primary));
   return {.mib = as_double(mib),
           .seconds = as_double(time.seconds()),
-          .serial_copy_seconds = mib > 0 ? as_double(mib) / rate : 0,
+          .serial_copy_seconds = mib > 0 ? as_double(mib) / copy_rate_mib(before.primary) : 0,
           .other_seconds = as_double(time.other_seconds),
           .is_transfer = mib > 0 || time.migrated_mib > 0};
+}
+
+double Budget::copy_rate_mib(NodeId node) const {
+  return limits_.window.rate_mib.value_or(resync_mib(*cluster_, node));
 }
 
 bool Budget::limits_effort() const {

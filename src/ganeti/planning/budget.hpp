@@ -69,6 +69,8 @@ class Budget {
   /// False if the move alone exceeds the budget.
   [[nodiscard]] bool may_afford(InstanceId id, Move move, const Placement& before) const;
   [[nodiscard]] Charge charge_of(InstanceId id, MoveKind kind, const Placement& before) const;
+  /// The MiB/s of a copy from this node.
+  [[nodiscard]] double copy_rate_mib(NodeId node) const;
 
   /// Whether the sum of the steps has a limit besides their number.
   [[nodiscard]] bool limits_effort() const;

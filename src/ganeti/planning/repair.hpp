@@ -30,7 +30,7 @@ struct MendTask {
   [[nodiscard]] std::size_t steps_left(std::size_t made) const;
 };
 
-/// mend() within a budget.
+/// The fewest moves found that reach the goal, or come nearest to it, within the budget.
 BalanceResult mend_within(const MoveProblem& problem, const Goal& goal);
 
 // The repair of all goals of goals.hpp.
