@@ -31,7 +31,6 @@ NOT_SAFE = [
     ("existing-problem", "a storage server is down", [142046, 142095, 813715, 813766, 1352976, 3014546, 3014566]),
     ("existing-problem", "the last recovery has only reached all_logs_recruited",
      [142050, 142070, 142090, 266981, 266993, 813710, 813730, 813750, 1352950, 1352970, 1352990, 3014530, 3014550, 3014570]),
-    ("existing-problem", "the status reports status_incomplete", [142052, 266961, 266970, 266996, 1352994, 3014534]),
     ("existing-problem", "a storage server lags", [266965]),
 ]
 FALSE_ALARMS = {seed for verdict, _, seeds in NOT_SAFE if verdict in judge.ALARMS for seed in seeds}

@@ -136,7 +136,7 @@ class Failures(unittest.TestCase):
         files = state("stalled-database-is-safe/input")
         self.assertIn("unavailable", texts(drain(files, 5), "danger"))
         self.assertFalse(run(files, "analyze")["summary"]["commits"])
-        for probe, verdict in (("commit", "blocked"), ("read", "blocked"), ("batch_priority_transaction_start", "existing-problem")):
+        for probe, verdict in (("commit", "blocked"), ("read", "blocked"), ("batch_priority_transaction_start", "safe")):
             self.assertEqual(drain(state("stalled-database-is-safe/control", messages=[{"name": f"{probe}_probe_timeout"}]), 5)["verdict"], verdict)
 
     def test_a_locked_database_is_an_existing_problem(self):

@@ -13,11 +13,13 @@
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/names.hpp"
+#include "fdb/backend/readers.hpp"
 
 namespace ballast::fdb {
 namespace {
 
 constexpr std::int64_t kMostServers = 10'000;  ///< of a pod; more are no numbers of servers
+constexpr std::int64_t kMostBytes = std::int64_t{1} << 60;  ///< keeps sums from overflowing
 
 /// The status writes some counts and times with a fraction, which is dropped.
 std::optional<std::int64_t> whole(const MapReader& reader, std::string_view key) {
@@ -38,6 +40,13 @@ void read_log_role(const MapReader& role, Process& process) {
   process.log_bytes_per_second += per_second(role.child("input_bytes"));
   if (const auto free = whole(role, "queue_disk_available_bytes")) process.log_free_bytes = free;
   if (const auto total = whole(role, "queue_disk_total_bytes")) process.log_total_bytes = total;
+
+  // The generations share their files.
+  const auto bytes = [&](std::string_view key) {
+    return std::clamp<std::int64_t>(whole(role, key).value_or(0), 0, kMostBytes);
+  };
+  process.log_file_bytes = std::max(process.log_file_bytes,
+                                    bytes("kvstore_used_bytes") + bytes("queue_disk_used_bytes"));
 }
 
 void read_roles(const MapReader& node, Process& process) {
@@ -104,6 +113,9 @@ Process read_process(const MapReader& node, Time now) {
   if (const auto uptime = whole(node, "uptime_seconds")) process.started = now - *uptime;
   process.disk_free_bytes = whole(disk, "free_bytes");
   process.disk_total_bytes = whole(disk, "total_bytes");
+  process.disk_writes = disk.child("writes").value("counter").as_double().value_or(0);
+  process.disk_writes_per_second = per_second(disk.child("writes"));
+  process.disk_id = locality.string("disk_id");
   for (const MapReader& message : node.children("messages")) {
     const std::string kind = message.string("name");
     process.has_io_error = process.has_io_error || kind == "io_error" || kind == "io_timeout";
@@ -236,12 +248,20 @@ void read_data(const MapReader& data, Database& db) {
   db.data_is_healthy = data.child("state").flag("healthy", true);
   db.is_healing = data.child("state").string("name") == "healing";
   for (const char* key : {"in_flight_bytes", "in_queue_bytes"}) {
-    constexpr std::int64_t kMostBytes = std::int64_t{1} << 60;  // keeps the sum from overflowing
     db.moving_bytes +=
         std::clamp<std::int64_t>(whole(data.child("moving_data"), key).value_or(0), 0, kMostBytes);
   }
-  if (data.find("team_trackers") != nullptr) db.replicas_remaining.emplace();
-  for (const MapReader& tracker : data.children("team_trackers")) {
+
+  // FoundationDB 6.2 counts the replicas only if some are missing.
+  const auto trackers = data.children("team_trackers");
+  const auto omits_count = [](const MapReader& tracker) {
+    const MapReader state = tracker.child("state");
+    return state.flag("healthy") && !state.has("min_replicas_remaining");
+  };
+  if (data.find("team_trackers") != nullptr &&
+      (trackers.empty() || !std::ranges::all_of(trackers, omits_count)))
+    db.replicas_remaining.emplace();
+  for (const MapReader& tracker : trackers) {
     if (const auto least = whole(tracker.child("state"), "min_replicas_remaining"))
       db.replicas_remaining->push_back(static_cast<int>(*least));
   }
@@ -320,6 +340,7 @@ void discount_past_recovery(const MapReader& section, Database& db, Time now) {
     return;
   db.is_available = true;
   db.recovery_state = "accepting_commits";
+  db.recovery_need.clear();
   db.recovered_at = now;
 }
 
@@ -337,6 +358,17 @@ void read_live_configuration(const MapReader& configuration, Cluster& cluster) {
   }
 }
 
+void read_messages(const MapReader& section, Database& db) {
+  for (const MapReader& message : section.children("messages")) {
+    const std::string name = message.string("name");
+    db.messages.insert(name);
+    for (const MapReader& issue : message.children("issues"))
+      db.message_details[name].push_back(issue.string("name"));
+    for (const MapReader& reason : message.children("reasons"))
+      db.message_details[name].push_back(reason.string("description"));
+  }
+}
+
 void read_cluster_section(const MapReader& section, Database& db, Time now) {
   const MapReader recovery = section.child("recovery_state");
   if (const auto age = whole(recovery, "seconds_since_last_recovered"))
@@ -344,6 +376,7 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
   if (const auto count = whole(recovery, "active_generations"))
     db.active_generations = static_cast<int>(*count);
   db.recovery_state = recovery.string("name");
+  db.recovery_need = read_recovery_need(section);
   db.can_clean_bounce = section.child("bounce_impact").flag("can_clean_bounce", true);
   db.maintenance_zone = section.string("maintenance_zone");
   if (db.maintenance_zone == "0") db.maintenance_zone.clear();
@@ -362,8 +395,7 @@ void read_cluster_section(const MapReader& section, Database& db, Time now) {
   }
   db.is_wiggling = !section.child("storage_wiggler").value("wiggle_server_ids").items().empty();
   db.active_primary = section.string("active_primary_dc");
-  for (const MapReader& message : section.children("messages"))
-    db.messages.insert(message.string("name"));
+  read_messages(section, db);
   // These flags are as serious as a message, and are reported by their keys.
   for (const char* key :
        {"data_distribution_disabled", "data_distribution_disabled_for_ss_failures"}) {

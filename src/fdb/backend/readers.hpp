@@ -128,6 +128,9 @@ Pod pod_of(const MapReader& object, const kube::ObjectMeta& metadata, ProcessCla
 std::optional<ClusterSpec> assign_fields(const Loaded& loaded, bool is_seed,
                                          const std::vector<std::string>& sets, doc::Tree& spec);
 
+/// What the recovery waits for, from the section `cluster` of the status. Empty if it is not known.
+std::string read_recovery_need(const MapReader& section);
+
 using LoadResult = tl::expected<Loaded, std::vector<Diagnostic>>;
 
 /// Like load(), but it ignores what the request says about files and the clock.

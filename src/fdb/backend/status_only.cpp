@@ -6,45 +6,38 @@
 // group, pod or volume that would have to be invented, and the assessment of a state is the one
 // that every other answer uses. The spec only repeats how the database is configured.
 #include <algorithm>
-#include <cstdlib>
 #include <map>
+#include <tuple>
 
 #include "ballast/core/find.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/names.hpp"
+#include "fdb/backend/disks.hpp"
 #include "fdb/backend/readers.hpp"
 #include "operators/input/sources.hpp"
 
 namespace ballast::fdb {
 namespace {
 
-/// The status names no disk, and the processes measure theirs at slightly different times.
-bool may_share_disk(const Process& first, const Process& second) {
-  const std::int64_t total = first.disk_total_bytes.value_or(0);
-  const double gap = static_cast<double>(first.disk_free_bytes.value_or(0)) -
-                     static_cast<double>(second.disk_free_bytes.value_or(0));
-  return first.process_class == ProcessClass::Storage &&
-         second.process_class == ProcessClass::Storage && first.machine == second.machine &&
-         total > 0 && second.disk_total_bytes == total &&
-         std::abs(gap) <= static_cast<double>(total) / 1000;
-}
-
-/// Only the operator gives a process an instance ID, so any other is named by its address. As in a
-/// pod, the processes on one disk share a name, so that its free space counts once.
+/// Only the operator gives a process an instance ID, which also stands for the volume of its pod.
+/// Any other process is named by its address.
 void name_processes(std::vector<ForeignProcess>& processes) {
-  std::vector<const ForeignProcess*> named;
+  std::vector<Process*> loose;
   for (ForeignProcess& other : processes) {
-    const Process& process = other.process;
+    Process& process = other.process;
     if (!other.group.empty() || process.zone.empty() || process.addresses.empty()) continue;
-
-    const auto neighbor = std::ranges::find_if(named, [&](const ForeignProcess* first) {
-      return may_share_disk(first->process, process);
-    });
-    other.group =
-        neighbor == named.end() ? to_string(process.addresses.front()) : (*neighbor)->group;
-    named.push_back(&other);
+    other.group = to_string(process.addresses.front());
+    loose.push_back(&process);
   }
-  std::ranges::stable_sort(processes, {}, &ForeignProcess::group);
+  identify_disks(std::move(loose));
+
+  // The processes of a disk stand together, and the first one stands for the disk.
+  std::ranges::stable_sort(processes, {}, [](const ForeignProcess& other) {
+    const Process& process = other.process;
+    const bool is_loose = !process.disk.empty();
+    return std::tuple(is_loose ? process.disk : other.group, is_loose && !process.has_storage_role,
+                      other.group);
+  });
 }
 
 void describe_by_status(Cluster& cluster) {

@@ -15,6 +15,7 @@
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "ballast/fdb/simulation/space.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/checks/status_messages.hpp"
 #include "fdb/simulation/database/logs.hpp"
 #include "fdb/simulation/operator/flags.hpp"
 
@@ -96,20 +97,28 @@ judge::Pod judged_pod(const World& world, const Member& group) {
   return pod;
 }
 
+/// The assessment counts a zone under maintenance as down even while its processes run.
+bool is_readable_now(const Examined& at) {
+  if (at.state.is_readable || at.db.maintenance_zone.empty()) return at.state.is_readable;
+  World running = at.world;
+  running.db.maintenance_zone.clear();
+  return assess(running, workers_of(running)).is_readable;
+}
+
 void find_outage(const Examined& at, judge::Conditions& found) {
   if (is_seen_working(at.db)) return;
   if (!at.db.is_available) {
     found.push_back({unavailable_text(at.db), {}, "repair that first"});
   } else if (!at.state.outage.empty()) {
     found.push_back({at.state.outage, {}, "repair that first"});
-  } else if (at.db.is_given && !at.state.is_readable) {
+  } else if (at.db.is_given && !is_readable_now(at)) {
     found.push_back({.text = "more zones are down than the database tolerates",
                      .codes = {"unavailable", "degraded"}});
   }
 }
 
 void find_excess_failures(const Examined& at, judge::Conditions& found) {
-  if (is_seen_working(at.db) && !at.state.is_readable)
+  if (is_seen_working(at.db) && !is_readable_now(at))
     found.push_back(
         {"the database commits, but has more failures than it is sure to survive, so some data may "
          "be unreadable",
@@ -156,11 +165,47 @@ bool awaits_new_coordinators(const Examined& at) {
   return !lacks_fault_tolerance(later);
 }
 
+/// Whether the status alone shows that the zone under maintenance is down, and nothing else. It
+/// omits the stopped processes, but a failed storage server elsewhere would end the maintenance.
+bool lacks_only_maintained_zone(const Examined& at) {
+  if (!is_status_only(*at.world.snapshot) || at.db.maintenance_zone.empty() ||
+      !at.db.data_is_healthy || !at.state.is_readable)
+    return false;
+  const Workers workers = workers_of(at.world);
+  if (contains(workers, at.db.maintenance_zone, &Worker::zone)) return false;
+
+  const auto lost = filtered(at.db.coordinators, std::not_fn(&CoordinatorState::is_reachable));
+  const auto is_beside_lost = [&](const Worker& worker) {
+    return contains(worker.process->addresses, lost.front().address.host, &Address::host);
+  };
+  return lost.empty() || (lost.size() == 1 && std::ranges::none_of(workers, is_beside_lost));
+}
+
+/// A clause for each region of which the status lists no process, although it lists another's.
+std::string lost_regions(const Examined& at) {
+  const auto centers = filtered(workers_of(at.world), &Worker::is_up, &Worker::center);
+  const auto pools = pools_of(live_configuration(at.db, at.world.spec), at.db);
+  const auto runs = [&](const ReplicaPool& pool) { return contains(centers, pool.region); };
+  if (!at.db.is_given || !at.db.lists_processes || std::ranges::none_of(pools, runs)) return "";
+
+  std::string text;
+  for (const ReplicaPool& pool : pools) {
+    if (pool.kind == Replicas::Storage && !runs(pool))
+      text += fmt::format("region {} has no running process; ", pool.region);
+  }
+  return text;
+}
+
 void find_missing_replicas(const Examined& at, judge::Conditions& found) {
-  if (!at.db.is_available || awaits_new_coordinators(at)) return;
+  if (!at.db.is_available || awaits_new_coordinators(at) || lacks_only_maintained_zone(at)) return;
   if (!at.state.missing.empty())
-    return found.push_back(with_role(at.world, {at.state.missing, absent_groups(at)}));
+    return found.push_back(
+        with_role(at.world, {lost_regions(at) + at.state.missing, absent_groups(at)}));
+
   std::vector<std::string> down = at.state.down;
+  for (const Worker& worker : workers_of(at.world)) {
+    if (worker.group == nullptr && worker.is_up) std::erase(down, worker.id);
+  }
   const auto keeps_data = [](const auto& one) { return one.has_storage_role || one.has_log_role; };
   for (const Member& group : at.world.groups) {
     const judge::Pod pod = judged_pod(at.world, group);
@@ -188,7 +233,8 @@ void find_unverified_replicas(const Examined& at, judge::Conditions& found) {
 void find_low_tolerance(const Examined& at, judge::Conditions& found) {
   // Beyond this, the operator restarts and reconfigures nothing either.
   constexpr int kMostGenerations = 10;
-  if (at.state.missing.empty() && at.state.down.empty() && !at.state.lack.empty())
+  if (at.state.missing.empty() && at.state.down.empty() && !at.state.lack.empty() &&
+      !at.state.is_small)
     found.push_back({at.state.lack});
   if (at.db.active_generations > kMostGenerations)
     found.push_back({fmt::format("recoveries do not finish, and have left {} generations of logs",
@@ -218,6 +264,12 @@ void find_healing(const Examined& at, judge::Conditions& found) {
 void find_maintenance(const Examined& at, judge::Conditions& found) {
   const std::string& zone = at.db.maintenance_zone;
   if (zone.empty()) return;
+  if (!at.state.missing.empty() && lacks_only_maintained_zone(at))
+    return found.push_back(
+        {fmt::format("zone {} is under maintenance, and its processes are down", zone),
+         {},
+         "when they are back, run maintenance off in fdbcli"});
+
   const auto is_there = [&](const Worker& one) { return one.zone == zone; };
   found.push_back(
       {fmt::format("zone {} is under maintenance", zone),
@@ -261,7 +313,9 @@ void find_exhausted_space(const Examined& at, judge::Conditions& found) {
 void find_low_log_space(const Examined& at, judge::Conditions& found) {
   std::vector<std::string> full;
   for (const Worker& one : snapshot_workers(*at.world.snapshot)) {
-    if (one.process != nullptr && is_log_class(one.process_class) &&
+    const bool is_for_logs = is_log_class(one.process_class) ||
+                             (one.process_class == ProcessClass::Unset && one.holds_log);
+    if (one.process != nullptr && is_for_logs &&
         free_share(*one.process).value_or(1) < 1 - kDangerousShare)
       append_once(full, std::string(one.id));
   }
@@ -441,13 +495,17 @@ void find_unsettled(const Examined& at, judge::Conditions& found) {
   if (const double lag = db.durability_lag_seconds.value_or(0);
       lag > kMostLag && db.data_lag_seconds.value_or(0) <= kMostLag)
     note("lag", fmt::format("a storage server lags by {:.0f} s in writing to its disk", lag));
-  if (db.is_available && !db.recovery_state.empty() && db.recovery_state != "fully_recovered")
-    note("recovery-state", "the recovery state is " + db.recovery_state);
+  if (db.is_available && !unfinished_recovery(db).empty())
+    note("recovery-state", unfinished_recovery(db));
+  // Without an operator, any layout that survives a failure is the owner's choice.
+  if (at.state.is_small && (db.zone_failures == 0 || !is_status_only(*at.world.snapshot)))
+    found.push_back({.text = at.state.lack + ", because it has too few zones or coordinators",
+                     .codes = {"degraded", "degraded"}});
   if (db.degraded_processes > 0)
     note("status-message",
          fmt::format("processes that are degraded or report errors: {}", db.degraded_processes));
-  if (!db.messages.empty())
-    note("status-message", "the status reports " + joined(db.messages, ", "));
+  if (const auto messages = serious_messages(db); !messages.empty())
+    note("status-message", "the status reports " + joined(messages, ", "));
   add_group_conditions(
       at.world, {Condition::ProcessHasHighRunLoopBusy, Condition::NodeTaintReplacing}, found);
 }
@@ -512,7 +570,8 @@ std::vector<judge::Pod> judged_processes(const World& world) {
   std::vector<judge::Pod> pods;
   for (const Worker& worker : workers_of(world)) {
     const std::string id(worker.id);
-    if (worker.owns_disk) pods.push_back({id, id, std::string(name(worker.process_class))});
+    if (pods.empty() || pods.back().id != id)
+      pods.push_back({id, id, std::string(name(worker.process_class))});
     judge::Pod& pod = pods.back();
     pod.node = node_of(worker);
     pod.holds_data = pod.holds_data || worker.holds_data;
@@ -530,6 +589,12 @@ judge::State judged_state(const Examined& at) {
   judge::State state{plan::System::Fdb, snapshot.name_space, snapshot.now};
   state.doubts = snapshot.disagreements;
   state.assumptions = snapshot.assumptions;
+  if (const std::string mode = unmodelled_mode(snapshot.database); !mode.empty())
+    state.assumptions.push_back(
+        {"mode-not-modelled",
+         fmt::format("the replicas and logs are placed as the mode {} requires "
+                     "(hfdb does not model it)",
+                     mode)});
   if (is_status_only(snapshot)) {
     state.is_database_only = true;
     state.pods = judged_processes(world);

@@ -26,6 +26,7 @@
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/resilience.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/checks/status_messages.hpp"
 #include "fdb/checks/survival.hpp"
 #include "fdb/checks/warnings.hpp"
 #include "operators/rules/diff.hpp"
@@ -164,6 +165,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   check_against_running(list, plan);
   set_headline(snapshot, desired, simulation, "", plan);
   judge::judge_edit(diagnose(list.start(), {}), plan);
+  add_everyday_messages(snapshot.database, plan);
   if (restores_tolerance(snapshot, simulation, plan)) {
     plan.notes.push_back({"tolerance-restored",
                           "the failed process groups are removed or replaced, which restores the "

@@ -113,6 +113,8 @@ Analysis analysis_of(const World& now, const Simulation& rest,
   result.commits = state.commits || is_seen_working(db);
   result.is_readable = state.is_readable || is_seen_working(db);
   result.zone_failures = state.is_readable ? std::max(0, state.zone_failures) : 0;
+  if (!unmodelled_mode(db).empty())
+    result.zone_failures = std::max(0, db.zone_failures.value_or(0));
   result.replication = state.missing;
   if (state.missing.empty() && db.replicas_remaining == std::vector<int>())
     result.replication = "not known, because the data distributor is starting";

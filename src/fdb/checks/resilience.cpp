@@ -245,6 +245,9 @@ operators::Resilience resilience_of(const World& world) {
   operators::Resilience found{
       .hosts = 0, .data_bytes = world.replica.stored, .fullest = state.fullest_disk()};
   found.is_degraded = !state.down.empty() || !state.missing.empty() || !state.is_readable;
+  if (!unmodelled_mode(world.db).empty())
+    return {.fullest = found.fullest, .is_degraded = found.is_degraded};
+
   if (world.db.lists_processes) found.headroom = storage_headroom(world, workers);
   const Availability now(world, workers);
   if (!state.is_readable || !now.loss().empty()) return found;

@@ -247,6 +247,10 @@ void warn_of_early_restarts(WarningList& list) {
   if (is_reported) warn_of_restarts(early_restarts(list, states), plan::Severity::Danger);
   // Without any margin, the restart of one zone can stop the database.
   const auto has_more_down = [&](const PlanState& one) {
+    // The assessment knows all about a small layout, and about the zone under maintenance.
+    const bool is_explained = start.is_small || (!db.maintenance_zone.empty() &&
+                                                 one.assessment->down_zones <= start.down_zones);
+    if (is_explained && one.assessment->is_readable) return false;
     return !one.assessment->lack.empty() &&
            !std::ranges::all_of(one.assessment->down,
                                 [&](const auto& id) { return contains(start.down, id); });

@@ -79,8 +79,7 @@ engine::Answer simulate_question(const engine::InputSet& inputs, const engine::R
   if (const auto assumption = engine::old_input_assumption(inputs, request, collected))
     snapshot.assumptions.push_back(*assumption);
 
-  engine::Answer response = std::visit(
-      [&](const auto& question) { return respond(*cluster, question); }, request.question);
+  engine::Answer response = respond_for_any_disks(*cluster);
   if (!response) return response;
   response->notes = input_notes(snapshot);
   for (const Loaded& peer : cluster->peers) append_all(response->notes, input_notes(peer.snapshot));

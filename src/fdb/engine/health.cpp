@@ -13,6 +13,7 @@
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/resilience.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/checks/status_messages.hpp"
 #include "fdb/engine/questions.hpp"
 #include "fdb/simulation/database/replication.hpp"
 #include "operators/engine/progress.hpp"
@@ -62,6 +63,22 @@ std::string fact_lines(const Analysis& analysis, const std::string& unit, bool h
   if (has_operator && analysis.steps == 0 && analysis.blocked.empty() && analysis.left.empty())
     text += status_line("reconciled", "yes");
   return text;
+}
+
+/// Adds what the status says besides its problems, both as lines and as notes of the document.
+void add_status_notes(const Database& db, operators::HealthReport& health) {
+  if (const std::string mode = unmodelled_mode(db); !mode.empty()) {
+    std::string text = fmt::format("not known, because hfdb does not model the mode {}", mode);
+    if (db.zone_failures)
+      text += fmt::format("; FoundationDB reports that it tolerates {}",
+                          counted(std::int64_t{*db.zone_failures}, "zone failure"));
+    health.facts += operators::status_line("survives", text);
+  }
+
+  for (const std::string& text : everyday_messages(db)) {
+    health.facts += operators::status_line("note", text);
+    health.document.findings.push_back({Severity::Note, "status-message", text});
+  }
 }
 
 /// Since when each unhealthy process group has been so, and when the operator replaces it.
@@ -278,6 +295,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& quest
       .tables = [analysis] { return analysis.classes.empty() ? "" : "\n" + class_table(analysis); },
       .resilience = resilience,
       .has_progress = question.has_progress};
+  add_status_notes(snapshot.database, health);
   if (question.has_progress && has_operator)
     health.progress = operators::add_progress(rest->plan, activity_of(analysis, now, rest->plan),
                                               health.document);

@@ -51,6 +51,9 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Roll& roll);
 engine::Answer respond(const LoadedCluster& cluster, const engine::JoinPool& join);
 engine::Answer respond(const LoadedCluster& cluster, const engine::Health& question);
 
+/// Answers the request's question, for each way in which the processes may share disks.
+engine::Answer respond_for_any_disks(const LoadedCluster& cluster);
+
 /// What was read under another name, or kept without being understood.
 std::vector<Remark> input_notes(const Cluster& snapshot);
 

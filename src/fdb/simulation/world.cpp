@@ -397,6 +397,8 @@ void World::delay_pass(std::int64_t delay) { pass.delay = std::max(pass.delay, d
 std::string unavailable_text(const Database& db) {
   const std::string text = "the database is not available";
   if (!db.quorum_reachable) return text + ": a majority of the coordinators is unreachable";
+  if (const std::string recovery = unfinished_recovery(db); !recovery.empty())
+    return text + ": " + recovery;
   if (db.client_message == "no_cluster_controller")
     return text + ": it has no cluster controller (fdbcli reports no_cluster_controller)";
   return db.client_message.empty() ? text : text + ": fdbcli reports " + db.client_message;

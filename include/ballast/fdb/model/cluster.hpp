@@ -113,6 +113,12 @@ struct Process {
   bool has_commit_role{};  ///< the status shows such a role, besides a log or the data distributor
   double log_bytes_per_second{};                                    ///< that its logs receive
   std::optional<std::int64_t> log_free_bytes{}, log_total_bytes{};  ///< of the disk of its logs
+  std::int64_t log_file_bytes{};
+  double disk_writes{}, disk_writes_per_second{};  ///< of the whole device; 0 if not reported
+  std::string disk_id{};                           ///< the locality, which only a user sets
+  /// Equal for the processes that share a disk. If it is empty, the process group stands for it.
+  std::string disk{};
+  bool is_disk_assumed{};  ///< the status cannot show whether that disk is shared
 
   /// A machine that is not known is told apart as its zone is.
   [[nodiscard]] const std::string& machine_or_zone() const {
@@ -289,6 +295,9 @@ struct Database {
   /// The free space of the fullest log, less the reserve at which the ratekeeper stops writes.
   std::optional<std::int64_t> log_operating_bytes{};
   std::string encryption_at_rest_mode{};  ///< empty: not reported
+  std::string recovery_need{};            ///< what the recovery in the status waits for
+  /// The issues or the reasons that the status lists for some of `messages`.
+  std::map<std::string, std::vector<std::string>> message_details{};
 };
 
 // The snapshot that is planned on.

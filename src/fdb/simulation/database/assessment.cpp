@@ -100,8 +100,14 @@ std::ptrdiff_t displaced_roles(const Workers& workers) {
 void add_present_fill(const World& world, const Workers& workers, Assessment& state) {
   const auto reports = [](const Worker& one) { return one.process != nullptr && one.holds_data; };
   for (const Store& store : stores_of(world, workers, Locality::Center, false, reports)) {
-    if (store.total > 0)
-      state.fullest = std::max(state.fullest.value_or(0), (store.data + store.other) / store.total);
+    if (store.total <= 0) continue;
+    double fill = (store.data + store.other) / store.total;
+    // The figures of a process hold even if it does not share the disk, or its files are
+    // compressed.
+    if (const Process* first = store.workers.front().process;
+        first != nullptr && !first->disk.empty())
+      fill = std::min(fill, 1 - free_share(*first).value_or(0));
+    state.fullest = std::max(state.fullest.value_or(0), fill);
   }
   for (const Worker& worker : workers) {
     if (reports(worker) && stores_in_memory(*worker.process))
@@ -109,7 +115,9 @@ void add_present_fill(const World& world, const Workers& workers, Assessment& st
     if (worker.is_up && worker.holds_log && !worker.holds_data)
       state.fullest_log = std::max(state.fullest_log, 1 - free_share(*worker.process).value_or(1));
     const bool may_log = worker.holds_log || (state.displaced > 0 && !worker.is_excluded);
-    if (worker.is_up && may_log && is_log_class(worker.process_class) &&
+    const bool is_for_logs =
+        is_log_class(worker.process_class) || (worker.holds_log && !worker.holds_data);
+    if (worker.is_up && may_log && is_for_logs &&
         free_share(*worker.process).value_or(1) < 1 - kFullShare)
       append_once(state.full_logs, std::string(worker.id));
   }
@@ -137,6 +145,14 @@ void add_failing_disks(const World& world, const Availability& availability, Ass
   const auto is_failing = [&](const Worker& one) { return contains(state.failing_disks, one.id); };
   if (!state.failing_disks.empty() && availability.without(is_failing).loss().empty())
     state.failing_disks.clear();
+}
+
+/// With few zones or coordinators, FoundationDB reports less tolerance than the mode promises even
+/// if nothing has failed (faultToleranceStatusFetcher). No wait changes that.
+bool is_limited_by_layout(const Database& db, const Availability& intact) {
+  const int reported = db.zone_failures.value_or(-1);
+  return reported >= 0 && db.maintenance_zone.empty() && intact.is_complete() &&
+         intact.loss().empty() && intact.tolerated(FailureUnit::Zone, reported + 1) <= reported;
 }
 
 /// A checksum of all that a simulation changes and assess() reads. Most steps change none of it,
@@ -210,6 +226,8 @@ Assessment assess(const World& world, const Workers& workers) {
   state.lack = state.missing = missing_replicas(world, workers);
   if (state.lack.empty() && world.db.zone_failures)
     state.lack = low_zone_tolerance(*world.snapshot);
+  state.is_small = !state.lack.empty() && state.missing.empty() && state.down.empty() &&
+                   is_limited_by_layout(world.db, availability.repaired());
   state.forecast = forecast_of(world, workers);
   assert(state.zone_failures <= promised && (state.zone_failures >= 0 || !state.is_readable));
   return state;
@@ -229,6 +247,12 @@ AssessedState& record_state(World& world) {
                             std::make_shared<const Assessment>(assess(world, workers_of(world)))});
   }
   return world.states.back();
+}
+
+std::string unfinished_recovery(const Database& db) {
+  if (db.recovery_state.empty() || db.recovery_state == "fully_recovered") return "";
+  return "the recovery state is " + db.recovery_state +
+         (db.recovery_need.empty() ? "" : ", which waits for " + db.recovery_need);
 }
 
 bool wait_for_recovery(World& world, Reconciler reconciler, std::vector<std::string> targets) {

@@ -30,6 +30,7 @@ struct Assessment {
   std::vector<std::string> failing_disks;
   Forecast forecast;
   double fullest_log = 0;  ///< the share in use of the fullest disk with a log
+  bool is_small = false;   ///< `lack` comes from too few zones or coordinators, not from a failure
 
   [[nodiscard]] std::optional<double> fullest_disk() const {
     return fullest ? std::optional(std::max(*fullest, fullest_log)) : std::nullopt;
@@ -52,6 +53,9 @@ inline bool has_just_recovered(const Cluster& snapshot) {
   constexpr Time kStuck = 600;
   return snapshot.database.recovered_at && snapshot.now - *snapshot.database.recovered_at <= kStuck;
 }
+
+/// "the recovery state is X, which waits for Y"; empty if no recovery is under way.
+std::string unfinished_recovery(const Database& db);
 
 /// Records that `reconciler` waits for the end of a recovery. Returns false, and records nothing,
 /// unless one is under way and has all that it needs to finish.

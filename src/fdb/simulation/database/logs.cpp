@@ -122,11 +122,11 @@ class LogForecast {
         writes_ * replicas /
         std::max(replicas, static_cast<int>(std::min(active, std::ssize(holders))));
     std::map<std::string_view, Workers> pods;
-    for (const Worker& one : holders) pods[one.id.empty() ? one.zone : one.id].push_back(one);
+    for (const Worker& one : holders) pods[one.id.empty() ? one.zone : disk_of(one)].push_back(one);
     std::vector<LogDisk> disks;
     for (const auto& [id, logs] : pods) {
       const Process& process = *logs.front().process;
-      LogDisk disk = log_disk_of(id, process);
+      LogDisk disk = log_disk_of(process.disk.empty() ? id : logs.front().id, process);
       if (disk.total <= 0) continue;
       disk.usable = usable_log_bytes(db_, process, disk, static_cast<int>(logs.size()));
       disk.rate = sum_of(logs, [&](const Worker& one) { return std::max(log_input(one), share); });

@@ -45,12 +45,13 @@ const SatelliteMode* satellite_mode(const Region& region) {
 
 void add_worker(Workers& workers, std::string_view id, const ProcessGroup* group,
                 const Process& process) {
-  const bool is_first = workers.empty() || id.empty() || workers.back().id != id;
+  const std::string_view last_disk = workers.empty() ? "" : disk_of(workers.back());
   workers.push_back(
       {id, group, &process, group != nullptr ? group->process_class : process.process_class,
        process.zone.empty() ? id : process.zone, process.data_hall, process.data_center,
-       process.is_excluded || (group != nullptr && group->is_excluded()), is_first});
+       process.is_excluded || (group != nullptr && group->is_excluded())});
   Worker& worker = workers.back();
+  worker.owns_disk = id.empty() || disk_of(worker) != last_disk;
   worker.holds_data = holds_data(process, worker.process_class);
   worker.holds_log = process.has_role && process.has_log_role;
   worker.has_transaction_role =
@@ -107,7 +108,8 @@ class Recruitment {
   }
 
   [[nodiscard]] bool may_log(ProcessClass c) const {
-    return is_log_class(c) || (c == ProcessClass::Storage && !has_logs_);
+    return is_log_class(c) ||
+           ((c == ProcessClass::Storage || c == ProcessClass::Unset) && !has_logs_);
   }
   [[nodiscard]] bool may_transact(ProcessClass c) const {
     return c == ProcessClass::Storage ? !has_logs_ || !has_stateless_ : is_transaction_system(c);

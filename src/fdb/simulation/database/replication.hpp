@@ -28,7 +28,7 @@ struct Worker {
   std::string_view hall;  ///< empty if it has none
   std::string_view center;
   bool is_excluded = false;
-  bool owns_disk = false;  ///< true for one process of each pod, because they share a volume
+  bool owns_disk = false;          ///< true for the first of the processes that share a disk
   const Member* member = nullptr;  ///< the group, if the worker is that of a world
   bool is_up = true;
   bool is_expected = false;  ///< it is down, but will run before its data has been copied elsewhere
@@ -39,6 +39,12 @@ struct Worker {
   bool has_unready_node = false;  ///< then it is not up, whatever the status says
 };
 using Workers = std::vector<Worker>;
+
+/// Equal for the workers that share a disk, as those of a pod do.
+inline std::string_view disk_of(const Worker& worker) {
+  const bool is_named = worker.process != nullptr && !worker.process->disk.empty();
+  return is_named ? std::string_view(worker.process->disk) : worker.id;
+}
 
 /// A storage process without a role gets one within seconds, unless it is excluded.
 inline bool holds_data(const Process& process, ProcessClass c) {
@@ -115,6 +121,12 @@ std::vector<ReplicaPool> pools_of(const DatabaseConfiguration& configuration, co
 
 /// The configuration of the running database, or that of the spec if there is none yet.
 const DatabaseConfiguration& live_configuration(const Database& db, const ClusterSpec& spec);
+
+/// The redundancy mode of the running database if the pools cannot describe it; otherwise empty.
+inline std::string unmodelled_mode(const Database& db) {
+  const std::string mode = db.configuration ? db.configuration->redundancy_mode : "";
+  return is_known_redundancy_mode(mode) ? "" : mode;
+}
 
 using WorkerFilter = std::function<bool(const Worker&)>;
 

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// If the status cannot show whether some processes share a disk, the question is answered for both
+// readings, so that the guess decides no verdict. fdb/backend/disks.hpp says when that happens.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
+#include "ballast/core/strings.hpp"
+#include "fdb/engine/questions.hpp"
+#include "operators/engine/progress.hpp"
+#include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
+
+namespace ballast::fdb {
+namespace {
+
+constexpr const char* kDisksUnknown = "disks-unknown";
+
+std::string doubt_text(const std::vector<std::string>& hosts, std::string_view if_shared,
+                       std::string_view if_separate) {
+  return fmt::format(
+      "the status cannot show whether the processes on {} share a disk. If they do, {}; if not, "
+      "{}. "
+      "Set locality_disk_id for each process",
+      listed(hosts, 3), if_shared, if_separate);
+}
+
+/// Without other inputs the level is at least Unchecked, so the one that people read counts too.
+auto concern_of(const plan::Plan& plan) {
+  const report::Review review = report::review_of(plan);
+  return std::pair(review.level, report::shown_level(review));
+}
+
+plan::Plan plan_for_both(plan::Plan shared, plan::Plan separate,
+                         const std::vector<std::string>& hosts) {
+  if (concern_of(shared) == concern_of(separate)) {
+    shared.assumptions.push_back(
+        {"disks-assumed", fmt::format("the processes on {} share a disk, which does not change the "
+                                      "verdict",
+                                      listed(hosts, 3))});
+    return shared;
+  }
+
+  const auto result_of = [](const plan::Plan& plan) {
+    return fmt::format("the verdict is \"{}\"", report::verdict_label(concern_of(plan).second));
+  };
+  const std::string text = doubt_text(hosts, result_of(shared), result_of(separate));
+  // The tolerance is a promise, so it is that of the smaller capacity.
+  if (shared.tolerance && separate.tolerance) separate.tolerance = shared.tolerance;
+  plan::Plan& milder = concern_of(shared) < concern_of(separate) ? shared : separate;
+  milder.warnings.push_back({kDisksUnknown, plan::Severity::Warning, text, {}, {}});
+  return std::move(milder);
+}
+
+operators::HealthReport health_for_both(operators::HealthReport shared,
+                                        operators::HealthReport separate,
+                                        const std::vector<std::string>& hosts) {
+  const auto result_of = [](const operators::HealthReport& health) {
+    return fmt::format(
+        "the database {}survives the loss of {}",
+        health.verdict().health() > report::Health::Unchecked ? "has a problem and " : "",
+        counted(health.resilience.hosts.value_or(0), "host"));
+  };
+  if (shared.verdict().health() == separate.verdict().health() &&
+      shared.resilience.hosts == separate.resilience.hosts)
+    return shared;
+
+  const std::string text = doubt_text(hosts, result_of(shared), result_of(separate));
+  // As in a plan, the promises are those of the smaller capacity.
+  separate.resilience = shared.resilience;
+  operators::HealthReport& milder =
+      separate.verdict().health() < shared.verdict().health() ? separate : shared;
+  milder.facts += operators::status_line("not checked", text);
+  milder.conditions.push_back({.text = "the disks have enough free space, shared or not",
+                               .codes = {kDisksUnknown},
+                               .kind = judge::Kind::EvidenceMissing});
+  return std::move(milder);
+}
+
+}  // namespace
+
+engine::Answer respond_for_any_disks(const LoadedCluster& cluster) {
+  const auto answer_for = [](const LoadedCluster& reading) {
+    return std::visit([&](const auto& question) { return respond(reading, question); },
+                      reading.request.question);
+  };
+  std::vector<std::string> hosts;
+  for (const ForeignProcess& other : cluster.loaded.snapshot.database.foreign) {
+    if (other.process.is_disk_assumed) append_once(hosts, other.process.machine_or_zone());
+  }
+  engine::Answer shared = answer_for(cluster);
+  if (!shared || hosts.empty()) return shared;
+
+  LoadedCluster with_own_disks = cluster;
+  for (ForeignProcess& other : with_own_disks.loaded.snapshot.database.foreign) {
+    if (other.process.is_disk_assumed) other.process.disk = other.group;
+  }
+  engine::Answer separate = answer_for(with_own_disks);
+  if (!separate) return separate;
+
+  std::ranges::sort(hosts);
+  if (shared->plan && separate->plan)
+    shared->plan = plan_for_both(std::move(*shared->plan), std::move(*separate->plan), hosts);
+  if (shared->health && separate->health)
+    shared->health =
+        health_for_both(std::move(*shared->health), std::move(*separate->health), hosts);
+  return shared;
+}
+
+}  // namespace ballast::fdb
