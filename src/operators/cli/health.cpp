@@ -43,9 +43,9 @@ std::string resilience_lines(const Resilience& resilience) {
 
 std::string report_text(const HealthReport& health, bool is_verbose) {
   const judge::HealthVerdict verdict = health.verdict();
-  std::string text =
-      fmt::format("{}{}{} at {}: {}\n{}", health.name_space, health.name_space.empty() ? "" : "/",
-                  health.name, kube::format_time(health.now), verdict_text(verdict), health.facts);
+  std::string text = fmt::format(
+      "{}{}{} at {}: {}\n{}", visible(health.name_space), health.name_space.empty() ? "" : "/",
+      visible(health.name), kube::format_time(health.now), verdict_text(verdict), health.facts);
   text += resilience_lines(health.resilience);
   std::vector<std::string> assumed;
   std::map<judge::Kind, std::size_t> counts;
