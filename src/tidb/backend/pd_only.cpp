@@ -155,7 +155,9 @@ tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(const operators:
 
 std::vector<std::string> hosts_named(const Live& live, const std::vector<std::string>& names) {
   std::vector<std::string> hosts;
-  for (const std::string& name : names) {
+  for (std::string name : names) {
+    // An address shows an IPv6 host in brackets.
+    if (name.starts_with('[') && name.ends_with(']')) name = name.substr(1, name.size() - 2);
     const auto has_label = [&](const Store& store) { return lookup(store.labels, "host") == name; };
     const auto labelled = filtered(live.stores, has_label, machine_of);
     for (const std::string& host : labelled.empty() ? std::vector{name} : labelled)

@@ -26,13 +26,29 @@ using operators::Statement;
 /// An absent store is worse than one that is being removed, and better than one that has failed.
 constexpr int kAbsentStoreHarm = 2;
 
+/// The host in HOST:PORT or [IPV6]:PORT, without brackets.
+std::string host_in(const std::string& address) {
+  if (address.starts_with('[')) return address.substr(1, address.find(']') - 1);
+  return address.substr(0, address.find_first_of(":/"));
+}
+
+bool is_ip_address(const std::string& host) {
+  return host.find(':') != std::string::npos ||
+         host.find_first_not_of("0123456789.") == std::string::npos;
+}
+
+/// The first label of a DNS name, which in Kubernetes is the name of the pod.
+std::string short_host(const std::string& host) {
+  return is_ip_address(host) ? host : host.substr(0, host.find('.'));
+}
+
 std::string host_of_member(const Tree& item) {
   const Tree* urls = item.find("peer_urls");
   if (items_of(urls).empty()) urls = item.find("client_urls");
   if (items_of(urls).empty()) return "";
   std::string host = items_of(urls).front().text();
   host.erase(0, host.find("://") == std::string::npos ? 0 : host.find("://") + 3);
-  return host.substr(0, host.find_first_of(":/"));
+  return host_in(host);
 }
 
 /// PD calls a store Disconnected 20 s after its last heartbeat, so an Up store dates the list.
@@ -209,17 +225,15 @@ class PdReader {
     store.id = *id;
     store.state = *state;
     store.version = fields.string("version");
-    const std::string address = fields.string("address");
-    store.host = address.substr(0, address.rfind(':'));
-    const bool is_ip = store.host.find_first_not_of("0123456789.") == std::string::npos;
-    store.pod = is_ip ? store.host : store.host.substr(0, store.host.find('.'));
+    store.host = host_in(fields.string("address"));
+    store.pod = short_host(store.host);
     for (const MapReader& label : fields.children("labels"))
       store.labels[label.string("key")] = label.string("value");
-    store.tiflash = lookup(store.labels, "engine") == "tiflash";
+    store.tiflash = lookup(store.labels, "engine").starts_with("tiflash");
     status(item, store);
     if (store.state != StoreState::Tombstone) {
       data_.responses.back().hosts.push_back(store.host);
-      if (!is_ip) data_.responses.back().ids.push_back(store_identity(store));
+      if (!is_ip_address(store.host)) data_.responses.back().ids.push_back(store_identity(store));
     }
     Statement said = statement_of(store.state, item.place());
     said.seen = seen;
@@ -323,8 +337,7 @@ class PdReader {
       return errors_.add("E015", "members", "a member has neither a name nor an id", item.place());
     const std::string subject = fmt::format("member {}", *id);
     if (contains(data_.remarks, subject, &Remark::subject)) return;
-    std::string host = host_of_member(item);
-    host = host.substr(0, host.find('.'));
+    const std::string host = short_host(host_of_member(item));
     data_.scheduling.unstarted_members.push_back(host.empty() ? subject : host);
     data_.remarks.push_back(
         {"W-MEMBER-NAMELESS", subject,

@@ -212,7 +212,7 @@ bool is_out_of_date(const Live& live, Component c) { return live.synced_of(c) ==
 
 Tree labels_of(const Store& store) {
   auto all = store.labels;
-  if (store.tiflash) all["engine"] = "tiflash";
+  if (store.tiflash) all.try_emplace("engine", "tiflash");
   return doc::to_list(all, [](const auto& label) {
     return Tree::map({{"key", text(label.first)}, {"value", text(label.second)}});
   });

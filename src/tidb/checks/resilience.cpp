@@ -38,7 +38,8 @@ class ResilienceReader {
     std::map<std::string_view, std::string> zones;
     for (const Machine& node : live_.nodes)
       zones[node.name] = lookup(node.labels, zone_label, kube::availability_zone(node.labels));
-    for (const Store& store : live_.stores) places_[store.pod].zone = zone_of_store(store);
+    for (const Store& store : live_.stores)
+      places_[store.pod].zone = place_of_store(store, store_label_);
     for (const LiveSet& set : all_sets(live_)) {
       const std::string pinned = pinned_value(set.spec, node_keys_of("zone"));
       for (const LivePod& pod : set.pods) {
@@ -66,7 +67,7 @@ class ResilienceReader {
   [[nodiscard]] bool has_shared_zone() const {
     std::map<std::string, std::string> labels;
     return std::ranges::any_of(live_.stores, [&](const Store& store) {
-      const std::string label = zone_of_store(store);
+      const std::string label = place_of_store(store, store_label_);
       return !store.tiflash && store.state != StoreState::Tombstone && !label.empty() &&
              labels.try_emplace(places_.at(store.pod).zone, label).first->second != label;
     });
@@ -223,6 +224,7 @@ class ResilienceReader {
   const Input& input_;
   const Live& live_;
   const StoreChanges& stores_;
+  std::string store_label_ = zone_label_of(live_);
   std::map<std::string, PodLocation> places_;
 };
 

@@ -22,14 +22,14 @@ using StoreSpan = std::span<const std::size_t>;
 
 constexpr double kRoundingError = 1e-7;
 
-Locations locations_of(const std::vector<StoreLoad>& stores,
+Locations locations_of(const std::vector<StoreLabels>& stores,
                        const std::vector<std::string>& labels) {
   std::map<std::string, int> numbers{{"", 0}};
-  return mapped(stores, [&](const StoreLoad& store) {
+  return mapped(stores, [&](const StoreLabels& store) {
     return mapped(labels, [&](const std::string& key) {
       const auto next = static_cast<int>(numbers.size());
       // PD ignores the case of the values.
-      return numbers.try_emplace(lower_case(lookup(store.labels, key)), next).first->second;
+      return numbers.try_emplace(lower_case(lookup(store, key)), next).first->second;
     });
   });
 }
@@ -168,7 +168,7 @@ ReplicaLayout::ReplicaLayout(std::vector<StoreLoad> stores, const std::vector<Ru
     return std::ranges::any_of(
         stores_, [&](const StoreLoad& store) { return lookup(store.labels, key).empty(); });
   });
-  domains_ = locations_of(stores_, levels_);
+  domains_ = locations_of(mapped(stores_, &StoreLoad::labels), levels_);
   // Racks of different zones can have the same name.
   std::map<std::pair<int, int>, int> paths;
   for (std::vector<int>& domain : domains_) {
@@ -206,9 +206,14 @@ ReplicaLayout::ReplicaLayout(std::vector<StoreLoad> stores, const std::vector<Ru
 
 BoundRule ReplicaLayout::bind(const RangedRule& rule) const {
   BoundRule bound{rule};
-  bound.locations = locations_of(stores_, rule.location_labels);
+  const auto reported = mapped(stores_, [](const StoreLoad& store) {
+    StoreLabels labels = store.labels;
+    for (const std::string& key : store.unreported_labels) labels.erase(key);
+    return labels;
+  });
+  bound.locations = locations_of(reported, rule.location_labels);
   for (std::size_t i = 0; i < stores_.size(); ++i) {
-    bound.matching.push_back(matches(rule, stores_[i].labels));
+    bound.matching.push_back(matches(rule, reported[i]));
     if (bound.matching[i] && stores_[i].weight > 0) bound.holders.push_back(i);
   }
   std::ranges::stable_sort(bound.holders, {}, [&](std::size_t i) -> const std::vector<int>& {

@@ -42,6 +42,9 @@ struct StoreLoad {
   std::optional<StoreSpace> space{};
   /// A store that replaces another one joins only when this many waves of removals have ended.
   std::size_t first_wave = 0;
+  /// The keys in `labels` that only its node has. The store is in these fault domains, but PD's
+  /// rules do not see that.
+  std::vector<std::string> unreported_labels{};
 
   [[nodiscard]] bool rejects_writes() const {
     return space && space->rejects_writes() && !has_failed(state);

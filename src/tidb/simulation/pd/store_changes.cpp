@@ -132,6 +132,18 @@ class ChangeReader {
         std::ranges::none_of(labels, [](const auto& label) { return is_short_for("zone", label); }))
       labels.insert(below, "zone");
     changes_.labels = std::move(labels);
+
+    for (const RuleSet& set : changes_.rules.sets) {
+      for (const RangedRule& rule : set) {
+        // If neither PD's settings nor a store name a label, an open check already covers it.
+        for (const std::string& label : rule.location_labels) {
+          if (!changes_.are_labels_assumed || !is_absent(label)) append_once(rule_labels_, label);
+        }
+        for (const Requirement& constraint : rule.constraints) {
+          if (constraint.key != "engine") append_once(rule_labels_, constraint.key);
+        }
+      }
+    }
   }
 
   void add_node_labels(StoreLabels& labels, const SetSpec& spec, const std::string& node) {
@@ -161,6 +173,12 @@ class ChangeReader {
       add_node_labels(labels, pod->second.first->spec, pod->second.second->node);
     const LiveSet* set = spaces_.set_of(store);
     StoreLoad& load = add(store.pod, set == nullptr ? "" : set->name, std::move(labels), store.id);
+    // The operator should have copied the labels of the node, but only PD's list shows that it has.
+    for (const auto& [label, value] : load.labels) {
+      if (live_.store_labels_known && store.id != 0 && !store.labels.contains(label) &&
+          contains(rule_labels_, label))
+        load.unreported_labels.push_back(label);
+    }
     load.space = spaces_.of(store);
     // No file system loses a tenth, so such a volume has another size than the inputs say.
     if (load.space && load.space->usable_share() > 0.9)
@@ -315,10 +333,12 @@ class ChangeReader {
       }
     }
     const std::span running(changes_.stores.data(), changes_.running);
+    const std::string zone_label = zone_label_of(live_);
     std::vector<std::string> known;
     for (const std::string& label : changes_.labels) {
       const auto has_label = [&](const StoreLoad& store) { return store.labels.contains(label); };
-      if (is_short_for("zone", label) && std::ranges::all_of(changes_.stores, has_label))
+      if ((is_short_for("zone", label) || label == zone_label) &&
+          std::ranges::all_of(changes_.stores, has_label))
         changes_.zone_label = label;
       if (std::ranges::all_of(running, has_label)) {
         known.push_back(label);
@@ -344,6 +364,7 @@ class ChangeReader {
   Component component_;
   StoreSpaces spaces_;
   std::vector<const Store*> stores_;
+  std::vector<std::string> rule_labels_;  ///< those by which PD places replicas
   std::map<std::string, const Machine*> nodes_;
   std::map<std::string, std::pair<const LiveSet*, const LivePod*>> pods_;
   std::map<const SetSpec*, StoreLabeller> labellers_;
@@ -547,7 +568,8 @@ void move_data(const Input& input, std::span<const Line> lines, std::size_t coun
       Store& store = *stores[i];
       store.labels = done.stores[i].labels;
       std::erase_if(store.labels, [&](const auto& label) {
-        return label.second.starts_with(kGuessed) || contains(done.absent_labels, label.first);
+        return label.second.starts_with(kGuessed) || contains(done.absent_labels, label.first) ||
+               contains(done.stores[i].unreported_labels, label.first);
       });
       // Without a forecast, the old sizes would pass for current ones.
       if (!moves && !done.waves.empty()) store.available_bytes.reset();

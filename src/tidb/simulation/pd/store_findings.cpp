@@ -157,13 +157,18 @@ class StoreCheck {
            std::ranges::any_of(rule.holders, [&](std::size_t i) { return other.matching[i]; });
   }
 
-  [[nodiscard]] bool has_enough_stores(const StuckRemoval& stuck) const {
+  /// The stores of the rule that are Up, and that `scenario` does not remove.
+  [[nodiscard]] std::int64_t stores_left(const BoundRule& rule, const Scenario& scenario) const {
     std::int64_t stores = 0;
     for (std::size_t i = 0; i < changes_.stores.size(); ++i) {
-      stores += stuck.rule->matching[i] && changes_.stores[i].state == StoreState::Up &&
-                !forecast_.by_rules->removals.contains(i);
+      stores += rule.matching[i] && changes_.stores[i].state == StoreState::Up &&
+                !scenario.removals.contains(i);
     }
-    return stores >= stuck.rule->count;
+    return stores;
+  }
+
+  [[nodiscard]] bool has_enough_stores(const StuckRemoval& stuck) const {
+    return stores_left(*stuck.rule, *forecast_.by_rules) >= stuck.rule->count;
   }
 
   [[nodiscard]] bool is_isolation(const StuckRemoval& stuck) const {
@@ -254,10 +259,17 @@ class StoreCheck {
         : stuck.rule->isolation.empty()
             ? ""
             : fmt::format(" with one replica of a Region per {}", stuck.rule->isolation.back());
+    const std::int64_t left = stores_left(*stuck.rule, expected());
+    const std::string cause =
+        left < stuck.rule->count
+            ? fmt::format("PD has only {} for {}{}", counted(left, "other store"),
+                          counted(stuck.rule->count, "replica"), rule)
+            : fmt::format("no store that PD may use{} is below {} % full", rule,
+                          percent(changes_.low_space_ratio));
     return fmt::format(
-        "{} stay on {}, because no store that PD may use{} is below {} % full",
+        "{} stay on {}, because {}",
         changes_.has_sizes ? "about " + size_text(whole_amount(stuck.bytes)) : "Regions",
-        pod_of(stuck.store), rule, percent(changes_.low_space_ratio));
+        pod_of(stuck.store), cause);
   }
 
   [[nodiscard]] std::string loss_text(const ProtectionLoss& loss) const {

@@ -2,6 +2,9 @@
 // Both operators copy PD's location-labels from the node to the store, and v1 also storeLabels.
 #include "tidb/simulation/pd/store_labels.hpp"
 
+#include <algorithm>
+
+#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
@@ -16,6 +19,15 @@ std::string first_label(const Machine* node, const std::vector<std::string>& key
   return "";
 }
 
+/// Those of PD's configuration, and then those that only its placement rules have.
+std::vector<std::string> reported_location_labels(const Live& live) {
+  std::vector<std::string> labels = live.location_labels;
+  for (const RangedRule& rule : pd_scheduling_of(live).rules) {
+    for (const std::string& label : rule.location_labels) append_once(labels, label);
+  }
+  return labels;
+}
+
 }  // namespace
 
 std::vector<std::string> node_keys_of(const std::string& label) {
@@ -24,9 +36,40 @@ std::vector<std::string> node_keys_of(const std::string& label) {
   return {label, "topology.kubernetes.io/" + label, "failure-domain.beta.kubernetes.io/" + label};
 }
 
-std::string zone_of_store(const Store& store) {
-  for (const auto& [label, value] : store.labels) {
-    if (is_short_for("zone", label)) return value;
+std::string zone_label_of(const Live& live) {
+  const auto has_zone = [](const Store& store) { return !place_of_store(store, "zone").empty(); };
+  if (std::ranges::any_of(live.stores, has_zone)) return "zone";
+
+  const std::vector<std::string> labels = reported_location_labels(live);
+  const auto is_zone = [](const std::string& label) { return is_short_for("zone", label); };
+  const std::string* other = find_where(labels, [](const std::string& label) {
+    return !is_short_for("region", label) && label != "rack" && !is_short_for("host", label);
+  });
+  return other == nullptr || std::ranges::any_of(labels, is_zone) ? "zone" : *other;
+}
+
+std::string label_naming(const Live& live, const std::vector<std::string>& zones) {
+  std::vector<std::string> labels = reported_location_labels(live);
+  // Without PD's configuration, any label of a store may be a location label.
+  if (labels.empty()) {
+    for (const Store& store : live.stores) {
+      for (const auto& [label, value] : store.labels) append_once(labels, label);
+    }
+  }
+  labels.insert(labels.begin(), zone_label_of(live));
+
+  const std::string* found = find_where(labels, [&](const std::string& label) {
+    return !is_short_for("host", label) && std::ranges::any_of(live.stores, [&](const Store& one) {
+      return contains(zones, place_of_store(one, label));
+    });
+  });
+  return found == nullptr ? labels.front() : *found;
+}
+
+std::string place_of_store(const Store& store, const std::string& label) {
+  const std::vector<std::string> keys = node_keys_of(label);
+  for (const auto& [key, value] : store.labels) {
+    if (contains(keys, key)) return value;
   }
   return "";
 }
@@ -105,7 +148,8 @@ std::string ZoneFinder::of_node(const std::string& node) const {
 
 std::string ZoneFinder::of_store(const Store& store) const {
   if (!label_key_.empty() && store.labels.contains(label_key_)) return store.labels.at(label_key_);
-  if (!capacity_.is_active()) return "";
+  if (!capacity_.is_active())
+    return is_pd_only(input_.live) ? place_of_store(store, zone_label_of(input_.live)) : "";
   for (const LiveSet& set : input_.live.of(Component::Tikv)) {
     if (const LivePod* pod = find_by(set.pods, store.pod, &LivePod::name))
       return of_node(pod->node);

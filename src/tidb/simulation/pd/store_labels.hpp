@@ -13,8 +13,17 @@ namespace ballast::tidb {
 /// The one value that the set's node selector or required node affinity fixes for any of the keys.
 std::string pinned_value(const SetSpec& set, const std::vector<std::string>& keys);
 
-/// The zone in the store's location labels; empty if it has none.
-std::string zone_of_store(const Store& store);
+/// The label that stands for an availability zone. PD's location labels can have any names, so
+/// without `zone` it is the largest one that is no region, rack or host, such as `az` or `dc`.
+std::string zone_label_of(const Live& live);
+
+/// The label by which a drain selects these zones: the usual one, unless the stores have the names
+/// under another location label.
+std::string label_naming(const Live& live, const std::vector<std::string>& zones);
+
+/// The store's value for the label, under its short or its long name; empty if it has none.
+std::string place_of_store(const Store& store, const std::string& label);
+inline std::string zone_of_store(const Store& store) { return place_of_store(store, "zone"); }
 
 /// The node labels from which the operator takes a store label, best first.
 std::vector<std::string> node_keys_of(const std::string& label);

@@ -155,7 +155,8 @@ Quorum after_zone_failure(const StoreChanges& changes, const std::vector<RuleSet
 }
 
 /// Whether the stores are in enough zones for all rules, whatever PD knows of those.
-bool could_survive_zone(const StoreChanges& changes) {
+bool could_survive_zone(StoreChanges changes) {
+  for (StoreLoad& store : changes.stores) store.unreported_labels.clear();
   std::vector<RuleSet> sets = changes.rules.sets;
   for (RuleSet& set : sets) {
     for (RangedRule& rule : set) {
@@ -164,6 +165,20 @@ bool could_survive_zone(const StoreChanges& changes) {
     }
   }
   return after_zone_failure(changes, sets).holds();
+}
+
+std::vector<std::string> unlabelled_stores(const StoreChanges& changes, const std::string& label) {
+  const auto lacks_label = [&](const StoreLoad& store) {
+    return store.state == StoreState::Up && contains(store.unreported_labels, label);
+  };
+  return filtered(changes.stores, lacks_label, &StoreLoad::pod);
+}
+
+std::string missing_label_advice(const std::string& label, const std::string& lack) {
+  return fmt::format(
+      ". PD asks for the label {}, but {}. Check that the operator may read the nodes, and wait "
+      "until pd-ctl store shows the label",
+      label, lack);
 }
 
 }  // namespace
@@ -179,17 +194,14 @@ std::string emptied_domain(const StoreChanges& changes, const std::string& label
 
 std::string labels_advice(const Input& input, const StoreChanges& changes, std::size_t set,
                           const std::string& level) {
+  if (const auto pods = unlabelled_stores(changes, level); !pods.empty())
+    return missing_label_advice(level, "lists " + listed(pods, 3) + " without it");
+
   const RangedRule* rule = find_where(changes.rules.sets[set], [&](const RangedRule& one) {
     return one.is_voter && one.count > 1 && !contains(one.location_labels, level);
   });
   if (rule == nullptr || !contains(changes.labels, level)) return "";
-  if (contains(changes.absent_labels, level)) {
-    return fmt::format(
-        ". PD asks for the label {}, but no store has it. Check that the operator may read the "
-        "nodes, "
-        "and wait until pd-ctl store shows the label",
-        level);
-  }
+  if (contains(changes.absent_labels, level)) return missing_label_advice(level, "no store has it");
   std::vector<std::string> labels = changes.labels;
   for (const std::string& label : rule->location_labels) append_once(labels, label);
   // PD copies the setting only to its default rule.
@@ -283,7 +295,10 @@ void warn_of_zone_loss(const Input& input, Outcome& outcome, const StoreChanges&
   if (could_survive_zone(worst)) {
     return add_warning(
         outcome, "W-ZONE-EXPOSED", "tikv",
-        fmt::format("Regions lose their majority if one zone fails, because {} ({}){}",
+        fmt::format("Regions {}lose their majority if one zone fails, because {} ({}){}",
+                    unlabelled_stores(changes, zone).empty()
+                        ? ""
+                        : "that get replicas on stores without labels can ",
                     advice.empty() ? "a zone lacks the space for a replica of each"
                                    : "no location label of the stores names their zone",
                     stores,

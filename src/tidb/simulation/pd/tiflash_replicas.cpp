@@ -29,6 +29,17 @@ bool shows_all_tables(const Live& live) {
 }
 
 TiflashReads reads_without(const Live& live, const ReplicaLayout& layout, const PodNames& down) {
+  // Compute nodes hold no replicas, but a cluster that has them runs every TiFlash query there.
+  const auto computes = [](const StoreLoad& store) {
+    return lookup(store.labels, "engine") == "tiflash_compute";
+  };
+  if (const auto pods = filtered(layout.stores(), computes, &StoreLoad::pod);
+      !pods.empty() &&
+      std::ranges::all_of(pods, [&](const auto& pod) { return down.contains(pod); }))
+    return {Readable::No, fmt::format("no TiFlash compute node runs without {}, so TiFlash queries "
+                                      "fail. Keep one compute node up",
+                                      listed(pods, 3))};
+
   const auto is_stopped = [&](const StoreLoad& store) {
     return store.weight > 0 && down.contains(store.pod);
   };
@@ -43,11 +54,13 @@ TiflashReads reads_without(const Live& live, const ReplicaLayout& layout, const 
       readable = Readable::Unknown;
     } else if (layout.most_on(set, is_down, false) >= replicas) {
       const auto pods = filtered(layout.stores(), is_stopped, &StoreLoad::pod);
-      return {Readable::No,
-              fmt::format(
-                  "the table of rule {} has {}, so its TiFlash queries can fail while {} {} down",
-                  layout.replicas_of(set).front()->name, counted(replicas, "TiFlash replica"),
-                  listed(pods, 3), of_count(pods.size(), "is", "are"))};
+      return {
+          Readable::No,
+          fmt::format(
+              "the table of rule {} has {}, so its TiFlash queries can fail while {} {} down. "
+              "It needs a replica on a store that stays up (ALTER TABLE ... SET TIFLASH REPLICA)",
+              layout.replicas_of(set).front()->name, counted(replicas, "TiFlash replica"),
+              listed(pods, 3), of_count(pods.size(), "is", "are"))};
     } else if (layout.most_on(set, is_down, false, false) >= replicas) {
       readable = std::max(readable, Readable::IfIsolated);
     }
@@ -122,13 +135,7 @@ TiflashReads tiflash_reads_during(const Input& input, const std::vector<Line>& s
 void add_tiflash_finding(const TiflashReads& reads, std::vector<plan::Warning>& warnings,
                          std::vector<plan::CodedText>& assumptions) {
   if (reads.readable == Readable::No) {
-    warnings.push_back(
-        {"W-TIFLASH-UNREADABLE",
-         Severity::Warning,
-         reads.loss +
-             ". It needs a replica on a store that stays up (ALTER TABLE ... SET TIFLASH REPLICA)",
-         {},
-         {}});
+    warnings.push_back({"W-TIFLASH-UNREADABLE", Severity::Warning, reads.loss, {}, {}});
   } else if (reads.readable == Readable::Unknown) {
     assumptions.push_back(
         {"A-TIFLASH-REPLICAS", "every table in TiFlash has a replica on a store that stays up"});
