@@ -21,6 +21,7 @@
 #include "ballast/report/summary.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/checks/status_messages.hpp"
 #include "fdb/simulation/database/logs.hpp"
 #include "kube/evictions.hpp"
 #include "report/pool.hpp"
@@ -89,7 +90,8 @@ class OutagePlanner {
   [[nodiscard]] std::vector<std::string> stopped_ids() const {
     std::vector<std::string> ids;
     for (const Worker& worker : stopped_) {
-      if (worker.owns_disk) ids.emplace_back(worker.id.empty() ? worker.zone : worker.id);
+      if (worker.id.empty() || ids.empty() || ids.back() != worker.id)
+        ids.emplace_back(worker.id.empty() ? worker.zone : worker.id);
     }
     return ids;
   }
@@ -544,6 +546,7 @@ class OutagePlanner {
     warn_of_space(list);
     warn_of_snapshot(list);
     append_all(plan_.warnings, list.take());
+    add_everyday_messages(snapshot_.database, plan_);
     plan_.assumptions = list_assumptions(snapshot_, options_, simulation);
     std::erase_if(plan_.assumptions,
                   [](const auto& one) { return one.code == "optimistic-world"; });

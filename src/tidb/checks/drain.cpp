@@ -44,6 +44,7 @@ struct DrainScope {
   std::set<std::string> zoned_nodes;  ///< all nodes whose zone is known
   /// In a roll, the pods count as down until their nodes are back, and pd-ctl runs in a pod.
   bool is_wave = false;
+  std::string label = "zone";  ///< of the stores, for `zones`
 
   void add_node(const std::string& node) {
     if (nodes.insert(node).second) targets.push_back({node});
@@ -54,7 +55,10 @@ struct DrainScope {
 Result<DrainScope> drain_scope(const Live& live, const std::vector<std::string>& named_nodes,
                                const std::vector<std::string>& zones) {
   DrainScope scope{named_nodes, zones, {}, {}, {}};
-  const std::vector<std::string> keys = node_keys_of("zone");
+  scope.label = label_naming(live, zones);
+  std::vector<std::string> keys =
+      node_keys_of(scope.label == zone_label_of(live) ? "zone" : scope.label);
+  append_once(keys, scope.label);
   std::map<std::string, std::set<std::string>> nodes_by_zone;
   const auto place = [&](const std::string& zone, const std::string& node) {
     if (zone.empty()) return;
@@ -66,11 +70,12 @@ Result<DrainScope> drain_scope(const Live& live, const std::vector<std::string>&
   for (const Machine& node : live.nodes) {
     for (const std::string& key : keys) place(lookup(node.labels, key), node.name);
   }
-  for (const Store& store : live.stores) place(zone_of_store(store), "");
+  for (const Store& store : live.stores) place(place_of_store(store, scope.label), "");
   for (const LiveSet& set : all_sets(live)) {
     for (const LivePod& pod : set.pods) {
       place(pinned_value(set.spec, keys), pod.node);
-      if (const Store* store = live.store_of(pod.name)) place(zone_of_store(*store), pod.node);
+      if (const Store* store = live.store_of(pod.name))
+        place(place_of_store(*store, scope.label), pod.node);
     }
   }
   for (const std::string& zone : scope.zones) {
@@ -124,7 +129,8 @@ class DrainPlanner {
       const auto others = filtered(
           live_.stores,
           [&](const Store& store) {
-            return store.state == StoreState::Up && contains(scope_.zones, zone_of_store(store));
+            return store.state == StoreState::Up &&
+                   contains(scope_.zones, place_of_store(store, scope_.label));
           },
           &Store::pod);
       if (!others.empty())
@@ -178,7 +184,7 @@ class DrainPlanner {
   [[nodiscard]] bool is_in_zone_by_label(const LivePod& pod) const {
     const auto is_its_store = [&](const Store& store) {
       return store.pod == pod.name && store.state != StoreState::Tombstone &&
-             contains(scope_.zones, zone_of_store(store));
+             contains(scope_.zones, place_of_store(store, scope_.label));
     };
     return is_pd_only_ && std::ranges::any_of(live_.stores, is_its_store);
   }

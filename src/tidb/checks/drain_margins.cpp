@@ -27,8 +27,9 @@ class DrainMargins {
                const std::vector<std::string>& zones, plan::Plan& plan)
       : input_(input), live_(input.live), pods_(pods), zones_(zones), plan_(plan), stores_(stores) {
     for (const DrainedPod& one : pods) stopped_.insert(one.pod->name);
+    const std::string label = zones.empty() ? "zone" : label_naming(live_, zones);
     for (const Store& store : live_.stores) {
-      if (store.state != StoreState::Tombstone && contains(zones, zone_of_store(store)))
+      if (store.state != StoreState::Tombstone && contains(zones, place_of_store(store, label)))
         stopped_.insert(store.pod);
     }
     PodNames down = terminating_pods(live_);

@@ -23,7 +23,6 @@ std::string label_naming(const Live& live, const std::vector<std::string>& zones
 
 /// The store's value for the label, under its short or its long name; empty if it has none.
 std::string place_of_store(const Store& store, const std::string& label);
-inline std::string zone_of_store(const Store& store) { return place_of_store(store, "zone"); }
 
 /// The node labels from which the operator takes a store label, best first.
 std::vector<std::string> node_keys_of(const std::string& label);
