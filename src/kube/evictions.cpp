@@ -133,11 +133,40 @@ std::optional<Hang> stranding_of(const PodRules& pod, const SchedulingState& sta
   const auto bound = volumes.bound_node(pod);
   const auto takes_it = [&](const Machine& node) { return node_mismatch(node, pod).empty(); };
   if (bound ? takes_it(nodes[*bound]) : std::ranges::any_of(nodes, takes_it)) return std::nullopt;
-  return Hang{pod.node,
-              fmt::format("{}/{} would not start again ({})", pod.name_space, pod.name,
+  return Hang{fmt::format("{}/{} would not start again ({})", pod.name_space, pod.name,
                           bound ? "local volume, " + node_mismatch(nodes[*bound], pod)
                                 : "no node accepts it"),
               "remove the cordon or the taint, or restore the labels that the pod selects"};
+}
+
+std::optional<Hang> control_plane_loss(const std::vector<Machine>& all,
+                                       const std::set<std::string>& nodes) {
+  std::size_t members = 0;
+  std::size_t drained = 0;
+  std::size_t failed = 0;
+  for (const Machine& node : all) {
+    if (!node.labels.contains(kControlPlaneLabel)) continue;
+    ++members;
+    if (nodes.contains(node.name)) {
+      ++drained;
+    } else if (!node.ready) {
+      ++failed;
+    }
+  }
+
+  const std::size_t down = drained + failed;
+  if (drained == 0 || down == 1 || 2 * down < members) return std::nullopt;
+  if (failed > 0)
+    return Hang{"the control plane has a node that is not Ready, and would lose its majority",
+                "repair or delete that node"};
+  return Hang{fmt::format("the control plane would lose {} of its {} nodes", drained, members),
+              "take them down one at a time"};
+}
+
+void bring_back(Machine& node) {
+  node.ready = true;
+  node.unschedulable = false;
+  std::erase_if(node.taints, [](const Taint& one) { return contains(kOutageTaints, one.key); });
 }
 
 std::string Allowance::name() const { return budget->meta.name_space + "/" + budget->meta.name; }
@@ -185,6 +214,21 @@ std::vector<const Allowance*> Evictions::allowances_on(const std::set<std::strin
   return mapped(indexes, [&](std::size_t i) { return &allowances_[i]; });
 }
 
+void Evictions::move(const std::string& name_space, const std::string& pod, const std::string& from,
+                     const std::string& to) {
+  for (const std::size_t i : lookup(by_node_, from)) {
+    Allowance& allowance = allowances_[i];
+    std::vector<PodPointer>& former = allowance.pods[from];
+    const auto found = std::ranges::find(former, pod, &PodRules::name);
+    if (allowance.budget->meta.name_space != name_space || found == former.end()) continue;
+
+    allowance.pods[to].push_back(*found);
+    by_node_[to].insert(i);
+    former.erase(found);
+    if (former.empty()) by_node_[from].erase(i);
+  }
+}
+
 std::int64_t Evictions::count_stranded(const std::vector<PodPointer>& pods,
                                        const std::set<std::string>& cordoned) const {
   SchedulingState rest = state_;
@@ -207,9 +251,8 @@ std::vector<Hang> Evictions::hangs(const std::set<std::string>& nodes) const {
     std::vector<PodPointer> pods;
     for (const std::string& node : nodes) append_all(pods, lookup(allowance->pods, node));
     const auto add = [&](const std::string& text, std::string fix) {
-      found.push_back({pods.front()->node,
-                       fmt::format("PodDisruptionBudget {} {}", allowance->name(), text),
-                       std::move(fix)});
+      found.push_back(
+          {fmt::format("PodDisruptionBudget {} {}", allowance->name(), text), std::move(fix)});
     };
     if (std::ranges::any_of(
             pods, [&](const auto& pod) { return allowance->shared.contains(pod->name); })) {

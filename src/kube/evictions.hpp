@@ -21,6 +21,8 @@ inline constexpr auto kOutageTaints = std::to_array<std::string_view>(
     {"node.kubernetes.io/unschedulable", "node.kubernetes.io/unreachable",
      "node.kubernetes.io/not-ready"});
 
+inline constexpr const char* kControlPlaneLabel = "node-role.kubernetes.io/control-plane";
+
 DisruptionBudget read_disruption_budget(const doc::Tree& object);
 
 /// Reads the argument of `kubectl -l`, such as "pool=db,zone in (a,b),!spot".
@@ -48,7 +50,6 @@ struct Allowance {
 };
 
 struct Hang {
-  std::string node;
   std::string text;
   std::string fix;
 };
@@ -57,6 +58,14 @@ struct Hang {
 /// cordon may have been added since it started. `volumes` must be those of `state`.
 std::optional<Hang> stranding_of(const PodRules& pod, const SchedulingState& state,
                                  const VolumeBinder& volumes);
+
+/// Set if the control plane would lose its majority while the nodes are down. One with fewer than
+/// three nodes loses it in any maintenance, so a single node is always allowed.
+std::optional<Hang> control_plane_loss(const std::vector<Machine>& all,
+                                       const std::set<std::string>& nodes);
+
+/// Ends the cordon and the outage of the node.
+void bring_back(Machine& node);
 
 /// The state must outlive it.
 class Evictions {
@@ -69,6 +78,9 @@ class Evictions {
   /// Why a drain of the nodes together may never end. More pods than a budget allows are no reason
   /// if they can leave one after the other.
   [[nodiscard]] std::vector<Hang> hangs(const std::set<std::string>& nodes) const;
+  /// From now on, the budgets count the pod on the node `to`.
+  void move(const std::string& name_space, const std::string& pod, const std::string& from,
+            const std::string& to);
 
  private:
   [[nodiscard]] std::int64_t count_stranded(const std::vector<PodPointer>& pods,

@@ -14,19 +14,13 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/kube/scheduler.hpp"
 #include "kube/new_nodes.hpp"
 #include "kube/node_choice.hpp"
 #include "kube/node_filter.hpp"
+#include "kube/scheduler.hpp"
 
 namespace ballast::kube {
 namespace {
-
-void add_load(NodeLoad& load, const PodPointer& pod) {
-  for (const auto& [name, amount] : pod->requests) load.free[name] -= amount;
-  if (!pod->group.empty()) ++load.groups[pod->group];
-  load.pods.push_back(pod);
-}
 
 bool needs_namespace_labels(const PodTerm& term) {
   return term.namespace_selector &&
@@ -112,6 +106,44 @@ Spreads spreads_over(const std::string& key, const std::vector<Machine>& nodes,
 
 }  // namespace
 
+void add_load(NodeLoad& load, const PodPointer& pod) {
+  for (const auto& [name, amount] : pod->requests) load.free[name] -= amount;
+  if (!pod->group.empty()) ++load.groups[pod->group];
+  load.pods.push_back(pod);
+}
+
+void remove_load(NodeLoad& load, const PodPointer& pod) {
+  for (const auto& [name, amount] : pod->requests) load.free[name] += amount;
+  if (!pod->group.empty()) --load.groups[pod->group];
+  std::erase(load.pods, pod);
+}
+
+std::vector<Remark> rule_assumptions(const SchedulingState& state, const PodRules& pod,
+                                     const SchedulingPolicy& policy) {
+  return mapped(unchecked_rules(state, pod, policy), [](const std::string& rule) {
+    return Remark{"A-RULE-NOT-MODELLED", fmt::format("pods are not blocked by {}", rule)};
+  });
+}
+
+std::vector<Remark> capacity_assumptions(const SchedulingState& state,
+                                         const std::string& name_space) {
+  std::vector<Remark> list;
+  const auto is_foreign = [&](const PodPointer& pod) { return pod->name_space != name_space; };
+  const auto reports_use = [](const Machine& node) {
+    return node.used_cpu_milli > 0 || node.used_memory_bytes > 0;
+  };
+  if (std::ranges::none_of(state.pods, is_foreign) &&
+      std::ranges::none_of(state.nodes, reports_use)) {
+    list.push_back(
+        {"A-OTHER-PODS", fmt::format("pods of other namespaces{} use no capacity (none were given)",
+                                     state.daemon_sets.empty() ? ", including DaemonSets," : "")});
+  }
+  list.push_back({"A-ADMISSION",
+                  "quotas, LimitRanges, admission webhooks and volume attach limits do not block "
+                  "or enlarge the pods"});
+  return list;
+}
+
 void Scheduler::Placements::add(const PodPointer& pod, std::size_t node) {
   add_load(loads[node], pod);
   pods[pod->name] = {pod, node};
@@ -120,11 +152,7 @@ void Scheduler::Placements::add(const PodPointer& pod, std::size_t node) {
 void Scheduler::Placements::remove(const std::string& pod) {
   const auto found = pods.find(pod);
   if (found == pods.end()) return;
-  const PodPointer& rules = found->second.first;
-  NodeLoad& load = loads[found->second.second];
-  for (const auto& [name, amount] : rules->requests) load.free[name] += amount;
-  if (!rules->group.empty()) --load.groups[rules->group];
-  std::erase(load.pods, rules);
+  remove_load(loads[found->second.second], found->second.first);
   pods.erase(found);
 }
 
@@ -273,8 +301,8 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::schedule(
     used_fallback_ = true;
   }
   for (const PodPointer& pod : pods) {
-    for (const std::string& rule : unchecked_rules(*state_, *pod, policy))
-      assume({"A-RULE-NOT-MODELLED", fmt::format("pods are not blocked by {}", rule)});
+    for (Remark& assumption : rule_assumptions(*state_, *pod, policy))
+      assume(std::move(assumption));
     for (Remark& assumption : volumes_before.assumptions(*pod)) assume(std::move(assumption));
   }
   changes_.push_back(std::move(change));
@@ -378,19 +406,7 @@ std::vector<Remark> Scheduler::assumptions() const {
   if (const auto pod = dependence_on_choice()) {
     list.push_back({"A-SCHEDULER-CHOICE", "the scheduler leaves a node for " + *pod});
   }
-  const auto is_foreign = [&](const PodPointer& pod) { return pod->name_space != name_space_; };
-  const auto reports_use = [](const Machine& node) {
-    return node.used_cpu_milli > 0 || node.used_memory_bytes > 0;
-  };
-  if (std::ranges::none_of(state_->pods, is_foreign) &&
-      std::ranges::none_of(state_->nodes, reports_use)) {
-    list.push_back({"A-OTHER-PODS",
-                    fmt::format("pods of other namespaces{} use no capacity (none were given)",
-                                state_->daemon_sets.empty() ? ", including DaemonSets," : "")});
-  }
-  list.push_back({"A-ADMISSION",
-                  "quotas, LimitRanges, admission webhooks and volume attach limits do not block "
-                  "or enlarge the pods"});
+  append_all(list, capacity_assumptions(*state_, name_space_));
   return list;
 }
 

@@ -82,6 +82,7 @@ constexpr auto kPoolChecks = std::to_array<CheckRow>({
     {kCompletion, "whether all nodes can go down", check_completion},
     {"availability", "whether the databases stay available", check_availability},
     {"evictions", "the PodDisruptionBudgets", check_evictions},
+    {"survival", "the spread of the evicted pods"},
 });
 
 constexpr auto kPoolActions = std::to_array<ActionRow>({
@@ -110,6 +111,8 @@ std::string kubectl_function(const plan::Plan& plan) {
   }
   return fmt::format(R"(connection={1}
 exec_kubectl() {{
+  # A kuberc file can add options to any command, for example to turn a deletion into a question.
+  export KUBERC=off
   [ "$1" != ballast ] || TMPDIR=$scratch exec kubectl "$@" ${{context:+"--context=$context"}}{0}
   exec kubectl ${{context:+"--context=$context"}}{0} "$@"
 }}
@@ -262,7 +265,12 @@ PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today) {
   PlanCheck check = check_against(saved, today);
   check.made.clear();
   // Leaders move, and the script follows them. So other preparations do not make a wave invalid.
-  if (!plan::is_of_one_snapshot(saved, today)) check.problems.clear();
+  // The plans of release 0.7.0 and earlier expect each pod on its first node in every wave.
+  const auto moves_pods = [](const plan::Plan& plan) {
+    return contains(plan.notes, kPodsMove, &plan::CodedText::code);
+  };
+  if (!plan::is_of_one_snapshot(saved, today) || moves_pods(today) != moves_pods(saved))
+    check.problems.clear();
   const auto waves = waves_in(saved);
   for (const plan::Blocked& blocked : today.blocked) {
     for (const PlannedWave& wave : waves) {

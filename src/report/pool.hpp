@@ -20,6 +20,8 @@ inline constexpr std::string_view kWaveMargin = "failures";
 inline constexpr std::string_view kLogTime = "log time";
 /// The code of a note that says what clients notice.
 inline constexpr std::string_view kClientEffect = "N-CLIENTS";
+/// The note that says on which nodes evicted pods stay.
+inline constexpr const char* kPodsMove = "N-PODS-MOVE";
 /// A node has this label, with the value "true", from its preparation until it is restored.
 inline constexpr const char* kPreparedLabel = "ballast/prepared";
 

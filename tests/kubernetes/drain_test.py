@@ -69,7 +69,7 @@ class Drain(PluginTest):
         self.assertEqual(actions(self.drain("--node", "n0", cpu="100m"))[-3:], ["stop-pod"] * 3)
 
     def test_missing_input_is_not_safe(self):
-        for option, checks in (("pvs", {"scheduling"}), ("nodes", {"scheduling"}), ("pd", {"quorum", "replicas"})):
+        for option, checks in (("pvs", {"scheduling", "survival"}), ("nodes", {"scheduling", "survival"}), ("pd", {"quorum", "replicas"})):
             self.assertEqual(self.results(self.drain("--node", "n0", without=[option])), dict.fromkeys({"completion", *checks}, "not_checked"))
         self.assertIn("--kube", self.drain("--node", "n0", without=["kube"])["message"])
         self.assertIn('no node "n9"', self.drain("--node", "n9")["message"])

@@ -32,6 +32,11 @@ def codes(items):
     return {one["code"] for one in items}
 
 
+def local_volume(namespace, claim, node):
+    term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [node]}]}
+    return resource("PersistentVolume", claim, spec={"claimRef": {"namespace": namespace, "name": claim}, "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}})
+
+
 class Sample(unittest.TestCase):
     def setUp(self):
         temporary = tempfile.TemporaryDirectory()
@@ -56,7 +61,7 @@ class Sample(unittest.TestCase):
 
 
 class FoundationDb(Sample):
-    """Storage runs on node-1 to node-3, and logs on node-4 to node-7."""
+    """Storage runs on node-1 to node-3, and logs on node-4 to node-7. The volumes are local."""
     tool, sample, namespace = "hfdb", "fdb/density", "fdb"
 
     def setUp(self):
@@ -64,6 +69,8 @@ class FoundationDb(Sample):
         self.nodes = [resource("Node", f"node-{i}", labels={"kubernetes.io/hostname": f"node-{i}", "pool": "db" if i < 8 else "web"},
                                status={"allocatable": {"cpu": "64", "memory": "256Gi", "pods": "110"}}) for i in range(1, 13)]
         self.write("nodes", self.nodes)
+        pods = [one for one in json.loads((self.inputs / "pods.json").read_text())["items"] if one["kind"] == "Pod"]
+        self.write("volumes", [local_volume("fdb", f"{pod['metadata']['name']}-data", pod["spec"]["nodeName"]) for pod in pods])
 
     def edit_status(self, edit):
         status = json.loads((self.inputs / "status.json").read_text())
@@ -128,22 +135,14 @@ class FoundationDb(Sample):
             self.assertEqual(self.ask("drain", "--temporary", "--node", "node-2")["verdict"], verdict)
 
     def test_pod_must_be_able_to_return_to_its_volume(self):
-        term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["node-9"]}]}
         self.write("others", [resource("Pod", "queue", "other", spec={"nodeName": "node-9", "volumes": [{"persistentVolumeClaim": {"claimName": "c"}}]}),
-                              resource("PersistentVolume", "v", spec={"claimRef": {"namespace": "other", "name": "c"},
-                                                                      "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}})])
+                              local_volume("other", "c", "node-9")])
         for spec in ({}, {"unschedulable": True}, {"taints": [{"key": "old", "effect": "NoSchedule"}]}):
             self.nodes[8]["spec"] = spec
             self.write("nodes", self.nodes)
             self.assertEqual([one["subject"]["name"] for one in self.ask("roll")["blocked"]], ["node-9"] * bool(spec))
 
     def test_drain_lifts_the_cordon_but_no_other_taint(self):
-        items = json.loads((self.inputs / "pods.json").read_text())["items"]
-        (pod,) = (one for one in items if one["metadata"]["name"] == "sample-cluster-storage-2")
-        pod["spec"]["volumes"] = [{"name": "data", "persistentVolumeClaim": {"claimName": "sample-cluster-storage-2-data"}}]
-        term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["node-2"]}]}
-        self.write("pods", [*items, resource("PersistentVolume", "v", spec={"claimRef": {"namespace": "fdb", "name": "sample-cluster-storage-2-data"},
-                                                                            "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}})])
         for key, is_stranded in (("node.kubernetes.io/unschedulable", False), ("node.kubernetes.io/disk-pressure", True), ("old", True)):
             self.nodes[1]["spec"] = {"unschedulable": True, "taints": [{"key": key, "effect": "NoSchedule"}]}
             self.write("nodes", self.nodes)
@@ -204,6 +203,7 @@ class FoundationDb(Sample):
 
     def test_prepared_node_counts_only_if_it_is_cordoned(self):
         """node-4 has a log and node-2 a storage server, and any two stateful pods can be coordinators."""
+        (self.inputs / "volumes.json").unlink()  # A pod with a local volume could not return to a node that stays cordoned.
         for is_cordoned, label in ((True, "false"), (False, "true"), (True, "true")):
             self.nodes[3]["spec"] = {"unschedulable": is_cordoned}
             self.nodes[3]["metadata"]["labels"]["ballast/prepared"] = label

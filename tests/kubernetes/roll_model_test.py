@@ -3,7 +3,7 @@
 """Compares the waves of `roll` with a brute-force model on small random node pools.
 
 The model shares nothing with the planners. It lists every team, Region and set of coordinators, and tries every set of nodes as a wave.
-Every pod returns to its node after a wave."""
+The nodes are full, so every pod returns to its node after a wave."""
 import argparse
 import collections
 import itertools

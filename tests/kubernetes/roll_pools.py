@@ -208,16 +208,19 @@ class Pool:
     budgets: list
     selected: set
     max_nodes: int = 0
+    is_full: bool = False  # No node takes another pod, so even those without a volume wait for their nodes.
 
     def options(self):
         return ["--selector=pool=db"] * (self.selected != set(self.zones)) + [f"--max-nodes={self.max_nodes}"] * bool(self.max_nodes)
 
     def objects(self):
+        items = [item for part in self.databases + self.workloads + self.budgets for item in part.objects()]
+        counts = collections.Counter(item["spec"]["nodeName"] for item in items if item["kind"] == "Pod")
         for node, zone in self.zones.items():
+            capacity = {"cpu": "64", "memory": "512Gi", "pods": str(counts[node] if self.is_full else 110)}
             yield resource("Node", node, labels={HOST: node, ZONE: zone, "pool": "db" if node in self.selected else "other"},
-                           status={"allocatable": {"cpu": "64", "memory": "512Gi", "pods": "110"}, "conditions": [{"type": "Ready", "status": "True"}]})
-        for part in self.databases + self.workloads + self.budgets:
-            yield from part.objects()
+                           status={"allocatable": capacity, "conditions": [{"type": "Ready", "status": "True"}]})
+        yield from items
 
     def write(self, directory):
         """Writes kubectl, which reads the directory from $FILES, and a list of each kind for the whole cluster and for each namespace."""
@@ -263,7 +266,7 @@ def random_pool(rng):
     limits = [("maxUnavailable", value) for value in (1, 1, 2, 2, "34%")] + [("minAvailable", value) for value in (1, 2, "50%")]
     budgets = [part.budget(*rng.choice(limits)) for part in workloads + [database for database in databases if rng.random() < 0.3]]
     selected = rng.sample(list(zones), rng.randint(3, len(zones) - 1)) if rng.random() < 0.2 else zones
-    return Pool(zones, databases, workloads, budgets, set(selected), rng.randint(2, 3) if rng.random() < 0.2 else 0)
+    return Pool(zones, databases, workloads, budgets, set(selected), rng.randint(2, 3) if rng.random() < 0.2 else 0, is_full=True)
 
 
 def names(entry):

@@ -23,7 +23,7 @@ from rolls import budgets, objects
 from rolls.forwarder import Forwarder
 from rolls.memory import outage_reply
 from rolls.pool import LABEL, MAX_UNAVAILABLE, NODES, POLL, VOLUMES, Pool
-from server import wait_for
+from server import resource, wait_for
 
 ROLL = ["kubectl", "ballast", "roll", "-A"]
 FIRST_WAVE = ["a1", "a2"]
@@ -110,6 +110,19 @@ class Script(PoolTest):
         pool.hooks["leader transfer"] = lambda: (0, 'Failed to transfer leadership: [500] "no valid pd to transfer etcd leader"\n\n')
         self.finish()
 
+    def test_kuberc_keeps_no_lock(self):
+        kuberc = self.directory / ".kube/kuberc"
+        kuberc.parent.mkdir()
+        kuberc.write_text("apiVersion: kubectl.config.k8s.io/v1beta1\nkind: Preference\n"
+                          "defaults: [{command: delete, options: [{name: interactive, default: 'true'}]}]\n")
+        environment = {"HOME": str(self.directory)}
+        server.create(resource("ConfigMap", "probe", "default"))
+        self.assertIn("cancelled", server.run("kubectl", "delete", "configmap", "probe", text="", environment=environment).stdout)
+
+        self.write_script(["c2"])
+        self.run_script(status=0, environment=environment)
+        self.assert_nothing_is_left()
+
     def test_resumes_after_a_signal_during_the_command(self):
         """The command succeeds on a1 after the signal and fails on a2, so only a2 may run again."""
         both_run = threading.Barrier(2, action=lambda: self.script.terminate(), timeout=120)
@@ -187,8 +200,8 @@ class Script(PoolTest):
         self.assertNotRegex(script, "reviewed=.*A-NO-DATABASE-STATUS")
 
     def test_stops_if_moved_pods_make_a_wave_unsafe(self):
-        """The TiDB server of a1 can only move to b2, so the second wave would stop both servers."""
-        pool.allow_tidb_on("a1", "b1", "b2")
+        """Contrary to the plan, the TiDB server of a1 can only move to b2. So the second wave would stop both servers."""
+        pool.hooks[" drain "] = lambda: pool.allow_tidb_on("a1", "b1", "b2")
         self.write_script([*FIRST_WAVE, "b1", "b2"])
         self.assertRegex(self.run_script(status=3), r"(?s)Wave 2 is no longer safe.*tidb.*--split")
         self.assert_at_rest_after(FIRST_WAVE)

@@ -19,7 +19,7 @@ import time
 
 from server import HERE, SHARED, Server
 
-STAGES = ["manifests", "plugin", "appliers", "gate", "canaries", "scripts", "proposals", "schemas", "placement", "spreading"]
+STAGES = ["manifests", "plugin", "appliers", "gate", "canaries", "scripts", "proposals", "schemas", "placement", "spreading", "relocation"]
 
 
 def run_stages(options, directory):
@@ -27,7 +27,7 @@ def run_stages(options, directory):
     options.public = options.long and (SHARED / "samples/kubernetes").is_dir()
     if options.long and not options.public:
         print(f"skipping the public CRDs and manifests: {SHARED} has none")
-    if set(options.stages) - {"placement", "spreading"}:
+    if set(options.stages) - {"placement", "spreading", "relocation"}:
         server.install_crds(options.public)
     problems = []
     for stage in options.stages:

@@ -664,14 +664,14 @@ Planned without_operator(const World& start) {
   return rest;
 }
 
-judge::Diagnosis diagnose_for_drain(const World& start, judge::NameSet nodes) {
+judge::Diagnosis diagnose_for_drain(const World& start) {
   const Cluster& snapshot = *start.snapshot;
   PlanOptions options = start.options;
   options.drained_nodes.clear();
   const Planned rest = is_status_only(snapshot)
                            ? without_operator(start)
                            : make_plan(snapshot, snapshot.spec, options, snapshot.generation);
-  return diagnose(start, {judge::Purpose::Drain, std::move(nodes)}, &rest);
+  return diagnose(start, {judge::Purpose::Drain}, &rest);
 }
 
 }  // namespace ballast::fdb

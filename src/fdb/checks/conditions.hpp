@@ -17,7 +17,7 @@ judge::Diagnosis diagnose(World start, judge::Question question, const Planned* 
 Planned without_operator(const World& start);
 
 /// The diagnosis for a wave. It plans what the operator has left to do for the current spec.
-judge::Diagnosis diagnose_for_drain(const World& start, judge::NameSet nodes);
+judge::Diagnosis diagnose_for_drain(const World& start);
 
 /// What a health report shows besides its conditions. `now` has an updated status.
 Analysis analysis_of(const World& now, const Simulation& rest, const judge::Conditions& conditions);

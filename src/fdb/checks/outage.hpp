@@ -10,7 +10,7 @@
 #include "ballast/fdb/simulation/simulate.hpp"
 #include "fdb/checks/resilience.hpp"
 #include "fdb/simulation/database/replication.hpp"
-#include "operators/judge/waves.hpp"
+#include "operators/judge/pool.hpp"
 
 namespace ballast::fdb {
 
@@ -39,14 +39,17 @@ struct OutageSeries {
   operators::WavePart next(const Outage& outage);
 
   const PlanOptions& options;
-  const World start;
+  World start;  ///< with the roles of the snapshot, but the pods on their present nodes
   World world;
   Simulation trace;  ///< of the latest outage; it is reused, because a copy of the world is costly
   const plan::Plan head;
   const std::string unit = fault_unit(start);  ///< what a zone of this database is
 };
 
-/// The same requirements apply to the snapshot.
-std::unique_ptr<operators::PoolDatabase> pool_database(Cluster snapshot, PlanOptions options);
+// The same requirements apply to the snapshots of these two.
+
+operators::Pool pool_of(const Cluster& snapshot, const PlanOptions& options);
+plan::Plan plan_drain(const Cluster& snapshot, const PlanOptions& options, const Outage& outage,
+                      bool allows_unsafe);
 
 }  // namespace ballast::fdb

@@ -1,15 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// A FoundationDB cluster as the planner of a roll sees it.
+// A FoundationDB cluster as the judge of an outage sees it.
 #include <algorithm>
 
+#include "ballast/core/find.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/fdb/checks/queries.hpp"
+#include "ballast/fdb/simulation/coordinators.hpp"
 #include "ballast/fdb/simulation/spread.hpp"
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/outage.hpp"
+#include "fdb/checks/survival.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 #include "fdb/simulation/database/logs.hpp"
 #include "fdb/simulation/database/space.hpp"
+#include "fdb/simulation/pod_scheduling.hpp"
+#include "operators/judge/outage.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -24,10 +29,38 @@ Workers with_possible_logs(const World& world) {
   return workers;
 }
 
+/// The processes get the localities of their new nodes. The operator then replaces a coordinator
+/// that shares its zone with another, if it finds enough zones.
+void move_pods(const operators::Destinations& moved, World& world) {
+  const auto move = [&](Process& process, const std::string& former, const kube::Machine& node) {
+    const kube::Labels labels = lookup(world.snapshot->node_labels, former);
+    for (std::string* locality :
+         {&process.zone, &process.machine, &process.data_hall, &process.data_center})
+      *locality = kube::locality_on(node, *locality, former, labels);
+  };
+
+  for (const auto& [id, node] : moved) {
+    Member* group = world.find(id);
+    if (group == nullptr) continue;
+    const std::string former = std::exchange(world.edit_pod(*group).pod.value().node, node->name);
+    for (Process& process : group->processes) move(process, former, *node);
+    if (!group->processes.empty()) group->fault_domain = group->processes.front().zone;
+  }
+  for (ForeignProcess& other : world.db.foreign) {
+    if (const kube::Machine* node = lookup(moved, other.group))
+      move(other.process, std::exchange(other.process.machine, node->name), *node);
+  }
+
+  if (check_coordinators(world).are_valid) return;
+  if (const auto choice = choose_coordinators(world))
+    set_coordinators(world, Reconciler::ChangeCoordinators, *choice, "NODE_DRAINED",
+                     "their pods have moved");
+}
+
 class FdbInPool : public operators::PoolDatabase {
  public:
-  FdbInPool(Cluster snapshot, PlanOptions options)
-      : snapshot_(std::move(snapshot)), options_(std::move(options)) {
+  FdbInPool(Cluster snapshot, PlanOptions options, std::optional<Outage> drain = {})
+      : snapshot_(std::move(snapshot)), options_(std::move(options)), drain_(std::move(drain)) {
     facts_ = {snapshot_.name_space, "fdb/" + snapshot_.name, "", series_.head.fingerprint,
               series_.head.now};
     if (!snapshot_.database.foreign.empty())
@@ -36,7 +69,7 @@ class FdbInPool : public operators::PoolDatabase {
     facts_.uid = snapshot_.uid;
     facts_.knows_siblings = true;
     facts_.client_program = "fdbcli";
-    facts_.diagnosis = diagnose_for_drain(series_.start, {});
+    facts_.diagnosis = diagnose_for_drain(series_.start);
     for (const Worker& worker : workers_of(series_.start)) {
       if (!node_of(worker).empty()) facts_.nodes.emplace(node_of(worker));
       if (worker.group == nullptr) continue;
@@ -73,7 +106,10 @@ class FdbInPool : public operators::PoolDatabase {
     return found;
   }
 
-  operators::WavePart next_wave(const operators::NameSet& nodes) override {
+  operators::WavePart next_wave(const operators::NameSet& nodes,
+                                const operators::Fates& /*fates*/) override {
+    if (drain_) return series_.next(*drain_);
+
     Outage outage{"the nodes", nodes, {}};
     // A pod has the cluster file and the certificates. It should be one that stays up.
     for (const Worker& worker : any_roles_.workers()) {
@@ -84,6 +120,36 @@ class FdbInPool : public operators::PoolDatabase {
       if (!outage(worker)) break;
     }
     return series_.next(outage);
+  }
+
+  [[nodiscard]] std::map<std::string, kube::RecreatedPod> recreated_pods() const override {
+    return fdb::recreated_pods(first_);
+  }
+
+  operators::Survival survival(const operators::Destinations& moved) override {
+    if (!before_) before_ = lasting_resilience(first_);
+    // The plugin gives a database only the nodes on which it runs.
+    for (const auto& [id, node] : moved)
+      snapshot_.node_labels.try_emplace(node->name, node->labels);
+    World after = first_;
+    move_pods(moved, after);
+    return survival_of(*before_, after, true);
+  }
+
+  void relocate(const operators::Destinations& moved) override {
+    move_pods(moved, series_.start);
+    move_pods(moved, series_.world);
+    any_roles_ = {series_.start, with_possible_logs(series_.start)};
+  }
+
+  /// Gives the plan of a drain the fault tolerance before and after it.
+  void add_tolerance(plan::Plan& drain) const {
+    complete_tolerance(first_, series_.start, drain);
+    if (!drain.tolerance || !before_) return;
+    const auto hosts = lasting_resilience(series_.start).hosts;
+    if (hosts && hosts < before_->hosts)
+      drain.tolerance->after = std::min(drain.tolerance->after, *hosts);
+    drain.tolerance->lowest = std::min(drain.tolerance->lowest, drain.tolerance->after);
   }
 
   [[nodiscard]] std::string loss_at_once(const operators::NameSet& nodes) const override {
@@ -127,18 +193,32 @@ class FdbInPool : public operators::PoolDatabase {
                  : down.loss();
   }
 
-  const Cluster snapshot_;
+  Cluster snapshot_;
   const PlanOptions options_;
+  const std::optional<Outage> drain_;  ///< none for a roll
   OutageSeries series_{snapshot_, options_};
-  const Availability any_roles_{series_.start, with_possible_logs(series_.start)};
+  const World first_ = series_.start;
+  std::optional<operators::Resilience> before_;  ///< that of `first_`, once a pod has moved
+  Availability any_roles_{series_.start, with_possible_logs(series_.start)};
   const std::optional<LogDisk> log_of_one_failure_ = first_full_log_after_failure(series_.start);
   operators::DatabaseFacts facts_;
 };
 
 }  // namespace
 
-std::unique_ptr<operators::PoolDatabase> pool_database(Cluster snapshot, PlanOptions options) {
-  return std::make_unique<FdbInPool>(std::move(snapshot), std::move(options));
+operators::Pool pool_of(const Cluster& snapshot, const PlanOptions& options) {
+  return operators::pool_of(std::make_unique<FdbInPool>(snapshot, options),
+                            snapshot.surroundings.get());
+}
+
+plan::Plan plan_drain(const Cluster& snapshot, const PlanOptions& options, const Outage& outage,
+                      bool allows_unsafe) {
+  auto owned = std::make_unique<FdbInPool>(snapshot, options, outage);
+  const FdbInPool& database = *owned;
+  operators::Pool pool = operators::pool_of(std::move(owned), snapshot.surroundings.get());
+  plan::Plan drain = operators::plan_drain(pool, outage.nodes, allows_unsafe);
+  database.add_tolerance(drain);
+  return drain;
 }
 
 }  // namespace ballast::fdb

@@ -33,27 +33,30 @@ bool replicates_by_host(const World& world) {
 
 }  // namespace
 
-void add_survival(const World& start, const Simulation& simulation, plan::Plan& plan) {
-  const Cluster& snapshot = *start.snapshot;
-  const World& end = simulation.world;
-  if (snapshot.groups.empty()) return;
-
+operators::Survival survival_of(const operators::Resilience& before, const World& end,
+                                bool is_rearranged) {
+  const Cluster& snapshot = *end.snapshot;
   operators::SurvivalChange change{.component = "",
-                                   .before = lasting_resilience(start),
+                                   .before = before,
                                    .after = lasting_resilience(end),
-                                   .is_rearranged = is_rearranged(start, simulation)};
+                                   .is_rearranged = is_rearranged};
   if (replicates_by_host(end) && end.spec.redundancy().fault_tolerance == 1)
     change.zone_advice = kZoneGoalAdvice;
   const auto has_zone = [](const auto& node) {
     return !kube::availability_zone(node.second).empty();
   };
-  operators::Survival survival{.changes = {change},
-                               .hosts = change.before.hosts,
-                               .has_nodes = snapshot.given.nodes,
-                               .has_zones = std::ranges::any_of(snapshot.node_labels, has_zone),
-                               .has_state = snapshot.given.pods && snapshot.given.database};
+  return {.changes = {change},
+          .hosts = change.before.hosts,
+          .has_nodes = snapshot.given.nodes,
+          .has_zones = std::ranges::any_of(snapshot.node_labels, has_zone),
+          .has_state = snapshot.given.pods && snapshot.given.database};
+}
 
-  judge_survival(survival, plan);
+void add_survival(const World& start, const Simulation& simulation, plan::Plan& plan) {
+  if (start.snapshot->groups.empty()) return;
+  judge_survival(
+      survival_of(lasting_resilience(start), simulation.world, is_rearranged(start, simulation)),
+      plan);
 }
 
 std::vector<kube::OtherPlacement> other_placements(const World& end) {

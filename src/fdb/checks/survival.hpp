@@ -10,6 +10,10 @@
 
 namespace ballast::fdb {
 
+/// `before` is the lasting resilience of the snapshot.
+operators::Survival survival_of(const operators::Resilience& before, const World& end,
+                                bool is_rearranged);
+
 void add_survival(const World& start, const Simulation& simulation, plan::Plan& plan);
 
 /// `end` is the world that a simulation has left.

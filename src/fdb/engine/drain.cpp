@@ -9,9 +9,7 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
 #include "core/terminal_layout.hpp"
-#include "fdb/checks/conditions.hpp"
 #include "fdb/checks/outage.hpp"
-#include "fdb/checks/resilience.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/engine/questions.hpp"
 #include "fdb/model/spec.hpp"
@@ -204,12 +202,8 @@ engine::Answer temporary_drain(const LoadedCluster& cluster) {
     outage.groups.merge(groups);
   }
 
-  OutageSeries series(snapshot, cluster.options.plan);
-  operators::WavePart part = series.next(outage);
-  judge::judge_wave(diagnose_for_drain(series.start, outage.nodes),
-                    {outage.nodes, part.fails_over, cluster.request.allow_unsafe}, part.drain);
-  complete_tolerance(series.start, series.start, part.drain);
-  return engine::Response{.plan = std::move(part.drain)};
+  return engine::Response{
+      .plan = plan_drain(snapshot, cluster.options.plan, outage, cluster.request.allow_unsafe)};
 }
 
 void add_instructions(const LoadedCluster& cluster, const std::vector<DrainPart>& parts,
@@ -276,8 +270,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::JoinPool& /*j
     return tl::unexpected(usable.error());
   const Cluster& snapshot = cluster.loaded.snapshot;
   if (!snapshot.given.pods) return engine::rejection(no_pods_error(cluster.inputs, "-", "nodes"));
-  return engine::Response{.pool = operators::pool_of(pool_database(snapshot, cluster.options.plan),
-                                                     snapshot.surroundings.get())};
+  return engine::Response{.pool = pool_of(snapshot, cluster.options.plan)};
 }
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Roll& /*roll*/) {

@@ -11,6 +11,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/fdb/simulation/spread.hpp"
 #include "ballast/fdb/simulation/world.hpp"
 #include "fdb/model/startup.hpp"
 #include "fdb/simulation/operator/pods.hpp"
@@ -125,6 +126,19 @@ std::string node_without(const World& world, const Member& group, const std::str
       kube::Scheduler(std::move(state), world.snapshot->name_space)
           .schedule({std::make_shared<const kube::PodRules>(std::move(rules))}, {});
   return bindings ? bindings->front().node : "";
+}
+
+std::map<std::string, kube::RecreatedPod> recreated_pods(const World& world) {
+  std::map<std::string, kube::RecreatedPod> pods;
+  for (const Member& group : world.groups) {
+    if (host_of(group).empty()) continue;
+    kube::PodRules rules = operator_pod(world, world.spec, group);
+    rules.node = host_of(group);
+    // Other databases on the same nodes have the same classes.
+    rules.group += fmt::format("@{}/{}", world.snapshot->name_space, world.snapshot->name);
+    pods[group.id] = {std::move(rules)};
+  }
+  return pods;
 }
 
 void PodScheduling::start(const World& world) {

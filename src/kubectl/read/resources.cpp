@@ -386,6 +386,7 @@ class ResourceReader {
     read_global({kNamespaceList}, {}, [&](const doc::Tree& one) {
       if (object_name(one) == "kube-system") out_.cluster_uid = text_at(one, {"metadata", "uid"});
       out_.add_object("", kube::trimmed_object(one));
+      add_to_pool(one);
     });
     if (!read_global({kVolumeList, "A-NO-VOLUMES", "every volume can be mounted on every node"}, {},
                      [&](const doc::Tree& volume) {

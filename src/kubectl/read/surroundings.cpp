@@ -12,6 +12,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "ballast/kube/scheduling_state.hpp"
 #include "ballast/tidb/model/components.hpp"
+#include "kube/evictions.hpp"
 #include "report/pool.hpp"
 
 namespace ballast::kubectl {
@@ -148,6 +149,8 @@ void Surroundings::add_operator(const std::string& name_space, const doc::Tree& 
 }
 
 void Surroundings::add_node(doc::Tree node) {
+  if (node.at({"metadata", "labels", kube::kControlPlaneLabel}) != nullptr)
+    control_plane_.insert(object_name(node));
   for (const auto& label : doc::entries_of(node.at({"metadata", "labels"})))
     label_keys_.insert(label.first);
   // Every health report names an unfinished roll, so every sample needs its nodes.
@@ -254,6 +257,7 @@ Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
     insert_listed(volumes_by_claim_, name_space + "/" + object.name, sample.volumes);
   }
   Names nodes = capture.nodes;
+  nodes.insert(control_plane_.begin(), control_plane_.end());
   insert_listed(reaching_nodes_, "", nodes);
   insert_listed(reaching_nodes_, name_space, nodes);
   if (reach.counts_other_nodes) insert_listed(nodes_by_namespace_, name_space, nodes);

@@ -83,7 +83,8 @@ class Surroundings {
   Objects nodes_;
   Words volumes_;  ///< and StorageClasses, as JSON
 
-  Names label_keys_;  ///< of the nodes
+  Names label_keys_;     ///< of the nodes
+  Names control_plane_;  ///< a drain counts all of these nodes
   std::map<std::string, std::size_t> node_indexes_;
   std::map<std::string, Indexes> pods_by_node_;
   std::map<std::string, Indexes> others_by_namespace_;  ///< its PVCs, and the Namespace itself

@@ -122,7 +122,7 @@ class SharedKinds {
       if (!pod.is_leaving) find_in_claims(pod);
       if (!pod.is_leaving && pod.is_stateful && pod.failure.empty()) find_threat(pod);
     }
-    append_all(found_, eviction_conditions(state_, question_));
+    if (question_.purpose != Purpose::Drain) append_all(found_, stranded_pods(state_));
     if (question_.purpose == Purpose::Health)
       append_all(found_, budget_conditions(state_, question_));
   }

@@ -91,7 +91,6 @@ struct PeerGroup {
 /// What a command asks. It selects the kinds that can matter, and never changes their level.
 struct Question {
   Purpose purpose = Purpose::Edit;
-  NameSet drained{};                 ///< the nodes that go down together
   const plan::Plan* rest = nullptr;  ///< the work that the operator has left, if it is known
 };
 

@@ -7,8 +7,8 @@
 
 namespace ballast::judge {
 
-/// For a drain, these are about all pods on its nodes, and otherwise about those of the database.
-Conditions eviction_conditions(const State& state, const Question& question);
+/// The pods of the database that would not start again. OutageJudge finds those of a drain.
+Conditions stranded_pods(const State& state);
 
 /// `kind` is BudgetBlocks or PodStranded.
 inline Condition condition_of(Kind kind, const kube::Hang& hang) {

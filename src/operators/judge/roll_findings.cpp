@@ -12,6 +12,7 @@
 #include "ballast/operators/plan/journal.hpp"
 #include "kube/evictions.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -137,6 +138,22 @@ void RollFindings::add_drain(const std::string& database, const plan::Plan& drai
             {step},
             {}},
            step);
+    }
+  }
+}
+
+void RollFindings::add_aftermath(const JudgedPart& judged) {
+  for (const auto& [pod, node] : judged.moved_pods())
+    moved_[judged.facts.name_space + "/" + pod] = node;
+
+  // The real scheduler decides whether a later check finds a loss, or only the chance of it. A
+  // review of either one covers both.
+  for (const auto* losses : {&judged.aftermath.losses, &judged.aftermath.threats}) {
+    for (const plan::Warning& loss : *losses) {
+      const std::string text =
+          "evicted pods may stay on other nodes: " + report::first_clause(loss.text);
+      record(judged.facts.label(), loss.code, text);
+      record(judged.facts.label(), "A-SCHEDULER-CHOICE", text);
     }
   }
 }
@@ -280,8 +297,12 @@ void RollFindings::add_inventory(const Pool& pool, const NameSet& selected,
         .set("loss_at_once", losses_[facts.label()]);
     print.line(facts.fingerprint);
     plan_.now = std::max(plan_.now, facts.now);
-    for (const auto& [pod, node] : facts.pods)
-      pods.emplace_back(facts.name_space + "/" + pod, ValueMap{{"node", node}});
+    for (const auto& [pod, node] : facts.pods) {
+      const std::string name = facts.name_space + "/" + pod;
+      Value& place = pods.emplace_back(name, ValueMap{{"node", node}}).second;
+      if (const std::string after = lookup(moved_, name, node); after != node)
+        place.set("node_after", after);
+    }
     print.put_all("pod", facts.pods);
   }
   std::map<std::string, Value> zones;
@@ -359,6 +380,7 @@ void RollFindings::finish(const Pool& pool, const NameSet& selected, const NameS
   }
   add_other_pods(pool, nodes);
   add_local_volumes(pool, nodes);
+  if (!moved_.empty()) plan_.notes.push_back(moved_pods_note(moved_));
   add_failures(pool, selected);
   add_inventory(pool, selected, affected);
 }

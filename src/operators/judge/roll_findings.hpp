@@ -9,7 +9,7 @@
 
 #include "ballast/kube/volume_binder.hpp"
 #include "kube/evictions.hpp"
-#include "operators/judge/waves.hpp"
+#include "operators/judge/outage.hpp"
 
 namespace ballast::operators {
 
@@ -32,6 +32,8 @@ class RollFindings {
 
   /// Takes the findings of one database's drain. `step` is the drain of the roll; 0 if it has none.
   void add_drain(const std::string& database, const plan::Plan& drain, int step);
+  /// Takes the pods that the outage has moved, and the losses that it may cause.
+  void add_aftermath(const JudgedPart& judged);
   /// Adds a danger if the logs of the database fill before the nodes are back.
   void add_log_time(const std::string& database, std::int64_t seconds,
                     std::optional<std::int64_t> node_minutes, int step);
@@ -73,6 +75,7 @@ class RollFindings {
   std::map<std::string, Value> recorded_;
   std::map<std::string, std::string> losses_;
   NameSet expected_;
+  std::map<std::string, std::string> moved_;  ///< the last node of each such pod, by NAMESPACE/NAME
   std::map<std::tuple<std::string, std::string, plan::Severity>, std::size_t> warnings_;
   std::map<std::size_t, NameSet> other_texts_;  ///< of the warnings that one stands for
   std::map<std::pair<std::string, std::string>, NameSet> assumptions_;  ///< with their databases

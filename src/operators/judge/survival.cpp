@@ -16,29 +16,30 @@ namespace ballast::operators {
 namespace {
 
 /// The gravest comes first.
-std::vector<plan::Warning> losses_of(const SurvivalChange& change,
-                                     std::optional<std::int64_t> database_hosts) {
+std::vector<plan::Warning> losses_of(const SurvivalChange& change, const Survival& survival) {
   std::vector<plan::Warning> losses;
-  const auto add = [&](const std::string& code, const std::string& text) {
+  const auto add = [&](const std::string& code, const std::string& text,
+                       const std::string& advice) {
     losses.push_back({code,
                       report::severity_in_table(code),
-                      fmt::format("{} survives the loss of {}", change.title, text),
+                      fmt::format("{} survives the loss of {}. {}", change.title, text,
+                                  survival.advice.empty() ? advice : survival.advice),
                       {},
                       {"", change.component, ""}});
   };
 
   const Resilience& after = change.after;
   if (change.before.hosts > 0 && after.hosts == 0)
-    add("W-SINGLE-HOST", "any host now, but not afterwards. Keep enough pods on different hosts");
+    add("W-SINGLE-HOST", "any host now, but not afterwards", "Keep enough pods on different hosts");
   if (change.before.survives_zone_loss() == true && after.survives_zone_loss() == false)
-    add(change.zone_code, fmt::format("a zone now, but not afterwards: {}. {}",
-                                      after.zone_loss.value_or(""), change.zone_advice));
-  if (const auto promised = std::min(change.before.hosts, database_hosts);
+    add(change.zone_code, "a zone now, but not afterwards: " + after.zone_loss.value_or(""),
+        change.zone_advice);
+  if (const auto promised = std::min(change.before.hosts, survival.hosts);
       after.hosts && after.hosts < promised)
     add(kSurvivalLost,
-        fmt::format(
-            "{} now, but only of {} afterwards. Keep enough pods and disk space on different hosts",
-            counted(promised.value_or(0), "host"), *after.hosts));
+        fmt::format("{} now, but only of {} afterwards", counted(promised.value_or(0), "host"),
+                    *after.hosts),
+        "Keep enough pods and disk space on different hosts");
   return losses;
 }
 
@@ -77,7 +78,7 @@ const report::Judged* own_finding(const report::Review& review, const report::Re
 std::vector<plan::Warning> lost_survivals(const Survival& survival) {
   std::vector<plan::Warning> warnings;
   for (const SurvivalChange& change : survival.changes) {
-    for (const plan::Warning& loss : losses_of(change, survival.hosts)) {
+    for (const plan::Warning& loss : losses_of(change, survival)) {
       const auto covers = [&](const plan::Warning& known) {
         return known.subject == loss.subject && known.severity == loss.severity;
       };
@@ -109,6 +110,16 @@ void add_open_survival(const Survival& survival, plan::Plan& plan) {
                    open->title)});
 }
 
+void add_scheduler_choice(const std::string& finding, bool is_avoided, const std::string& advice,
+                          plan::Plan& plan) {
+  std::string text = fmt::format(
+      "the result depends on the scheduler. Another choice of nodes {} this finding: {}{}{}",
+      is_avoided ? "avoids" : "adds", finding, advice.empty() ? "" : ". ", advice);
+  plan.warnings.push_back({kSchedulerChoice, plan::Severity::Warning, std::move(text), {}, {}});
+  if (!contains(plan.assumptions, "A-SCHEDULER-CHOICE", &plan::CodedText::code))
+    plan.assumptions.push_back({"A-SCHEDULER-CHOICE", "the scheduler spreads the pods as planned"});
+}
+
 SpreadAdvice judge_placements(const Placements& placements, plan::Plan& plan) {
   if (placements.others.empty() || !plan.blocked.empty() ||
       contains(plan.warnings, kSchedulerChoice, &plan::Warning::code))
@@ -130,15 +141,8 @@ SpreadAdvice judge_placements(const Placements& placements, plan::Plan& plan) {
         find_by((is_better ? plan : other_plan).warnings, finding->cause, &plan::Warning::code);
     const plan::Warning warning = source == nullptr ? plan::Warning() : *source;
     SpreadAdvice advice = placements.advice(placement, warning);
-    std::string text = fmt::format(
-        "the result depends on the scheduler. Another choice of nodes {} this finding: {}{}{}",
-        is_better ? "avoids" : "adds",
-        source == nullptr ? finding->text : report::first_clause(warning.text),
-        advice.text.empty() ? "" : ". ", advice.text);
-    plan.warnings.push_back({kSchedulerChoice, plan::Severity::Warning, std::move(text), {}, {}});
-    if (!contains(plan.assumptions, "A-SCHEDULER-CHOICE", &plan::CodedText::code))
-      plan.assumptions.push_back(
-          {"A-SCHEDULER-CHOICE", "the scheduler spreads the pods as planned"});
+    add_scheduler_choice(source == nullptr ? finding->text : report::first_clause(warning.text),
+                         is_better, advice.text, plan);
     return advice;
   }
   return {};

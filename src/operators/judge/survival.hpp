@@ -40,6 +40,7 @@ struct Survival {
   bool has_nodes = false;
   bool has_zones = false;  ///< some node has a zone label
   bool has_state = false;  ///< false only if another check asks for the pods or the status
+  std::string advice{};    ///< for every loss, instead of the usual one
 };
 
 std::vector<plan::Warning> lost_survivals(const Survival& survival);
@@ -51,6 +52,10 @@ void add_open_survival(const Survival& survival, plan::Plan& plan);
 void judge_survival(const Survival& survival, plan::Plan& plan);
 
 inline constexpr const char* kSchedulerChoice = "W-SCHEDULER-CHOICE";
+
+/// Adds the open check for a finding that another placement avoids, or else adds.
+void add_scheduler_choice(const std::string& finding, bool is_avoided, const std::string& advice,
+                          plan::Plan& plan);
 
 /// How to prevent a placement. The rules are printed only after they have been planned.
 struct SpreadAdvice {

@@ -11,13 +11,12 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
-#include "ballast/kube/object.hpp"
 #include "ballast/kube/volume_binder.hpp"
 #include "ballast/plan/effects.hpp"
 #include "ballast/plan/gate.hpp"
 #include "ballast/report/words.hpp"
 #include "kube/evictions.hpp"
-#include "operators/judge/evictions.hpp"
+#include "operators/judge/outage.hpp"
 #include "operators/judge/roll_findings.hpp"
 #include "operators/plan/grouping.hpp"
 #include "report/pool.hpp"
@@ -26,28 +25,26 @@
 namespace ballast::operators {
 namespace {
 
-using Obstacle = std::optional<plan::Blocked>;
+using WaveTest = std::function<bool(const NameSet&)>;
 
-/// What keeps some nodes from going down together.
-struct WaveRule {
-  NameSet nodes;
-  std::function<Obstacle(const NameSet&)> obstacle;  ///< it gets only some of `nodes`
-};
-
-NameSet common_nodes(const NameSet& a, const NameSet& b) {
-  const auto both = a.size() < b.size()
-                        ? filtered(a, [&](const auto& one) { return b.contains(one); })
-                        : filtered(b, [&](const auto& one) { return a.contains(one); });
-  return {both.begin(), both.end()};
+/// The nodes if they pass, or else the first half, quarter or smaller part that does. Empty if not
+/// even a single node passes.
+NameSet passing_part(const NameSet& nodes, const WaveTest& passes) {
+  if (nodes.empty() || passes(nodes)) return nodes;
+  if (nodes.size() == 1) return {};
+  const auto middle = std::next(nodes.begin(), std::ssize(nodes) / 2);
+  NameSet part = passing_part({nodes.begin(), middle}, passes);
+  return part.empty() ? passing_part({middle, nodes.end()}, passes) : part;
 }
 
 class RollPlanner {
  public:
-  RollPlanner(Pool pool, NameSet nodes, RollSettings settings)
+  RollPlanner(Pool pool, NameSet nodes, RollSettings settings, bool is_saved = false)
       : pool_(std::move(pool)),
         nodes_(std::move(nodes)),
         allows_unsafe_(settings.allows_unsafe),
-        node_minutes_(settings.node_minutes) {
+        node_minutes_(settings.node_minutes),
+        judge_(pool_, nodes_, {.allows_unsafe = allows_unsafe_, .is_saved = is_saved}) {
     plan_.system = plan::System::Pool;
     for (const auto& database : pool_.databases) add_database(*database);
     for (const UnreadDatabase& one : pool_.unread) {
@@ -59,42 +56,33 @@ class RollPlanner {
                            "leave out its nodes with --selector"));
     }
     is_halted_ = !plan_.blocked.empty();
-    for (const kube::Allowance* one : evictions_.allowances_on(nodes_)) add_budget(*one);
     add_nodes();
-    add_stranded_pods();
   }
 
   plan::Plan search(std::size_t most) {
     if (!is_halted_) halt_for_prepared_nodes(most);
     if (is_halted_) return finish();
-    const std::vector<std::string> usable = usable_nodes();
-    const auto named = [&](const NodeGroup& group) {
-      NameSet names;
-      for (const std::size_t i : group) names.insert(usable[i]);
-      return names;
-    };
-    const auto constraints = mapped(rules_, [&](const WaveRule& rule) {
-      WaveConstraint constraint{
-          {}, [&](const NodeGroup& group) { return !rule.obstacle(named(group)); }};
-      for (const std::string& node : rule.nodes) {
-        const auto at = std::ranges::lower_bound(usable, node);
-        if (at != usable.end() && *at == node)
-          constraint.nodes.push_back(static_cast<std::size_t>(at - usable.begin()));
+    NameSet left = usable_nodes();
+    if (const Obstacle limit = left.empty() ? std::nullopt : judge_.obstacle(left))
+      several_waves_ = "with all nodes in one wave, " + limit->text;
+
+    // Moved pods can spoil the waves that were planned for later. Those nodes wait for a new round.
+    bool is_fewest = true;
+    while (!left.empty()) {
+      const NameSet open = nodes_without_obstacle(left);
+      if (open.empty()) return plan_without_waves(*left.begin());
+      const std::size_t done = planned_.size();
+      for (const NameSet& group : grouped(open, most, is_fewest)) {
+        if (const NameSet wave = harmless_part(group); !wave.empty()) add_wave(wave);
       }
-      return constraint;
-    });
-    const Grouping grouping = group_nodes(usable.size(), constraints, most);
-    for (NameSet& wave : mapped(grouping.waves, named)) {
-      // Pods that leave one after the other may have no place but the other nodes of the wave.
-      for (auto hangs = evictions_.hangs(wave); !hangs.empty(); hangs = evictions_.hangs(wave)) {
-        wave.erase(hangs.front().node);
-        add_wave({hangs.front().node});
-      }
-      add_wave(wave);
+      if (planned_.size() == done)
+        add_wave(
+            {std::ranges::min(open, {}, [&](const auto& node) { return judge_.harm_of({node}); })});
+      std::erase_if(left, [&](const std::string& node) { return planned_.contains(node); });
     }
-    if (const Obstacle limit = obstacle({usable.begin(), usable.end()}))
-      plan_.notes.push_back({"N-SEVERAL-WAVES", "with all nodes in one wave, " + limit->text});
-    if (!grouping.is_fewest)
+
+    if (!several_waves_.empty()) plan_.notes.push_back({"N-SEVERAL-WAVES", several_waves_});
+    if (!is_fewest)
       plan_.notes.push_back(
           {"N-SEARCH-LIMIT", "the search reached its limit, so fewer waves may be possible"});
     return finish();
@@ -103,7 +91,6 @@ class RollPlanner {
   plan::Plan follow(const std::vector<report::PlannedWave>& waves,
                     const std::vector<plan::Blocked>& blocked) {
     if (is_halted_) return finish();
-    is_saved_ = true;
     for (const report::PlannedWave& wave : waves) {
       const NameSet nodes = common_nodes({wave.nodes.begin(), wave.nodes.end()}, nodes_);
       if (!nodes.empty()) add_wave(nodes);
@@ -140,16 +127,11 @@ class RollPlanner {
       const DatabaseFacts& facts = database->facts();
       NameSet others = nodes_;
       for (const judge::Condition& one : facts.diagnosis.conditions) others.erase(one.node);
-      if (others == nodes_ || (nodes_.size() <= most && !obstacle(nodes_))) continue;
+      if (others == nodes_ || (nodes_.size() <= most && !judge_.obstacle(nodes_))) continue;
       for (plan::Blocked& blocked : judge::blocks_of(facts.diagnosis, others))
         block_database(facts.label(), std::move(blocked));
     }
     is_halted_ = !plan_.blocked.empty();
-  }
-
-  void add_rule(WaveRule rule) {
-    for (const std::string& node : rule.nodes) rules_of_[node].insert(rules_.size());
-    rules_.push_back(std::move(rule));
   }
 
   void add_database(PoolDatabase& database) {
@@ -161,114 +143,98 @@ class RollPlanner {
     findings_.add_loss(facts.label(), std::move(loss));
     for (plan::Blocked& blocked : judge::blocks_of(facts.diagnosis, nodes_))
       block_database(facts.label(), std::move(blocked));
-    add_rule({facts.nodes, [this, &database](const NameSet& nodes) {
-                Obstacle found =
-                    allows_unsafe_ && nodes.size() == 1 ? std::nullopt : database.obstacle(nodes);
-                if (found && is_saved_ && found->gate == kAvoidedGate) found.reset();
-                if (found)
-                  found->text = fmt::format("in {}, {}", database.facts().label(), found->text);
-                return found;
-              }});
     for (const PoolDatabase* other : databases_) {
-      if (!facts.identity.empty() && other->facts().identity == facts.identity)
-        add_sibling(other->facts(), facts);
+      if (stands_for(other->facts(), facts)) prepared_elsewhere_.insert(facts.label());
     }
     databases_.push_back(&database);
   }
 
-  /// Two cluster objects of one database may share a wave only if each knows the other's nodes.
-  void add_sibling(const DatabaseFacts& first, const DatabaseFacts& second) {
-    if (first.nodes == second.nodes && first.knows_siblings) {
-      prepared_elsewhere_.insert(second.label());
-      return;
-    }
-    NameSet both = first.nodes;
-    both.insert(second.nodes.begin(), second.nodes.end());
-    add_rule(
-        {both, [&first, &second](const NameSet& nodes) -> Obstacle {
-           if (common_nodes(nodes, first.nodes).empty() ||
-               common_nodes(nodes, second.nodes).empty())
-             return std::nullopt;
-           return block_with_fix(
-               "B-SHARED-DATABASE",
-               fmt::format("{} and {} are one database, and their joint outage cannot be judged",
-                           first.label(), second.label()),
-               "move the pods of one of them away first");
-         }});
-  }
-
-  /// A wave stays within the budget, so it does not depend on pods that start elsewhere. Only a
-  /// single node may exceed it, if Evictions::hangs() agrees.
-  void add_budget(const kube::Allowance& allowance) {
-    NameSet nodes;
-    for (const auto& node : allowance.pods) {
-      if (allowance.demand_of(node.first) > 0) nodes.insert(node.first);
-    }
-    add_rule({nodes, [&allowance](const NameSet& down) -> Obstacle {
-                const auto demand =
-                    sum_of(down, [&](const auto& node) { return allowance.demand_of(node); });
-                if (down.size() == 1 || demand <= allowance.now) return std::nullopt;
-                return block_with_fix(
-                    "B-BUDGET",
-                    fmt::format("PodDisruptionBudget {} allows {}, but {} pods would go",
-                                allowance.name(), counted(allowance.now, "eviction"), demand),
-                    allowance.fix());
-              }});
-  }
-
   void add_nodes() {
-    NameSet masters;
-    NameSet unready;
     for (const kube::Machine& node : pool_.objects.nodes) {
-      if (node.labels.contains("node-role.kubernetes.io/control-plane")) masters.insert(node.name);
-      if (!node.ready) unready.insert(node.name);
       if (node.unschedulable) cordoned_.insert(node.name);
+      if (!nodes_.contains(node.name) || !node.labels.contains(kube::kControlPlaneLabel)) continue;
+      if (const auto loss = kube::control_plane_loss(pool_.objects.nodes, {node.name}))
+        findings_.add_pool_failure("control-plane", loss->text);
     }
-    const auto limit = [&](NameSet nodes, std::size_t most, const char* text, const char* fix) {
-      add_rule({std::move(nodes), [=](const NameSet& down) {
-                  return down.size() > most ? Obstacle(block_with_fix("B-NODE", text, fix))
-                                            : std::nullopt;
-                }});
+  }
+
+  [[nodiscard]] NameSet nodes_without_obstacle(NameSet nodes) const {
+    // usable_nodes() has checked them for the first wave.
+    if (planned_.empty()) return nodes;
+    std::erase_if(nodes,
+                  [&](const std::string& node) { return judge_.obstacle({node}).has_value(); });
+    return nodes;
+  }
+
+  /// The fewest waves for the nodes, if no pod moved. Each node must be able to go down alone.
+  [[nodiscard]] std::vector<NameSet> grouped(const NameSet& nodes, std::size_t most,
+                                             bool& is_fewest) const {
+    const std::vector<std::string> names(nodes.begin(), nodes.end());
+    const auto named = [&](const NodeGroup& group) {
+      NameSet members;
+      for (const std::size_t i : group) members.insert(names[i]);
+      return members;
     };
-    limit(masters, 1, "the control plane would lose several nodes", "take them down one at a time");
-    limit(unready, 0, "a node that is not Ready cannot be drained", "repair or delete the node");
+    const auto index_of_node = [&](const std::string& node) {
+      return static_cast<std::size_t>(std::ranges::lower_bound(names, node) - names.begin());
+    };
 
-    const std::size_t failed = common_nodes(masters, unready).size();
-    if (failed == 0 || 2 * (failed + 1) < masters.size()) return;
-    const char* text =
-        "the control plane has a node that is not Ready, and would lose its majority";
-    limit(masters, 0, text, "repair or delete that node");
-    if (!common_nodes(masters, nodes_).empty()) findings_.add_pool_failure("control-plane", text);
+    const std::vector<WaveRule> rules = judge_.rules_for(nodes);
+    const auto constraints = mapped(rules, [&](const WaveRule& rule) {
+      return WaveConstraint{mapped(rule.nodes, index_of_node),
+                            [&](const NodeGroup& group) { return !rule.obstacle(named(group)); }};
+    });
+    const Grouping grouping = group_nodes(names.size(), constraints, most);
+    is_fewest = is_fewest && grouping.is_fewest;
+    return mapped(grouping.waves, named);
   }
 
-  void add_stranded_pods() {
-    for (const kube::PodPointer& pod : pool_.objects.pods) {
-      const auto found = kube::stranding_of(*pod, pool_.objects, volumes_);
-      if (!found) continue;
-      const Obstacle block = eviction_block(judge::condition_of(judge::Kind::PodStranded, *found));
-      add_rule({{pod->node}, [block](const NameSet&) { return Obstacle(block); }});
+  /// As many of the nodes as can go down next without a lasting loss for any database.
+  NameSet harmless_part(const NameSet& group) {
+    NameSet wave = group;
+    if (judge_.obstacle(wave)) {
+      wave.clear();
+      for (const std::string& node : group) {
+        wave.insert(node);
+        if (judge_.obstacle(wave)) wave.erase(node);
+      }
     }
+
+    // The evicted pods may need the other nodes of the wave.
+    NameSet part = passing_part(
+        wave, [&](const NameSet& nodes) { return judge_.harm_of(nodes) == Harm::None; });
+    if (part != wave && several_waves_.empty())
+      several_waves_ = "with all nodes in one wave, the evicted pods would crowd the other nodes";
+    return part;
   }
 
-  [[nodiscard]] Obstacle obstacle(const NameSet& nodes) const {
-    std::set<std::size_t> indexes;
-    for (const std::string& node : nodes) indexes.merge(lookup(rules_of_, node));
-    for (const std::size_t i : indexes) {
-      if (Obstacle found = rules_[i].obstacle(common_nodes(nodes, rules_[i].nodes))) return found;
-    }
-    const auto hangs = evictions_.hangs(nodes);
-    if (hangs.empty()) return std::nullopt;
-    return eviction_block(judge::condition_of(judge::Kind::BudgetBlocks, hangs.front()));
+  /// The waves so far have crowded the node with so many pods that it cannot go down. They would
+  /// leave the roll stuck, so the plan has none of them.
+  plan::Plan plan_without_waves(const std::string& node) {
+    plan::Blocked blocked = block_with_fix(
+        "B-NO-SAFE-ORDER",
+        fmt::format("no order of waves is safe, because evicted pods stay on the nodes where they "
+                    "start again. After the drain of {}, {} could not go down: {}",
+                    listed(mapped(planned_, std::identity()), 3), node,
+                    judge_.obstacle({node}).value().text),
+        kPlacementFix);
+    blocked.subject = {"node", node, ""};
+    first_wave_.clear();
+
+    RollPlanner halted(std::move(pool_), nodes_, {allows_unsafe_, node_minutes_});
+    halted.plan_.blocked = std::move(plan_.blocked);
+    halted.plan_.blocked.push_back(std::move(blocked));
+    return halted.finish();
   }
 
-  /// Blocks the nodes that cannot even go down alone, and returns the others in ascending order.
-  std::vector<std::string> usable_nodes() {
-    std::vector<std::string> usable;
+  /// Blocks the nodes that cannot even go down alone, and returns the others.
+  NameSet usable_nodes() {
+    NameSet usable;
     std::vector<std::pair<plan::Blocked, std::vector<std::string>>> causes;
     for (const std::string& node : nodes_) {
-      const Obstacle found = obstacle({node});
+      const Obstacle found = judge_.obstacle({node});
       if (!found) {
-        usable.push_back(node);
+        usable.insert(node);
       } else if (auto* same =
                      find_where(causes, [&](const auto& one) { return one.first == *found; })) {
         same->second.push_back(node);
@@ -307,7 +273,7 @@ class RollPlanner {
 
   [[nodiscard]] Task budget_wait(const NameSet& nodes) const {
     Task task{"wait", {}, "the next wave needs their evictions"};
-    for (const kube::Allowance* one : evictions_.allowances_on(nodes)) {
+    for (const kube::Allowance* one : judge_.evictions().allowances_on(nodes)) {
       const kube::ObjectMeta& meta = one->budget->meta;
       // Kubernetes allows spaces in this name. The script of release 0.6.0 searches each command
       // for the words of kubectl exec, and would run what it finds between them.
@@ -331,39 +297,42 @@ class RollPlanner {
     NameSet open = nodes;
     std::erase_if(open, [&](const std::string& node) { return cordoned_.contains(node); });
     writer.cordon(open);
-    std::vector<std::pair<const DatabaseFacts*, WavePart>> parts;
-    std::vector<std::string> margins;
-    for (PoolDatabase* database : databases_) {
-      const DatabaseFacts& facts = database->facts();
-      const NameSet own = common_nodes(nodes, facts.nodes);
-      if (own.empty()) continue;
-      WavePart& part = parts.emplace_back(&facts, database->next_wave(own)).second;
-      judge::judge_wave(facts.diagnosis, {own, part.fails_over}, part.drain);
-      if (part.margin)
-        margins.push_back(
-            facts.label() +
-            (*part.margin < 0 ? " is down" : " then tolerates the failure of " + part.margin_text));
-    }
+
+    // Both depend on where the pods run before the wave.
+    Obstacle obstacle = judge_.obstacle(nodes);
+    Task budgets = budget_wait(nodes);
+    std::vector<JudgedPart> parts = judge_.judge(nodes).parts;
+    const auto margins = filtered(
+        parts, [](const JudgedPart& judged) { return judged.part.margin.has_value(); },
+        [](const JudgedPart& judged) {
+          const WavePart& part = judged.part;
+          return judged.facts.label() +
+                 (part.margin < 0 ? " is down"
+                                  : " then tolerates the failure of " + part.margin_text);
+        });
+
     // Maintenance mode expires, so it starts after the slow preparations of the other databases.
-    std::stable_partition(parts.begin(), parts.end(), [](const auto& part) {
-      return !contains(part.second.procedure.preparations, "start-maintenance", &Task::action);
+    std::stable_partition(parts.begin(), parts.end(), [](const JudgedPart& judged) {
+      return !contains(judged.part.procedure.preparations, "start-maintenance", &Task::action);
     });
-    for (const auto& [facts, part] : parts) {
-      if (!prepared_elsewhere_.contains(facts->label()))
-        add_procedure(*facts, part.procedure, writer);
+    for (const JudgedPart& judged : parts) {
+      if (!prepared_elsewhere_.contains(judged.facts.label()))
+        add_procedure(judged.facts, judged.part.procedure, writer);
     }
-    for (const auto& [facts, part] : parts) {
-      if (awaits_replication(*facts)) writer.complete(replication_wait(*facts));
+    for (const JudgedPart& judged : parts) {
+      if (awaits_replication(judged.facts)) writer.complete(replication_wait(judged.facts));
     }
-    if (Task wait = budget_wait(nodes); !wait.subjects.empty()) writer.complete(std::move(wait));
-    record_wave(nodes, parts, writer.end_with_steps(nodes, join(margins, "; ")));
+    if (!budgets.subjects.empty()) writer.complete(std::move(budgets));
+    record_wave(nodes, std::move(obstacle), parts,
+                writer.end_with_steps(nodes, join(margins, "; ")));
     if (node_minutes_)
       add_known(plan_.totals.seconds_at_least,
                 60 * *node_minutes_ + writer.procedure().settling_seconds);
 
     if (plan_.totals.phases > 1) return;
     add_node_facts(nodes, writer.procedure().settling_seconds);
-    for (const auto& [facts, part] : parts) add_database_facts(nodes, *facts, part.procedure);
+    for (const JudgedPart& judged : parts)
+      add_database_facts(nodes, judged.facts, judged.part.procedure);
   }
 
   void add_node_facts(const NameSet& nodes, int settling_seconds) {
@@ -431,24 +400,25 @@ class RollPlanner {
   }
 
   /// The drains have replayed the wave in full, so they also check the search.
-  void record_wave(const NameSet& nodes,
-                   const std::vector<std::pair<const DatabaseFacts*, WavePart>>& parts, int step) {
-    Obstacle found = obstacle(nodes);
+  void record_wave(const NameSet& nodes, Obstacle found, const std::vector<JudgedPart>& parts,
+                   int step) {
     if (found) found->remedies = {{"plan the roll again", {}, {}}};
-    for (const auto& [facts, part] : parts) {
-      findings_.add_drain(facts->label(), part.drain, step);
-      record_space(facts->label(), part.drain, step);
-      add_known(plan_.totals.restarted, std::ranges::count_if(facts->pods, [&](const auto& pod) {
-                  return nodes.contains(pod.second);
-                }));
+    for (const JudgedPart& judged : parts) {
+      const std::string label = judged.facts.label();
+      const WavePart& part = judged.part;
+      findings_.add_drain(label, part.drain, step);
+      findings_.add_aftermath(judged);
+      record_space(label, part.drain, step);
+      add_known(plan_.totals.restarted,
+                std::ranges::count_if(judged.facts.pods,
+                                      [&](const auto& pod) { return nodes.contains(pod.second); }));
       if (part.margin)
-        plan_.weakest.push_back(
-            {step, std::string(report::kWaveMargin), facts->label(), *part.margin, 0});
+        plan_.weakest.push_back({step, std::string(report::kWaveMargin), label, *part.margin, 0});
       for (const std::string& effect : report::client_effects(part.drain))
         append_once(plan_.notes, {std::string(report::kClientEffect), effect});
       if (found || part.drain.blocked.empty()) continue;
       found = part.drain.blocked.front();
-      found->text = fmt::format("in {}, {}", facts->label(), found->text);
+      found->text = fmt::format("in {}, {}", label, found->text);
     }
     if (!found) return;
     found->step = step;
@@ -462,7 +432,7 @@ class RollPlanner {
     // The inputs may lack the pods that run on these nodes, which only a drain reports.
     if (pool_.databases.size() == 1 && affected_.empty()) {
       PoolDatabase& only = *pool_.databases.front();
-      plan::Plan drain = only.next_wave(nodes_).drain;
+      plan::Plan drain = only.next_wave(nodes_, {}).drain;
       judge::judge_wave(only.facts().diagnosis, {nodes_}, drain);
       findings_.add_drain(only.facts().label(), drain, 0);
     }
@@ -490,56 +460,24 @@ class RollPlanner {
   NameSet nodes_;
   bool allows_unsafe_;
   std::optional<std::int64_t> node_minutes_;
-  kube::Evictions evictions_{pool_.objects};
+  OutageJudge judge_;
+  kube::Evictions evictions_ = judge_.evictions();  ///< before the roll
   kube::VolumeBinder volumes_{std::make_shared<const kube::SchedulingState>(pool_.objects)};
   plan::Plan plan_;
   RollFindings findings_{plan_, evictions_, volumes_, allows_unsafe_};
   std::vector<PoolDatabase*> databases_;  ///< those on the nodes
   NameSet affected_;                      ///< their labels, and those of the unread ones
   NameSet prepared_elsewhere_;            ///< another cluster object prepares the same database
-  std::vector<WaveRule> rules_;
-  std::map<std::string, std::set<std::size_t>> rules_of_;  ///< by node
-  NameSet cordoned_;                                       ///< before the roll
+  NameSet cordoned_;                      ///< before the roll
   NameSet planned_;
   std::map<std::int64_t, std::string> deadlines_;
   RollFacts first_wave_;
-  bool is_halted_ = false;   ///< no wave can start
-  bool is_saved_ = false;    ///< the waves are those of a saved plan
-  bool lacks_peak_ = false;  ///< some drain does not know its fullest disk
+  std::string several_waves_;  ///< why one is not enough
+  bool is_halted_ = false;     ///< no wave can start
+  bool lacks_peak_ = false;    ///< some drain does not know its fullest disk
 };
 
 }  // namespace
-
-NameSet known_nodes(const Pool& pool) {
-  NameSet nodes;
-  for (const kube::Machine& node : pool.objects.nodes) nodes.insert(node.name);
-  if (!nodes.empty()) return nodes;
-  for (const auto& database : pool.databases) {
-    for (const auto& pod : database->facts().pods) nodes.insert(pod.second);
-  }
-  return nodes;
-}
-
-Pool pool_of(std::unique_ptr<PoolDatabase> database, const kube::SchedulingState* objects) {
-  Pool pool;
-  pool.databases.push_back(std::move(database));
-  if (objects != nullptr) pool.objects = *objects;
-  if (pool.objects.budgets.empty())
-    pool.assumptions.push_back({"A-BUDGETS", "there is no PodDisruptionBudget (--kube has none)"});
-  const kube::Evictions evictions(pool.objects);
-  const auto lacks_pods = [](const kube::Allowance& one) {
-    return one.listed == 0 && one.budget->expected_pods != 0;
-  };
-  if (const auto names = filtered(evictions.allowances(), lacks_pods, &kube::Allowance::name);
-      !names.empty())
-    pool.assumptions.push_back(
-        {"A-BUDGET-PODS",
-         fmt::format("the pods of PodDisruptionBudget {} run on other nodes", listed(names, 3))});
-  if (pool.objects.nodes.empty())
-    pool.assumptions.push_back(
-        {"A-POOL", "only the nodes of these pods go down (give --nodes for all)"});
-  return pool;
-}
 
 plan::Plan plan_waves(Pool pool, NameSet nodes, std::size_t most, RollSettings settings) {
   return RollPlanner(std::move(pool), std::move(nodes), settings).search(most);
@@ -548,27 +486,6 @@ plan::Plan plan_waves(Pool pool, NameSet nodes, std::size_t most, RollSettings s
 LiveWave plan_live_wave(Pool pool, NameSet nodes, RollSettings settings,
                         const RollFacts& recorded) {
   return RollPlanner(std::move(pool), std::move(nodes), settings).plan_live(recorded);
-}
-
-Result<NameSet> selected_nodes(const Pool& pool, const std::vector<std::string>& names,
-                               const std::string& labels) {
-  const NameSet known = known_nodes(pool);
-  const auto selector = kube::parse_selector(labels);
-  if (!selector) return fail(selector.error());
-  if (!selector->empty() && pool.objects.nodes.empty())
-    return fail("--selector needs the labels of the nodes; give the nodes with --nodes");
-  NameSet nodes = names.empty() ? known : NameSet(names.begin(), names.end());
-  for (const std::string& node : nodes) {
-    if (!known.contains(node)) return fail("found no node named " + quoted(node));
-    if (!kube::is_object_name(node)) return fail(quoted(node) + " is not a valid name of a node");
-  }
-  for (const kube::Machine& node : pool.objects.nodes) {
-    if (!kube::selects(*selector, node.labels)) nodes.erase(node.name);
-  }
-  if (nodes.empty())
-    return fail(labels.empty() ? "found no nodes"
-                               : "no node matches the selector " + quoted(labels));
-  return nodes;
 }
 
 namespace {
@@ -616,7 +533,7 @@ plan::Plan recheck_roll(Pool pool, const plan::Plan& saved) {
   RollSettings settings{saved.options.find("allow_unsafe") != nullptr, {}};
   if (const Value* minutes = saved.options.find("node_minutes"))
     settings.node_minutes = parse_count<std::int32_t>(report::value_text(*minutes));
-  return RollPlanner(std::move(pool), nodes, settings).follow(waves, blocked);
+  return RollPlanner(std::move(pool), nodes, settings, true).follow(waves, blocked);
 }
 
 }  // namespace ballast::operators

@@ -13,11 +13,7 @@
 #include "ballast/operators/plan/kube_gates.hpp"
 #include "ballast/plan/changes.hpp"
 #include "ballast/plan/gate.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
 #include "plan/query.hpp"
-#include "tidb/checks/conditions.hpp"
-#include "tidb/checks/resilience.hpp"
-#include "tidb/checks/survival.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
@@ -29,81 +25,11 @@ namespace {
 
 using operators::FactKind;
 
-/// A node, or a zone that kubectl selects by a label.
-struct DrainTarget {
-  std::string name;
-  std::string selector{};
-};
-
-/// The nodes that go down together.
-struct DrainScope {
-  std::vector<std::string> names;  ///< for the headline
-  std::vector<std::string> zones;
-  std::set<std::string> nodes;
-  std::vector<DrainTarget> targets;
-  std::set<std::string> zoned_nodes;  ///< all nodes whose zone is known
-  /// In a roll, the pods count as down until their nodes are back, and pd-ctl runs in a pod.
-  bool is_wave = false;
-  std::string label = "zone";  ///< of the stores, for `zones`
-
-  void add_node(const std::string& node) {
-    if (nodes.insert(node).second) targets.push_back({node});
-  }
-};
-
-/// A node is in the zone of its own label, of its stores' labels, and of its pods' node selectors.
-Result<DrainScope> drain_scope(const Live& live, const std::vector<std::string>& named_nodes,
-                               const std::vector<std::string>& zones) {
-  DrainScope scope{named_nodes, zones, {}, {}, {}};
-  scope.label = label_naming(live, zones);
-  std::vector<std::string> keys =
-      node_keys_of(scope.label == zone_label_of(live) ? "zone" : scope.label);
-  append_once(keys, scope.label);
-  std::map<std::string, std::set<std::string>> nodes_by_zone;
-  const auto place = [&](const std::string& zone, const std::string& node) {
-    if (zone.empty()) return;
-    std::set<std::string>& nodes = nodes_by_zone[zone];
-    if (node.empty()) return;
-    nodes.insert(node);
-    scope.zoned_nodes.insert(node);
-  };
-  for (const Machine& node : live.nodes) {
-    for (const std::string& key : keys) place(lookup(node.labels, key), node.name);
-  }
-  for (const Store& store : live.stores) place(place_of_store(store, scope.label), "");
-  for (const LiveSet& set : all_sets(live)) {
-    for (const LivePod& pod : set.pods) {
-      place(pinned_value(set.spec, keys), pod.node);
-      if (const Store* store = live.store_of(pod.name))
-        place(place_of_store(*store, scope.label), pod.node);
-    }
-  }
-  for (const std::string& zone : scope.zones) {
-    if (!nodes_by_zone.contains(zone)) {
-      const auto known = mapped(nodes_by_zone, [](const auto& one) { return one.first; });
-      return fail(fmt::format("the input has no zone {}; {}", quoted(zone),
-                              known.empty() ? "no node and no store has a zone label"
-                                            : "its zones are " + listed(known, 20)));
-    }
-    scope.names.push_back("zone " + zone);
-    // A selector also covers the nodes that the input does not list.
-    for (const std::string& key : keys) {
-      const std::size_t before = scope.nodes.size();
-      for (const Machine& node : live.nodes) {
-        if (lookup(node.labels, key) == zone) scope.nodes.insert(node.name);
-      }
-      if (scope.nodes.size() > before) scope.targets.push_back({zone, key + "=" + zone});
-    }
-    for (const std::string& node : nodes_by_zone[zone]) scope.add_node(node);
-  }
-  for (const std::string& node : named_nodes) scope.add_node(node);
-  return scope;
-}
-
 class DrainPlanner {
  public:
-  DrainPlanner(const Input& input, const DrainScope& scope, plan::Plan& plan)
-      : input_(input), live_(input.live), scope_(scope), plan_(plan) {
+  DrainPlanner(const Input& input, const DrainScope& scope, const operators::Fates& fates,
+               plan::Plan& plan)
+      : input_(input), live_(input.live), scope_(scope), fates_(fates), plan_(plan) {
     for (const LiveSet& set : all_sets(live_)) {
       for (const LivePod& pod : set.pods) {
         const bool may_be_in_zone = !scope.zones.empty() && !scope.zoned_nodes.contains(pod.node);
@@ -164,7 +90,6 @@ class DrainPlanner {
     plan_.totals.phases = plan_.steps.empty() ? 0 : plan_.steps.back().phase;
   }
 
-  [[nodiscard]] const std::vector<kube::OtherPlacement>& others() const { return others_; }
   [[nodiscard]] const std::string& new_leader() const { return new_leader_; }
 
   [[nodiscard]] operators::WavePart part() const {
@@ -456,15 +381,6 @@ class DrainPlanner {
                           (store != nullptr && store->id != 0 ? std::to_string(store->id) : "ID")));
   }
 
-  /// Empty if the pod can start on another node.
-  std::string obstacle(const DrainedPod& one, const Volumes& volumes, Capacity& capacity) const {
-    if (volumes.bound_node(one.set->spec, one.pod->name) == one.pod->node)
-      return "its volume is local to " + one.pod->node;
-    const auto refusal = capacity.restart(one.set->spec, {one.pod->name},
-                                          std::ssize(all_pods(live_, one.set->component)));
-    return refusal ? refusal->text : "";
-  }
-
   void stop_pods() {
     for (const DrainedPod& one : pods_) {
       const ComponentRow& row = row_of(one.set->component);
@@ -494,22 +410,18 @@ class DrainPlanner {
   }
 
   void evict_pods() {
-    Input cordoned = input_;
-    for (Machine& node : cordoned.live.nodes)
-      node.unschedulable |= scope_.nodes.contains(node.name);
-    Capacity capacity(cordoned);
-    const Volumes volumes(live_);
     const operators::KubeGates kube(namespace_of(input_));
-    bool moves_volume = false;
     // One kubectl drain evicts all pods at the same time.
     const int phase = plan_.steps.back().phase + 1;
     plan_.totals.restarted = std::ssize(pods_);
     plan_.totals.bytes = 0;
     for (const DrainedPod& one : pods_) {
       const std::string& name = one.pod->name;
-      const std::string cause = obstacle(one, volumes, capacity);
+      const kube::Eviction eviction = lookup(fates_, name);
+      const bool is_bound = eviction.fate == kube::Fate::Bound;
+      const bool waits = is_bound || eviction.fate == kube::Fate::Pending;
       wave_
-          .add({cause.empty() ? "move-pod" : "stop-pod",
+          .add({waits ? "stop-pod" : "move-pod",
                 {subject_of(one)},
                 "kubectl drain evicts it from " + one.pod->node,
                 {},
@@ -517,50 +429,24 @@ class DrainPlanner {
                                  kube.get("pod", name),
                                  ".spec.nodeName != " + plan::jq_text(one.pod->node))}})
           .phase = phase;
-      if (cause.empty()) {
+      if (!waits) {
         plan_.steps.back().done_when.push_back(kube.pod_is_ready(name));
-        moves_volume = moves_volume || !one.set->spec.claim_templates.empty();
-      } else {
-        capacity.remove(name);
-        warn_of_pending(one, cause);
-        const ComponentRow& row = row_of(one.set->component);
-        if ((row.is_member() || row.is_store()) &&
-            volumes.bound_node(one.set->spec, name) == one.pod->node)
-          removals_.push_back(
-              {"N-NODE-REMOVAL",
-               fmt::format("if {} does not return, replace {} between the cordon and the drain. {}",
-                           one.pod->node, name, replacement_of(one))});
+        if (eviction.fate == kube::Fate::Unknown && live_.nodes_known &&
+            !one.set->spec.claim_templates.empty())
+          append_once(plan_.assumptions,
+                      {"A-VOLUMES-NOT-LISTED",
+                       "the volumes of the evicted pods can be mounted on other nodes"});
+        continue;
       }
-    }
-    for (const ballast::Remark& one : capacity.assumptions()) assume(one.code, one.text);
-    if (moves_volume && (!live_.volumes_known ||
-                         contains(plan_.assumptions, "A-VOLUME-AFFINITY", &plan::CodedText::code)))
-      assume("A-NOT-LOCAL", "the volumes of the evicted pods can be mounted on other nodes");
-    else
-      warn_of_lasting_moves(capacity);
-  }
 
-  /// A pod that has found another node does not go back. Deleting it once more repairs that, so it
-  /// is no danger.
-  void warn_of_lasting_moves(const Capacity& capacity) {
-    if (input_.options.scheduler_strategy == 0)
-      others_ = other_placements(input_, &capacity.scheduler());
-
-    Input after = input_;
-    for (LiveSet& set : all_sets(after.live)) {
-      for (LivePod& pod : set.pods) {
-        if (stops(pod.name)) move_pod(set.component, pod, capacity.node_of(pod.name), after.live);
-      }
+      warn_of_pending(one, is_bound ? "its volume is local to " + one.pod->node : eviction.cause);
+      if (const ComponentRow& row = row_of(one.set->component);
+          is_bound && (row.is_member() || row.is_store()))
+        removals_.push_back(
+            {"N-NODE-REMOVAL",
+             fmt::format("if {} does not return, replace {} between the cordon and the drain. {}",
+                         one.pod->node, name, replacement_of(one))});
     }
-
-    operators::Survival survival = survival_of(input_, after);
-    for (operators::SurvivalChange& change : survival.changes)
-      change.zone_code = operators::kSurvivalLost;
-    for (plan::Warning& warning : lost_survivals(survival)) {
-      warning.text += ". When the nodes are back, delete the pods that have moved, one at a time";
-      plan_.warnings.push_back(std::move(warning));
-    }
-    add_open_survival(survival, plan_);
   }
 
   void add_instructions() {
@@ -580,6 +466,7 @@ class DrainPlanner {
   const Live& live_;
   const bool is_pd_only_ = is_pd_only(live_);
   const DrainScope& scope_;
+  const operators::Fates& fates_;
   plan::Plan& plan_;
   std::vector<DrainedPod> pods_;
   std::vector<std::string> unplaced_;      ///< the pods whose node or zone is not known
@@ -587,42 +474,65 @@ class DrainPlanner {
   operators::WaveWriter wave_{plan_};
   Assessment state_;  ///< while the pods are down
   std::string new_leader_ = live_.leader;
-  std::vector<kube::OtherPlacement> others_;
 };
 
 }  // namespace
 
+Result<DrainScope> drain_scope(const Live& live, const std::vector<std::string>& named_nodes,
+                               const std::vector<std::string>& zones) {
+  DrainScope scope{named_nodes, zones, {}, {}, {}};
+  scope.label = label_naming(live, zones);
+  std::vector<std::string> keys =
+      node_keys_of(scope.label == zone_label_of(live) ? "zone" : scope.label);
+  append_once(keys, scope.label);
+  std::map<std::string, std::set<std::string>> nodes_by_zone;
+  const auto place = [&](const std::string& zone, const std::string& node) {
+    if (zone.empty()) return;
+    std::set<std::string>& nodes = nodes_by_zone[zone];
+    if (node.empty()) return;
+    nodes.insert(node);
+    scope.zoned_nodes.insert(node);
+  };
+  for (const Machine& node : live.nodes) {
+    for (const std::string& key : keys) place(lookup(node.labels, key), node.name);
+  }
+  for (const Store& store : live.stores) place(place_of_store(store, scope.label), "");
+  for (const LiveSet& set : all_sets(live)) {
+    for (const LivePod& pod : set.pods) {
+      place(pinned_value(set.spec, keys), pod.node);
+      if (const Store* store = live.store_of(pod.name))
+        place(place_of_store(*store, scope.label), pod.node);
+    }
+  }
+  for (const std::string& zone : scope.zones) {
+    if (!nodes_by_zone.contains(zone)) {
+      const auto known = mapped(nodes_by_zone, [](const auto& one) { return one.first; });
+      return fail(fmt::format("the input has no zone {}; {}", quoted(zone),
+                              known.empty() ? "no node and no store has a zone label"
+                                            : "its zones are " + listed(known, 20)));
+    }
+    scope.names.push_back("zone " + zone);
+    // A selector also covers the nodes that the input does not list.
+    for (const std::string& key : keys) {
+      const std::size_t before = scope.nodes.size();
+      for (const Machine& node : live.nodes) {
+        if (lookup(node.labels, key) == zone) scope.nodes.insert(node.name);
+      }
+      if (scope.nodes.size() > before) scope.targets.push_back({zone, key + "=" + zone});
+    }
+    for (const std::string& node : nodes_by_zone[zone]) scope.add_node(node);
+  }
+  for (const std::string& node : named_nodes) scope.add_node(node);
+  return scope;
+}
+
 operators::WavePart plan_wave(Input& input, const PlacedStores& stores, plan::Plan head,
-                              const operators::NameSet& nodes, bool needs_layout) {
-  const DrainScope scope{{"the nodes"}, {}, nodes, {}, {}, true};
-  DrainPlanner planner(input, scope, head);
+                              const DrainScope& scope, const operators::Fates& fates,
+                              bool needs_layout) {
+  DrainPlanner planner(input, scope, fates, head);
   planner.run(stores, needs_layout);
   input.live.leader = planner.new_leader();
   return planner.part();
-}
-
-Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::Plan& rest,
-                              const std::vector<std::string>& nodes,
-                              const std::vector<std::string>& zones) {
-  const Result<DrainScope> scope = drain_scope(input.live, nodes, zones);
-  if (!scope) return fail(scope.error());
-  const auto plan_with = [&, start = head](std::uint64_t strategy) {
-    Input placed = input;
-    placed.options.scheduler_strategy = strategy;
-    return plan_drain(placed, start, rest, nodes, zones).value();
-  };
-  const auto advice = [](const kube::OtherPlacement& /*placement*/,
-                         const plan::Warning& /*finding*/) {
-    return operators::SpreadAdvice{
-        "When the nodes are back, check with status whether the pods must move again"};
-  };
-
-  DrainPlanner planner(input, *scope, head);
-  planner.run(PlacedStores(input), true);
-  judge::judge_wave(diagnose(input, {judge::Purpose::Drain, scope->nodes, &rest}, true),
-                    {scope->nodes, false, input.options.allow_unsafe}, head);
-  operators::judge_placements({planner.others(), plan_with, advice}, head);
-  return head;
 }
 
 }  // namespace ballast::tidb

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -10,7 +11,7 @@
 #include "ballast/core/result.hpp"
 #include "ballast/plan/plan.hpp"
 #include "ballast/tidb/simulation/input.hpp"
-#include "operators/judge/waves.hpp"
+#include "operators/judge/pool.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 
 namespace ballast::tidb {
@@ -19,6 +20,33 @@ struct DrainedPod {
   const LiveSet* set;
   const LivePod* pod;
 };
+
+/// A node, or a zone that kubectl selects by a label.
+struct DrainTarget {
+  std::string name;
+  std::string selector{};
+};
+
+/// The nodes that go down together.
+struct DrainScope {
+  std::vector<std::string> names;  ///< for the headline
+  std::vector<std::string> zones{};
+  std::set<std::string> nodes{};
+  std::vector<DrainTarget> targets{};
+  std::set<std::string> zoned_nodes{};  ///< all nodes whose zone is known
+  /// In a roll, the pods count as down until their nodes are back, and pd-ctl runs in a pod.
+  bool is_wave = false;
+  std::string label = "zone";  ///< of the stores, for `zones`
+
+  void add_node(const std::string& node) {
+    if (nodes.insert(node).second) targets.push_back({node});
+  }
+};
+
+/// A node is in the zone of its own label, of its stores' labels, and of its pods' node selectors.
+/// Fails if no input has one of the zones.
+Result<DrainScope> drain_scope(const Live& live, const std::vector<std::string>& named_nodes,
+                               const std::vector<std::string>& zones);
 
 /// The TiKV stores before a drain. The waves of a roll share them, because they are costly to read.
 struct PlacedStores {
@@ -29,18 +57,17 @@ struct PlacedStores {
   ReplicaLayout layout;
 };
 
-// In these three, `head` is a plan with only the fields that depend on the input. `rest` is the
+// In these two, `head` is a plan with only the fields that depend on the input. `rest` is the
 // work that the operator has left.
 
-/// It depends only on the running state. Fails if no input has one of the zones.
-Result<plan::Plan> plan_drain(const Input& input, plan::Plan head, const plan::Plan& rest,
-                              const std::vector<std::string>& nodes,
-                              const std::vector<std::string>& zones);
-/// The drain of one wave of a roll. Afterwards, `input` has the new leader of PD.
+/// The steps and margins of one outage. Afterwards, `input` has the new leader of PD.
 /// The plan has its pods and its fault tolerance only with `needs_layout`.
 operators::WavePart plan_wave(Input& input, const PlacedStores& stores, plan::Plan head,
-                              const operators::NameSet& nodes, bool needs_layout);
-operators::Pool pool_of(Input input, plan::Plan head, const plan::Plan& rest);
+                              const DrainScope& scope, const operators::Fates& fates,
+                              bool needs_layout);
+/// With a scope, the pool is that of a temporary drain, and otherwise that of a roll.
+operators::Pool pool_of(Input input, plan::Plan head, const plan::Plan& rest,
+                        std::optional<DrainScope> drain = {});
 
 /// The objects with the nodes, which htidb reads separately.
 kube::SchedulingState scheduling_objects(const Live& live);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// A TiDB cluster as the planner of a roll sees it.
+// A TiDB cluster as the judge of an outage sees it.
 #include <algorithm>
 
 #include "ballast/core/find.hpp"
@@ -7,7 +7,10 @@
 #include "ballast/core/terminal_text.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/drain.hpp"
+#include "tidb/checks/resilience.hpp"
+#include "tidb/checks/survival.hpp"
 #include "tidb/simulation/pd/tiflash_replicas.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -30,10 +33,26 @@ bool restart_stores(Live& live, const operators::NameSet& nodes) {
   return has_changed;
 }
 
+/// Returns whether a store has moved.
+bool move_pods(const operators::Destinations& moved, Live& live) {
+  bool has_moved_store = false;
+  for (LiveSet& set : all_sets(live)) {
+    for (LivePod& pod : set.pods) {
+      const Machine* node = lookup(moved, pod.name);
+      if (node == nullptr) continue;
+      // The plugin gives a database only the nodes on which it runs.
+      if (!contains(live.nodes, node->name, &Machine::name)) live.nodes.push_back(*node);
+      move_pod(set.component, pod, node->name, live);
+      has_moved_store |= row_of(set.component).is_store();
+    }
+  }
+  return has_moved_store;
+}
+
 class TidbInPool : public operators::PoolDatabase {
  public:
-  TidbInPool(Input input, plan::Plan head, const plan::Plan& rest)
-      : input_(std::move(input)), head_(std::move(head)) {
+  TidbInPool(Input input, plan::Plan head, const plan::Plan& rest, std::optional<DrainScope> drain)
+      : start_(std::move(input)), head_(std::move(head)), drain_(std::move(drain)) {
     const Live& live = input_.live;
     facts_ = {namespace_of(input_),
               (input_.options.profile == Profile::V2 ? "cluster/" : "tc/") + input_.desired.name,
@@ -42,7 +61,7 @@ class TidbInPool : public operators::PoolDatabase {
     facts_.database_id = live.cluster_id;
     facts_.clients = mapped(all_pods(live, Component::Pd), &LivePod::name);
     facts_.client_program = input_.desired.tls ? "pd-ctl-tls" : "pd-ctl";
-    facts_.diagnosis = diagnose(input_, {judge::Purpose::Drain, {}, &rest}, true);
+    facts_.diagnosis = diagnose(input_, {judge::Purpose::Drain, &rest}, true);
     for (const LiveSet& set : all_sets(live)) {
       for (const LivePod& pod : set.pods) {
         if (pod.node.empty()) continue;
@@ -61,10 +80,12 @@ class TidbInPool : public operators::PoolDatabase {
   [[nodiscard]] std::optional<plan::Blocked> obstacle(
       const operators::NameSet& nodes) const override {
     PodNames stopped;
-    for (const auto& [pod, node] : facts_.pods) {
-      if (nodes.contains(node)) stopped.insert(pod);
+    for (const LiveSet& set : all_sets(input_.live)) {
+      for (const LivePod& pod : set.pods) {
+        if (nodes.contains(pod.node)) stopped.insert(pod.name);
+      }
     }
-    if (auto found = outages_of(input_.live, layout_, stopped); !found.empty())
+    if (auto found = outages_of(input_.live, layouts_->tikv, stopped); !found.empty())
       return std::move(found.front());
     // The other components may stop with a single node, and its drain then reports that.
     for (const ComponentRow& row : kComponentTable) {
@@ -76,7 +97,7 @@ class TidbInPool : public operators::PoolDatabase {
       if (hosts.size() < 2) continue;
       const bool loses_tables =
           row.component == Component::Tiflash &&
-          tiflash_reads(input_.live, tiflash_, stopped).readable != Readable::Yes;
+          tiflash_reads(input_.live, layouts_->tiflash, stopped).readable != Readable::Yes;
       if (loses_tables || loses_all(pods, stopped))
         return operators::block_with_fix("W-WAVE",
                                          fmt::format("too many {} pods would be down", row.name),
@@ -85,11 +106,34 @@ class TidbInPool : public operators::PoolDatabase {
     return std::nullopt;
   }
 
-  operators::WavePart next_wave(const operators::NameSet& nodes) override {
-    operators::WavePart part =
-        plan_wave(input_, *stores_, head_, nodes, judge::needs_tolerance(facts_.diagnosis));
+  operators::WavePart next_wave(const operators::NameSet& nodes,
+                                const operators::Fates& fates) override {
+    const DrainScope wave{.names = {"the nodes"}, .nodes = nodes, .is_wave = true};
+    operators::WavePart part = plan_wave(input_, *stores_, head_, drain_.value_or(wave), fates,
+                                         drain_ || judge::needs_tolerance(facts_.diagnosis));
     if (restart_stores(input_.live, nodes)) stores_ = std::make_unique<const PlacedStores>(input_);
     return part;
+  }
+
+  [[nodiscard]] std::map<std::string, kube::RecreatedPod> recreated_pods() const override {
+    if (is_pd_only(start_.live)) return {};
+    return tidb::recreated_pods(start_);
+  }
+
+  operators::Survival survival(const operators::Destinations& moved) override {
+    Input after = start_;
+    move_pods(moved, after.live);
+    return survival_of(start_, after);
+  }
+
+  void relocate(const operators::Destinations& moved) override {
+    if (!move_pods(moved, input_.live)) return;
+    // PD moves Regions to suit the new labels, so their counts no longer show where they are.
+    for (Store& store : input_.live.stores) {
+      if (store.state == StoreState::Up) store.regions.reset();
+    }
+    stores_ = std::make_unique<const PlacedStores>(input_);
+    layouts_ = std::make_unique<const Layouts>(input_, *stores_);
   }
 
   [[nodiscard]] std::string loss_at_once(const operators::NameSet& nodes) const override {
@@ -104,11 +148,21 @@ class TidbInPool : public operators::PoolDatabase {
   }
 
  private:
-  Input input_;
+  /// Only the move of a store changes them, and not its restart.
+  struct Layouts {
+    Layouts(const Input& input, const PlacedStores& stores)
+        : tikv(layout_of(stores.changes)), tiflash(tiflash_layout(input)) {}
+
+    ReplicaLayout tikv;
+    ReplicaLayout tiflash;
+  };
+
+  const Input start_;
+  Input input_ = start_;
   const plan::Plan head_;
+  const std::optional<DrainScope> drain_;
   std::unique_ptr<const PlacedStores> stores_ = std::make_unique<const PlacedStores>(input_);
-  const ReplicaLayout layout_ = layout_of(stores_->changes);  ///< before the first wave
-  const ReplicaLayout tiflash_ = tiflash_layout(input_);
+  std::unique_ptr<const Layouts> layouts_ = std::make_unique<const Layouts>(input_, *stores_);
   operators::DatabaseFacts facts_;
 };
 
@@ -120,10 +174,13 @@ kube::SchedulingState scheduling_objects(const Live& live) {
   return objects;
 }
 
-operators::Pool pool_of(Input input, plan::Plan head, const plan::Plan& rest) {
-  const kube::SchedulingState objects = scheduling_objects(input.live);
-  return operators::pool_of(std::make_unique<TidbInPool>(std::move(input), std::move(head), rest),
-                            &objects);
+operators::Pool pool_of(Input input, plan::Plan head, const plan::Plan& rest,
+                        std::optional<DrainScope> drain) {
+  kube::SchedulingState objects = scheduling_objects(input.live);
+  if (!input.live.scheduling) objects = scheduling_state(input.live, namespace_of(input));
+  return operators::pool_of(
+      std::make_unique<TidbInPool>(std::move(input), std::move(head), rest, std::move(drain)),
+      &objects);
 }
 
 }  // namespace ballast::tidb

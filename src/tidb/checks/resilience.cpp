@@ -7,6 +7,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/checks/replay.hpp"
 #include "kube/new_nodes.hpp"
+#include "kube/relocation.hpp"
 #include "report/verdict/verdict.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
@@ -285,10 +286,8 @@ void move_pod(Component component, LivePod& pod, const std::string& node, Live& 
   const Machine* from = find_by(live.nodes, std::exchange(pod.node, to->name), &Machine::name);
   Store* store = live.store_of(component, pod.name);
   if (from == nullptr || store == nullptr) return;
-  for (auto& [key, value] : store->labels) {
-    if (const auto* label = find_by(from->labels, value, &kube::Labels::value_type::second))
-      value = lookup(to->labels, label->first, value);
-  }
+  for (auto& [key, value] : store->labels)
+    value = kube::locality_on(*to, value, from->name, from->labels);
 }
 
 void move_restarted_pod(const Line& step, Live& live) {

@@ -7,6 +7,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
+#include "operators/judge/outage.hpp"
 #include "tidb/backend/load.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/live.hpp"
@@ -85,13 +86,15 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Drain& drain)
   const Input input = cluster.input();
   const std::vector<std::string> nodes =
       is_pd_only(input.live) ? hosts_named(input.live, drain.nodes) : drain.nodes;
-  auto plan = drain_head(cluster, input, nodes).and_then([&](plan::Plan head) {
-    return plan_drain(input, std::move(head), work_left(input), nodes, drain.zones);
-  });
-  if (!plan)
+  auto head = drain_head(cluster, input, nodes);
+  const auto scope =
+      head.and_then([&](const auto&) { return drain_scope(input.live, nodes, drain.zones); });
+  if (!scope)
     return engine::rejection(
-        {"E015", drain.zones.empty() ? "--node" : "--zone", plan.error().message});
-  return engine::Response{.plan = std::move(*plan)};
+        {"E015", drain.zones.empty() ? "--node" : "--zone", scope.error().message});
+
+  operators::Pool pool = pool_of(input, std::move(*head), work_left(input), *scope);
+  return engine::Response{.plan = plan_drain(pool, scope->nodes, input.options.allow_unsafe)};
 }
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Roll& roll) {

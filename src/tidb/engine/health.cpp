@@ -384,7 +384,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
         {"A-NO-DATABASE-STATUS", "PD is as the operator last reported (give --pd)"});
 
   // A manifest alone describes no running cluster, so its creation is not work that is left.
-  const judge::Question question{judge::Purpose::Health, {}, input.live.exists ? &rest : nullptr};
+  const judge::Question question{judge::Purpose::Health, input.live.exists ? &rest : nullptr};
   operators::HealthReport health{
       namespace_of_cluster(input),
       input.desired.name,

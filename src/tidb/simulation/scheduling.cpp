@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Whether new pods find a node and a volume.
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 #include <fmt/format.h>
 
@@ -21,11 +21,6 @@
 
 namespace ballast::tidb {
 
-// Translates the TiDB model into the input of the scheduling model in kube/.
-
-/// The nodes, the volumes, the claims, and the pods that do not belong to the cluster.
-kube::SchedulingState scheduling_state(const Live& live, const std::string& name_space);
-
 kube::PodRules pod_rules(const Placement& placement);
 
 /// A pod of the set with its claims, but without the operator's labels.
@@ -40,6 +35,7 @@ struct HighAvailabilityRule {
   std::string topology_key;
   std::int64_t replicas = 0;
   bool is_v10 = false;
+  std::string owner;  ///< with which the names of its groups end
 
   [[nodiscard]] bool allows(std::int64_t count, std::size_t used_topologies) const {
     if (is_v10) return replicas < 3 || count + 1 < (replicas + 1) / 2;
@@ -58,7 +54,8 @@ struct HighAvailabilityRule {
     std::map<std::string, std::int64_t> counts;
     for (std::size_t i = 0; i < nodes.size(); ++i) {
       for (const auto& [group, pods] : loads[i].groups) {
-        if (pods > 0 && group.starts_with(prefix)) counts[topology(i)] += pods;
+        if (pods > 0 && group.starts_with(prefix) && group.ends_with(owner))
+          counts[topology(i)] += pods;
       }
     }
     const auto count_at = [&](std::size_t i) { return kube::amount_of(counts, topology(i)); };
@@ -69,19 +66,85 @@ struct HighAvailabilityRule {
   }
 };
 
+void add_operator_labels(const SetSpec& set, const std::string& cluster, Profile profile,
+                         bool is_heterogeneous, kube::PodRules& pod) {
+  pod.labels["app.kubernetes.io/name"] = "tidb-cluster";
+  pod.labels["app.kubernetes.io/managed-by"] = "tidb-operator";
+  // A set in a TidbCluster of its own has that name.
+  const bool is_own_cluster = is_heterogeneous && set.name != kDefaultSet;
+  pod.labels["app.kubernetes.io/instance"] = is_own_cluster ? set.name : cluster;
+  pod.labels["app.kubernetes.io/component"] = name_of(set.component);
+  if (profile == Profile::V2) {
+    pod.labels["pingcap.com/managed-by"] = "tidb-operator";
+    pod.labels["pingcap.com/cluster"] = cluster;
+    pod.labels["pingcap.com/component"] = name_of(set.component);
+    pod.labels["pingcap.com/group"] = set.name;
+  } else if (set.name != kDefaultSet) {
+    pod.labels["tidb.pingcap.com/statefulset-name"] = set.name;
+  }
+}
+
+/// Operator v2 pins an instance to its topology for life.
+void pin_to_topology(const SetSpec& set, const Machine& node, kube::PodRules& pod) {
+  if (const auto topology = topology_of(set.spread, node)) {
+    for (const auto& [key, value] : set.spread[*topology].labels) pod.node_selector[key] = value;
+  }
+}
+
+std::string topology_key_of(const ClusterSpec& cluster) {
+  return cluster.topology_key.empty() ? "kubernetes.io/hostname" : cluster.topology_key;
+}
+
+kube::SchedulingPolicy scheduling_policy(const SetSpec& set, std::int64_t total,
+                                         const std::string& topology_key, Profile profile,
+                                         const std::string& owner) {
+  if (set.placement.scheduler != "tidb-scheduler") return {};
+  // tidb-scheduler has rules only for PD and TiKV pods.
+  if (const Membership kind = row_of(set.component).membership;
+      kind != Membership::PdMember && kind != Membership::TikvStore)
+    return {"", [](const auto&, const auto&, auto&) {}};
+  return {
+      "", HighAvailabilityRule{set.component, topology_key, total, profile == Profile::V10, owner},
+      fmt::format("tidb-scheduler allows no further {} pod in this topology, with {} pods in all",
+                  name_of(set.component), total)};
+}
+
 kube::PodPointer shared(kube::PodRules pod) {
   return std::make_shared<const kube::PodRules>(std::move(pod));
 }
 
 }  // namespace
 
+std::map<std::string, kube::RecreatedPod> recreated_pods(const Input& input) {
+  const ClusterSpec& cluster = input.desired;
+  const Profile profile = input.options.profile;
+  // Other databases on the same nodes have sets of the same names.
+  const std::string owner = fmt::format("@{}/{}", namespace_of(input), cluster.name);
+
+  std::map<std::string, kube::RecreatedPod> pods;
+  for (const LiveSet& set : all_sets(input.live)) {
+    const auto policy = scheduling_policy(set.spec, std::ssize(all_pods(input.live, set.component)),
+                                          topology_key_of(cluster), profile, owner);
+    for (const LivePod& pod : set.pods) {
+      if (pod.node.empty()) continue;
+      kube::PodRules rules = pod_rules(set.spec, namespace_of(input), pod.name);
+      rules.node = pod.node;
+      rules.group += owner;
+      add_operator_labels(set.spec, cluster.name, profile, cluster.form == Form::Hetero, rules);
+      if (const Machine* node = find_by(input.live.nodes, pod.node, &Machine::name))
+        pin_to_topology(set.spec, *node, rules);
+      pods[pod.name] = {std::move(rules), policy};
+    }
+  }
+  return pods;
+}
+
 Capacity::Capacity(const Input& input)
     : active_(input.live.nodes_known),
       volumes_known_(input.live.volumes_known),
       is_heterogeneous_(input.desired.form == Form::Hetero),
       profile_(input.options.profile),
-      topology_key_(input.desired.topology_key.empty() ? "kubernetes.io/hostname"
-                                                       : input.desired.topology_key),
+      topology_key_(topology_key_of(input.desired)),
       cluster_(input.desired.name),
       namespace_(namespace_of(input)),
       scheduler_(input.live.nodes.empty() ? kube::SchedulingState()
@@ -117,20 +180,7 @@ kube::PodRules Capacity::pod_of(const SetSpec& set, const std::string& name) con
   if (renewed_.contains(name)) {
     for (kube::ClaimRequest& claim : pod.claims) claim.name += " (new)";
   }
-  pod.labels["app.kubernetes.io/name"] = "tidb-cluster";
-  pod.labels["app.kubernetes.io/managed-by"] = "tidb-operator";
-  // A set in a TidbCluster of its own has that name.
-  const bool is_own_cluster = is_heterogeneous_ && set.name != kDefaultSet;
-  pod.labels["app.kubernetes.io/instance"] = is_own_cluster ? set.name : cluster_;
-  pod.labels["app.kubernetes.io/component"] = name_of(set.component);
-  if (profile_ == Profile::V2) {
-    pod.labels["pingcap.com/managed-by"] = "tidb-operator";
-    pod.labels["pingcap.com/cluster"] = cluster_;
-    pod.labels["pingcap.com/component"] = name_of(set.component);
-    pod.labels["pingcap.com/group"] = set.name;
-  } else if (set.name != kDefaultSet) {
-    pod.labels["tidb.pingcap.com/statefulset-name"] = set.name;
-  }
+  add_operator_labels(set, cluster_, profile_, is_heterogeneous_, pod);
   return pod;
 }
 
@@ -157,15 +207,7 @@ kube::PodRules Capacity::running_pod(const LiveSet& set, const LivePod& pod,
 }
 
 kube::SchedulingPolicy Capacity::policy_for(const SetSpec& set, std::int64_t total) const {
-  if (set.placement.scheduler != "tidb-scheduler") return {};
-  // tidb-scheduler has rules only for PD and TiKV pods.
-  if (const Membership kind = row_of(set.component).membership;
-      kind != Membership::PdMember && kind != Membership::TikvStore)
-    return {"", [](const auto&, const auto&, auto&) {}};
-  return {
-      "", HighAvailabilityRule{set.component, topology_key_, total, profile_ == Profile::V10},
-      fmt::format("tidb-scheduler allows no further {} pod in this topology, with {} pods in all",
-                  name_of(set.component), total)};
+  return scheduling_policy(set, total, topology_key_, profile_, "");
 }
 
 void Capacity::remove(const std::string& pod) { scheduler_.remove(pod); }
@@ -215,10 +257,7 @@ std::optional<Capacity::Refusal> Capacity::restart(const SetSpec& set,
     };
     if (is_unchanged("cpu") && is_unchanged("memory")) pod.node = old_node->name;
     for (kube::ClaimRequest& claim : pod.claims) claim.mounted_on = old_node->name;
-    // Operator v2 pins an instance to its topology for life.
-    if (const auto topology = topology_of(set.spread, *old_node)) {
-      for (const auto& [key, value] : set.spread[*topology].labels) pod.node_selector[key] = value;
-    }
+    pin_to_topology(set, *old_node, pod);
     recreated.push_back(shared(std::move(pod)));
   }
   const auto bindings = scheduler_.schedule(recreated, policy_for(set, total));

@@ -41,6 +41,7 @@ class Shape:
     density: int = 1  # FoundationDB: storage servers per pod
     layout: int = 0  # another number shuffles the pods with data among their nodes
     naming: int = 0  # another number gives other names, which also sort differently
+    vacated: tuple[str, str] | None = None  # the pods of the first node run on the second
 
 
 def draw_shape(db: str, draw: Random) -> Shape:
@@ -139,7 +140,9 @@ class DrawnCluster(Cluster):
 
     def place(self, pod: str) -> str:
         """Goes round the nodes. The pods with data come first."""
-        self.host_of[pod] = self.nodes[(self.slots.pop(0) if self.slots else len(self.host_of)) % self.shape.hosts]
+        node = self.nodes[(self.slots.pop(0) if self.slots else len(self.host_of)) % self.shape.hosts]
+        former, target = self.shape.vacated or (node, node)
+        self.host_of[pod] = target if node == former else node
         return self.host_of[pod]
 
     def add_disks(self) -> None:
@@ -157,6 +160,12 @@ class DrawnCluster(Cluster):
             spread = {**selector, "topologyKey": ZONE, "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}
             rules["topologySpreadConstraints"] = [spread]
         return rules
+
+    def add_control_plane(self, nodes: list[str], failed: str = "") -> None:
+        for name in nodes:
+            self.find("Node", name)["metadata"]["labels"]["node-role.kubernetes.io/control-plane"] = ""
+        if failed:
+            self.find("Node", failed)["status"]["conditions"][0]["status"] = "Unknown"
 
     def files(self) -> Files:
         """Each kind of input has a file of its own, so that a law can leave it out."""

@@ -386,8 +386,53 @@ def sequence(case: Case, _draw: Random) -> Iterator[Trial]:
             yield agree(f"{edit.name} after {first.name}", case.ask(plan(edit)), case.ask(plan(edit), case.state(plan(first))))
 
 
+# Taking nodes down gets the same answer from every command.
+
+
+def one_wave(node: str) -> Question:
+    return Question("roll", ["roll", f"--node={node}"])
+
+
+def drain_is_wave(case: Case, draw: Random) -> Iterator[Trial]:
+    """The temporary drain of a node has the level of the roll of only that node."""
+    inputs, _ = case.either(draw)
+    for node in draw.sample(case.cluster.nodes, 3):
+        yield agree(f"drain, then roll of {node}", case.ask(drain(node), inputs), case.ask(one_wave(node), inputs))
+
+
+def evicted(case: Case, draw: Random) -> Iterator[Trial]:
+    """On few hosts with network volumes, the pods of a drained node join others. If each target costs the tolerance of a host, no command passes."""
+    hosts = (2 * case.shape.replicas - 1 if case.db == "fdb" else case.shape.voters) + draw.choice([0, 0, 1])
+    shape = replace(case.shape, zones=1, domain="host", hosts=hosts, spares=0, cpus=64, data_pods=hosts, layout=0, fill=case.shape.fill / 2,
+                    has_local_disks=False, has_host_rule=False, has_zone_rule=False, has_budgets=False)
+    cluster = build(shape)
+    inputs, node = case.write("small-pool", cluster.files()), cluster.host_of[cluster.coordinators[-1]]
+
+    ends = [case.write("vacated", build(replace(shape, vacated=(node, target))).files()) for target in cluster.nodes if target != node]
+    had = case.ask(STATUS, inputs).summary["host_failures"]
+    left = max(case.ask(STATUS, end).summary["host_failures"] for end in ends)
+    yield no_better(f"drain, then roll of one of {hosts} hosts", case.ask(drain(node), inputs), case.ask(one_wave(node), inputs))
+    # With one more host, FoundationDB's operator would choose other coordinators, and PD would move the replicas apart again.
+    is_lasting = hosts <= (len(cluster.coordinators) if case.db == "fdb" else shape.replicas)
+    for question in (drain(node), one_wave(node), ROLL) if is_lasting and left < had else ():
+        answer = case.ask(question, inputs)
+        yield Trial(answer.level > PASS, f"the {question.name} on {hosts} hosts is {answer}, but then {left} instead of {had} hosts may fail", (answer,))
+
+
+def control_plane(case: Case, draw: Random) -> Iterator[Trial]:
+    """If one of three nodes of the control plane has failed, every command rejects the outage of another. So it does for two healthy ones."""
+    for has_failure in (True, False):
+        cluster = build(replace(case.shape, spares=2))
+        node, other = draw.choice(cluster.nodes[:-2]), cluster.nodes[-2]
+        cluster.add_control_plane([node, other, cluster.nodes[-1]], cluster.nodes[-1] * has_failure)
+        inputs = case.write("control-plane", cluster.files())
+        for question in (drain(node), drain(other), one_wave(node)) if has_failure else (drain(node, other),):
+            answer = case.ask(question, inputs)
+            yield Trial(answer.level == STOP, f"the control plane would lose its majority, but the {question.name} is {answer}", (answer,))
+
+
 LAWS: list[Law] = [
     order, names, manifest, formats, applied, fault, fewer_inputs, extra_edit, more_nodes, tolerance, safe_end,
     promise, pods_fit, fixes, added_nodes, stepwise, goal_reached, goal_cheapest, progress, undo,
-    state_complete, state_settled, sequence,
+    state_complete, state_settled, sequence, drain_is_wave, evicted, control_plane,
 ]

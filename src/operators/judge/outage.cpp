@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "operators/judge/outage.hpp"
+
+#include <fmt/format.h>
+
+#include <cassert>
+
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/kube/volume_binder.hpp"
+#include "operators/judge/evictions.hpp"
+#include "report/pool.hpp"
+
+namespace ballast::operators {
+namespace {
+
+NameSet nodes_where(const Pool& pool, const std::function<bool(const kube::Machine&)>& holds) {
+  const auto names = filtered(pool.objects.nodes, holds, &kube::Machine::name);
+  return {names.begin(), names.end()};
+}
+
+/// A roll leaves a node cordoned if it was so before, but a drain does not.
+const Pool& with_returning_nodes(Pool& pool, const NameSet& nodes, bool is_drain) {
+  for (kube::Machine& node : pool.objects.nodes) {
+    if (is_drain && nodes.contains(node.name)) kube::bring_back(node);
+  }
+  return pool;
+}
+
+/// Two cluster objects of one database may share a wave only if each knows the other's nodes.
+WaveRule sibling_rule(const DatabaseFacts& first, const DatabaseFacts& second,
+                      const NameSet& nodes) {
+  NameSet both = common_nodes(nodes, first.nodes);
+  both.merge(common_nodes(nodes, second.nodes));
+  return {both, [&first, &second](const NameSet& down) -> Obstacle {
+            if (common_nodes(down, first.nodes).empty() || common_nodes(down, second.nodes).empty())
+              return std::nullopt;
+            return block_with_fix(
+                "B-SHARED-DATABASE",
+                fmt::format("{} and {} are one database, and their joint outage cannot be judged",
+                            first.label(), second.label()),
+                "move the pods of one of them away first");
+          }};
+}
+
+/// A wave stays within the budget, so it does not depend on pods that start elsewhere. Only a
+/// single node may exceed it, if Evictions::hangs() agrees.
+WaveRule budget_rule(const kube::Allowance& allowance, const NameSet& nodes) {
+  NameSet own;
+  for (const auto& node : allowance.pods) {
+    if (nodes.contains(node.first) && allowance.demand_of(node.first) > 0) own.insert(node.first);
+  }
+  return {own, [&allowance](const NameSet& down) -> Obstacle {
+            const auto demand =
+                sum_of(down, [&](const auto& node) { return allowance.demand_of(node); });
+            if (down.size() == 1 || demand <= allowance.now) return std::nullopt;
+            return block_with_fix(
+                "B-BUDGET",
+                fmt::format("PodDisruptionBudget {} allows {}, but {} pods would go",
+                            allowance.name(), counted(allowance.now, "eviction"), demand),
+                allowance.fix());
+          }};
+}
+
+Obstacle several_of_control_plane(const NameSet& down) {
+  if (down.size() <= 1) return std::nullopt;
+  return block_with_fix("B-NODE", "the control plane would lose several nodes",
+                        "take them down one at a time");
+}
+
+}  // namespace
+
+bool stands_for(const DatabaseFacts& first, const DatabaseFacts& second) {
+  return !first.identity.empty() && first.identity == second.identity && first.knows_siblings &&
+         first.nodes == second.nodes;
+}
+
+OutageJudge::OutageJudge(Pool& pool, const NameSet& nodes, OutageSettings settings)
+    : pool_(pool),
+      settings_(settings),
+      unready_(nodes_where(pool, [](const auto& node) { return !node.ready; })),
+      control_plane_(nodes_where(
+          pool, [](const auto& node) { return node.labels.contains(kube::kControlPlaneLabel); })),
+      facts_(mapped(pool.databases, [](const auto& database) { return database->facts(); })),
+      evictions_(pool.objects),
+      placement_(with_returning_nodes(pool, nodes, settings.is_drain), nodes, settings.is_drain) {
+  const kube::VolumeBinder volumes(std::make_shared<const kube::SchedulingState>(pool.objects));
+  for (const kube::PodPointer& pod : pool.objects.pods) {
+    if (!nodes.contains(pod->node)) continue;
+    if (auto hang = kube::stranding_of(*pod, pool.objects, volumes))
+      stranded_.emplace(pod->node, std::move(*hang));
+  }
+}
+
+Obstacle OutageJudge::node_obstacle(const NameSet& nodes) const {
+  if (!common_nodes(nodes, unready_).empty())
+    return block_with_fix("B-NODE", "a node that is not Ready cannot be drained",
+                          "repair or delete the node");
+  if (common_nodes(nodes, control_plane_).empty()) return std::nullopt;
+  const auto loss = kube::control_plane_loss(pool_.objects.nodes, nodes);
+  return loss ? Obstacle(block_with_fix("B-NODE", loss->text, loss->fix)) : std::nullopt;
+}
+
+judge::Conditions OutageJudge::pod_conditions(const NameSet& nodes) const {
+  judge::Conditions found;
+  for (const std::string& node : nodes) {
+    const auto [first, last] = stranded_.equal_range(node);
+    for (auto hang = first; hang != last; ++hang)
+      found.push_back(judge::condition_of(judge::Kind::PodStranded, hang->second));
+  }
+  for (const kube::Hang& hang : evictions_.hangs(nodes))
+    found.push_back(judge::condition_of(judge::Kind::BudgetBlocks, hang));
+  return found;
+}
+
+WaveRule OutageJudge::database_rule(std::size_t database, NameSet nodes) const {
+  return {std::move(nodes), [this, database](const NameSet& down) -> Obstacle {
+            if (settings_.allows_unsafe && down.size() == 1) return std::nullopt;
+            Obstacle found = pool_.databases[database]->obstacle(down);
+            if (!found || (settings_.is_saved && found->gate == kAvoidedGate)) return std::nullopt;
+            found->text = fmt::format("in {}, {}", facts_[database].label(), found->text);
+            return found;
+          }};
+}
+
+std::vector<WaveRule> OutageJudge::rules_for(const NameSet& nodes) const {
+  std::vector<WaveRule> rules;
+  for (std::size_t database = 0; database < facts_.size(); ++database) {
+    const DatabaseFacts& facts = facts_[database];
+    NameSet own = common_nodes(nodes, facts.nodes);
+    if (own.empty()) continue;
+    rules.push_back(database_rule(database, std::move(own)));
+    for (const DatabaseFacts& other : std::span(facts_).first(database)) {
+      if (!facts.identity.empty() && other.identity == facts.identity && !stands_for(other, facts))
+        rules.push_back(sibling_rule(other, facts, nodes));
+    }
+  }
+
+  for (const kube::Allowance* allowance : evictions_.allowances_on(nodes))
+    rules.push_back(budget_rule(*allowance, nodes));
+  rules.push_back({common_nodes(nodes, control_plane_), several_of_control_plane});
+  std::erase_if(rules, [](const WaveRule& rule) { return rule.nodes.empty(); });
+  return rules;
+}
+
+Obstacle OutageJudge::obstacle(const NameSet& nodes) const {
+  for (const WaveRule& rule : rules_for(nodes)) {
+    if (Obstacle found = rule.obstacle(rule.nodes)) return found;
+  }
+  if (Obstacle found = node_obstacle(nodes)) return found;
+  const judge::Conditions conditions = pod_conditions(nodes);
+  return conditions.empty() ? std::nullopt : judge::eviction_block(conditions.front());
+}
+
+JudgedOutage OutageJudge::judge(const NameSet& nodes) {
+  JudgedOutage judged{node_obstacle(nodes), pod_conditions(nodes), {}};
+  std::vector<Aftermath> aftermaths = placement_.advance(nodes);
+
+  for (std::size_t database = 0; database < facts_.size(); ++database) {
+    const DatabaseFacts& facts = facts_[database];
+    const NameSet own = settings_.is_drain ? nodes : common_nodes(nodes, facts.nodes);
+    if (own.empty() && !settings_.is_drain) continue;
+
+    Aftermath& aftermath = aftermaths[database];
+    WavePart part = pool_.databases[database]->next_wave(own, aftermath.fates);
+    judge_aftermath(aftermath, part.drain);
+    judge::judge_wave(facts.diagnosis,
+                      {own, part.fails_over, settings_.is_drain && settings_.allows_unsafe},
+                      part.drain);
+    judged.parts.push_back({facts, std::move(part), std::move(aftermath)});
+    relocate(database, judged.parts.back().aftermath.moved);
+  }
+  return judged;
+}
+
+void OutageJudge::relocate(std::size_t database, const Destinations& moved) {
+  if (moved.empty()) return;
+  pool_.databases[database]->relocate(moved);
+
+  // A node that the pods have left is not drained again, so it may stay in the list.
+  DatabaseFacts& facts = facts_[database];
+  for (const auto& destination : moved) facts.nodes.insert(destination.second->name);
+  for (judge::Pod& pod : facts.diagnosis.pods) {
+    const kube::Machine* node = lookup(moved, pod.id);
+    if (node == nullptr) continue;
+    evictions_.move(facts.name_space, pod.name, pod.node, node->name);
+    facts.pods[pod.name] = pod.node = node->name;
+  }
+}
+
+std::map<std::string, std::string> JudgedPart::moved_pods() const {
+  std::map<std::string, std::string> pods;
+  for (const judge::Pod& pod : facts.diagnosis.pods) {
+    if (const kube::Machine* node = lookup(aftermath.moved, pod.id)) pods[pod.name] = node->name;
+  }
+  return pods;
+}
+
+plan::CodedText moved_pods_note(const std::map<std::string, std::string>& pods) {
+  const auto places = mapped(pods, [](const auto& pod) { return pod.first + " on " + pod.second; });
+  return {report::kPodsMove,
+          "evicted pods stay on the nodes where they start again, probably " + listed(places, 12)};
+}
+
+plan::Plan plan_drain(Pool& pool, const NameSet& nodes, bool allows_unsafe) {
+  assert(pool.databases.size() == 1);
+  JudgedOutage judged =
+      OutageJudge(pool, nodes, {.allows_unsafe = allows_unsafe, .is_drain = true}).judge(nodes);
+  JudgedPart& only = judged.parts.front();
+  plan::Plan drain = std::move(only.part.drain);
+  if (const auto pods = only.moved_pods(); !pods.empty() && !drain.steps.empty())
+    drain.notes.push_back(moved_pods_note(pods));
+  if (!judged.of_nodes && judged.of_pods.empty()) return drain;
+
+  if (judged.of_nodes && allows_unsafe) {
+    drain.warnings.push_back(
+        {"W-NODE-HELD", plan::Severity::Danger, judged.of_nodes->text, {}, {}});
+  } else if (judged.of_nodes && drain.blocked.empty()) {
+    drain.blocked.push_back(std::move(*judged.of_nodes));
+  }
+
+  // These conditions hold up the drain whichever pods the nodes have, so one stands for all.
+  const judge::Pod any{.id = "", .name = "", .role = "", .node = *nodes.begin()};
+  for (judge::Condition& condition : judged.of_pods) {
+    condition.pods = {any.id};
+    condition.codes = judge::completed({}, condition.kind, drain.system);
+  }
+  judge::judge_wave({{any}, true, std::move(judged.of_pods)}, {nodes, false, allows_unsafe}, drain);
+  return drain;
+}
+
+}  // namespace ballast::operators
