@@ -60,8 +60,8 @@ class MemoryTest(unittest.TestCase):
         (self.directory / "clock").write_text("1000\n")
         return self.cluster
 
-    def write_script(self, status=0):
-        self.script.write_text(harness.run("kubectl-ballast", "roll", "-A", "--node=a1", "-o", "shell", env=self.environment, status=status).stdout)
+    def write_script(self, status=0, options=("--node=a1",)):
+        self.script.write_text(harness.run("kubectl-ballast", "roll", "-A", *options, "-o", "shell", env=self.environment, status=status).stdout)
         self.cluster.calls.clear()
 
     def begin(self, kind):
@@ -83,6 +83,21 @@ class MemoryTest(unittest.TestCase):
     def assert_done(self, output=""):
         cluster = self.cluster
         self.assertEqual((cluster.upgraded, cluster.leftovers(), cluster.evicted, cluster.database.lags()), (["a1"], [], {}, False), output)
+
+    def pass_time(self, seconds):
+        clock = self.directory / "clock"
+        clock.with_name("later").write_text(f"{int(clock.read_text()) + seconds}\n")
+        clock.with_name("later").rename(clock)
+
+    def hold_drains(self, react):
+        """A budget refuses each eviction, so kubectl drain uses up its time, until `react` returns False. It gets that time."""
+        def perform(words, flags, *rest):
+            if words[0] == "drain" and react(seconds := int(flags["--timeout"].removesuffix("s"))):
+                self.pass_time(seconds)
+                return 1, "error when evicting pods: global timeout reached", ""
+            return usual(words, flags, *rest)
+
+        usual, self.cluster.perform = self.cluster.perform, perform
 
     def once(self, text, action):
         """Runs the action at the next call that has the text. If it returns a reply, the call has no other effect."""
@@ -149,6 +164,32 @@ class TidbFaults(MemoryTest):
             with self.subTest(number=number, call=call):
                 self.assertNotEqual(self.roll_with(lambda at, _, number=number: at >= number).returncode, 0)
 
+    def test_peer_fails_during_each_call(self):
+        """The call has seen the healthy peer, but takes over a minute. In a drain, a budget holds up the evictions for that long."""
+        def roll_with_failure(number):
+            def respond(*words):
+                if is_due := len(cluster.calls) == number and not failed and "drain" in words:
+                    self.hold_drains(lambda seconds: seconds <= 60)
+                reply = usual(*words)
+                if is_due or (len(cluster.calls) == number + 1 and not failed):
+                    failed.append(bool(cluster.evicted or cluster.upgraded))
+                    cluster.fail(self.kind.peer)
+                    self.pass_time(0 if is_due else 70)
+                return reply
+
+            cluster, failed = self.reset(self.kind), []
+            usual, cluster.respond = cluster.respond, respond
+            done = self.roll(*UPGRADE)
+            if failed == [False]:
+                self.assertEqual((done.returncode, cluster.evicted, cluster.upgraded), (3, {}, []), done.stdout)
+            return failed
+
+        outcomes = set()
+        for number, call in self.calls_of_a_roll():
+            with self.subTest(number=number, call=call):
+                outcomes.add(*roll_with_failure(number))
+        self.assertEqual(outcomes, {False, True})
+
     def test_database_stops_answering(self):
         """Kubernetes still works, and pd-ctl reports its errors with the status 0."""
         for number, call in self.calls_of_a_roll():
@@ -206,7 +247,7 @@ class FdbFaults(TidbFaults):
 
     def is_tested(self, call):
         """The other calls are the same for both databases."""
-        return call.startswith(("exec ", "get foundationdbclusters", "get services", "get pods"))
+        return call.startswith(("exec ", "drain ", "get foundationdbclusters", "get services", "get pods"))
 
 
 class Checks(MemoryTest):
@@ -226,22 +267,73 @@ class Checks(MemoryTest):
     def test_hung_call_ends_at_the_timeout(self):
         def hang():
             # The clock must move after the script has read it for this call, and stand still during its next call.
-            cluster, now = self.cluster, 2000
-            cluster.intercept = lambda _: ended.set()
+            self.cluster.intercept = lambda _: ended.set()
             while not ended.wait(0.2):
-                now += 100
-                (self.directory / "later").write_text(f"{now}\n")
-                (self.directory / "later").rename(self.directory / "clock")
+                self.pass_time(100)
             return 0, "", ""
 
-        # A change has a shorter limit, and is then tried in another pod.
-        for text, status in (("region check", 4), ("scheduler add", 0), ("get pods", 4), ("drain a1", 1)):
+        # A change has a shorter limit, and is then tried in another pod. A drain is checked and started again.
+        for text, status in (("region check", 4), ("scheduler add", 0), ("get pods", 4), ("drain a1", 0)):
             with self.subTest(text):
                 ended = threading.Event()
                 self.addCleanup(ended.set)
                 self.begin(Tidb)
                 self.once(text, hang)
-                self.assertRegex(self.roll(*UPGRADE, status=status).stdout, "within (60|500) s")
+                self.assertRegex(self.roll(*UPGRADE, status=status).stdout, "within (60|500) s|(?s:draining a1.*){2}")
+
+    def test_waiting_drain_is_checked_after_each_slice(self):
+        def react(seconds):
+            slices.append((seconds, "--ask=may-drain" in " ".join(self.cluster.calls)))
+            self.cluster.calls.clear()
+            return len(slices) < held
+
+        for held, status, count in ((10, 0, 10), (99, 1, 17)):
+            with self.subTest(held):
+                slices = []
+                self.begin(Tidb)
+                self.hold_drains(react)
+                self.roll(*UPGRADE, status=status)
+                self.assertEqual((len(slices), max(slices), min(slices)[1]), (count, (30, True), True))
+
+    def test_slow_check(self):
+        """The drain gets only what the check has left of its minute."""
+        for question, seconds, status, slices in (("may-drain", 40, 0, [15]), ("may-drain", 50, 3, []), ("are-empty", 50, 3, [30])):
+            with self.subTest(question=question, seconds=seconds):
+                seen = []
+                self.begin(Tidb).intercept = lambda call, question=question, seconds=seconds: self.pass_time(seconds * (question in call))
+                self.hold_drains(seen.append)
+                self.roll(*UPGRADE, status=status)
+                self.assertEqual((seen, self.cluster.upgraded), (slices, ["a1"] * (status == 0)))
+
+    def test_lock_that_kubectl_does_not_delete(self):
+        self.begin(Tidb).intercept = lambda call: (0, "", "deletion is cancelled") if call.startswith("delete ") else None
+        for words in (UPGRADE, ["--abort"]):
+            self.assertIn("Failed to delete", self.roll(*words, status=1).stdout)
+
+    def test_node_that_leaves_and_returns(self):
+        for is_ready, status, upgraded in ((True, 0, ["w2", "w1"]), (False, 3, ["w2"])):
+            with self.subTest(is_ready):
+                cluster, returning = self.reset(Tidb), objects.node("w1", {})
+                cluster.objects += [returning, objects.node("w2", {})]
+                self.write_script(options=["--node=w1", "--node=w2", "--max-nodes=1"])
+                cluster.objects.remove(returning)
+                returning["status"]["conditions"][0]["status"] = str(is_ready)
+                self.once("upgrade w2", lambda cluster=cluster, node=returning: cluster.objects.append(node))
+                self.roll(*UPGRADE, status=status)
+                self.assertEqual(cluster.upgraded, upgraded)
+
+    def test_control_plane_is_checked_before_the_command(self):
+        cluster = self.reset(Tidb)
+        cluster.objects += [objects.node(name, {"node-role.kubernetes.io/control-plane": ""}) for name in ("m1", "m2", "m3")]
+        ready = cluster.find("Node", "m2")["status"]["conditions"][0]
+        self.write_script(options=["--node=m1"])
+        self.once("drain m1", lambda: ready.update(status="Unknown"))
+        for words in ([], ["--resume"]):
+            self.assertIn("control plane", self.roll(*words, *UPGRADE, status=3).stdout)
+        self.assertEqual(cluster.upgraded, [])
+        ready["status"] = "True"
+        self.roll("--resume", *UPGRADE, status=0)
+        self.assertEqual(cluster.upgraded, ["m1"])
 
     def test_repeated_preparation_moves_a_leader_that_has_returned(self):
         pd = self.begin(Tidb).database.pd

@@ -99,6 +99,15 @@ Result<ScriptAnswer> are_empty(const Inquiry& inquiry, const Machines& nodes) {
   return yes_unless(objections, node_facts(FactKind::Node, remaining));
 }
 
+/// A drain leaves the static pods running, so only the user's command stops a node of the control
+/// plane.
+Result<ScriptAnswer> may_stop(const Inquiry& inquiry, const Machines& nodes) {
+  NameSet remaining = inquiry.nodes;
+  for (const std::string& node : words_of(inquiry.facts, FactKind::Done)) remaining.erase(node);
+  const auto loss = kube::control_plane_loss(nodes, remaining);
+  return yes_unless(loss ? Words{loss->text} : Words());
+}
+
 Result<ScriptAnswer> are_ready(const Inquiry& inquiry, const Machines& nodes) {
   return yes_unless(unready_nodes(inquiry.nodes, nodes));
 }
@@ -163,6 +172,7 @@ constexpr auto kQuestions = std::to_array<QuestionRow>({
     {"may-prepare", may_prepare},
     {"is-applied", is_applied, true},
     {"may-drain", may_drain},
+    {"may-stop", with_nodes<may_stop>},
     {"are-empty", with_nodes<are_empty>},
     {"are-ready", with_nodes<are_ready>},
     {"may-uncordon", with_nodes<may_uncordon>, true},

@@ -548,6 +548,7 @@ print_errors() {
 
 /// The gates of an operator's plan test the content themselves.
 constexpr std::string_view kOperatorPrograms = R"(is_complete() { :; }
+export KUBERC=off  # A kuberc file can add options to any command of kubectl.
 alias kubectl='call kubectl' fdbcli='call fdbcli' pd-ctl='call pd-ctl'
 )";
 

@@ -100,7 +100,6 @@ finish_interrupted_wave() {
 }
 # roll_wave COMMAND...: with --split, each turn of the loop can take only some of the $members.
 roll_wave() {
-  rejection="Wave $number is no longer safe, so its drain was not started or not repeated"
   while :; do
     nodes='' finished="$(values 'done') $skipped"
     for node in $members; do has "$finished" "$node" || nodes="$nodes $node"; done
@@ -113,10 +112,24 @@ roll_wave() {
     done
     [ ! -s "$output" ] || continue
 
-    say "wave $number of $wave_count:$nodes"
+    say "$title:$nodes"
     drain
     run_commands "$@"
     restore
+  done
+}
+# roll_returned COMMAND...: a node that was skipped can register again, and then gets a wave of its own.
+roll_returned() {
+  while [ -n "$skipped" ]; do
+    nodes=$skipped skipped='' members=''
+    await 'the API server responds' which-left
+    for node in $nodes; do
+      if [ -n "$members" ] || has "$(values node "$output")" "$node"; then skipped="$skipped $node"; else members=$node; fi
+    done
+    [ -n "$members" ] || return 0
+
+    title='extra wave for a node that has returned' rejection="$members has returned to the cluster, but cannot go down now"
+    roll_wave "$@"
   done
 }
 # roll COMMAND...
@@ -129,9 +142,13 @@ roll() {
   [ "$wave_count" -gt 0 ] || stop 3 "This script has no waves, because its plan was blocked. First write it again, from a new plan."
 
   say "As reviewed: $verdict"
-  while read -r _ number members; do roll_wave "$@"; done <<END
+  while read -r _ number members; do
+    title="wave $number of $wave_count" rejection="Wave $number is no longer safe, so its drain was not started or not continued"
+    roll_wave "$@"
+  done <<END
 $waves
 END
+  roll_returned "$@"
 
   await 'the API server responds' which-joined
   joined=$(values node "$output")

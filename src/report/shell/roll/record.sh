@@ -56,8 +56,9 @@ write_lock() {
 }
 delete_lock() {
   [ "$has_lock" = yes ] || return 0
-  { write_lock "$holder" && change -n kube-system delete configmap ballast-roll --ignore-not-found; } ||
-    ask is-lock-lost "holder $holder" || return 1
+  # The status of kubectl proves neither that the lock is gone nor that it stays.
+  { write_lock "$holder" && change -n kube-system delete configmap ballast-roll --ignore-not-found; } || :
+  ask is-lock-lost "holder $holder" || return 1
   forget run "$(values run)"
 }
 try_to_save() {

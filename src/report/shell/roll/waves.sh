@@ -9,6 +9,18 @@ check() {
   objections=$(reasons)
   return 1
 }
+# afresh CHECK...: nothing disruptive may follow a check that began over a minute ago. So a slow check is repeated, and
+# must then leave 15 s of that minute.
+afresh() {
+  for most in 25 45; do
+    checked_at=$(date +%s)
+    "$@" || return 1
+    [ "$(seconds_since "$checked_at")" -gt "$most" ] || return 0
+    say "  the check took over $most s, so its result may be outdated"
+  done
+  objections='the check takes over 45 s, so its result is outdated when it arrives'
+  return 1
+}
 reject() { stop 3 "$rejection:" "$objections"; }
 
 describe() {
@@ -46,39 +58,51 @@ prepare() {
 prepare_and_check() {
   prepare
   save "$@"
-  check may-drain
+  afresh check may-drain
 }
 
-try_to_drain() {
-  prepare_and_check unlisted || return 1
-  objections='' down_since=${down_since:-$(date +%s)}
-  seconds_left=$((timeout - $(seconds_since "$down_since")))
+# kubectl drain repeats a refused eviction until its time limit, so it gets only a slice of the minute after the check.
+drain_slice() {
+  slice=$((55 - $(seconds_since "$checked_at"))) sliced_at=$(date +%s)
+  for most in 30 $((timeout - $(seconds_since "$down_since"))); do slice=$((slice < most ? slice : most)); done
+  slice=$((slice > 0 ? slice : 1))
   for node in $(values node "$output"); do
     say "  draining $node"
-    exec_drain "$node" $((seconds_left > 0 ? seconds_left : 1)) </dev/null >>"$log" 2>&1 &
+    exec_drain "$node" "$slice" </dev/null >>"$log" 2>&1 &
     drains="$drains $!"
     note_processes "$processes $!"
   done
 
-  watch "$drains" $((seconds_left > 0 ? seconds_left + 10 : 10))
+  watch "$drains" $((slice + 3))
   has_failed=no
   for job in $drains; do wait "$job" || has_failed=yes; done
   drains=''
   note_processes $$
   rm -f "$scratch/late"
-  [ "$has_failed" = yes ] || return 0
-  [ "$(seconds_since "$down_since")" -lt "$timeout" ] || stop 1 "The drain of $nodes has not ended within $timeout s."
-  return 1
+  [ "$has_failed" = no ]
+}
+# A slice that has used up its time costs no attempt, because a budget or a slow pod can hold up a drain for long.
+try_to_drain() {
+  prepare_and_check unlisted || return 1
+  objections='' down_since=${down_since:-$(date +%s)}
+  until drain_slice; do
+    [ "$(seconds_since "$down_since")" -lt "$timeout" ] || stop 1 "The drain of $nodes has not ended within $timeout s."
+    [ "$(seconds_since "$sliced_at")" -ge "$slice" ] && afresh check may-drain || return 1
+  done
 }
 drain() {
   retry try_to_drain || { [ -z "$objections" ] || reject; stop 1 "Failed to drain $nodes."; }
   note drained "$down_since"
 }
 
-confirm_empty() { save unlisted && ask are-empty; }
+may_run() { check may-stop && objections='' && ask are-empty; }
+confirm_nodes() { objections='' && save unlisted && afresh may_run; }
 # run_commands COMMAND...
 run_commands() {
-  retry confirm_empty || stop 1 "It is not confirmed that the nodes are cordoned and empty:" "$(reasons)"
+  if ! retry confirm_nodes; then
+    [ -z "$objections" ] || stop 3 "Your command was not started, because $nodes cannot go down now:" "$objections"
+    stop 1 "It is not confirmed that the nodes are cordoned and empty:" "$(reasons)"
+  fi
   empty=$(values node "$output") upgrades_since=$(date +%s) next_report=$timeout failures=''
   [ -z "$empty" ] || note started "$empty"
   for node in $empty; do
