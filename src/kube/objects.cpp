@@ -10,8 +10,10 @@
 #include <span>
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/manifest.hpp"
 #include "ballast/kube/object.hpp"
@@ -302,6 +304,43 @@ std::optional<std::vector<Tree>> parse_fdb_status(std::string_view text, const s
   return std::move(*documents);
 }
 
+/// Whether it is what fdbcli's `status` prints for people.
+bool is_fdb_summary(std::string_view text) {
+  constexpr auto kStarts = std::to_array<std::string_view>(
+      {"Redundancy mode  ", "Client time: ", "Could not communicate with a quorum",
+       "Recruiting new transaction servers", "Unable to communicate with the cluster controller",
+       "Unable to locate a cluster controller"});
+  return std::ranges::any_of(split(text, '\n'), [&](std::string_view line) {
+    return std::ranges::any_of(kStarts,
+                               [&](auto start) { return trimmed(line).starts_with(start); });
+  });
+}
+
+/// The error for JSON with other text around it. The YAML parser would blame a correct line.
+std::optional<Error> stray_line(std::string_view whole, const std::string& file) {
+  const std::string text = without_notices(whole, true).value_or(std::string(whole));
+  const std::vector<std::string_view> lines = split(text, '\n');
+  const auto indent_of = [](std::string_view line) { return line.find_first_not_of(" \t"); };
+  const auto first = std::ranges::find_if(lines, [](auto line) { return !trimmed(line).empty(); });
+  const auto is_outermost = [&](std::string_view line) {
+    return indent_of(line) <= indent_of(*first);
+  };
+  const auto starts_response = [&](std::string_view line) {
+    return is_outermost(line) && starts_json(trimmed(line));
+  };
+  if (contains(lines, "---") || std::ranges::none_of(lines, starts_response)) return std::nullopt;
+
+  const auto json = doc::parse_json(text, file);
+  const std::size_t number = json ? 0 : json.error().place.line;
+  if (number == 0 || number > lines.size()) return std::nullopt;
+  const std::string_view line = trimmed(lines[number - 1]);
+  if (!is_outermost(lines[number - 1]) || starts_json(line) || line.find_first_of("\"}]") == 0)
+    return std::nullopt;
+  return Error{
+      fmt::format("{}: this line is not JSON; remove all text around the output", quoted(line)),
+      {file, number, 1}};
+}
+
 }  // namespace
 
 Result<std::vector<Tree>> parse_documents(std::string_view text, const std::string& file) {
@@ -313,7 +352,17 @@ Result<std::vector<Tree>> parse_documents(std::string_view text, const std::stri
   auto documents = parse_response(text, file, repeats);
   if (!documents || (!documents->empty() && documents->front().is_scalar())) {
     if (auto status = parse_fdb_status(text, file)) return std::move(*status);
+    const bool has_cause = !documents && !documents.error().code.empty();
+    if (auto error = has_cause ? std::nullopt : stray_line(text, file)) return fail(*error);
   }
+  // Depending on its warnings, that text can be valid YAML.
+  const auto is_object = [](const Tree& one) {
+    return one.find("kind") != nullptr || one.find("client") != nullptr;
+  };
+  if ((!documents || std::ranges::none_of(*documents, is_object)) && is_fdb_summary(text))
+    return fail(
+        "this is the text of status or status details; run fdbcli --exec 'status json' instead",
+        Place{file, 1, 1});
   if (!documents) return documents;
   for (const Tree& document : *documents) {
     if (Status status = check_object_names(document); !status) return fail(status.error());
@@ -423,6 +472,30 @@ std::optional<std::string> without_notices(std::string_view text, bool is_anywhe
   }
   if (rest) *rest += text.substr(copied);
   return rest;
+}
+
+bool starts_json(std::string_view line) {
+  if (!line.starts_with('{') && !line.starts_with('[')) return false;
+  const std::string_view rest = trimmed(line.substr(1));
+  return rest.empty() || rest.find_first_of(line.front() == '{' ? "\"}" : "\"{]") == 0;
+}
+
+std::vector<std::string_view> failure_lines(std::string_view text) {
+  constexpr auto kPdFailures = std::to_array<std::string_view>({"[PD:", "Failed! "});
+  // Responses and pd-ctl's usage have these lines, and indented ones.
+  constexpr auto kOtherStarts =
+      std::to_array<std::string_view>({" ", "\t", "}", "]", "Usage:", "Flags:", "Global Flags:"});
+
+  std::vector<std::string_view> failures;
+  for (const std::string_view line : split(text, '\n')) {
+    if (starts_like(line, kFailureStarts) || starts_like(line, kPdFailures)) {
+      failures.push_back(line);
+    } else if (!is_blank_line(line) && !is_notice(line) && !starts_json(line) &&
+               !starts_like(line, kOtherStarts)) {
+      return {};
+    }
+  }
+  return failures;
 }
 
 std::optional<Error> failed_query(std::string_view text, const std::string& file,

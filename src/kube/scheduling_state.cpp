@@ -145,6 +145,7 @@ StorageClass:
   allowedTopologies:
   allowVolumeExpansion:
 PodDisruptionBudget: {spec, status}
+ResourceQuota: {spec, status}
 )";
 
 /// Adds the `fields` of `from` to `to`. In a list, they apply to each item.

@@ -31,13 +31,13 @@ class FdbFrontend final : public operators::Frontend {
   }
 
   [[nodiscard]] operators::InputFiles files() const override {
-    operators::InputFiles files{.kube = settings_.kube,
+    operators::InputFiles files{.desired = settings_.desired,
+                                .kube = settings_.kube,
                                 .nodes = settings_.nodes,
                                 .volumes = settings_.volumes,
                                 .peers = settings_.peers,
                                 .is_fdb = true};
     if (!settings_.current.empty()) files.current = {settings_.current.back()};
-    if (!settings_.desired.empty()) files.desired = {settings_.desired.back()};
     if (settings_.load.status) files.responses = {*settings_.load.status};
     return files;
   }
@@ -119,7 +119,9 @@ operators::Answer answer_to(const std::string& command, FdbFrontend& frontend,
   const auto own = (command == "groups" ? groups_report : addresses_report)(*cluster, settings);
   if (!own) return tl::unexpected(own.error());
   const Cluster& snapshot = cluster->loaded.snapshot;
-  return output.deliver({.notes = input_notes(snapshot), .assumptions = snapshot.assumptions},
+  return output.deliver({.file_warnings = engine::unused_warnings(*inputs),
+                         .notes = input_notes(snapshot),
+                         .assumptions = snapshot.assumptions},
                         *own);
 }
 

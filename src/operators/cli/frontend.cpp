@@ -52,7 +52,7 @@ engine::OrErrors<engine::Request> Frontend::request(std::string_view command) {
   for (const StageOptions& stage : common.later_stages) {
     if (stage.desired.empty() && stage.sets.empty() && stage.peer_sets.empty())
       return wrong_usage({std::string(program().usage_code), "--then",
-                          "a stage is empty; give its manifests or its --set after this option"});
+                          "a stage is empty; give its -f or its --set after this option"});
   }
 
   engine::Request request = edit_request();
@@ -64,6 +64,8 @@ engine::OrErrors<engine::Request> Frontend::request(std::string_view command) {
   const engine::Drain selected = drain().value_or(engine::Drain());
   if (command == "drain") request.question = selected;
   if (command == "roll") request.question = roll_of(common, selected.nodes);
+  ignores_desired_ = command == "roll" || command == "groups" || command == "fix-addresses" ||
+                     (command == "drain" && selected.is_temporary);
   if (is_health_command(command))
     request.question = engine::Health{.has_progress = command == "status",
                                       .needs_fresh_inputs = is_unattended(common)};
@@ -81,7 +83,9 @@ engine::Request Frontend::repeated_request(bool is_undo) {
 engine::OrErrors<InputSet> Frontend::read(const engine::Request& request) const {
   InputFiles given = files();
   given.arguments = arguments_;
-  given.takes_desired = !drain() && !request.asks<engine::Roll, engine::JoinPool>();
+  given.ignores_desired = ignores_desired_;
+  given.takes_desired =
+      !ignores_desired_ && !drain() && !request.asks<engine::Roll, engine::JoinPool>();
   // A goal edits one cluster, but its state must not lose the others.
   given.takes_peers =
       request.asks<engine::Edit>() || request.wants_state || !later_stages().empty();
@@ -96,7 +100,8 @@ engine::OrErrors<InputSet> Frontend::read(const engine::Request& request) const 
 
 InputSet Frontend::with_later_stages(InputSet inputs) const {
   InputReader reader;
-  for (const StageOptions& stage : later_stages()) {
+  for (StageOptions& stage : later_stages()) {
+    if (files().is_fdb) reader.keep_last(stage.desired, inputs.unused);
     const auto manifests =
         mapped(stage.desired, [&](const std::string& path) { return reader.source(path); });
     inputs.later_stages.push_back({manifests, stage.sets, stage.peer_sets});

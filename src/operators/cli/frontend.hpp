@@ -80,6 +80,7 @@ class Frontend {
   engine::Request edit_request();
 
   std::vector<std::string> arguments_;
+  bool ignores_desired_ = false;  ///< the subcommand of the last request() does
 };
 
 engine::Roll roll_of(const CommonSettings& settings, std::vector<std::string> nodes);

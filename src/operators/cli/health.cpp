@@ -13,6 +13,7 @@
 #include "ballast/report/words.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "operators/engine/progress.hpp"
+#include "operators/input/files.hpp"
 #include "report/verdict/system_table.hpp"
 
 namespace ballast::operators {
@@ -75,14 +76,19 @@ std::string report_text(const HealthReport& health, bool is_verbose) {
   }
   text += health.progress;
   if (is_verbose || !health.has_progress) text += health.tables();
-  if (const Finding* skipped = find_by(health.document.findings, kSkippedFiles, &Finding::code))
-    text += "Assumed: " + visible(skipped->text) + "\n";
+  for (const Finding& finding : health.document.findings) {
+    if (is_about_directory(finding.code)) text += "Assumed: " + visible(finding.text) + "\n";
+  }
   if (!assumed.empty())
     text += fmt::format("Not checked, but assumed: {}.\n", visible(joined(assumed, "; ")));
   return text;
 }
 
 }  // namespace
+
+bool is_about_directory(std::string_view code) {
+  return code == kSkippedFiles || code == kDesiredFile;
+}
 
 std::string short_report(const HealthReport& health) {
   const judge::Conditions& conditions = health.conditions;

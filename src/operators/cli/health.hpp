@@ -14,8 +14,8 @@
 
 namespace ballast::operators {
 
-/// Cron mails standard error, so the report itself names the files that were skipped.
-inline constexpr std::string_view kSkippedFiles = "A-SKIPPED-FILES";
+/// Cron mails standard error, so the report itself has the assumptions about a directory.
+bool is_about_directory(std::string_view code);
 
 /// The report in the format of the settings.
 std::string present_health(const CommonSettings& settings, const HealthReport& health);

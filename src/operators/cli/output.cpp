@@ -60,6 +60,8 @@ void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& p
     streams.err_verbatim(fmt::format("{}: remedy: {} ({})\n", tool, visible(plan.route->text),
                                      visible(plan.route->command)));
   for (const plan::Warning& warning : plan.warnings) {
+    // Every format has already printed this one.
+    if (warning.code == "W-UNUSED-INPUT") continue;
     if (warning.severity == plan::Severity::Note && !is_verbose) continue;
     if (warning.severity != plan::Severity::Danger && only_dangers) continue;
     streams.err(fmt::format("{}: {}: {}: {}\n", tool, to_string(warning.severity), warning.code,
@@ -228,7 +230,7 @@ void Output::print_remarks(const engine::Response& response) const {
   const bool shows_health =
       response.health && settings_.format == PlanFormat::Text && settings_.output.empty();
   const auto is_shown = [&](const Remark& assumption) {
-    return (response.health && assumption.code == kSkippedFiles) ||
+    return (response.health && is_about_directory(assumption.code)) ||
            (shows_health &&
             contains(response.health->conditions, assumption.text, &judge::Condition::text));
   };

@@ -97,10 +97,30 @@ class Run {
         settings_.command += " " + shell_word(arguments[i]);
       settings_.command += repeated_options(*given, planner_.options);
     }
+    if (const auto late = argument_of_later_stage(words, arguments)) {
+      return wrong_usage(fmt::format(
+          "unexpected argument {} after --then: give the manifest of a stage with -f, and all "
+          "other inputs before the first --then",
+          quoted(*late)));
+    }
     return command(parsed->arguments);
   }
 
  private:
+  /// Arguments describe the start of the first stage. Only if one of them is the whole input is its
+  /// position not misleading. `arguments` start with the subcommand.
+  [[nodiscard]] std::optional<std::string> argument_of_later_stage(
+      std::vector<std::string> words, const std::vector<std::string>& arguments) const {
+    const bool has_one_input = arguments.size() == 2 && settings_.current.empty();
+    if (settings_.later_stages.empty() || has_one_input) return std::nullopt;
+
+    while (cli::is_given(planner_.options, words, "then")) words.pop_back();
+    std::vector<std::string> earlier;
+    const auto given = cli::scan_options(planner_.usage, planner_.options, words, earlier);
+    const std::size_t first = std::max<std::size_t>(earlier.size(), 1);
+    return given && first < arguments.size() ? std::optional(arguments[first]) : std::nullopt;
+  }
+
   int tell_of_itself(const cli::ParsedLine& parsed, const std::vector<std::string>& words) {
     if (parsed.wish == Wish::Help)
       streams_.out(cli::requested_help(planner_.usage, planner_.options, parsed.command, words));

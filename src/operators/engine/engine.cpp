@@ -2,10 +2,12 @@
 #include "operators/engine/engine.hpp"
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
 #include "ballast/kube/object.hpp"
 #include "operators/engine/comparison.hpp"
 #include "operators/engine/procedure.hpp"
+#include "operators/engine/quotas.hpp"
 #include "operators/engine/recheck.hpp"
 #include "operators/input/evidence.hpp"
 #include "report/verdict/checks.hpp"
@@ -76,6 +78,45 @@ std::vector<Remark> doubts_about_state(const Request& request, const plan::Plan&
   return doubts;
 }
 
+Answer simulate_or_recheck(const InputSet& inputs, const Request& request,
+                           const Simulator& simulate) {
+  return request.saved != nullptr ? simulate_again(inputs, request, simulate)
+                                  : simulate(inputs, request);
+}
+
+/// The state at the end of the response's plan. None if its question has no state.
+std::optional<operators::NextState> final_state(const InputSet& inputs, Request request,
+                                                const Simulator& simulate,
+                                                const Response& response) {
+  if (response.state && !request.stop_after) return response.state;
+  if (!request.asks<Edit, Goal>()) return std::nullopt;
+
+  request.wants_state = true;
+  request.stop_after.reset();
+  const Answer answer = simulate_or_recheck(inputs, request, simulate);
+  return answer ? answer->state : std::nullopt;
+}
+
+/// An unused input may hold the edit, so "no changes" would be a guess.
+Answer with_unused_inputs(const InputSet& inputs, std::string_view usage_code, Response response) {
+  if (!inputs.unused.empty() && response.plan && !response.check &&
+      response.plan->result == plan::Outcome::NoChange) {
+    return tl::unexpected(mapped(inputs.unused, [&](const Error& error) {
+      return Diagnostic{std::string(usage_code), "-", error.message, error.place};
+    }));
+  }
+
+  constexpr const char* kCode = "W-UNUSED-INPUT";
+  for (const std::string& text : unused_warnings(inputs)) {
+    response.file_warnings.push_back(text);
+    if (response.plan)
+      response.plan->warnings.push_back({kCode, plan::Severity::Warning, text, {}, {}});
+    if (response.health)
+      response.health->document.findings.push_back({Severity::Warning, kCode, text});
+  }
+  return response;
+}
+
 /// The answer for a single stage, whose fixes have not been tried yet.
 Answer judged_question(InputSet inputs, Request request, std::string_view usage_code,
                        const Simulator& simulate) {
@@ -86,8 +127,7 @@ Answer judged_question(InputSet inputs, Request request, std::string_view usage_
     request.sets.erase(request.sets.begin(), own);
   add_premise(request.comparison.premise, inputs);
 
-  Answer answer = request.saved != nullptr ? simulate_again(inputs, request, simulate)
-                                           : simulate(inputs, request);
+  Answer answer = simulate_or_recheck(inputs, request, simulate);
   if (!answer) return answer;
   assert(answer->health.has_value() == request.asks<Health>());
   assert((answer->pool.has_value() == request.asks<Roll, JoinPool>()));
@@ -105,6 +145,8 @@ Answer judged_question(InputSet inputs, Request request, std::string_view usage_
   if (answer->state) answer->input_names = source_names(inputs);
   plan::Plan& plan = *answer->plan;
   record_request(request, inputs, plan);
+  check_quotas(
+      inputs, [&] { return final_state(inputs, request, simulate, *answer); }, plan);
   add_comparison(request, plan);
   if (request.comparison.looks_past_blocks) look_past_blocks(inputs, request, simulate, plan);
   if (request.saved != nullptr) answer->check = compare_with_saved(request, plan);
@@ -129,6 +171,10 @@ Assignments captured_assignments(const InputSet& inputs) {
   return assignments;
 }
 
+std::vector<std::string> unused_warnings(const InputSet& inputs) {
+  return mapped(inputs.unused, [](const Error& error) { return visible(to_string(error)); });
+}
+
 Answer judged_answer(InputSet inputs, Request request, std::string_view usage_code,
                      const Simulator& simulate) {
   const Planner planner = [&](const Query& query) {
@@ -137,10 +183,14 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
   const Query query{std::move(inputs), std::move(request)};
 
   const plan::Plan* saved = query.request.saved;
-  if (saved != nullptr && !saved->stages.empty()) return recheck_procedure(query, planner);
-  if (saved != nullptr && !query.inputs.later_stages.empty())
+  const bool has_saved_stages = saved != nullptr && !saved->stages.empty();
+  if (saved != nullptr && !has_saved_stages && !query.inputs.later_stages.empty())
     return rejection({"", "-", "--then cannot be used, because the saved plan has only one stage"});
-  return answer_stages(query, planner);
+
+  Answer answer =
+      has_saved_stages ? recheck_procedure(query, planner) : answer_stages(query, planner);
+  if (!answer) return answer;
+  return with_unused_inputs(query.inputs, usage_code, std::move(*answer));
 }
 
 OrErrors<void> check_answerable(const InputSet& inputs, const Request& request,

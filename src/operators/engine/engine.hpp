@@ -156,7 +156,7 @@ struct Response {
   /// A database may propose finer stages for one edit. The engine keeps only those that it has
   /// planned.
   std::optional<Files> stages{};
-  std::vector<std::string> file_warnings{};  ///< about what is left out of the output
+  std::vector<std::string> file_warnings{};  ///< about unused inputs, and what the output omits
   std::vector<Remark> notes{};               ///< about how the inputs were read
   std::vector<Remark> assumptions{};         ///< empty for a plan, which lists its own
 };
@@ -182,6 +182,9 @@ using Simulator = std::function<Answer(const InputSet&, const Request&)>;
 
 /// The assignments that a capture of the plugin has. A plan records them before its own.
 Assignments captured_assignments(const InputSet& inputs);
+
+/// One line for each input that has no effect.
+std::vector<std::string> unused_warnings(const InputSet& inputs);
 
 /// The part of answer() that is the same for all databases. `usage_code` is the database's own.
 Answer judged_answer(InputSet inputs, Request request, std::string_view usage_code,

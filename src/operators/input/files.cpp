@@ -26,52 +26,6 @@
 namespace ballast::operators {
 namespace {
 
-/// The list for a document that is not a cluster object. Null if it is not recognized.
-FileList list_for(const doc::Tree& document) {
-  using Row = std::pair<std::string_view, FileList>;
-  constexpr auto kByKind = std::to_array<Row>({{"Node", &SavedInput::nodes},
-                                               {"PersistentVolume", &SavedInput::volumes},
-                                               {"StorageClass", &SavedInput::volumes}});
-  constexpr auto kByKey = std::to_array<Row>({
-      {"apiVersion", &SavedInput::kube},
-      {"kind", &SavedInput::kube},
-      {"client", &SavedInput::status},
-      {"cluster", &SavedInput::status},
-      {"nodes", &SavedInput::nodes},
-      {"stores", &SavedInput::pd},
-      {"members", &SavedInput::pd},
-      {"replication", &SavedInput::pd},
-      {"schedule", &SavedInput::pd},
-      {"max-replicas", &SavedInput::pd},
-      {"group_id", &SavedInput::pd},
-      {"store-id-ranges", &SavedInput::pd},
-      {"pd", &SavedInput::current},
-      {"tikv", &SavedInput::current},
-  });
-  for (const auto& [kind, list] : kByKind) {
-    if (text_at(document, {"kind"}) == kind) return list;
-  }
-  for (const auto& [key, list] : kByKey) {
-    if (document.find(key) != nullptr) return list;
-  }
-  const bool has_store_limits = std::ranges::any_of(document.entries(), [](const auto& entry) {
-    const auto& [store, limits] = entry;
-    return limits.find("add-peer") != nullptr;
-  });
-  return document.is_list() || has_store_limits ? &SavedInput::pd : nullptr;
-}
-
-/// Whether a file with an ending such as .txt holds a response or a manifest.
-bool looks_like_input(const std::string& text) {
-  const std::string rest = kube::without_notices(text, false).value_or(text);
-  const auto starts_line = [&](std::string_view start) {
-    return trimmed(rest).starts_with(start) ||
-           rest.find(fmt::format("\n{}", start)) != std::string::npos;
-  };
-  return trimmed(rest).starts_with('[') ||
-         std::ranges::any_of(std::array{"{", "apiVersion:", "kind:"}, starts_line);
-}
-
 /// The entries of the directory by name, without those that are one of the `known` files.
 /// The listing of a written state, its peers and the files that it supersedes are also left out.
 Result<std::vector<std::filesystem::path>> other_entries(const std::string& directory,
@@ -101,14 +55,23 @@ bool is_own_output(const doc::Tree& document) {
   return text_at(document, {"format"}).starts_with("ballast-");
 }
 
-/// pd-ctl prints a sentence instead of JSON if the setting in question is turned off.
-bool is_pd_notice(const std::string& text) {
-  return kube::is_feature_off(text) && text.find('{') == std::string::npos;
+std::string shown_file_name(const std::filesystem::path& path) {
+  return visible(path.filename().string());
+}
+
+/// The assumption that names all other entries of the directory, if it has any.
+std::vector<Remark> skipped_files(const std::string& directory,
+                                  const std::vector<std::string>& used) {
+  const auto paths = other_entries(directory, used);
+  if (!paths || paths->empty()) return {};
+  return {{kSkippedFiles, "the skipped files of the directory hold no further input: " +
+                              joined(*paths, ", ", shown_file_name)}};
 }
 
 class FileSorter {
  public:
-  explicit FileSorter(InputReader& reader) : reader_(reader) {}
+  explicit FileSorter(InputReader& reader, bool is_fdb = false)
+      : reader_(reader), is_fdb_(is_fdb) {}
 
   Status add_directory(const std::string& directory, const std::vector<std::string>& skipped) {
     const auto paths = other_entries(directory, skipped);
@@ -131,12 +94,29 @@ class FileSorter {
     return {};
   }
 
-  /// Unlike the entry of a directory, a file that the user has named is never skipped.
+  /// For a directory that the user has named beside the one with the cluster.
+  Status add_further_directory(const std::string& directory, std::vector<std::string> known) {
+    if (Status added = add_directory(directory, known); !added) return added;
+
+    append_all(known, sorted_files_);
+    if (other_entries(directory, known) == other_entries(directory, {})) {
+      unused_.push_back(
+          {"this directory is ignored, because none of its files is an input; "
+           "subdirectories are not read",
+           {directory}});
+    } else {
+      append_all(assumptions_, skipped_files(directory, known));
+    }
+    return {};
+  }
+
+  /// Unlike the entry of a directory, a file that the user has named is never skipped in silence.
   Status add_named(const std::string& file) {
     const Source& source = reader_.source(file);
     if (!source.text()) return fail(source.text().error());
     if (is_pd_notice(*source.text()) || !pd_outage(source).empty()) {
       found_.pd.push_back(file);
+      sorted_files_.push_back(file);
       return {};
     }
 
@@ -148,8 +128,23 @@ class FileSorter {
       return fail(
           "this is an output of Ballast, not an input; for the state after a plan, use hplan after",
           output->place());
-    return add_objects(file, kube::flatten_lists(*documents));
+
+    const std::vector<doc::Tree> objects = kube::flatten_lists(*documents);
+    if (is_named_desired(file)) return add_objects(file, objects);
+    auto ignored = ignored_objects(objects, is_fdb_);
+    if (!ignored) return add_objects(file, objects);
+
+    // A list of unrelated ConfigMaps, for example, would say that the cluster's own is missing.
+    const auto serves = [&](const doc::Tree& object) { return serves_planner(object, is_fdb_); };
+    reader_.keep_documents(file, [&](const doc::Tree& document) {
+      return std::ranges::any_of(kube::flatten_lists({document}), serves);
+    });
+    unused_.push_back(std::move(*ignored));
+    return add_objects(file, filtered(objects, serves));
   }
+
+  [[nodiscard]] const std::vector<Error>& unused() const { return unused_; }
+  [[nodiscard]] const std::vector<Remark>& assumptions() const { return assumptions_; }
 
   [[nodiscard]] bool has_cluster() const {
     return !found_.current.empty() || !found_.desired.empty();
@@ -163,54 +158,55 @@ class FileSorter {
 
  private:
   static bool may_be_input(const std::filesystem::path& path) {
-    // Notes, scripts, reports, archives and the backups of editors may lie beside the inputs.
-    constexpr auto kOtherEndings = std::to_array<std::string_view>(
-        {"~", ".md", ".html", ".sh", ".py", ".toml", ".bak", ".orig", ".old", ".diff", ".patch",
-         ".zip", ".7z", ".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz", ".tar.zst"});
     std::error_code ignored;
     return std::filesystem::is_regular_file(path, ignored) &&
-           !path.filename().string().starts_with('.') && !has_ending(path, kOtherEndings);
+           !path.filename().string().starts_with('.') && !has_other_ending(path);
   }
 
-  static bool has_ending(const std::string& file, std::span<const std::string_view> endings) {
-    const std::string name = lower_case(file);
-    return std::ranges::any_of(endings, [&](auto ending) { return name.ends_with(ending); });
+  static bool is_named_desired(const std::filesystem::path& path) {
+    return path.stem() == "desired";
   }
 
   Status add_entry(const std::string& file) {
-    constexpr auto kDataEndings =
-        std::to_array<std::string_view>({".json", ".yaml", ".yml", ".gz"});
+    const bool is_data = has_data_ending(file);
     const Source& source = reader_.source(file);
     const auto& text = source.text();
-    if (!text) return fail(text.error());
+    if (!text) return is_data ? fail(text.error()) : Status();
     // The shell has already created the file to which this run prints.
     if (text->empty()) return {};
     if (is_pd_notice(*text)) return add_named(file);
-    if (!has_ending(file, kDataEndings) && !looks_like_input(*text)) return {};
+    if (!is_data && !looks_like_input(*text)) return {};
 
     auto documents = source.documents();
     if (!documents) return fail(documents.error());
     std::erase_if(*documents, is_own_output);
-    return add_objects(file, kube::flatten_lists(std::move(*documents)));
+    const std::vector<doc::Tree> objects = kube::flatten_lists(std::move(*documents));
+    if (is_named_desired(file)) return add_objects(file, objects);
+
+    if (auto mistyped = mistyped_cluster(objects)) unused_.push_back(std::move(*mistyped));
+    const auto is_unrelated = [&](const doc::Tree& document) {
+      return !serves_planner(document, is_fdb_) || only_resembles_response(document) ||
+             (!is_data && list_for(document) == nullptr);
+    };
+    return std::ranges::all_of(objects, is_unrelated) ? Status() : add_objects(file, objects);
   }
 
   Status add_objects(const std::filesystem::path& path, const std::vector<doc::Tree>& objects) {
     const std::string file = path.string();
     const auto is_live = [](const doc::Tree& one) {
-      return is_cluster_object(one) && (!doc::entries_of(one.find("status")).empty() ||
-                                        one.at({"metadata", "uid"}) != nullptr);
+      return is_cluster_object(one) && is_exported(one);
     };
     // Only their names tell two revisions of a manifest apart.
-    const bool is_desired = path.stem() == "desired";
+    const bool is_desired = is_named_desired(path);
     const bool is_manifest = is_desired || (path.stem() != "current" &&
                                             std::ranges::any_of(objects, is_cluster_object) &&
                                             std::ranges::none_of(objects, is_live));
     is_new_cluster_ = is_new_cluster_ || is_desired;
+    sorted_files_.push_back(file);
     for (const doc::Tree& object : objects) {
       const bool is_cluster = is_cluster_object(object);
-      FileList list = is_cluster ? &SavedInput::current : list_for(object);
-      const bool is_response = list == &SavedInput::status || list == &SavedInput::pd;
-      if (is_desired || (is_manifest && !is_response)) list = &SavedInput::desired;
+      FileList list = list_for(object);
+      if (is_desired || (is_manifest && !is_response(object))) list = &SavedInput::desired;
       if (list == nullptr)
         return fail(
             "this is not an input that Ballast knows; leave the file out, or give it with its "
@@ -239,7 +235,11 @@ class FileSorter {
   }
 
   InputReader& reader_;
+  bool is_fdb_;
   SavedInput found_;
+  std::vector<std::string> sorted_files_;
+  std::vector<Error> unused_;
+  std::vector<Remark> assumptions_;
   std::map<std::pair<bool, std::string>, std::string> defined_in_;
   std::vector<doc::Tree> values_;
   bool is_new_cluster_ = false;  ///< if no file has the current state
@@ -248,16 +248,6 @@ class FileSorter {
 bool has_index(const std::string& directory) {
   std::error_code ignored;
   return std::filesystem::exists(std::filesystem::path(directory) / kSavedIndex, ignored);
-}
-
-/// The assumption that names all other entries of the directory, if it has any.
-std::vector<Remark> skipped_files(const std::string& directory,
-                                  const std::vector<std::string>& used) {
-  const auto paths = other_entries(directory, used);
-  if (!paths || paths->empty()) return {};
-  const auto name_of = [](const auto& path) { return visible(path.filename().string()); };
-  return {{"A-SKIPPED-FILES", "the skipped files of the directory hold no further input: " +
-                                  joined(*paths, ", ", name_of)}};
 }
 
 /// One kind of input, as an option, a directory and an InputSet have it.
@@ -300,10 +290,6 @@ void split_mixed_files(InputSet& inputs) {
   const InputSet whole = inputs;
   const auto is_in = [&](const Source& source, std::initializer_list<Sources InputSet::*> roles) {
     return std::ranges::any_of(roles, [&](auto role) { return contains(whole.*role, source); });
-  };
-  const auto is_response = [](const doc::Tree& document) {
-    const FileList list = list_for(document);
-    return list == &SavedInput::status || list == &SavedInput::pd;
   };
 
   using In = InputSet;
@@ -392,19 +378,40 @@ const Source& InputReader::source(const std::string& path) {
   return sources_.at(path);
 }
 
+void InputReader::keep_documents(const std::string& path,
+                                 const std::function<bool(const doc::Tree&)>& is_kept) {
+  sources_.insert_or_assign(path, source(path).with_documents(is_kept));
+}
+
+void InputReader::keep_last(std::vector<std::string>& paths, std::vector<Error>& unused) {
+  while (paths.size() > 1) {
+    const Source& first = source(paths.front());
+    const Source& last = source(paths.back());
+    if (first.text() != last.text()) {
+      unused.push_back(
+          {fmt::format("this file is ignored, because {} replaces it", visible(last.name())),
+           {first.name()}});
+    }
+    paths.erase(paths.begin());
+  }
+}
+
 Result<SavedInput> InputReader::list(const std::string& directory,
-                                     const std::vector<std::string>& skipped) {
+                                     const std::vector<std::string>& skipped,
+                                     std::vector<Error>* unused) {
   if (has_index(directory)) return read_saved_input(directory);
 
   FileSorter sorter(*this);
   if (const Status added = sorter.add_directory(directory, skipped); !added)
     return fail(added.error());
   // One file can be both the current and the desired state.
-  if (!sorter.has_cluster() && !skipped.empty()) return list(directory, {});
+  if (!sorter.has_cluster() && !skipped.empty()) return list(directory, {}, unused);
+  if (unused != nullptr) append_all(*unused, sorter.unused());
 
   const bool has_cluster = sorter.has_cluster();
   SavedInput found = sorter.take();
   if (has_cluster || !found.status.empty() || !found.pd.empty()) return found;
+  if (!sorter.unused().empty()) return fail(sorter.unused().front());
   return fail("no file in this directory describes a cluster; add the output of kubectl get for it",
               Place{directory});
 }
@@ -446,7 +453,8 @@ InputSet InputReader::from_capture(InputFiles files, SavedInput index,
 Result<InputSet> InputReader::from_directory(InputFiles files) {
   const std::string directory = std::exchange(files.current, {}).front();
   const bool is_capture = has_index(directory);
-  auto found = list(directory, files.desired);
+  std::vector<Error> unused;
+  auto found = list(directory, files.desired, &unused);
   if (!found) return fail(found.error());
   if (!is_capture && !files.takes_desired) found->desired.clear();
   if (Status single = files.is_fdb ? check_single_files(*found) : Status(); !single)
@@ -455,6 +463,8 @@ Result<InputSet> InputReader::from_directory(InputFiles files) {
     if (Status own = check_database(*found, files.is_fdb); !own) return fail(own.error());
   }
 
+  const bool supplies_desired =
+      files.desired.empty() && !found->desired.empty() && files.takes_desired;
   if (!is_capture) fill_absent_options(*found, files);
   InputSet inputs = is_capture ? from_capture(files, *found, directory) : from_files(files);
   split_mixed_files(inputs);
@@ -466,6 +476,11 @@ Result<InputSet> InputReader::from_directory(InputFiles files) {
   }
   const std::vector<Remark> skipped = skipped_files(directory, used);
   inputs.assumptions.insert(inputs.assumptions.begin(), skipped.begin(), skipped.end());
+  if (supplies_desired) {
+    inputs.assumptions.push_back({kDesiredFile, "the desired state is that of " +
+                                                    joined(found->desired, ", ", shown_file_name)});
+  }
+  inputs.unused = std::move(unused);
 
   if (files.takes_peers && files.peers.empty()) {
     for (const std::string& name : read_state_listing(directory).peers())
@@ -511,7 +526,7 @@ bool InputReader::describes_cluster(const std::string& path,
 
 Result<InputSet> InputReader::from_arguments(InputFiles files) {
   const std::vector<std::string> arguments = std::exchange(files.arguments, {});
-  FileSorter sorter(*this);
+  FileSorter sorter(*this, files.is_fdb);
   for (const std::string& path : arguments) {
     const bool is_directory = is_saved_input(path);
     if ((is_directory && arguments.size() == 1 && files.current.empty()) ||
@@ -521,7 +536,7 @@ Result<InputSet> InputReader::from_arguments(InputFiles files) {
                                 visible(files.current.front())),
                     Place{path});
       files.current = {path};
-    } else if (Status added = is_directory ? sorter.add_directory(path, files.desired)
+    } else if (Status added = is_directory ? sorter.add_further_directory(path, files.desired)
                                            : sorter.add_named(path);
                !added) {
       return fail(added.error());
@@ -535,9 +550,12 @@ Result<InputSet> InputReader::from_arguments(InputFiles files) {
   if (Status own = check_database(named, files.is_fdb); !own) return fail(own.error());
   append_all(files.current, std::exchange(named.current, {}));
   files.desired = std::exchange(named.desired, {});
+  append_all(files.responses, std::exchange(named.status, {}));
 
   auto inputs = read(files);
   if (!inputs) return inputs;
+  append_all(inputs->unused, sorter.unused());
+  append_all(inputs->assumptions, sorter.assumptions());
   const auto add_named = [&](InputSet& cluster) {
     for (const InputRole& role : input_roles(files)) {
       for (const std::string& path : named.*role.found) {
@@ -549,6 +567,11 @@ Result<InputSet> InputReader::from_arguments(InputFiles files) {
   };
   add_named(*inputs);
   std::ranges::for_each(inputs->peers, add_named);
+
+  // An ignored file explains best why there is nothing to plan.
+  if (inputs->current.empty() && inputs->desired.empty() && !inputs->is_database_only() &&
+      !inputs->unused.empty())
+    return fail(inputs->unused.front());
   return inputs;
 }
 
@@ -563,13 +586,47 @@ Result<InputSet> InputReader::with_peers(InputSet inputs, InputFiles files) {
   return inputs;
 }
 
+Result<InputSet> InputReader::from_options(const InputFiles& files) {
+  // The reader of a status takes an absent section for a healthy one.
+  if (files.is_fdb && !files.responses.empty()) {
+    const Source::Documents& status = source(files.responses.back()).documents();
+    if (status && status->size() == 1 && only_resembles_response(status->front()))
+      return fail("this is not the output of status json", status->front().place());
+  }
+
+  if (files.current.size() == 1 && is_saved_input(files.current.front()))
+    return from_directory(files);
+  if (files.current.size() == 1 && is_state_stream(source(files.current.front())))
+    return from_stream(files);
+  return with_peers(from_files(files), files);
+}
+
 Result<InputSet> InputReader::read(const InputFiles& given) {
-  if (!given.arguments.empty()) return from_arguments(given);
-  if (given.current.size() == 1 && is_saved_input(given.current.front()))
-    return from_directory(given);
-  if (given.current.size() == 1 && is_state_stream(source(given.current.front())))
-    return from_stream(given);
-  return with_peers(from_files(given), given);
+  InputFiles files = given;
+  std::vector<Error> unused;
+  if (files.is_fdb) {
+    keep_last(files.desired, unused);
+    keep_last(files.responses, unused);
+  }
+  if (files.ignores_desired) {
+    for (const std::string& path : std::exchange(files.desired, {})) {
+      unused.push_back({"this manifest is ignored, because the command reads no desired state",
+                        {source(path).name()}});
+    }
+  }
+
+  for (const std::string& path : files.kube) {
+    const auto objects =
+        kube::flatten_lists(source(path).documents().value_or(std::vector<doc::Tree>()));
+    if (auto ignored = ignored_objects(objects, files.is_fdb))
+      unused.push_back(std::move(*ignored));
+  }
+
+  auto inputs = files.arguments.empty() ? from_options(files) : from_arguments(files);
+  if (!inputs) return inputs;
+  // from_arguments() calls this function again, with the same options.
+  for (Error& error : unused) append_once(inputs->unused, std::move(error));
+  return inputs;
 }
 
 Result<InputSet> InputReader::read_capture(const InputFiles& given, SavedInput index,

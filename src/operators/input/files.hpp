@@ -3,16 +3,20 @@
 #pragma once
 
 #include "ballast/operators/input/saved_input.hpp"
+#include "operators/input/roles.hpp"
 #include "operators/input/sources.hpp"
 #include "operators/input/state_record.hpp"
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <vector>
 
 namespace ballast::operators {
 
-using FileList = std::vector<std::string> SavedInput::*;
+// The codes of the assumptions about a directory.
+inline constexpr const char* kSkippedFiles = "A-SKIPPED-FILES";
+inline constexpr const char* kDesiredFile = "A-DESIRED-FILE";
 
 /// The paths that the command line names. A single `current` may be a directory or the output of
 /// `hplan after`, whose files then stand in for the options that are not given.
@@ -29,6 +33,8 @@ struct InputFiles {
   bool is_fdb = false;
   /// False skips the desired manifests of a directory without an index.
   bool takes_desired = true;
+  /// The command looks only at the running cluster, so a named manifest is unused too.
+  bool ignores_desired = false;
   /// A written state supplies its peers, unless `peers` names some.
   bool takes_peers = false;
   /// Files and directories whose content decides their role. They add to all other inputs.
@@ -49,11 +55,19 @@ class InputReader {
                                 const std::string& directory);
 
   /// The paths of a directory's inputs, except for those in `skipped`.
-  Result<SavedInput> list(const std::string& directory, const std::vector<std::string>& skipped);
+  Result<SavedInput> list(const std::string& directory, const std::vector<std::string>& skipped,
+                          std::vector<Error>* unused = nullptr);
 
   const Source& source(const std::string& path);
+  /// Later calls of source() return only these documents of the file.
+  void keep_documents(const std::string& path,
+                      const std::function<bool(const doc::Tree&)>& is_kept);
+
+  /// For an input of which hfdb reads only one file. Adds the others to `unused`.
+  void keep_last(std::vector<std::string>& paths, std::vector<Error>& unused);
 
  private:
+  Result<InputSet> from_options(const InputFiles& files);
   InputSet from_files(const InputFiles& files);
   InputSet from_capture(InputFiles files, SavedInput index, const std::string& directory);
   Result<InputSet> from_directory(InputFiles files);

@@ -6,6 +6,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/objects.hpp"
+#include "kube/objects.hpp"
 #include "operators/input/state_record.hpp"
 #include <algorithm>
 #include <array>
@@ -126,8 +127,9 @@ std::string_view pd_outage(const Source& source) {
   });
   if (!source.text() || source.documents()) return "";
 
+  const std::string failures = joined(kube::failure_lines(*source.text()), "\n");
   for (const auto& [code, cause] : kOutages) {
-    if (source.text()->find(code) != std::string::npos) return cause;
+    if (failures.find(code) != std::string::npos) return cause;
   }
   return "";
 }

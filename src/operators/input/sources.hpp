@@ -79,6 +79,7 @@ struct InputSet {
   Sources responses{};  ///< of the database itself: `status json`, or the output of pd-ctl
   std::vector<InputSet> peers{};  ///< the other cluster objects of the same database
   std::vector<Remark> assumptions{};
+  std::vector<Error> unused{};  ///< what the user has given, but what has no effect
 
   /// The index, if the kubectl plugin has collected the inputs. It has no assignments if the user
   /// has given another desired state.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <fmt/format.h>
 #include <memory>
 
 #include <range/v3/range/conversion.hpp>
@@ -166,6 +167,33 @@ void recount_budget(Tree& object, const std::vector<kube::Pod>& old_pods,
   mark_simulated(object);
 }
 
+using UsageByNamespace = std::map<std::string, kube::QuotaAmounts>;
+
+void add_usage(const Tree& object, UsageByNamespace& usage) {
+  kube::add_quota_usage(object, usage[text_at(object, {"metadata", "namespace"})]);
+}
+
+/// Like recount_budget(), this applies only the difference.
+void recount_quota(Tree& object, const UsageByNamespace& before, const UsageByNamespace& after) {
+  const auto amount_in = [&](const UsageByNamespace& usage, const std::string& key) {
+    return sum_of(usage, [&](const auto& entry) {
+      const bool is_own = may_be_equal(entry.first, text_at(object, {"metadata", "namespace"}));
+      return is_own ? lookup(entry.second, key) : 0.0;
+    });
+  };
+
+  const Tree used = value_at(object, {"status", "used"});
+  const kube::QuotaAmounts amounts = kube::read_quota_amounts(&used);
+  for (const auto& entry : used.entries()) {
+    const std::string key = kube::quota_key(entry.first);
+    const double growth = amount_in(after, key) - amount_in(before, key);
+    if (growth == 0) continue;
+    const double amount = std::max(0.0, lookup(amounts, key) + growth);
+    kube::put(map_at(map_at(object, "status"), "used"), entry.first,
+              kube::canonical_quantity(fmt::format("{:.3f}", amount)));
+  }
+}
+
 }  // namespace
 }  // namespace writing
 
@@ -196,6 +224,7 @@ StateWriter::StateWriter(const std::vector<doc::Tree>& given) {
   }
 
   given_pods_ = writing::pods_among(objects_);
+  for (const doc::Tree& object : objects_) writing::add_usage(object, given_usage_);
 }
 
 doc::Tree* StateWriter::find(const ObjectKey& key) {
@@ -224,6 +253,7 @@ void StateWriter::erase(const ObjectKey& key) {
 
 void StateWriter::count_as_given(const doc::Tree& pod) {
   given_pods_.push_back(kube::read_pod(pod, {}));
+  writing::add_usage(pod, given_usage_);
 }
 
 void StateWriter::add_capacity(const std::vector<kube::Machine>& nodes,
@@ -277,7 +307,11 @@ std::vector<doc::Tree> StateWriter::finish() && {
   bind_volumes();
 
   const std::vector<kube::Pod> pods = writing::pods_among(objects_);
+  writing::UsageByNamespace usage;
+  for (const doc::Tree& object : objects_) writing::add_usage(object, usage);
   for (doc::Tree& object : objects_) {
+    if (text_at(object, {"kind"}) == "ResourceQuota")
+      writing::recount_quota(object, given_usage_, usage);
     if (text_at(object, {"kind"}) == "PodDisruptionBudget")
       writing::recount_budget(object, given_pods_, pods);
   }

@@ -26,6 +26,7 @@
 #include "ballast/core/remark.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/kube/scheduling_state.hpp"
+#include "kube/quota.hpp"
 
 namespace ballast::operators {
 
@@ -71,7 +72,7 @@ class StateWriter {
   /// The object need not exist. The volume of a PVC is released, as its reclaim policy says.
   void erase(const ObjectKey& key);
 
-  /// Declares a pod that the input lacks, but that the status of a budget already counts.
+  /// Declares a pod that the input lacks, but that budgets and quotas already count.
   void count_as_given(const doc::Tree& pod);
   /// Adds those nodes and free local volumes that the input lacks.
   void add_capacity(const std::vector<kube::Machine>& nodes,
@@ -83,7 +84,8 @@ class StateWriter {
   /// Lets the Ready nodes report at `now`, in Unix seconds, if they would otherwise look outdated.
   void renew_heartbeats(std::int64_t now);
 
-  /// Binds the volumes and updates the budgets. Given objects keep their order, before new ones.
+  /// Binds the volumes and updates budgets and quotas. Given objects keep their order, before new
+  /// ones.
   [[nodiscard]] std::vector<doc::Tree> finish() &&;
 
  private:
@@ -102,6 +104,7 @@ class StateWriter {
   std::deque<doc::Tree> objects_;                      ///< an erased object is null
   std::multimap<std::string, std::size_t> positions_;  ///< by name
   std::vector<kube::Pod> given_pods_;
+  std::map<std::string, kube::QuotaAmounts> given_usage_;  ///< by namespace
   std::vector<Mount> mounts_;
   std::map<std::string, doc::Tree> model_volumes_;  ///< a given volume of each StorageClass
 };

@@ -125,7 +125,8 @@ operators::Answer convert(const LoadedCluster& cluster, const Settings& settings
   for (const doc::Tree& object : result.objects) check_output(object, stored, errors);
   if (!errors.empty()) return tl::unexpected(errors.told());
 
-  engine::Response response{.assumptions = cluster.assumptions};
+  engine::Response response{.file_warnings = engine::unused_warnings(cluster.inputs),
+                            .assumptions = cluster.assumptions};
   for (const std::string& path : result.dropped)
     response.file_warnings.push_back(
         fmt::format("{} has no equivalent and is left out", visible(path)));
