@@ -87,6 +87,7 @@ struct Omitted {
   bool is_kept = false;     ///< an annotation tells the tool not to delete it
   std::string holder{};     ///< the Namespace or CRD whose removal takes it along, as KIND/NAME
   std::optional<repo::Deletion> deletion{};  ///< what its deployers in the repository do with it
+  bool is_new_hook = false;  ///< the change removes it, or its holder, by making it a hook
 };
 
 struct Capture {
@@ -113,6 +114,7 @@ struct Capture {
   std::string status_failure;  ///< why the status of the database, or a part, was not read
   LiveSecrets secrets;
   Words config_maps;  ///< the names of those that are deployed with its manifests
+  Objects quotas;     ///< the ResourceQuotas that are deployed likewise
 
   /// KIND/NAME, as the plugin accepts it.
   [[nodiscard]] std::string label() const {

@@ -116,10 +116,13 @@ std::optional<Unplanned> trace_errors(const Options& options, const Capture& cap
   }
 
   if (!are_errors_inherited(call, capture, errors)) return std::nullopt;
+  const Words edits = edited_fields(capture);
   return Unplanned{
       Rank::Unchecked,
-      "Not planned, because a value is not known or is also invalid in the base revision: " +
-          to_string(errors.back())};
+      fmt::format("Not planned, because a value is not known or is also invalid in the base "
+                  "revision: {}{}",
+                  to_string(errors.back()),
+                  edits.empty() ? "" : fmt::format(". The change edits {}.", listed(edits)))};
 }
 
 }  // namespace
@@ -173,7 +176,10 @@ void add_cluster_files(Capture& capture) {
     if (!list.empty()) capture.add_file(role, name, list.text());
   };
   add(capture.current, capture.index.current, "current.json");
-  add(capture.desired, capture.index.desired, "desired.json");
+  // The change may raise a quota together with the cluster that needs it.
+  Objects desired = capture.desired;
+  if (!desired.empty()) append_all(desired, capture.quotas);
+  add(desired, capture.index.desired, "desired.json");
   // A TidbCluster may join a cluster that is not in this namespace.
   const Objects& objects = capture.desired.empty() ? capture.current : capture.desired;
   if (capture.kind->owner == Operator::TidbV1 && objects.size() == 1)

@@ -52,6 +52,8 @@ Protection protection_of(const doc::Tree& object, const Owner& owner) {
 std::optional<Removal> removal_of(const Document& before, const Document* after,
                                   const Revision& head) {
   const Chain& chain = before.origin.deployers;
+  if (after == nullptr && before.becomes == Hook::Recreated)
+    return Removal{Deletion::Automatic, chain.empty() ? "" : chain.back().label()};
   if (chain.empty()) return std::nullopt;
   // Whoever applies the first deployer is not known, and may well delete it.
   Deletion deletion = Deletion::Automatic;

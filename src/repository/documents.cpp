@@ -127,6 +127,21 @@ int closeness(const Origin& a, const Origin& b) {
   return static_cast<int>(std::ranges::mismatch(first, second).in1 - first.begin());
 }
 
+Hook hook_of(const Document& document) {
+  const std::vector<Owner>& deployers = document.origin.deployers;
+  const std::string deployer = deployers.empty() ? "" : deployers.back().id.kind;
+  const std::string of_argo = object_annotation(document.object, "argocd.argoproj.io/hook");
+  const std::string of_helm = object_annotation(document.object, "helm.sh/hook");
+  if (deployer == "Kustomization") return Hook::None;
+  if (!of_argo.empty() && of_argo != "Skip" && deployer != "HelmRelease") return Hook::Recreated;
+  if (of_helm.empty() || of_helm == "crd-install") return Hook::None;
+
+  // Argo CD runs the hooks of an installation in every sync.
+  return has_any(of_helm, deployer == "Application" ? "upgrade install" : "upgrade")
+             ? Hook::Recreated
+             : Hook::Once;
+}
+
 std::vector<Chunk> chunks_of(const Chunk& whole) {
   std::vector<Chunk> chunks{{"", whole.file, whole.source, 0, whole.is_committed}};
   std::size_t line_number = 0;

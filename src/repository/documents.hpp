@@ -101,6 +101,13 @@ struct Origin {
 /// The higher, the likelier both go to one Kubernetes cluster. It is negative if they do not.
 int closeness(const Origin& a, const Origin& b);
 
+/// What the annotations of Helm and Argo CD make of an object. A hook is no part of a deployment.
+enum class Hook : std::uint8_t {
+  None,
+  Once,       ///< it runs at another time than an upgrade
+  Recreated,  ///< every deployment deletes it first, whatever protects it from pruning
+};
+
 struct Document {
   doc::Tree object;
   /// As the user wrote it. kubectl reads YAML 1.1, so a reprinted document could mean something
@@ -112,6 +119,7 @@ struct Document {
   Origin origin{};
   std::optional<Error> error{};  ///< why the text has no object
   bool is_followed = false;      ///< it is a deployer whose source is in the checkout
+  Hook becomes = Hook::None;     ///< in the base revision: the change turns it into this
 };
 using Documents = std::vector<Document>;
 
@@ -119,6 +127,9 @@ inline bool is_database(const Document& one) { return cluster_kind(one.object) !
 
 /// Whether it is a HelmRelease, Flux Kustomization, Application or ApplicationSet.
 bool is_deployer(const doc::Tree& object);
+
+/// An annotation counts only if the object's deployer reads it, or is not known.
+Hook hook_of(const Document& document);
 
 /// One document of a text, before it is parsed.
 struct Chunk {

@@ -213,6 +213,43 @@ void account_for_remotes(const Request& options, const Words& database_files, Re
   }
 }
 
+/// Whether an object that the walk does not follow has a deployer or a database inside it. A mere
+/// reference to one has neither metadata nor a spec.
+bool embeds_deployment(const Document* document) {
+  if (document == nullptr || is_deployer(document->object) ||
+      Remote::from_object(document->object) ||
+      has_any(text_at(document->object, {"apiVersion"}),
+              "pingcap foundationdb apiextensions.k8s.io"))
+    return false;
+
+  std::string body;
+  for (const auto& [key, value] : document->object.entries()) {
+    if (!is_one_of(key, "apiVersion kind metadata status"))
+      body += replaced_all(doc::emit_json(value), "\\n", " ");
+  }
+  const auto is_deployer_kind = [](std::string_view kind) {
+    return is_one_of(kind, "Application ApplicationSet HelmRelease Kustomization");
+  };
+  const bool has_deployer =
+      mentions_in(body).deployer && std::ranges::any_of(values_of(body, "kind"), is_deployer_kind);
+  return (has_deployer || declares_database(body)) &&
+         !(values_of(body, "metadata").empty() && values_of(body, "spec").empty());
+}
+
+void account_for_embedded_objects(Reading& reading) {
+  for (const ObjectChange& change : reading.changes) {
+    if (!change.is_edited() ||
+        (!embeds_deployment(change.before) && !embeds_deployment(change.after)))
+      continue;
+    const doc::Tree& object = change.latest().object;
+    add_gap(reading, {Weight::Review, qualified_name(object),
+                      fmt::format("Not read: the change {} {}, which has a deployer or a database "
+                                  "inside it.",
+                                  change.verb(), qualified_name(object)),
+                      object_namespace(object)});
+  }
+}
+
 }  // namespace
 
 void add_gap(Reading& reading, Gap gap) {
@@ -245,6 +282,7 @@ void account_for_gaps(const Request& options, Workspace& space, Reading& reading
   }
   reading.has_unrendered_database = reading.has_unrendered_database || !unrendered.empty();
   account_for_remotes(options, database_files_in(space.both, space.selection), reading);
+  account_for_embedded_objects(reading);
   account_for_omissions(space, reading);
   const auto is_open = [](const Gap& one) { return one.weight <= Weight::Review; };
   if (!unrendered.empty() && std::ranges::none_of(reading.gaps, is_open))

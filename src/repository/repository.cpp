@@ -35,7 +35,9 @@ void render_revisions(const Inputs& inputs, Workspace& space, Reading& reading) 
     rendered = selection.size();
     space.deployed_in_base.clear();
     space.clusters.clear();
+    space.base_documents = nullptr;
     reading.base = render_roots(space.both.base, inputs.base, space);
+    space.base_documents = &reading.base.documents;
     reading.head = render_roots(space.both.head, inputs.head, space);
     reading.changes = changed_objects(reading.base.documents, reading.head.documents);
     select_dependents(reading, selection);

@@ -98,7 +98,28 @@ class Walker {
   }
 
  private:
+  /// Whether the change turns the object into a hook. If so, this marks it in the base revision.
+  [[nodiscard]] bool marks_new_hook(const Document& document) const {
+    const Hook hook = hook_of(document);
+    if (hook == Hook::None || space_.base_documents == nullptr) return false;
+
+    std::vector<Document*> earlier;
+    for (Document& old : *space_.base_documents) {
+      if (identity_of(old.object) != identity_of(document.object)) continue;
+      if (hook_of(old) < hook) {
+        earlier.push_back(&old);
+      } else if (old.origin.root == document.origin.root) {
+        return false;
+      }
+    }
+    for (Document* old : earlier) old->becomes = hook;
+    return !earlier.empty();
+  }
+
   void add(Document document) {
+    // The deployment loses such an object, exactly as if its manifest were removed.
+    if (marks_new_hook(document)) return;
+
     const Budget::Item item = is_database(document) ? Budget::DatabaseObjects : Budget::Objects;
     if (!document.origin.is_given && !space_.budget.spend(item)) return;
     if (is_deployer(document.object)) waiting_.push_back(result_.documents.size());

@@ -26,6 +26,7 @@ struct Workspace {
   std::set<std::string> deployed_directories{};
   std::set<std::string> deployed_in_base{};  ///< the files that a deployer has taken
   std::set<std::string> releases_in_base{};  ///< by the labels of their deployers
+  Documents* base_documents = nullptr;       ///< set while the head revision is rendered
 
   /// Whether the user has asked for this file, or a deployer that the user has asked for uses it.
   [[nodiscard]] bool is_in_scope(const std::string& file) const;

@@ -142,6 +142,16 @@ class Clusters(ReadOnlyTest):
         self.serve(tidbclusters=[tidb("shop", **FLUX)])
         self.assertEqual(self.rows("plan", "-A", "--fail-on=danger", manifests=[tidb("cart")])[:2], [3, "db tc/shop may-be-deleted"])
 
+    def test_quota_is_read_if_that_is_allowed(self):
+        def verdict(*manifests):
+            return json.loads(self.plugin("plan", "--json", manifests=[tidb("shop", tikv=5), *manifests]).stdout)["verdict"]
+        unlimited = verdict()
+        self.serve(resourcequotas=[resource("ResourceQuota", "team", "db", spec={"hard": {"pods": "17"}}, status={"used": {"pods": "16"}})])
+        self.assertEqual(verdict(), "unsafe")
+        self.assertEqual(verdict(resource("ResourceQuota", "team", "db", spec={"hard": {"pods": "18"}})), unlimited)
+        self.respond("resourcequotas", "", DENIED, 1)
+        self.assertEqual(verdict(), unlimited)
+
     def test_worst_row_decides(self):
         self.assertEqual(self.rows("plan", manifests=[tidb("cart"), tidb("shop", tikv=2)]), [3, "db tc/shop blocked", "db tc/cart unchanged"])
         grown = [tidb("cart"), tidb("shop", tikv=4)]

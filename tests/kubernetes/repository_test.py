@@ -14,6 +14,8 @@ import tempfile
 import threading
 import unittest
 
+import yaml
+
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 from action_test import TOOLS, install_tools
@@ -174,6 +176,23 @@ class Rendering(Gate):
             self.assertEqual(self.gate(orders("six", **spec)), [1, "fdb/orders error"], self.text)
         tidb = {"baseImage": "${P}/tidb", "replicas": 2, "config": "token-limit = ${P}", "nodeSelector": {"pool": "${P}"}}
         self.assertEqual(self.gate({"db/new.yaml": database(tidb=tidb)}), [2, "tc/shop unchecked"], self.text)
+
+    def test_unknown_value_hides_no_danger(self):
+        def orders(mode, **spec):
+            configuration = {"redundancy_mode": mode} | spec.get("databaseConfiguration", {})
+            return {"db.yaml": fdb() | {"spec": fdb()["spec"] | spec | {"databaseConfiguration": configuration}}}
+        container = {"name": "foundationdb", "ports": [{"containerPort": "${V}"}], "resources": "${V}"}
+        for spec in ({"version": "${V}"}, {"version": "7.1.${V}"}, {"mainContainer": {"enableTls": "${V}"}}, {"storageServersPerPod": "${V}"},
+                     {"databaseConfiguration": {"storage_engine": "${V}", "storage": "${V}"}},
+                     {"processes": {"general": {"podTemplate": {"spec": {"containers": [container]}}}}}):
+            self.start(orders("triple", **spec))
+            self.assertEqual(self.gate(orders("single", **spec)), [3, "fdb/orders unsafe"], self.text)
+        self.start(orders("${V}"))
+        self.assertEqual(self.gate(orders("${V}", processCounts={"storage": 1})), [2, "fdb/orders caution"], self.text)
+        self.assertEqual(self.gate(orders("${W}")), [2, "fdb/orders unchecked"], self.text)
+        for spec in ({"enableDynamicConfiguration": "${V}"}, {"imagePullPolicy": "${V}"}, {"tlsCluster": {"enabled": "${V}"}}):
+            self.start({"db.yaml": database(**spec)})
+            self.assertEqual(self.gate({"db.yaml": database(2, **spec)}), [3, "tc/shop blocked"], self.text)
 
     def test_variable_that_becomes_unknown(self):
         self.start({"prod/db.yaml": flux("db", "db", postBuild={"substituteFrom": [{"kind": "ConfigMap", "name": "sizes"}]}),
@@ -360,6 +379,31 @@ class Deletion(Gate):
         self.start(bootstrap("prod") | {"prod/db.yaml": remote})
         self.assertEqual(self.gate({"prod/db.yaml": None, "archive/db.yaml": remote}), [3, "HelmRelease/db not-read"])
 
+    def test_object_becomes_a_hook(self):
+        def annotated(one, annotations):
+            return one | {"metadata": one["metadata"] | {"annotations": annotations}}
+        argo, helm, keep = {"argocd.argoproj.io/hook": "PostSync"}, {"helm.sh/hook": "post-install"}, {"helm.sh/resource-policy": "keep"}
+        space, fast = thing("Namespace", "db"), thing("StorageClass", "fast")
+        in_chart = {"data/Chart.yaml": {"apiVersion": "v2", "name": "data", "version": "1.0.0"}, "prod/db.yaml": helm_release("db", "./data")}
+        for deployer, directory, hook in (({}, "data", helm), (in_chart, "data/templates", helm),
+                                          ({"argo/db.yaml": application("db", "data", deletes=False)}, "data", argo)):
+            objects = {f"{directory}/db.yaml": database(), f"{directory}/space.yaml": space, f"{directory}/class.yaml": fast}
+            self.start(deployer | objects)
+            for name, one in objects.items():
+                self.assertEqual(self.gate({name: annotated(one, hook)}), [3, "tc/shop unsafe" if one is fast else "tc/shop deleted"], self.text)
+                self.assertIn("hook", json.dumps(self.rows))
+
+        # Helm keeps the object, unless the hook itself deletes it in an upgrade.
+        self.start(in_chart | {"data/templates/db.yaml": annotated(database(), keep)})
+        for hook, result in ((helm, [2, "tc/shop caution"]), ({"helm.sh/hook": "post-upgrade"}, [3, "tc/shop deleted"])):
+            self.assertEqual(self.gate({"data/templates/db.yaml": annotated(database(), keep | hook)}), result)
+        self.start({"argo/root.yaml": application("root", "apps"), "apps/db.yaml": application("db", "db"), "db/db.yaml": database()})
+        self.assertEqual(self.gate({"apps/db.yaml": annotated(application("db", "db"), argo)})[0], 3)
+        # Flux's Kustomization knows no hooks, and an old hook is no news.
+        for start in ({"prod/db.yaml": flux("db", "db"), "db/db.yaml": database()}, {"db/db.yaml": annotated(database(), helm)}):
+            self.start(start)
+            self.assertEqual(self.gate({"db/db.yaml": annotated(database(4), helm)}), [2, "tc/shop unchecked"])
+
     def test_release_moves_to_another_namespace(self):
         self.start(chart("db") | {"db/templates/cluster.yaml": database(), "prod/db.yaml": helm_release("db", "db", releaseName="db")})
         self.assertEqual(self.gate({"prod/db.yaml": helm_release("db", "db", releaseName="db", targetNamespace="db")}), [3, "tc/shop unsafe"])
@@ -478,6 +522,19 @@ class Accounting(Gate):
         for kind, spec in (("Object", {"forProvider": {"manifest": database()}}), ("HelmChart", {"chart": "tidb-cluster"})):
             self.start({"wrapper.yaml": thing(kind, "data", api="example.org/v1", spec=spec)})
             self.assertEqual(self.gate({"wrapper.yaml": None}), [3, f"{kind}/data not-read"])
+
+    def test_deployer_inside_another_object(self):
+        def tenants(inputs, **spec):
+            return {"tenants.yaml": thing("ResourceSet", "tenants", api="fluxcd.controlplane.io/v1", spec={"inputs": inputs} | spec)}
+        for spec in ({"resources": [flux("db", "<< inputs.path >>")]}, {"resources": [helm_release("db", "data", REGISTRY)]},
+                     {"resourcesTemplate": yaml.safe_dump(application("db", "<< inputs.path >>"))}):
+            self.start(tenants(["east", "west"], **spec) | {"db/db.yaml": database()})
+            for edit in (tenants(["east"], **spec), tenants([]), {"tenants.yaml": None}):
+                self.assertEqual(self.gate(edit), [2, "ResourceSet/tenants unchecked"], spec)
+            self.assertEqual(self.gate({"db/db.yaml": database(4)}), [2, "tc/shop no-danger"])
+        reference = {"dependsOn": [{"apiVersion": "kustomize.toolkit.fluxcd.io/v1", "kind": "Kustomization", "name": "db"}]}
+        self.start(tenants(["east"], **reference) | {"db/db.yaml": database()})
+        self.assertEqual(self.gate(tenants([], **reference)), [0])
 
     def test_broken_renderings(self):
         files = {"kustomization.yaml": {"resources": ["db.yaml", "web"]}, "db.yaml": database()} | web("red")
@@ -642,6 +699,25 @@ class Dependencies(Gate):
                          [2, "tc/shop unchecked"])
         for labels, result in (({"app": "web"}, [0]), ({"app.kubernetes.io/component": "tikv"}, [2, "tc/shop unchecked"]), ({}, [2, "tc/shop unchecked"])):
             self.assertEqual(self.gate({"net.yaml": thing("NetworkPolicy", "a", "db", spec={"podSelector": {"matchLabels": labels}})}), result)
+
+    def test_claims_of_the_pods(self):
+        group = {"cluster": {"name": "ledger"}, "replicas": 3,
+                 "template": {"spec": {"version": "v8.5.2", "volumes": [{"name": "data", "storage": "10Gi", "mounts": [{"type": "data"}]}]}}}
+        ledger = [thing("Cluster", "ledger", "db", "core.pingcap.com/v1alpha1", spec={}),
+                  *(thing(kind, "main", "db", "core.pingcap.com/v1alpha1", spec=group) for kind in ("PDGroup", "TiKVGroup"))]
+        results = {"tikv-shop-tikv-0": [3, "tc/shop unsafe"], "pd-shop-pd-2": [3, "tc/shop unsafe"], "tikv-shop-tikv-3": [2, "tc/shop unchecked"],
+                   "orders-storage-4711-data": [3, "fdb/orders unsafe"], "data-main-tikv-x7k2pq": [3, "cluster/ledger unsafe"],
+                   "tikv-my-shop-tikv-0": [0], "uploads": [0]}
+        self.start({"db/shop.yaml": database(), "db/orders.yaml": fdb(), "db/ledger.yaml": ledger} |
+                   {f"db/{name}.yaml": thing("PersistentVolumeClaim", name, "db") for name in results})
+        for name, result in results.items():
+            self.assertEqual(self.gate({f"db/{name}.yaml": None}), result, name)
+
+    def test_quota_of_the_repository(self):
+        quota = thing("ResourceQuota", "team", "db", spec={"hard": {"pods": "10"}})
+        self.start({"db.yaml": [database(), quota]})
+        self.assertEqual(self.gate({"db.yaml": [database(4), quota]}), [2, "tc/shop no-danger"])
+        self.assertEqual(self.gate({"db.yaml": [database(14), quota]}), [3, "tc/shop unsafe"])
 
     def test_one_of_two_equal_objects_is_removed(self):
         self.start({"db/db.yaml": database(), "db/class.yaml": thing("StorageClass", "fast"), "infra/class.yaml": thing("StorageClass", "fast")})

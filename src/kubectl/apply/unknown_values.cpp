@@ -24,6 +24,7 @@ namespace ballast::kubectl {
 namespace {
 
 using doc::Tree;
+using operators::Schema;
 using repo::has_placeholder;
 using repo::Unknowns;
 
@@ -269,46 +270,100 @@ Words keep_live_values(Manifest& base, Manifest& head, const Tree& live) {
   return merge.kept;
 }
 
-void fill_placeholders(Tree& node, const std::string& key, const Tree& other,
-                       repo::Origin& origin) {
-  static constexpr auto kTypical =
-      std::to_array<std::pair<std::string_view, std::string_view>>({{"storage", "100Gi"},
-                                                                    {"storageSize", "100Gi"},
-                                                                    {"memory", "16Gi"},
-                                                                    {"cpu", "4"},
-                                                                    {"replicas", "3"}});
-  if (key == "config" && has_placeholder(node.text()))
-    node = Tree::string(with_quoted_placeholders(node.text()), node.place());
-  // These take any text, and a shell or the operator may expand it.
-  if (repo::is_one_of(key, "annotations args command env") ||
-      (key == "customParameters" && origin.unknowns == Unknowns::None))
-    return;
+/// Gives the placeholders of one spec values that their fields accept.
+class PlaceholderFiller {
+ public:
+  PlaceholderFiller(repo::Origin& origin, bool is_fdb) : origin_(origin), is_fdb_(is_fdb) {}
 
-  for (std::size_t i = 0; node.is_list() && i < node.items().size(); ++i)
-    fill_placeholders(node.items()[i], key,
-                      doc::or_null(i < other.items().size() ? &other.items()[i] : nullptr), origin);
-  if (node.is_map()) {
-    for (auto& [name, value] : node.entries())
-      fill_placeholders(value, key == "processCounts" ? "replicas" : name,
-                        doc::value_at(other, {name}), origin);
+  /// `other` is the same field in the other revision, and `schema` may be null.
+  void fill(Tree& node, const std::string& key, const Tree& other, const Schema* schema) {
+    if (key == "config" && has_placeholder(node.text()))
+      node = Tree::string(with_quoted_placeholders(node.text()), node.place());
+    // These take any text, and a shell or the operator may expand it.
+    if (repo::is_one_of(key, "annotations args command env") ||
+        (key == "customParameters" && origin_.unknowns == Unknowns::None))
+      return;
+
+    if (node.is_list()) fill_list(node, key, other, schema == nullptr ? nullptr : schema->element);
+    if (node.is_map()) fill_map(node, key, other, schema);
+    if (has_placeholder(node.text())) fill_value(node, key, other, schema);
   }
 
-  const auto* typical = find_by(kTypical, key, &decltype(kTypical)::value_type::first);
-  const std::string name = repo::with_valid_names(node.text());
-  if (!has_placeholder(node.text()) || (typical == nullptr && name == node.text())) return;
-  const std::string placeholder(repo::first_placeholder(node.text()));
-  const std::string what = "the value of " + (placeholder.starts_with('$') ? placeholder : key);
-  append_once(origin.unfollowed, what);
-
-  if (typical == nullptr) {
-    node = Tree::string(name, node.place());
-    return;
+ private:
+  void fill_list(Tree& list, const std::string& key, const Tree& other, const Schema* element) {
+    for (std::size_t i = 0; i < list.items().size(); ++i) {
+      Tree& item = list.items()[i];
+      if (item.is_null()) continue;
+      fill(item, key, doc::or_null(i < other.items().size() ? &other.items()[i] : nullptr),
+           element);
+      if (item.is_null() && element != nullptr) item = any_value(*element);
+    }
   }
-  origin.opaque[what] += key + node.text();
-  node = key == "replicas" ? Tree::integer(std::string(typical->second))
-                           : Tree::string(std::string(typical->second));
-  if (!other.text().empty() && !has_placeholder(other.text())) node = other;
-}
+
+  /// For a field without a default.
+  static Tree any_value(const Schema& schema) {
+    using enum Schema::Type;
+    if (schema.type == String) return Tree::string(std::string(split(schema.choices, '|').front()));
+    if (schema.type == Boolean) return Tree::boolean(false);
+    if (schema.type == List) return Tree::list();
+    return schema.type == Map || schema.type == Object ? Tree::map() : Tree::integer(1);
+  }
+
+  void fill_map(Tree& map, const std::string& key, const Tree& other, const Schema* schema) {
+    Words unset;
+    for (auto& [name, value] : map.entries()) {
+      if (value.is_null()) continue;
+      fill(value, key == "processCounts" ? "replicas" : name, doc::value_at(other, {name}),
+           schema == nullptr ? nullptr : schema->find(name));
+      if (!value.is_null() || schema == nullptr) continue;
+
+      const Schema::Field* field = find_by(schema->fields, name, &Schema::Field::name);
+      if (field != nullptr && field->is_required) {
+        value = any_value(*field->schema);
+      } else {
+        unset.push_back(name);
+      }
+    }
+    for (const std::string& name : unset) map.erase(name);
+  }
+
+  /// None if any name is valid. Null stands for the default of the field.
+  [[nodiscard]] std::optional<Tree> typical_value(const std::string& key,
+                                                  const Schema* schema) const {
+    static constexpr auto kSizes = std::to_array<std::pair<std::string_view, const char*>>(
+        {{"storage", "100Gi"}, {"storageSize", "100Gi"}, {"memory", "16Gi"}, {"cpu", "4"}});
+    using enum Schema::Type;
+    const Schema::Type type = schema == nullptr ? Any : schema->type;
+    if (key == "replicas") return Tree::integer(3);
+    if (key == "version" && is_fdb_) return Tree::string("7.3.63");
+    if (const auto* size = find_by(kSizes, key, &decltype(kSizes)::value_type::first);
+        size != nullptr && type != Integer)
+      return Tree::string(size->second);
+
+    const bool takes_names =
+        type == Any || key == "config" || (type == String && schema->choices.empty());
+    return takes_names ? std::nullopt : std::optional(Tree());
+  }
+
+  void fill_value(Tree& node, const std::string& key, const Tree& other, const Schema* schema) {
+    const std::optional<Tree> typical = typical_value(key, schema);
+    const std::string name = repo::with_valid_names(node.text());
+    if (!typical && name == node.text()) return;
+    const std::string placeholder(repo::first_placeholder(node.text()));
+    const std::string what = "the value of " + (placeholder.starts_with('$') ? placeholder : key);
+    append_once(origin_.unfollowed, what);
+
+    if (!typical) {
+      node = Tree::string(name, node.place());
+      return;
+    }
+    origin_.opaque[what] += key + node.text();
+    node = other.is_null() || has_placeholder(doc::emit_json(other)) ? *typical : other;
+  }
+
+  repo::Origin& origin_;
+  bool is_fdb_;
+};
 
 }  // namespace
 
@@ -485,8 +540,11 @@ void fill_unknown_values(Manifest& manifest, const Tree& other) {
   // The deployer removes this when it decrypts the manifest.
   const bool is_encrypted = manifest.object.erase("sops");
   manifest.unfilled = manifest.object;
-  if (Tree* spec = manifest.object.find("spec"))
-    fill_placeholders(*spec, "", doc::value_at(other, {"spec"}), manifest.origin);
+  const std::string kind = text_at(manifest.object, {"kind"});
+  if (Tree* spec = manifest.object.find("spec"); spec != nullptr && spec->is_map()) {
+    PlaceholderFiller(manifest.origin, kind == "FoundationDBCluster")
+        .fill(*spec, "", doc::value_at(other, {"spec"}), &operators::schema_named(kind));
+  }
   if (is_encrypted || manifest.object != manifest.unfilled)
     manifest.text = doc::emit_json(manifest.object) + "\n";
 }

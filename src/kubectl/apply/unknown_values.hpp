@@ -61,7 +61,8 @@ class LiveSecrets {
 /// Steps 1 and 2, for a capture that has its live objects and the manifests of both revisions.
 void resolve_unknown_values(const Options& options, Capture& capture);
 
-/// Step 3. A size or a count gets the value of the `other` revision, or else a typical one.
+/// Step 3. A field that takes no name gets the value of the `other` revision, or else a typical one
+/// or its default.
 void fill_unknown_values(Manifest& manifest, const doc::Tree& other);
 
 }  // namespace ballast::kubectl

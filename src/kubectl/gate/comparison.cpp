@@ -345,7 +345,8 @@ std::vector<Omitted> find_removed(const Options& options, const Input& input,
                        one.cluster, true, is_protected_from_pruning(tool, deleted),
                        &deleted == &one.object ? "" : qualified_name(deleted)});
     const auto removal = repo::removal_of(written, nullptr, input.reading->head);
-    if (!removal || removed.back().is_kept) return;
+    removed.back().is_new_hook = written.becomes != repo::Hook::None;
+    if (!removal || (removed.back().is_kept && written.becomes != repo::Hook::Recreated)) return;
     removed.back().deletion = removal->deletion;
     removed.back().is_kept = removal->deletion == repo::Deletion::Never;
   };
@@ -427,6 +428,8 @@ Unplanned deletion_of(const Options& options, const Capture& capture,
   result.summary = fmt::format(
       "{} {}{}. {}", worst.is_removed ? "The change removes" : "The input lacks",
       worst.holder.empty() ? "" : worst.holder + ", which holds ", listed(names), result.summary);
+  if (worst.is_new_hook)
+    result.summary += " The cause is the new hook annotation: a hook is no part of the deployment.";
   if (!capture.base.empty() && !capture.base.front().origin.deployers.empty())
     result.summary +=
         fmt::format(" Its deployer was {}.", capture.base.front().origin.deployers.back().label());

@@ -9,10 +9,12 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/doc/access.hpp"
+#include "ballast/kube/objects.hpp"
 #include "ballast/kube/pod_rules.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "kubectl/apply/applier.hpp"
+#include "kubectl/gate/comparison.hpp"
 #include "operators/input/operator_scope.hpp"
 #include "operators/rules/pods.hpp"
 #include "repository/deletion.hpp"
@@ -167,6 +169,35 @@ Words used_objects(const Capture& capture) {
   }
   add_tls_secrets(capture.manifests, capture.index.name, used);
   return used;
+}
+
+/// The starts of the names that the operator gives to the PVCs of a manifest's pods. Each has the
+/// number of pods that certainly exist, if their names end with an ordinal.
+std::map<std::string, std::optional<std::int64_t>> claim_prefixes(const doc::Tree& object) {
+  std::map<std::string, std::optional<std::int64_t>> prefixes;
+  const std::string name = object_name(object);
+  const std::string kind = lower_case(text_at(object, {"kind"}));
+  const doc::Tree& spec = doc::value_at(object, {"spec"});
+
+  if (cluster_kind(object)->owner == Operator::Fdb) {
+    for (const char* process_class : {"storage", "log", "transaction", "coordinator"})
+      prefixes[fmt::format("{}-{}-", name, process_class)];
+  }
+  for (const doc::Tree& volume : doc::items_of(spec.at({"template", "spec", "volumes"})))
+    prefixes[fmt::format("{}-{}-{}-", text_at(volume, {"name"}), name,
+                         kind.substr(0, kind.rfind("group")))];
+  if (kind != "tidbcluster") return prefixes;
+
+  for (const auto& [component, block] : spec.entries()) {
+    Words templates{component, "data"};
+    for (const doc::Tree& volume : doc::items_of(block.find("storageVolumes")))
+      templates.push_back(component + "-" + text_at(volume, {"name"}));
+    for (std::size_t i = 0; i < doc::items_of(block.find("storageClaims")).size(); ++i)
+      templates.push_back(fmt::format("data{}", i));
+    for (const std::string& one : block.find("replicas") != nullptr ? templates : Words())
+      prefixes[fmt::format("{}-{}-{}-", one, name, component)] = block.find("replicas")->as_int();
+  }
+  return prefixes;
 }
 
 void add_written_labels(const doc::Tree& node, std::multimap<std::string, std::string>& labels) {
@@ -340,6 +371,20 @@ class DependencyCheck {
   /// A holder, such as a namespace, takes its contents along even if it is created again.
   enum class Tie : std::uint8_t { None, Related, Needed, Holder };
 
+  /// A PVC beyond the replicas of a StatefulSet may be left from a scale-in.
+  [[nodiscard]] Tie tie_to_claim(const std::string& name) const {
+    Tie tie = Tie::None;
+    for (const auto* manifests : {&capture_.base, &capture_.manifests}) {
+      for (const Manifest& manifest : *manifests) {
+        for (const auto& [prefix, pods] : claim_prefixes(manifest.object)) {
+          const bool is_spare = pods && kube::ordinal_of(name) >= pods;
+          if (name.starts_with(prefix)) tie = std::max(tie, is_spare ? Tie::Related : Tie::Needed);
+        }
+      }
+    }
+    return tie;
+  }
+
   [[nodiscard]] Tie tie_to(const Document& document) const {
     const doc::Tree& object = document.object;
     const repo::Identity id = repo::identity_of(object);
@@ -388,6 +433,7 @@ class DependencyCheck {
         std::ranges::none_of(
             used_, [](const std::string& one) { return one.starts_with("StorageClass/"); });
     if (contains(used_, name) || is_default_class) return Tie::Needed;
+    if (id.kind == "PersistentVolumeClaim") return tie_to_claim(id.name);
     const auto selector = pod_selector(id.kind, doc::value_at(object, {"spec"}));
     return related_if(is_one_of(id.kind, "ResourceQuota LimitRange") ||
                       (selector && may_select(*selector, capture_)));
@@ -428,7 +474,8 @@ class DependencyCheck {
       if (!is_lost && deleter.empty() && !change.is_edited() && stays_near(change)) continue;
       if (tie >= Tie::Needed && is_lost && !is_kept(*change.before) &&
           (tie == Tie::Holder || !has_copy(*change.before))) {
-        append_once(removed, label_of(change.latest()));
+        const bool is_hook = change.before->becomes != repo::Hook::None;
+        append_once(removed, label_of(change.latest()) + (is_hook ? " (it becomes a hook)" : ""));
       } else if (tie == Tie::Holder && !deleter.empty()) {
         add_danger_once("U-DEPLOYER-CHANGES",
                         fmt::format("The change takes {} away from {}, which can then delete it "
@@ -551,10 +598,13 @@ bool is_lost_to(const repo::Reading& reading, const repo::ObjectChange& change,
 
 void add_dependencies(const Options& options, const repo::Reading& reading, Capture& capture) {
   for (const Document& document : reading.head.documents) {
-    if (text_at(document.object, {"kind"}) == "ConfigMap" && !capture.manifests.empty() &&
-        may_be_equal(object_namespace(document.object), capture.index.name_space) &&
-        document.origin.root == capture.manifests.front().origin.root)
-      capture.config_maps.push_back(object_name(document.object));
+    if (capture.manifests.empty() ||
+        !may_be_equal(object_namespace(document.object), capture.index.name_space) ||
+        document.origin.root != capture.manifests.front().origin.root)
+      continue;
+    const std::string kind = text_at(document.object, {"kind"});
+    if (kind == "ConfigMap") capture.config_maps.push_back(object_name(document.object));
+    if (kind == "ResourceQuota") capture.quotas.push_back(as_written(document.object));
   }
 
   // A database that is created or deleted has nothing to lose by these changes.

@@ -106,6 +106,7 @@ constexpr ListedKind kTsoList{"tsos.core.pingcap.com", "TSO"};
 constexpr ListedKind kPodList{"pods", "Pod"};
 constexpr ListedKind kOperatorList{"deployments.apps", "Deployment", {}, is_operator};
 constexpr ListedKind kBudgetList{"poddisruptionbudgets.policy", "PodDisruptionBudget"};
+constexpr ListedKind kQuotaList{"resourcequotas", "ResourceQuota"};
 constexpr ListedKind kNodeList{"nodes", "Node", kUnusedNodeFields};
 constexpr ListedKind kNamespaceList{"namespaces", "Namespace"};
 constexpr ListedKind kVolumeList{"persistentvolumes", "PersistentVolume"};
@@ -148,6 +149,7 @@ class ResourceReader {
     has_all_pods_ = pods.is_cluster_wide;
     read_operators();
     if (options_.command != "plan") read_budgets();
+    if (options_.command != "analyze" && !options_.is_roll()) read_quotas();
     if (options_.no_nodes) {
       assume_all("A-NO-NODES", "new and recreated pods can be scheduled (--no-nodes was given)");
     } else {
@@ -292,6 +294,16 @@ class ResourceReader {
     if (!listing.failures.empty())
       assume_all("A-NO-BUDGETS",
                  "no PodDisruptionBudget holds up a drain (they could not be listed)");
+  }
+
+  /// Older roles lack this permission, and a denied list would fail a joined call, so it is read
+  /// alone. Without it, a plan still assumes that no quota blocks its pods.
+  void read_quotas() {
+    if (readable_namespaces().empty()) return;
+    lists_.list_in(readable_namespaces(), kQuotaList,
+                   [&](const std::string& name_space, const doc::Tree& quota) {
+                     out_.add_object(name_space, kube::trimmed_object(quota));
+                   });
   }
 
   void add_to_pool(const doc::Tree& object) {

@@ -14,6 +14,7 @@
 #include "ballast/tidb/model/components.hpp"
 #include "kube/evictions.hpp"
 #include "report/pool.hpp"
+#include "repository/text.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -119,7 +120,8 @@ std::size_t Surroundings::add_object(const std::string& name_space, const doc::T
   Object& object =
       objects_.emplace_back(Object{name_space, object_name(reduced), doc::emit_json(reduced),
                                    text_at(reduced, {"kind"}) == "Pod"});
-  object.is_budget = text_at(reduced, {"kind"}) == "PodDisruptionBudget";
+  object.is_policy =
+      repo::is_one_of(text_at(reduced, {"kind"}), "PodDisruptionBudget ResourceQuota");
   if (!object.is_pod) {
     others_by_namespace_[text_at(reduced, {"kind"}) == "Namespace" ? object.name : name_space]
         .push_back(index);
@@ -250,7 +252,7 @@ Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
     const auto is_part = [&](const std::string& owner) {
       return object.name.find(owner) != std::string::npos;
     };
-    if (!object.name_space.empty() && !object.is_budget && !capture.own_objects.contains(i) &&
+    if (!object.name_space.empty() && !object.is_policy && !capture.own_objects.contains(i) &&
         !reach.texts.contains(object.name) && std::ranges::none_of(owners, is_part))
       continue;
     sample.objects.insert(i);

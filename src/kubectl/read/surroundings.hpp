@@ -33,7 +33,8 @@ class Surroundings {
     Own  ///< only the cluster's own objects and nodes
   };
 
-  /// Adds a reduced Pod, PVC, budget or Namespace, and returns its key for Capture::own_objects.
+  /// Adds a reduced Pod, PVC, budget, quota or Namespace, and returns its key for
+  /// Capture::own_objects.
   std::size_t add_object(const std::string& name_space, const doc::Tree& reduced);
   /// Likewise for an object that only its own cluster needs.
   std::size_t add_private_object();
@@ -66,8 +67,8 @@ class Surroundings {
     bool is_pod = false;
     std::string node{};
     kube::Resources requests{};
-    bool is_load = false;  ///< it affects other namespaces only through its requests
-    bool is_budget = false;
+    bool is_load = false;    ///< it affects other namespaces only through its requests
+    bool is_policy = false;  ///< a budget or a quota, which concerns any cluster of its namespace
   };
   struct Selection {
     std::set<std::size_t> objects, nodes, volumes;
