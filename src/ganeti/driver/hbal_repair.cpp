@@ -87,15 +87,7 @@ Result<Thresholds> parse_thresholds(std::string_view text) {
 }
 
 std::string to_string(const Thresholds& thresholds) {
-  std::string text;
-  const auto add = [&](std::string_view what, std::optional<double> share) {
-    if (share)
-      text += fmt::format("{}{}={}%", text.empty() ? "" : ",", what, short_percent(*share));
-  };
-  add("memory", thresholds.memory);
-  add("disk", thresholds.disk);
-  add("cpu", thresholds.cpu);
-  return text;
+  return levels_text(thresholds, "{}={}%", ",");
 }
 
 std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,

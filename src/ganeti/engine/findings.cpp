@@ -203,22 +203,30 @@ Fullest fullest_of(const Cluster& cluster, const State& state, const Part& part,
 }
 
 /// "memory: n2 has 70.3 %"
+struct LimitedResource {
+  std::string_view name;
+  std::optional<double> Thresholds::*limit;
+  std::optional<double> NodeShares::*share;
+};
+
+constexpr auto kLimitedResources = std::to_array<LimitedResource>({
+    {"memory", &Thresholds::memory, &NodeShares::memory},
+    {"disk", &Thresholds::disk, &NodeShares::disk},
+    {"cpu", &Thresholds::cpu, &NodeShares::cpu},
+});
+
 std::string fullest_text(const Cluster& cluster, const State& state, const Part& part,
                          const Thresholds& thresholds) {
-  std::string text;
-  const auto add = [&](std::string_view what, const Fullest& found) {
-    if (found.node.is_none()) return;
-    text += fmt::format("{}{} {} % on {}", text.empty() ? "" : ", ", what,
-                        short_percent(found.share), cluster[found.node].alias);
-  };
-  if (thresholds.memory)
-    add("memory",
-        fullest_of(cluster, state, part, [](const NodeShares& use) { return use.memory; }));
-  if (thresholds.disk)
-    add("disk", fullest_of(cluster, state, part, [](const NodeShares& use) { return use.disk; }));
-  if (thresholds.cpu)
-    add("cpu", fullest_of(cluster, state, part, [](const NodeShares& use) { return use.cpu; }));
-  return text;
+  std::vector<std::string> parts;
+  for (const LimitedResource& resource : kLimitedResources) {
+    if (!(thresholds.*resource.limit)) continue;
+    const Fullest found = fullest_of(cluster, state, part,
+                                     [&](const NodeShares& use) { return use.*resource.share; });
+    if (!found.node.is_none())
+      parts.push_back(fmt::format("{} {} % on {}", resource.name, short_percent(found.share),
+                                  cluster[found.node].alias));
+  }
+  return join(parts, ", ");
 }
 
 }  // namespace
@@ -439,16 +447,14 @@ std::string bound_within_text(const ImproveResult& improved) {
       mib == std::numeric_limits<std::int64_t>::max() ? "" : fmt::format(" and {} MiB", mib));
 }
 
-std::string levels_text(const Thresholds& levels) {
-  std::string text;
-  const auto add = [&](std::string_view what, std::optional<double> share) {
-    if (share)
-      text += fmt::format("{}{} {} %", text.empty() ? "" : ", ", what, short_percent(*share));
-  };
-  add("memory", levels.memory);
-  add("disk", levels.disk);
-  add("cpu", levels.cpu);
-  return text;
+std::string levels_text(const Thresholds& levels, std::string_view format,
+                        std::string_view separator) {
+  std::vector<std::string> parts;
+  for (const LimitedResource& resource : kLimitedResources) {
+    if (const auto share = levels.*resource.limit)
+      parts.push_back(fmt::format(fmt::runtime(format), resource.name, short_percent(*share)));
+  }
+  return join(parts, separator);
 }
 
 std::string short_percent(double share) {

@@ -39,8 +39,9 @@ std::string fullest_node_text(const Cluster& cluster, const State& start, const 
 std::string effort_text(const Cluster& cluster, const BalanceResult& plan, const Window& window);
 /// ", or 2.28 within 5 steps"; empty if the limits prove no more than holds for all plans.
 std::string bound_within_text(const ImproveResult& improved);
-/// "memory 80 %, cpu 75 %"
-std::string levels_text(const Thresholds& levels);
+/// "memory 80 %, cpu 75 %". `format` gets the name of each resource and its percentage.
+std::string levels_text(const Thresholds& levels, std::string_view format = "{} {} %",
+                        std::string_view separator = ", ");
 /// 0.703 gives "70.3", and 0.8 gives "80".
 std::string short_percent(double share);
 
