@@ -57,6 +57,19 @@ class FoundationDb(Pipes):
     def drain(self, status, *hosts):
         return self.answer("hfdb drain --temporary - " + " ".join(f"--node db{host}" for host in hosts), (0, 3), json.dumps(status))
 
+    def test_disk_that_compresses(self):
+        """The files are 2.5 times as large as the used third of each disk."""
+        status = bare_metal(fill=0.87)
+        for process in processes_of(status):
+            process["locality"]["disk_id"] = "data"
+            process["disk"]["free_bytes"] = int(DISK * 0.65)
+        summary = self.summary(status)
+        self.assertEqual((summary["verdict"], summary["fullest_disk_percent"]), ("unchecked", 35))
+
+    def test_host_whose_data_would_not_fit_elsewhere(self):
+        for fill, is_tight in ((0.3, False), (0.72, True)):
+            self.assertEqual("stop all commits" in self.report(bare_metal(hosts=3, fill=fill, mode="double", coordinators=3)), is_tight)
+
     def summary(self, status):
         return self.answer("hfdb status -", text=json.dumps(status))["summary"]
 

@@ -99,9 +99,31 @@ void put_on_one_disk(const DiskUsers& users, bool is_certain) {
   }
 }
 
+/// A forecast adds up the sizes of files, so a disk that compresses them counts as larger.
+void count_compression(const DiskUsers& users) {
+  constexpr double kLargestRatio = 100;
+  const double ratio = sum_of(users, explained_share);
+  if (ratio <= kMostExplained || ratio > kLargestRatio) return;
+
+  const auto enlarge = [&](std::optional<std::int64_t>& bytes) {
+    if (bytes) bytes = std::llround(std::clamp(ratio * static_cast<double>(*bytes), 0.0, 1e18));
+  };
+  for (Process* user : users) {
+    // The store of a memory engine reports its memory instead of the disk.
+    if (user->store_total_bytes == user->disk_total_bytes) {
+      enlarge(user->store_total_bytes);
+      enlarge(user->store_free_bytes);
+    }
+    enlarge(user->disk_total_bytes);
+    enlarge(user->disk_free_bytes);
+  }
+}
+
 void divide_similar_disks(const DiskUsers& processes) {
-  if (std::ranges::none_of(processes, &std::string::empty, &Process::disk_id))
+  if (std::ranges::none_of(processes, &std::string::empty, &Process::disk_id)) {
+    count_compression(processes);
     return put_on_one_disk(processes, true);
+  }
   // A file system that compresses can hold more than its used bytes, so the sums prove nothing.
   if (std::ranges::max(mapped(processes, explained_share)) > kMostExplained)
     return put_on_one_disk(processes, false);

@@ -89,8 +89,8 @@ class DrainMargins {
     const auto unplaced =
         filtered(pods, [&](const std::string& name) { return !placed.contains(name); });
     if (unplaced.empty()) return;
-    plan_.assumptions.push_back(
-        {"A-OTHER-NODES", "the drained nodes do not run " + listed(unplaced, 3)});
+    append_once(plan_.assumptions,
+                {"A-OTHER-NODES", "the drained nodes do not run " + listed(unplaced, 3)});
   }
 
   void check_quorum() {

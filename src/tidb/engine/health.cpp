@@ -108,7 +108,7 @@ std::string add_assessment(const Input& input, const ZoneFinder& zones,
       facts.push_back("All Regions tolerate the failure of " + tolerance_text(state.tolerance));
     }
     if (stores.zone_label.empty() && !live.nodes_known)
-      facts.emplace_back(is_pd_only(live) ? "The stores have no zone label"
+      facts.emplace_back(is_pd_only(live) ? "Some or all stores have no zone label"
                                           : "The zones are not known (give --nodes)");
   }
   if (stores.has_sizes && !state.fullest.pod.empty()) {
