@@ -143,22 +143,22 @@ std::optional<Hang> control_plane_loss(const std::vector<Machine>& all,
                                        const std::set<std::string>& nodes) {
   std::size_t members = 0;
   std::size_t drained = 0;
-  std::size_t failed = 0;
+  std::vector<std::string> failed;
   for (const Machine& node : all) {
     if (!node.labels.contains(kControlPlaneLabel)) continue;
     ++members;
     if (nodes.contains(node.name)) {
       ++drained;
     } else if (!node.ready) {
-      ++failed;
+      failed.push_back(node.name);
     }
   }
 
-  const std::size_t down = drained + failed;
+  const std::size_t down = drained + failed.size();
   if (drained == 0 || down == 1 || 2 * down < members) return std::nullopt;
-  if (failed > 0)
+  if (!failed.empty())
     return Hang{"the control plane has a node that is not Ready, and would lose its majority",
-                "repair or delete that node"};
+                "repair or delete " + listed(failed)};
   return Hang{fmt::format("the control plane would lose {} of its {} nodes", drained, members),
               "take them down one at a time"};
 }

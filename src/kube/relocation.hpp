@@ -52,7 +52,7 @@ class Relocator {
   /// `state` may have the `pods` too. Each of them must run on one of its nodes.
   Relocator(const SchedulingState& state, std::vector<RecreatedPod> pods);
 
-  /// The default is kFirstPlausible.
+  /// The default and lowest strategy is kFirstPlausible.
   void follow(std::uint64_t strategy) { strategy_ = strategy; }
   /// What happens to the pods on the nodes. Only commit() makes it last.
   std::vector<Eviction> drain(const std::set<std::string>& nodes, bool explains);

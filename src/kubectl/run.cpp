@@ -16,6 +16,8 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/operators/cli/settings.hpp"
 #include "ballast/operators/input/map_reader.hpp"
+#include "kube/evictions.hpp"
+#include "kube/new_nodes.hpp"
 #include "kubectl/capture.hpp"
 #include "kubectl/cluster_result.hpp"
 #include "kubectl/gate/comparison.hpp"
@@ -235,6 +237,28 @@ class PluginRun {
     });
   }
 
+  /// A planner hears only of the nodes that run its pods, and those of the control plane seldom do.
+  void check_control_plane() {
+    std::set<std::string> drained;
+    for (const kube::Machine& node : surroundings_.control_plane) {
+      if (contains(options_.nodes, node.name) ||
+          contains(options_.zones, lookup(node.labels, kube::kZoneLabel)))
+        drained.insert(node.name);
+    }
+    const auto judges_all = [&](const Capture& capture) {
+      return std::ranges::includes(capture.nodes, drained);
+    };
+
+    const auto loss = kube::control_plane_loss(surroundings_.control_plane, drained);
+    if (!loss || std::ranges::any_of(captures_, judges_all)) return;
+    rows_.push_back({.name_space = "-",
+                     .cluster = "control plane",
+                     .rank = Rank::Blocked,
+                     .summary = fmt::format("{} cannot go down: {}; {}.", options_.drained_text(),
+                                            loss->text, loss->fix),
+                     .is_cluster = false});
+  }
+
   /// A cluster whose pods are unknown may be on the nodes, so it stays.
   Status keep_clusters_on_nodes() {
     for (const std::string& zone : options_.zones) {
@@ -247,6 +271,7 @@ class PluginRun {
       return !capture.error && capture.has_pod_list &&
              std::ranges::none_of(options_.nodes, is_used) && zones_of(capture).empty();
     });
+    check_control_plane();
     const auto is_complete = [](const Capture& one) { return !one.error && one.has_pod_list; };
     for (const std::string& node : options_.nodes) {
       if (!surroundings_.node_names.contains(node) && std::ranges::all_of(captures_, is_complete))

@@ -371,6 +371,12 @@ class Checks(MemoryTest):
             self.once(call, lambda: self.cluster.find("Node", "m2")["status"]["conditions"][0].update(status="Unknown"))
             self.assertIn("control plane", self.roll("--prepare", "m1", status=3).stdout)
 
+    def test_drain_of_the_control_plane_without_database_pods(self):
+        self.reset(Tidb).objects += [objects.node(name, {"node-role.kubernetes.io/control-plane": ""}) for name in ("m1", "m2", "m3")]
+        for nodes, status in ((["m1"], 0), (["m1", "m2"], 3), (["a1", "m1", "m2"], 3)):
+            done = harness.run("kubectl-ballast", "drain", "-A", "--temporary", *(f"--node={node}" for node in nodes), env=self.environment, status=status)
+            self.assertEqual("control plane" in done.stdout, status == 3)
+
     def test_command_gets_the_environment_of_the_user(self):
         self.begin(Tidb)
         self.environment |= {"namespace": "my space", "label": "$mine"}

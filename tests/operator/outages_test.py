@@ -39,6 +39,10 @@ class Tidb(Clusters):
             self.assertEqual(plan["verdict"], "caution")
             self.assertIn("required pod anti-affinity or another node", warnings(plan)["W-SINGLE-HOST"])
 
+    def test_drain_reports_the_lower_tolerance(self):
+        tolerance = self.single_outages(self.small_pool())[0]["tolerance"]
+        self.assertEqual((tolerance["before"], tolerance["after"]), (1, 0))
+
     def test_roll_that_would_get_stuck_has_no_waves(self):
         plan = self.ask(self.small_pool(), "roll")
         self.assertEqual(([block["code"] for block in plan["blocked"]], plan["steps"], moves(plan)), (["B-NO-SAFE-ORDER"], [], {}))
@@ -82,17 +86,29 @@ class Tidb(Clusters):
 class Fdb(Tidb):
     db, replicas = "fdb", 2
 
-    def test_drain_reports_the_lower_tolerance(self):
-        tolerance = self.single_outages(self.small_pool())[0]["tolerance"]
-        self.assertEqual((tolerance["before"], tolerance["after"]), (1, 0))
-
     def test_operator_replaces_a_coordinator_that_shares_its_host(self):
         for plan in self.single_outages(self.small_pool(hosts=4, data_pods=4, voters=4)):
             self.assertEqual(plan["verdict"], "safe")
 
 
-class Budgets(Clusters):
+class Stores(Clusters):
     db = "tidb"
+
+    def test_pods_compete_for_the_last_capacity(self):
+        """Only node-02 has room, for the store or for the TiDB server. PD's pod is too large for it."""
+        cluster = build(Shape("tidb", zones=1, hosts=3, spares=0, cpus=64, data_pods=3, servers=2))
+        for node, cpus in (("node-00", "9200m"), ("node-02", "9200m")):
+            cluster.find("Node", node)["status"]["allocatable"]["cpu"] = cpus
+        cluster.find("Pod", "shop-pd-1")["spec"]["nodeSelector"] = {"kubernetes.io/hostname": "node-01"}
+        for words in (["drain"], ["roll"]):
+            self.assertIn("TiKV survives", warnings(self.ask(self.write(cluster), *words, "--node=node-01"))["W-SINGLE-HOST"])
+
+    def test_stores_that_the_roll_brings_together(self):
+        """Without an empty node, some later wave stops two stores. It waits for PD, and its script accepts that."""
+        plan = self.ask(self.write(zones=1, hosts=4, spares=0, cpus=64, data_pods=4), "roll")
+        self.expect(plan, "safe", "A-STORES-JOIN")
+        self.assertIn("every Region has a majority", " ".join(step.get("detail", "") for step in plan["steps"]))
+        self.assertTrue(plan["objects"]["finding"]["db/tc/shop A-REGION-PLACEMENT"]["is_acceptable"])
 
     def test_budget_counts_the_pods_that_have_moved(self):
         """The budget allows one store at a time. At first, the empty nodes could join any wave."""

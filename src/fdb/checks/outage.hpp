@@ -46,10 +46,9 @@ struct OutageSeries {
   const std::string unit = fault_unit(start);  ///< what a zone of this database is
 };
 
-// The same requirements apply to the snapshots of these two.
-
-operators::Pool pool_of(const Cluster& snapshot, const PlanOptions& options);
-plan::Plan plan_drain(const Cluster& snapshot, const PlanOptions& options, const Outage& outage,
-                      bool allows_unsafe);
+/// The same requirements apply to the snapshot. With an outage, the pool is that of a temporary
+/// drain, and otherwise that of a roll.
+operators::Pool pool_of(const Cluster& snapshot, const PlanOptions& options,
+                        std::optional<Outage> drain = {});
 
 }  // namespace ballast::fdb

@@ -14,7 +14,6 @@
 #include "fdb/simulation/database/logs.hpp"
 #include "fdb/simulation/database/space.hpp"
 #include "fdb/simulation/pod_scheduling.hpp"
-#include "operators/judge/outage.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -59,7 +58,7 @@ void move_pods(const operators::Destinations& moved, World& world) {
 
 class FdbInPool : public operators::PoolDatabase {
  public:
-  FdbInPool(Cluster snapshot, PlanOptions options, std::optional<Outage> drain = {})
+  FdbInPool(Cluster snapshot, PlanOptions options, std::optional<Outage> drain)
       : snapshot_(std::move(snapshot)), options_(std::move(options)), drain_(std::move(drain)) {
     facts_ = {snapshot_.name_space, "fdb/" + snapshot_.name, "", series_.head.fingerprint,
               series_.head.now};
@@ -142,8 +141,7 @@ class FdbInPool : public operators::PoolDatabase {
     any_roles_ = {series_.start, with_possible_logs(series_.start)};
   }
 
-  /// Gives the plan of a drain the fault tolerance before and after it.
-  void add_tolerance(plan::Plan& drain) const {
+  void add_final_tolerance(plan::Plan& drain) const override {
     complete_tolerance(first_, series_.start, drain);
     if (!drain.tolerance || !before_) return;
     const auto hosts = lasting_resilience(series_.start).hosts;
@@ -206,19 +204,10 @@ class FdbInPool : public operators::PoolDatabase {
 
 }  // namespace
 
-operators::Pool pool_of(const Cluster& snapshot, const PlanOptions& options) {
-  return operators::pool_of(std::make_unique<FdbInPool>(snapshot, options),
+operators::Pool pool_of(const Cluster& snapshot, const PlanOptions& options,
+                        std::optional<Outage> drain) {
+  return operators::pool_of(std::make_unique<FdbInPool>(snapshot, options, std::move(drain)),
                             snapshot.surroundings.get());
-}
-
-plan::Plan plan_drain(const Cluster& snapshot, const PlanOptions& options, const Outage& outage,
-                      bool allows_unsafe) {
-  auto owned = std::make_unique<FdbInPool>(snapshot, options, outage);
-  const FdbInPool& database = *owned;
-  operators::Pool pool = operators::pool_of(std::move(owned), snapshot.surroundings.get());
-  plan::Plan drain = operators::plan_drain(pool, outage.nodes, allows_unsafe);
-  database.add_tolerance(drain);
-  return drain;
 }
 
 }  // namespace ballast::fdb

@@ -14,6 +14,7 @@
 #include "fdb/checks/states.hpp"
 #include "fdb/engine/questions.hpp"
 #include "fdb/model/spec.hpp"
+#include "operators/judge/outage.hpp"
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <set>
@@ -205,8 +206,8 @@ engine::Answer temporary_drain(const LoadedCluster& cluster) {
     outage.groups.merge(groups);
   }
 
-  return engine::Response{
-      .plan = plan_drain(snapshot, cluster.options.plan, outage, cluster.request.allow_unsafe)};
+  return engine::Response{.plan = plan_drain(pool_of(snapshot, cluster.options.plan, outage),
+                                             outage.nodes, cluster.request.allow_unsafe)};
 }
 
 void add_instructions(const LoadedCluster& cluster, const std::vector<DrainPart>& parts,

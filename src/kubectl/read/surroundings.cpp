@@ -152,7 +152,7 @@ void Surroundings::add_operator(const std::string& name_space, const doc::Tree& 
 
 void Surroundings::add_node(doc::Tree node) {
   if (node.at({"metadata", "labels", kube::kControlPlaneLabel}) != nullptr)
-    control_plane_.insert(object_name(node));
+    control_plane.push_back(kube::read_machine(node, {}));
   for (const auto& label : doc::entries_of(node.at({"metadata", "labels"})))
     label_keys_.insert(label.first);
   // Every health report names an unfinished roll, so every sample needs its nodes.
@@ -259,7 +259,7 @@ Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
     insert_listed(volumes_by_claim_, name_space + "/" + object.name, sample.volumes);
   }
   Names nodes = capture.nodes;
-  nodes.insert(control_plane_.begin(), control_plane_.end());
+  for (const kube::Machine& node : control_plane) nodes.insert(node.name);
   insert_listed(reaching_nodes_, "", nodes);
   insert_listed(reaching_nodes_, name_space, nodes);
   if (reach.counts_other_nodes) insert_listed(nodes_by_namespace_, name_space, nodes);

@@ -52,6 +52,7 @@ class Surroundings {
 
   std::set<std::string> node_names;                            ///< from the nodes and the pods
   std::map<std::string, std::set<std::string>> nodes_by_zone;  ///< by their topology label
+  std::vector<kube::Machine> control_plane;  ///< its nodes, all of which a drain must count
   kube::SchedulingState pool;  ///< for a roll: all objects that decide about evictions
   ListText pool_text;          ///< the same, for --save
   std::string cluster_uid;     ///< that of the namespace kube-system
@@ -84,8 +85,7 @@ class Surroundings {
   Objects nodes_;
   Words volumes_;  ///< and StorageClasses, as JSON
 
-  Names label_keys_;     ///< of the nodes
-  Names control_plane_;  ///< a drain counts all of these nodes
+  Names label_keys_;  ///< of the nodes
   std::map<std::string, std::size_t> node_indexes_;
   std::map<std::string, Indexes> pods_by_node_;
   std::map<std::string, Indexes> others_by_namespace_;  ///< its PVCs, and the Namespace itself

@@ -9,6 +9,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/kube/volume_binder.hpp"
+#include "ballast/plan/changes.hpp"
 #include "operators/judge/evictions.hpp"
 #include "report/pool.hpp"
 
@@ -203,7 +204,7 @@ plan::CodedText moved_pods_note(const std::map<std::string, std::string>& pods) 
           "evicted pods stay on the nodes where they start again, probably " + listed(places, 12)};
 }
 
-plan::Plan plan_drain(Pool& pool, const NameSet& nodes, bool allows_unsafe) {
+plan::Plan plan_drain(Pool pool, const NameSet& nodes, bool allows_unsafe) {
   assert(pool.databases.size() == 1);
   JudgedOutage judged =
       OutageJudge(pool, nodes, {.allows_unsafe = allows_unsafe, .is_drain = true}).judge(nodes);
@@ -211,8 +212,14 @@ plan::Plan plan_drain(Pool& pool, const NameSet& nodes, bool allows_unsafe) {
   plan::Plan drain = std::move(only.part.drain);
   if (const auto pods = only.moved_pods(); !pods.empty() && !drain.steps.empty())
     drain.notes.push_back(moved_pods_note(pods));
+  pool.databases.front()->add_final_tolerance(drain);
   if (!judged.of_nodes && judged.of_pods.empty()) return drain;
 
+  if (drain.result == plan::Outcome::NoChange) {
+    drain.headline =
+        fmt::format("Drain {}, where no database pod of {} runs.",
+                    listed(mapped(nodes, std::identity()), 3), plan::cluster_label(drain));
+  }
   if (judged.of_nodes && allows_unsafe) {
     drain.warnings.push_back(
         {"W-NODE-HELD", plan::Severity::Danger, judged.of_nodes->text, {}, {}});

@@ -97,6 +97,6 @@ bool stands_for(const DatabaseFacts& first, const DatabaseFacts& second);
 plan::CodedText moved_pods_note(const std::map<std::string, std::string>& pods);
 
 /// The temporary drain of the pool's only database.
-plan::Plan plan_drain(Pool& pool, const NameSet& nodes, bool allows_unsafe);
+plan::Plan plan_drain(Pool pool, const NameSet& nodes, bool allows_unsafe);
 
 }  // namespace ballast::operators

@@ -23,11 +23,17 @@ const Remark kUnknownNodes{"A-SURVIVAL",
 
 /// Deleting a pod once more repairs such a loss, so it is no danger, not even for PD.
 Survival after_eviction(Survival survival) {
-  for (SurvivalChange& change : survival.changes) change.zone_code = kSurvivalLost;
-  survival.advice = fmt::format(
-      "Evicted pods stay where they start again. First {}, or delete the moved pods afterwards, "
-      "one at a time",
-      kPlacementFix);
+  const auto advice = [](std::string_view fix) {
+    return fmt::format(
+        "Evicted pods stay where they start again. First {}, or delete the moved pods afterwards, "
+        "one at a time",
+        fix);
+  };
+  survival.host_advice = advice(kPlacementFix);
+  for (SurvivalChange& change : survival.changes) {
+    change.zone_code = kSurvivalLost;
+    change.zone_advice = advice("add a topology spread constraint for the zones");
+  }
   return survival;
 }
 
@@ -42,8 +48,7 @@ void judge_aftermath(const Aftermath& aftermath, plan::Plan& drain) {
   for (const plan::Warning& loss : aftermath.losses)
     drain.warnings.emplace_back(loss).steps = {drain.steps.back().n};
   if (aftermath.losses.empty() && !aftermath.threats.empty()) {
-    add_scheduler_choice(report::first_clause(aftermath.threats.front().text), false,
-                         report::capitalized(kPlacementFix), drain);
+    add_scheduler_choice(aftermath.threats.front().text, false, "", drain);
   } else if (!aftermath.losses.empty() && aftermath.is_avoidable) {
     add_scheduler_choice(report::first_clause(aftermath.losses.front().text), true, "", drain);
   }

@@ -3,8 +3,8 @@
 //
 // kube-scheduler's choices cannot be predicted, so several courses are followed side by side. The
 // first is the planned one: each pod takes the node with the highest score, and of equal nodes the
-// most crowded one. The others settle such ties differently. A large pool has only the first
-// course, because the work grows with the square of its size.
+// most crowded one. The others settle such ties differently, and start the pods in other orders. A
+// large pool has only the first course, because the work grows with the square of its size.
 //
 // After each outage, every course is compared with the state before the first one. A loss is
 // reported once, by the outage that causes it.

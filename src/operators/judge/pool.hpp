@@ -70,6 +70,8 @@ class PoolDatabase {
   virtual Survival survival(const Destinations& moved) = 0;
   /// Later calls of obstacle() and next_wave() see the pods there.
   virtual void relocate(const Destinations& moved) = 0;
+  /// Gives a judged drain the fault tolerance with which it ends.
+  virtual void add_final_tolerance(plan::Plan& drain) const = 0;
 };
 
 /// A database that no planner could load.

@@ -146,6 +146,9 @@ void RollFindings::add_aftermath(const JudgedPart& judged) {
   for (const auto& [pod, node] : judged.moved_pods())
     moved_[judged.facts.name_space + "/" + pod] = node;
 
+  for (const plan::CodedText& check : judged.part.later_checks)
+    record(judged.facts.label(), check.code, "assumed: " + check.text);
+
   // The real scheduler decides whether a later check finds a loss, or only the chance of it. A
   // review of either one covers both.
   for (const auto* losses : {&judged.aftermath.losses, &judged.aftermath.threats}) {

@@ -22,15 +22,19 @@ std::vector<plan::Warning> losses_of(const SurvivalChange& change, const Surviva
                        const std::string& advice) {
     losses.push_back({code,
                       report::severity_in_table(code),
-                      fmt::format("{} survives the loss of {}. {}", change.title, text,
-                                  survival.advice.empty() ? advice : survival.advice),
+                      fmt::format("{} survives the loss of {}. {}", change.title, text, advice),
                       {},
                       {"", change.component, ""}});
   };
 
+  const auto host_advice = [&](const char* usual) {
+    return survival.host_advice.empty() ? usual : survival.host_advice;
+  };
+
   const Resilience& after = change.after;
   if (change.before.hosts > 0 && after.hosts == 0)
-    add("W-SINGLE-HOST", "any host now, but not afterwards", "Keep enough pods on different hosts");
+    add("W-SINGLE-HOST", "any host now, but not afterwards",
+        host_advice("Keep enough pods on different hosts"));
   if (change.before.survives_zone_loss() == true && after.survives_zone_loss() == false)
     add(change.zone_code, "a zone now, but not afterwards: " + after.zone_loss.value_or(""),
         change.zone_advice);
@@ -39,7 +43,7 @@ std::vector<plan::Warning> losses_of(const SurvivalChange& change, const Surviva
     add(kSurvivalLost,
         fmt::format("{} now, but only of {} afterwards", counted(promised.value_or(0), "host"),
                     *after.hosts),
-        "Keep enough pods and disk space on different hosts");
+        host_advice("Keep enough pods and disk space on different hosts"));
   return losses;
 }
 

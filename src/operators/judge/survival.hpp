@@ -38,9 +38,9 @@ struct Survival {
   std::vector<SurvivalChange> changes{};
   std::optional<std::int64_t> hosts{};  ///< that the whole database survives before the change
   bool has_nodes = false;
-  bool has_zones = false;  ///< some node has a zone label
-  bool has_state = false;  ///< false only if another check asks for the pods or the status
-  std::string advice{};    ///< for every loss, instead of the usual one
+  bool has_zones = false;     ///< some node has a zone label
+  bool has_state = false;     ///< false only if another check asks for the pods or the status
+  std::string host_advice{};  ///< replaces the usual one for the loss of a host
 };
 
 std::vector<plan::Warning> lost_survivals(const Survival& survival);

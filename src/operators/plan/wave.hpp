@@ -87,6 +87,9 @@ struct WavePart {
   std::optional<std::int64_t> margin;  ///< further failures that it survives; none if no pod stops
   std::string margin_text;             ///< "no other zone"
   bool fails_over = false;             ///< another region becomes the primary one
+  /// The open checks that a later wave can have once these pods have really moved. The script of a
+  /// roll makes those checks itself.
+  std::vector<plan::CodedText> later_checks{};
 };
 
 plan::Blocked block_with_fix(std::string code, std::string text, std::string fix);

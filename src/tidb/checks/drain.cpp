@@ -93,11 +93,18 @@ class DrainPlanner {
   [[nodiscard]] const std::string& new_leader() const { return new_leader_; }
 
   [[nodiscard]] operators::WavePart part() const {
+    const bool moves_store = std::ranges::any_of(pods_, [&](const DrainedPod& one) {
+      return row_of(one.set->component).holds_regions() &&
+             lookup(fates_, one.pod->name).fate == kube::Fate::Moves;
+    });
     return {
-        plan_, wave_.procedure(),
+        plan_,
+        wave_.procedure(),
         pods_.empty() ? std::nullopt
                       : std::optional(std::min(state_.pd.spare(), state_.writes.spare())),
-        spare_text(state_.pd, "PD member") + " and of " + spare_text(state_.writes, "TiKV store")};
+        spare_text(state_.pd, "PD member") + " and of " + spare_text(state_.writes, "TiKV store"),
+        false,
+        moves_store ? std::vector{assumed_isolation()} : std::vector<plan::CodedText>()};
   }
 
  private:
@@ -227,11 +234,18 @@ class DrainPlanner {
                          "\"Learner\")]; 2 * (map(select({})) | length) < length)",
                          is_on_stopped_store()))}},
         false);
-    std::ranges::replace(
-        plan_.assumptions, assumed_isolation(),
-        plan::CodedText{
-            assumed_isolation().code,
-            "PD has spread every Region as its location labels ask; the script checks that"});
+
+    // No input could show the Regions of a placement that the roll has yet to bring about. So the
+    // wait is the only possible check, and nothing is left open.
+    const plan::CodedText awaited =
+        scope_.joins_stores
+            ? plan::CodedText{"A-STORES-JOIN",
+                              "PD separates the replicas of stores that the roll brings together; "
+                              "the script checks that before it stops them"}
+            : plan::CodedText{
+                  assumed_isolation().code,
+                  "PD has spread every Region as its location labels ask; the script checks that"};
+    std::ranges::replace(plan_.assumptions, assumed_isolation(), awaited);
   }
 
   void transfer_pd_leader() {

@@ -36,6 +36,7 @@ struct DrainScope {
   std::set<std::string> zoned_nodes{};  ///< all nodes whose zone is known
   /// In a roll, the pods count as down until their nodes are back, and pd-ctl runs in a pod.
   bool is_wave = false;
+  bool joins_stores = false;   ///< only earlier waves can have brought several stores to the nodes
   std::string label = "zone";  ///< of the stores, for `zones`
 
   void add_node(const std::string& node) {

@@ -108,9 +108,9 @@ class TidbInPool : public operators::PoolDatabase {
 
   operators::WavePart next_wave(const operators::NameSet& nodes,
                                 const operators::Fates& fates) override {
-    const DrainScope wave{.names = {"the nodes"}, .nodes = nodes, .is_wave = true};
-    operators::WavePart part = plan_wave(input_, *stores_, head_, drain_.value_or(wave), fates,
-                                         drain_ || judge::needs_tolerance(facts_.diagnosis));
+    operators::WavePart part =
+        plan_wave(input_, *stores_, head_, drain_ ? *drain_ : wave_scope(nodes), fates,
+                  drain_ || judge::needs_tolerance(facts_.diagnosis));
     if (restart_stores(input_.live, nodes)) stores_ = std::make_unique<const PlacedStores>(input_);
     return part;
   }
@@ -127,6 +127,7 @@ class TidbInPool : public operators::PoolDatabase {
   }
 
   void relocate(const operators::Destinations& moved) override {
+    has_moved_ = true;
     if (!move_pods(moved, input_.live)) return;
     // PD moves Regions to suit the new labels, so their counts no longer show where they are.
     for (Store& store : input_.live.stores) {
@@ -134,6 +135,20 @@ class TidbInPool : public operators::PoolDatabase {
     }
     stores_ = std::make_unique<const PlacedStores>(input_);
     layouts_ = std::make_unique<const Layouts>(input_, *stores_);
+  }
+
+  void add_final_tolerance(plan::Plan& drain) const override {
+    if (!drain.tolerance || !drain.fault_domains || !has_moved_) return;
+    plan::Plan end = drain;
+    add_layout(as_healthy(input_), {}, {}, end);
+    if (!end.tolerance || !end.fault_domains) return;
+
+    plan::FaultTolerance& counts = *drain.tolerance;
+    counts.after =
+        end.tolerance->level == counts.level ? std::min(counts.after, end.tolerance->before) : 0;
+    counts.lowest = std::min(counts.lowest, counts.after);
+    if (drain.fault_domains->after.survives_zone_loss == true)
+      drain.fault_domains->after.survives_zone_loss = end.fault_domains->before.survives_zone_loss;
   }
 
   [[nodiscard]] std::string loss_at_once(const operators::NameSet& nodes) const override {
@@ -148,6 +163,16 @@ class TidbInPool : public operators::PoolDatabase {
   }
 
  private:
+  [[nodiscard]] DrainScope wave_scope(const operators::NameSet& nodes) const {
+    const auto ran_there = [&](const LivePod& pod) { return nodes.contains(pod.node); };
+    return {.names = {"the nodes"},
+            .nodes = nodes,
+            .is_wave = true,
+            .joins_stores =
+                has_moved_ &&
+                std::ranges::count_if(all_pods(start_.live, Component::Tikv), ran_there) <= 1};
+  }
+
   /// Only the move of a store changes them, and not its restart.
   struct Layouts {
     Layouts(const Input& input, const PlacedStores& stores)
@@ -164,6 +189,7 @@ class TidbInPool : public operators::PoolDatabase {
   std::unique_ptr<const PlacedStores> stores_ = std::make_unique<const PlacedStores>(input_);
   std::unique_ptr<const Layouts> layouts_ = std::make_unique<const Layouts>(input_, *stores_);
   operators::DatabaseFacts facts_;
+  bool has_moved_ = false;  ///< some pod has
 };
 
 }  // namespace

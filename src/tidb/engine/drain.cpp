@@ -94,7 +94,8 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Drain& drain)
         {"E015", drain.zones.empty() ? "--node" : "--zone", scope.error().message});
 
   operators::Pool pool = pool_of(input, std::move(*head), work_left(input), *scope);
-  return engine::Response{.plan = plan_drain(pool, scope->nodes, input.options.allow_unsafe)};
+  return engine::Response{
+      .plan = plan_drain(std::move(pool), scope->nodes, input.options.allow_unsafe)};
 }
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Roll& roll) {

@@ -16,7 +16,7 @@ afresh() {
     checked_at=$(date +%s)
     "$@" || return 1
     [ "$(seconds_since "$checked_at")" -gt "$most" ] || return 0
-    say "  the check took over $most s, so its result may be outdated"
+    [ "$most" = 45 ] || say "  checking again, because the check took over $most s"
   done
   objections='the check takes over 45 s, so its result is outdated when it arrives'
   return 1
@@ -75,7 +75,7 @@ drain_slice() {
 
   watch "$drains" $((slice + 3))
   has_failed=no
-  for job in $drains; do wait "$job" || has_failed=yes; done
+  for job in $drains; do wait "$job" 2>/dev/null || has_failed=yes; done
   drains=''
   note_processes $$
   rm -f "$scratch/late"
