@@ -60,8 +60,8 @@ bool is_pd_output(const doc::Tree& document) {
                                                              : "member_id client_urls peer_urls") ||
          is_pd_section(doc::value_at(document, {"replication"})) ||
          is_pd_section(doc::value_at(document, {"schedule"})) ||
-         (is_pd_section(document) && (document.find("max-replicas") != nullptr ||
-                                      document.find("store-id-ranges") != nullptr)) ||
+         (is_pd_section(document) && document.find("max-replicas") != nullptr) ||
+         doc::value_at(document, {"store-id-ranges"}).is_map() ||
          (document.find("group_id") != nullptr &&
           (document.find("role") != nullptr || document.find("rules") != nullptr)) ||
          std::ranges::any_of(document.entries(), is_store_limit);
