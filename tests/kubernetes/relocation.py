@@ -29,8 +29,8 @@ class SmallPool:
         for number in range(3 + spares):
             server.patch(server.create(objects.node(f"host-{number}", {})), {"spec": {"taints": None}})
         for component in REPLICAS:
-            server.create(resource("Service", component, self.namespace, spec={"clusterIP": "None", "selector": labels_of(component) | {"app.kubernetes.io/instance": "db"}}))
-        self.homes = {f"db-{component}-{i}": f"host-{i}" for component, count in REPLICAS.items() for i in range(count)}
+            server.create(resource("Service", component, self.namespace, spec={"clusterIP": "None", "selector": labels_of(component)}))
+        self.homes = {f"shop-{component}-{i}": f"host-{i}" for component, count in REPLICAS.items() for i in range(count)}
 
         for pod in self.homes:
             if claim := self.claim_of(pod):
@@ -53,7 +53,7 @@ class SmallPool:
         component, claim = pod.split("-")[1], self.claim_of(pod)
         main = {"name": component, "image": f"pingcap/{component}:v8.5.5", "resources": {"requests": {"cpu": "1", "memory": "4Gi"}}}
         volumes = [{"name": component, "persistentVolumeClaim": {"claimName": claim}}] if claim else []
-        self.server.create(resource("Pod", pod, self.namespace, labels=labels_of(component) | {"app.kubernetes.io/instance": "db"},
+        self.server.create(resource("Pod", pod, self.namespace, labels=labels_of(component),
                                     spec={"containers": [main], "volumes": volumes, **self.rules(component), **spec}))
 
     def pods(self):
@@ -74,7 +74,8 @@ class SmallPool:
                             "requests": {"cpu": "1", "memory": "4Gi"} | ({} if component == "tidb" else {"storage": "100Gi"})}
                 for component, replicas in REPLICAS.items()}
         directory.mkdir()
-        (directory / "current.json").write_text(json.dumps(resource("TidbCluster", "db", self.namespace, "pingcap.com/v1alpha1", spec=spec | {"version": "v8.5.5"})))
+        cluster = resource("TidbCluster", "shop", self.namespace, "pingcap.com/v1alpha1", spec=spec | {"version": "v8.5.5"})
+        (directory / "current.json").write_text(json.dumps(cluster))
         (directory / "pods.json").write_text(as_list(self.pods() + self.server.list("PersistentVolumeClaim", self.namespace)))
         (directory / "nodes.json").write_text(as_list(self.server.list("Node")))
         (directory / "volumes.json").write_text(as_list(self.server.list("PersistentVolume")))
@@ -88,13 +89,15 @@ class SmallPool:
             self.server.delete(resource("Pod", pod, self.namespace))
         for pod in evicted:
             self.create(pod)
-        wait_for("the scheduler has tried each pod", lambda: all("nodeName" in pod["spec"] or objects.has_condition(pod, "PodScheduled", "False") for pod in self.pods()))
+        wait_for("the scheduler has tried each pod",
+                 lambda: all("nodeName" in pod["spec"] or objects.has_condition(pod, "PodScheduled", "False") for pod in self.pods()))
         self.server.patch(resource("Node", node), {"spec": {"unschedulable": None}})
         wait_for("each pod has a node", lambda: all(self.nodes().values()))
 
     def is_rejected(self, node):
         """Whether the scheduler refuses a pod that can run only on the node."""
-        probe = self.server.create(resource("Pod", "probe", self.namespace, spec={"containers": [{"name": "main", "image": "probe"}], "nodeSelector": {objects.HOSTNAME: node}}))
+        spec = {"containers": [{"name": "main", "image": "probe"}], "nodeSelector": {objects.HOSTNAME: node}}
+        probe = self.server.create(resource("Pod", "probe", self.namespace, spec=spec))
         wait_for("the scheduler has tried the probe", lambda: self.server.get(probe)["status"].get("conditions"))
         is_pending = "nodeName" not in self.server.get(probe)["spec"]
         self.server.delete(probe)

@@ -34,7 +34,8 @@ def codes(items):
 
 def local_volume(namespace, claim, node):
     term = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": [node]}]}
-    return resource("PersistentVolume", claim, spec={"claimRef": {"namespace": namespace, "name": claim}, "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}})
+    return resource("PersistentVolume", claim, spec={"claimRef": {"namespace": namespace, "name": claim},
+                                                     "nodeAffinity": {"required": {"nodeSelectorTerms": [term]}}})
 
 
 class Sample(unittest.TestCase):

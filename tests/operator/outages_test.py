@@ -95,10 +95,10 @@ class Stores(Clusters):
     db = "tidb"
 
     def test_pods_compete_for_the_last_capacity(self):
-        """Only node-02 has room, for the store or for the TiDB server. PD's pod is too large for it."""
+        """Only node-02 has free capacity, for the store or for the TiDB server. PD's pod cannot move."""
         cluster = build(Shape("tidb", zones=1, hosts=3, spares=0, cpus=64, data_pods=3, servers=2))
-        for node, cpus in (("node-00", "9200m"), ("node-02", "9200m")):
-            cluster.find("Node", node)["status"]["allocatable"]["cpu"] = cpus
+        for node in ("node-00", "node-02"):
+            cluster.find("Node", node)["status"]["allocatable"]["cpu"] = "9200m"
         cluster.find("Pod", "shop-pd-1")["spec"]["nodeSelector"] = {"kubernetes.io/hostname": "node-01"}
         for words in (["drain"], ["roll"]):
             self.assertIn("TiKV survives", warnings(self.ask(self.write(cluster), *words, "--node=node-01"))["W-SINGLE-HOST"])

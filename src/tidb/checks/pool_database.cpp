@@ -46,6 +46,11 @@ bool move_pods(const operators::Destinations& moved, Live& live) {
       has_moved_store |= row_of(set.component).is_store();
     }
   }
+
+  // PD moves Regions to suit the new labels, so their counts no longer show where they are.
+  for (Store& store : live.stores) {
+    if (has_moved_store && store.state == StoreState::Up) store.regions.reset();
+  }
   return has_moved_store;
 }
 
@@ -128,13 +133,10 @@ class TidbInPool : public operators::PoolDatabase {
 
   void relocate(const operators::Destinations& moved) override {
     has_moved_ = true;
+    move_pods(moved, unrestarted_.live);
     if (!move_pods(moved, input_.live)) return;
-    // PD moves Regions to suit the new labels, so their counts no longer show where they are.
-    for (Store& store : input_.live.stores) {
-      if (store.state == StoreState::Up) store.regions.reset();
-    }
     stores_ = std::make_unique<const PlacedStores>(input_);
-    layouts_ = std::make_unique<const Layouts>(input_, *stores_);
+    layouts_ = std::make_unique<const Layouts>(unrestarted_, PlacedStores(unrestarted_));
   }
 
   void add_final_tolerance(plan::Plan& drain) const override {
@@ -173,7 +175,6 @@ class TidbInPool : public operators::PoolDatabase {
                 std::ranges::count_if(all_pods(start_.live, Component::Tikv), ran_there) <= 1};
   }
 
-  /// Only the move of a store changes them, and not its restart.
   struct Layouts {
     Layouts(const Input& input, const PlacedStores& stores)
         : tikv(layout_of(stores.changes)), tiflash(tiflash_layout(input)) {}
@@ -183,6 +184,7 @@ class TidbInPool : public operators::PoolDatabase {
   };
 
   const Input start_;
+  Input unrestarted_ = start_;  ///< with the moves of all waves, but not their other effects
   Input input_ = start_;
   const plan::Plan head_;
   const std::optional<DrainScope> drain_;
