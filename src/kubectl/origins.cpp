@@ -154,8 +154,9 @@ std::optional<Place> user_place(const Options& options, const Capture& capture,
     return std::nullopt;
   const bool is_base = name == "current.json" && options.is_offline;
   if (is_base || name == "desired.json") {
-    if (auto found = is_base ? manifest_place(capture.base, inputs.current, place)
-                             : manifest_place(capture.manifests, inputs.desired, place))
+    std::vector<Manifest> written = is_base ? capture.base : capture.manifests;
+    for (const doc::Tree& quota : capture.quotas) written.push_back({{quota}});
+    if (auto found = manifest_place(written, is_base ? inputs.current : inputs.desired, place))
       return found;
   }
   return Place{std::string(is_base ? "the base revision" : content->second)};

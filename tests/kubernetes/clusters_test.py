@@ -152,6 +152,17 @@ class Clusters(ReadOnlyTest):
         self.respond("resourcequotas", "", DENIED, 1)
         self.assertEqual(verdict(), unlimited)
 
+    def test_roll_reads_the_quotas(self):
+        def findings():
+            plan = json.loads(self.plugin("roll", "-n", "db", "--json").stdout)
+            return {one["code"] for one in plan["warnings"] + plan["assumptions"]}
+        self.serve(nodes=NODES)
+        unlimited = findings()
+        self.serve(resourcequotas=[resource("ResourceQuota", "team", "db", spec={"hard": {"pods": "5"}}, status={"used": {"pods": "16"}})])
+        self.assertEqual(findings(), unlimited | {"U-QUOTA"})
+        self.respond("resourcequotas", "", DENIED, 1)
+        self.assertEqual(findings(), unlimited)
+
     def test_worst_row_decides(self):
         self.assertEqual(self.rows("plan", manifests=[tidb("cart"), tidb("shop", tikv=2)]), [3, "db tc/shop blocked", "db tc/cart unchanged"])
         grown = [tidb("cart"), tidb("shop", tikv=4)]

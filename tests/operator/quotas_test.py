@@ -55,6 +55,26 @@ class Quotas(unittest.TestCase):
         self.assertEqual(judge("htidb", quota("pods", 11, 11), *words), SAFE)
         self.assertEqual(judge("htidb", quota("pods", 10, 11), *words), ("unsafe", ["U-QUOTA"]))
 
+    def test_a_roll_agrees_with_a_drain(self):
+        for tool, drain in (("hfdb", ["drain", "--temporary"]), ("htidb", ["drain"])):
+            for given, result in ((quota("pods", 11, 11), SAFE), (quota("pods", 5, 11), EXCEEDED), (quota("pods", 5, 11, scopes=["PriorityClass"]), OPEN)):
+                for words in (["roll"], [*drain, "--node=node-2"]):
+                    self.assertEqual(judge(tool, given, *words, "-"), result, (tool, words))
+
+    def test_pods_must_state_what_a_quota_caps(self):
+        for words in (["plan", "-", TWO_MORE["htidb"]], ["drain", "-", "--node=node-2"], ["roll", "-"],
+                      ["plan", "-", "--set=tikv.config.log.level=debug"]):
+            self.assertEqual(judge("htidb", quota("limits.cpu", 400, 0), *words), OPEN, words)
+            self.assertEqual(judge("htidb", quota("requests.cpu", 400, 0), *words), SAFE, words)
+        self.assertEqual(judge("htidb", quota("limits.cpu", 400, 0), "plan", "-", TWO_MORE["htidb"], "--set=tikv.limits.cpu=4")[1], [])
+
+    def test_an_invalid_amount_is_an_error(self):
+        for tool, edit in TWO_MORE.items():
+            for given in (quota("pods", "lots"), quota("pods", 20, "some")):
+                done = harness.run(tool, "plan", SAMPLES[tool], "-", edit, input=json.dumps(given), status=1)
+                self.assertRegex(done.stderr, r"standard input:1:\d+: .*pods")
+            self.assertEqual(judge(tool, quota("requests.storage", "1Ei", 0), "plan", "-", edit), SAFE)
+
     def test_later_stages_count_the_earlier_ones(self):
         for tool in SAMPLES:
             for hard, result in ((22, SAFE), (21, EXCEEDED)):
@@ -66,6 +86,7 @@ class Quotas(unittest.TestCase):
 
     def test_quotas_that_may_not_apply(self):
         for given, result in ((quota("pods", 1, 1, "other"), SAFE), (quota("pods", 1, 1, scopes=["Terminating"]), SAFE),
+                              (quota("pods", 0, 0, scopes=["BestEffort"]), SAFE),
                               (quota("gold.storageclass.storage.k8s.io/requests.storage", 0, 0), SAFE),
                               (quota("pods", 1, 1, scopes=["NotTerminating"]), EXCEEDED), (quota("pods", 1, 1, scopes=["PriorityClass"]), OPEN)):
             for tool, edit in TWO_MORE.items():

@@ -18,6 +18,7 @@
 #include "operators/input/operator_scope.hpp"
 #include "operators/rules/pods.hpp"
 #include "repository/deletion.hpp"
+#include "repository/secrets.hpp"
 #include "repository/text.hpp"
 #include "tidb/model/spec.hpp"
 
@@ -604,7 +605,13 @@ void add_dependencies(const Options& options, const repo::Reading& reading, Capt
       continue;
     const std::string kind = text_at(document.object, {"kind"});
     if (kind == "ConfigMap") capture.config_maps.push_back(object_name(document.object));
-    if (kind == "ResourceQuota") capture.quotas.push_back(as_written(document.object));
+    if (kind != "ResourceQuota") continue;
+
+    // The planners would reject an unknown amount as invalid.
+    doc::Tree& quota = capture.quotas.emplace_back(as_written(document.object));
+    for (const auto& [key, amount] : doc::entries_of(document.object.at({"spec", "hard"}))) {
+      if (repo::has_placeholder(amount.text())) quota.find("spec")->find("hard")->erase(key);
+    }
   }
 
   // A database that is created or deleted has nothing to lose by these changes.

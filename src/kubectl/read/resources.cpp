@@ -149,7 +149,7 @@ class ResourceReader {
     has_all_pods_ = pods.is_cluster_wide;
     read_operators();
     if (options_.command != "plan") read_budgets();
-    if (options_.command != "analyze" && !options_.is_roll()) read_quotas();
+    if (options_.command != "analyze") read_quotas();
     if (options_.no_nodes) {
       assume_all("A-NO-NODES", "new and recreated pods can be scheduled (--no-nodes was given)");
     } else {

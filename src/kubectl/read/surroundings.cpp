@@ -14,7 +14,6 @@
 #include "ballast/tidb/model/components.hpp"
 #include "kube/evictions.hpp"
 #include "report/pool.hpp"
-#include "repository/text.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -120,8 +119,8 @@ std::size_t Surroundings::add_object(const std::string& name_space, const doc::T
   Object& object =
       objects_.emplace_back(Object{name_space, object_name(reduced), doc::emit_json(reduced),
                                    text_at(reduced, {"kind"}) == "Pod"});
-  object.is_policy =
-      repo::is_one_of(text_at(reduced, {"kind"}), "PodDisruptionBudget ResourceQuota");
+  object.is_quota = text_at(reduced, {"kind"}) == "ResourceQuota";
+  object.is_policy = object.is_quota || text_at(reduced, {"kind"}) == "PodDisruptionBudget";
   if (!object.is_pod) {
     others_by_namespace_[text_at(reduced, {"kind"}) == "Namespace" ? object.name : name_space]
         .push_back(index);
@@ -293,6 +292,9 @@ Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
 Surroundings::Selection Surroundings::own_of(const Capture& capture) const {
   Selection own{{operators_.begin(), operators_.end()}, {}, {}};
   for (const auto& object : capture.own_objects) own.objects.insert(object.first);
+  for (const std::size_t i : lookup(others_by_namespace_, capture.index.name_space)) {
+    if (objects_[i].is_quota) own.objects.insert(i);
+  }
   for (const std::string& name : capture.nodes) {
     if (node_indexes_.contains(name)) own.nodes.insert(node_indexes_.at(name));
   }

@@ -30,7 +30,7 @@ class Surroundings {
     /// Merged, and only the cluster's nodes and the emptiest others of each type. Pods that fit
     /// there also fit on all nodes, but a failure must be confirmed with all.
     Sample,
-    Own  ///< only the cluster's own objects and nodes
+    Own  ///< only the cluster's own objects, quotas and nodes
   };
 
   /// Adds a reduced Pod, PVC, budget, quota or Namespace, and returns its key for
@@ -70,6 +70,7 @@ class Surroundings {
     kube::Resources requests{};
     bool is_load = false;    ///< it affects other namespaces only through its requests
     bool is_policy = false;  ///< a budget or a quota, which concerns any cluster of its namespace
+    bool is_quota = false;
   };
   struct Selection {
     std::set<std::size_t> objects, nodes, volumes;

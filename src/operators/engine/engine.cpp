@@ -129,11 +129,14 @@ Answer judged_question(InputSet inputs, Request request, std::string_view usage_
 
   Answer answer = simulate_or_recheck(inputs, request, simulate);
   if (!answer) return answer;
+  if (const Status valid = answer->health ? Status() : validate_quotas(inputs); !valid)
+    return rejection({std::string(usage_code), "-", valid.error().message, valid.error().place});
   assert(answer->health.has_value() == request.asks<Health>());
   assert((answer->pool.has_value() == request.asks<Roll, JoinPool>()));
   assert(answer->plan.has_value() == (!answer->health && !answer->pool));
 
   if (answer->health) conclude(*answer->health);
+  if (answer->pool) check_quotas_of_waves(inputs, *answer->pool);
   if (answer->pool && request.asks<Roll>()) {
     auto roll = answer_roll(std::move(*answer->pool), request);
     if (!roll) return rejection({std::string(usage_code), "-", roll.error().message});

@@ -5,7 +5,9 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
+#include "ballast/kube/quantity.hpp"
 #include "ballast/report/words.hpp"
 #include "kube/quota.hpp"
 #include <algorithm>
@@ -14,6 +16,7 @@
 #include <fmt/format.h>
 #include <limits>
 #include <map>
+#include <utility>
 
 namespace ballast::engine {
 namespace {
@@ -46,10 +49,18 @@ ObjectPointers objects_in(const std::string& name_space, const operators::Source
   return objects;
 }
 
+ObjectPointers given_objects(const std::string& name_space, const InputSet& inputs) {
+  ObjectPointers all;
+  for (const auto* sources : {&inputs.kube, &inputs.current, &inputs.desired})
+    append_all(all, objects_in(name_space, *sources));
+  return all;
+}
+
 struct Quota {
   QuotaAmounts hard{};
   QuotaAmounts used{};  ///< empty without a status
   bool may_not_apply = false;
+  bool is_for_best_effort = false;  ///< it counts only pods without requests and limits
 };
 
 /// By name. A manifest sets the limits, because it is applied to the exported quota.
@@ -69,6 +80,7 @@ std::map<std::string, Quota> quotas_among(const ObjectPointers& objects) {
     if (is_new || used == nullptr)
       quota.hard = kube::read_quota_amounts(object->at({"spec", "hard"}));
     quota.may_not_apply = !scopes.empty() || object->at({"spec", "scopeSelector"}) != nullptr;
+    quota.is_for_best_effort = contains(scopes, "BestEffort");
   }
   return quotas;
 }
@@ -76,6 +88,7 @@ std::map<std::string, Quota> quotas_among(const ObjectPointers& objects) {
 /// The pods and PVCs of a namespace at one time.
 struct NamespaceUsage {
   std::map<std::string, Quota> quotas;
+  std::map<std::string, const doc::Tree*> pods{};  ///< by name
   QuotaAmounts sum{};
   QuotaAmounts largest{};  ///< of a single object
   double most_claims = 1;  ///< of a pod
@@ -84,6 +97,7 @@ struct NamespaceUsage {
     const auto is_claim = [](const doc::Tree& one) { return one.find("persistentVolumeClaim"); };
     for (const doc::Tree* object : objects) {
       for (const auto& [key, amount] : kube::quota_usage(*object)) {
+        if (key == "pods") pods[text_at(*object, {"metadata", "name"})] = object;
         sum[key] += amount;
         largest[key] = std::max(largest[key], amount);
       }
@@ -113,11 +127,65 @@ std::string quota_amount_text(std::string_view key, double amount) {
   return is_size ? size_text(std::llround(amount)) : fmt::format("{:g}", amount);
 }
 
+/// The pods of the cluster that are new or changed at the `end`. Without an end, any of them may be
+/// recreated.
+ObjectPointers started_pods(const NamespaceUsage& start, const NamespaceUsage* end,
+                            const std::string& cluster) {
+  const auto names_cluster = [&](const auto& label) { return label.second.text() == cluster; };
+  const auto labels_of = [](const doc::Tree& pod) {
+    return doc::value_at(pod, {"metadata", "labels"});
+  };
+  ObjectPointers started;
+  for (const auto& entry : (end != nullptr ? *end : start).pods) {
+    const doc::Tree* pod = entry.second;
+    const doc::Tree* before = lookup(start.pods, entry.first);
+    const auto is_changed = [&] {
+      // A new revision of a StatefulSet may show only in a label.
+      return before == nullptr ||
+             doc::value_at(*before, {"spec"}) != doc::value_at(*pod, {"spec"}) ||
+             labels_of(*before) != labels_of(*pod);
+    };
+    const bool is_started = end != nullptr
+                                ? is_changed()
+                                : std::ranges::any_of(labels_of(*pod).entries(), names_cluster);
+    if (is_started) started.push_back(pod);
+  }
+  return started;
+}
+
+/// A quota that caps CPU or memory rejects a pod unless each container states its amount.
+bool lacks_amount(const doc::Tree& pod, std::string_view key) {
+  const std::string_view resource = key.substr(key.find('.') + 1);
+  const auto lacks = [&](const doc::Tree& container) {
+    // The next state has only the name of a container that the inputs do not show.
+    return container.find("image") != nullptr &&
+           container.at({"resources", "limits", resource}) == nullptr &&
+           (key.starts_with("limits.") ||
+            container.at({"resources", "requests", resource}) == nullptr);
+  };
+  return (resource == "cpu" || resource == "memory") &&
+         (std::ranges::any_of(doc::items_of(pod.at({"spec", "containers"})), lacks) ||
+          std::ranges::any_of(doc::items_of(pod.at({"spec", "initContainers"})), lacks));
+}
+
+bool has_requests(const doc::Tree* pod) {
+  const QuotaAmounts usage = kube::quota_usage(*pod);
+  return lookup(usage, "requests.cpu") > 0 || lookup(usage, "requests.memory") > 0;
+}
+
+std::string cluster_fact(const plan::Plan& plan, const char* key) {
+  const Value* stated = plan.cluster.find(key);
+  return stated == nullptr || stated->is_null() ? "" : report::value_text(*stated);
+}
+
 class QuotaCheck {
  public:
   /// `end` is null if there is no next state.
   QuotaCheck(const NamespaceUsage& start, const NamespaceUsage* end, plan::Plan& plan)
-      : start_(start), end_(end), plan_(plan) {
+      : start_(start),
+        end_(end),
+        plan_(plan),
+        started_(started_pods(start, end, cluster_fact(plan, "name"))) {
     const plan::Peak extra = plan.totals.extra.value_or(plan::Peak());
     const auto amount = [](std::optional<std::int64_t> value) {
       return static_cast<double>(value.value_or(0));
@@ -129,6 +197,10 @@ class QuotaCheck {
   }
 
   void run(const std::string& name, const Quota& quota) {
+    if (quota.is_for_best_effort && !started_.empty() &&
+        std::ranges::all_of(started_, has_requests))
+      return;
+
     const plan::Totals& totals = plan_.totals;
     const bool starts_pods =
         totals.added > 0 || totals.replaced > 0 || totals.restarted > 0 || totals.recreated > 0;
@@ -138,12 +210,15 @@ class QuotaCheck {
 
     std::vector<std::string> exceeded;
     std::vector<std::string> open;
+    std::vector<std::string> unstated;
     for (const auto& limit : quota.hard) {
       const std::string& key = limit.first;
       const double hard = limit.second;
       if (!counts_pods(key) && !counts_claims(key)) continue;
       const Need need = need_of(name, key);
-      const double used = start_.used(name, key);
+      // Without a status or pods in the inputs, the next state still has the cluster's own pods.
+      const double own = end_ == nullptr || quota.used.contains(key) ? 0 : lookup(end_->sum, key);
+      const double used = std::max(start_.used(name, key), own - need.least);
       // A quota that is already exceeded also rejects a pod that is only recreated.
       const auto exceeds = [&](double more) {
         return (more > 0 || (starts_pods && counts_pods(key))) &&
@@ -156,6 +231,9 @@ class QuotaCheck {
       } else if (exceeds(need.most) || (doubts_usage && need.most > 0)) {
         open.push_back(key);
       }
+
+      const auto lacks = [&](const doc::Tree* pod) { return lacks_amount(*pod, key); };
+      if (starts_pods && std::ranges::any_of(started_, lacks)) unstated.push_back(key);
     }
 
     if (!exceeded.empty()) {
@@ -171,6 +249,12 @@ class QuotaCheck {
     } else if (!open.empty()) {
       plan_.assumptions.push_back(
           {"A-QUOTA", fmt::format("the ResourceQuota {} has enough {}", name, listed(open))});
+    }
+    if (!unstated.empty()) {
+      plan_.assumptions.push_back(
+          {"A-QUOTA", fmt::format("a LimitRange adds {} to the pods, because the ResourceQuota {} "
+                                  "rejects them otherwise",
+                                  listed(unstated), name)});
     }
   }
 
@@ -209,32 +293,106 @@ class QuotaCheck {
   const NamespaceUsage& start_;
   const NamespaceUsage* end_;
   plan::Plan& plan_;
+  ObjectPointers started_;
   QuotaAmounts peak_;
 };
 
+/// A database whose waves also have the findings of the quotas.
+class QuotaBoundDatabase final : public operators::PoolDatabase {
+ public:
+  QuotaBoundDatabase(std::unique_ptr<PoolDatabase> database, InputSet inputs)
+      : database_(std::move(database)), inputs_(std::move(inputs)) {}
+
+  operators::WavePart next_wave(const operators::NameSet& nodes,
+                                const operators::Fates& fates) override {
+    operators::WavePart part = database_->next_wave(nodes, fates);
+    if (!part.margin) return part;
+
+    // A wave stops pods, but may leave it to the roll to count them.
+    auto& restarted = part.drain.totals.restarted;
+    const auto counted = std::exchange(restarted, 1);
+    check_quotas(
+        inputs_, [] { return std::nullopt; }, part.drain);
+    restarted = counted;
+    return part;
+  }
+
+  [[nodiscard]] const operators::DatabaseFacts& facts() const override {
+    return database_->facts();
+  }
+  [[nodiscard]] std::optional<plan::Blocked> obstacle(
+      const operators::NameSet& nodes) const override {
+    return database_->obstacle(nodes);
+  }
+  [[nodiscard]] std::string loss_at_once(const operators::NameSet& nodes) const override {
+    return database_->loss_at_once(nodes);
+  }
+  [[nodiscard]] bool is_fully_replicated() const override {
+    return database_->is_fully_replicated();
+  }
+  [[nodiscard]] std::map<std::string, kube::RecreatedPod> recreated_pods() const override {
+    return database_->recreated_pods();
+  }
+  operators::Survival survival(const operators::Destinations& moved) override {
+    return database_->survival(moved);
+  }
+  void relocate(const operators::Destinations& moved) override { database_->relocate(moved); }
+  void add_final_tolerance(plan::Plan& drain) const override {
+    database_->add_final_tolerance(drain);
+  }
+
+ private:
+  std::unique_ptr<PoolDatabase> database_;
+  InputSet inputs_;
+};
+
+/// Kubernetes also accepts amounts that are too large for a Quantity. They cap nothing.
+bool is_valid_amount(std::string_view text) {
+  const std::size_t unit = std::min(text.find_first_not_of("0123456789."), text.size());
+  return kube::parse_quantity(text) ||
+         (unit > 0 && kube::parse_quantity(fmt::format("0{}", text.substr(unit))));
+}
+
 }  // namespace
+
+Status validate_quotas(const InputSet& inputs) {
+  for (const doc::Tree* object : given_objects("", inputs)) {
+    if (text_at(*object, {"kind"}) != "ResourceQuota") continue;
+    for (const doc::Tree* map : {object->at({"spec", "hard"}), object->at({"status", "used"})}) {
+      for (const auto& [key, amount] : doc::entries_of(map)) {
+        if (is_valid_amount(amount.text())) continue;
+        return fail(
+            fmt::format("{} of the ResourceQuota {}: {}: expected an amount such as 20 or 64Gi",
+                        visible(key), visible(text_at(*object, {"metadata", "name"})),
+                        quoted(amount.text())),
+            amount.place());
+      }
+    }
+  }
+  return {};
+}
 
 void check_quotas(const InputSet& inputs,
                   const std::function<std::optional<operators::NextState>()>& next_state,
                   plan::Plan& plan) {
   if (plan.steps.empty()) return;
-  const Value* stated = plan.cluster.find("namespace");
-  const std::string name_space =
-      stated == nullptr || stated->is_null() ? "" : report::value_text(*stated);
-
-  const ObjectPointers exported = objects_in(name_space, inputs.kube);
-  ObjectPointers all = exported;
-  append_all(all, objects_in(name_space, inputs.current));
-  append_all(all, objects_in(name_space, inputs.desired));
-  const auto quotas = quotas_among(all);
+  const std::string name_space = cluster_fact(plan, "namespace");
+  const auto quotas = quotas_among(given_objects(name_space, inputs));
   if (quotas.empty()) return;
 
-  const NamespaceUsage start(exported);
-  std::optional<NamespaceUsage> end;
-  if (const auto state = next_state())
-    end.emplace(objects_in(name_space, operators::state_inputs(state->files, "", 0).kube));
-  QuotaCheck check(start, end ? &*end : nullptr, plan);
+  const NamespaceUsage start(objects_in(name_space, inputs.kube));
+  const auto state = next_state();
+  const InputSet next = state ? operators::state_inputs(state->files, "", 0) : InputSet();
+  const NamespaceUsage end(objects_in(name_space, next.kube));
+  QuotaCheck check(start, state ? &end : nullptr, plan);
   for (const auto& [name, quota] : quotas) check.run(name, quota);
+}
+
+void check_quotas_of_waves(const InputSet& inputs, operators::Pool& pool) {
+  for (auto& database : pool.databases) {
+    if (!quotas_among(given_objects(database->facts().name_space, inputs)).empty())
+      database = std::make_unique<QuotaBoundDatabase>(std::move(database), inputs);
+  }
 }
 
 }  // namespace ballast::engine

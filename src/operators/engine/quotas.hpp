@@ -11,9 +11,15 @@
 
 namespace ballast::engine {
 
+/// Fails if a quota has an invalid amount, which the other functions would skip.
+Status validate_quotas(const InputSet& inputs);
+
 /// `next_state` is called at most once, and only if a quota applies. It may return none.
 void check_quotas(const InputSet& inputs,
                   const std::function<std::optional<operators::NextState>()>& next_state,
                   plan::Plan& plan);
+
+/// Makes each wave of the pool's database get the same check as a drain.
+void check_quotas_of_waves(const InputSet& inputs, operators::Pool& pool);
 
 }  // namespace ballast::engine
