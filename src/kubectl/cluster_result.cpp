@@ -9,6 +9,7 @@
 #include "kubectl/origins.hpp"
 #include "operators/cli/planner.hpp"
 #include "repository/secrets.hpp"
+#include "repository/text.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 
@@ -40,6 +41,25 @@ void conceal_secrets(Capture& capture) {
     assumption.text = capture.secrets.concealed(assumption.text);
   for (plan::Warning& finding : capture.findings)
     finding.text = capture.secrets.concealed(finding.text);
+}
+
+/// A planner rejects a name with a variable. The rows and the comparison keep the written name.
+void fill_unknown_names(Capture& capture) {
+  for (const Manifest& manifest : capture.manifests) {
+    for (const std::string& name :
+         {object_name(manifest.object), object_namespace(manifest.object)}) {
+      const std::string valid = repo::with_valid_names(name);
+      if (valid == name) continue;
+      for (auto& file : capture.files)
+        file.second = repo::replaced_all(file.second, "\"" + name + "\"", "\"" + valid + "\"");
+      append_once(
+          capture.index.assumptions,
+          {"A-NOT-RENDERED", visible(fmt::format("the plan holds regardless of the value of {}",
+                                                 repo::first_placeholder(name)))});
+    }
+  }
+  capture.index.name = repo::with_valid_names(capture.index.name);
+  capture.index.name_space = repo::with_valid_names(capture.index.name_space);
 }
 
 /// A planner that reads the directory later cannot see the causes of the findings.
@@ -134,6 +154,8 @@ Result<ClusterResult> ask_planner(const Options& options, const Capture& capture
   Capture whole = capture;
   surroundings.add_files(whole, extent);
   conceal_secrets(whole);
+  // A live cluster cannot be found without its name.
+  if (options.is_offline && options.compares()) fill_unknown_names(whole);
   if (Status saved = options.save.empty() ? Status() : save_capture(whole, options.save); !saved)
     return fail(saved.error());
 

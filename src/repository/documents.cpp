@@ -127,17 +127,39 @@ int closeness(const Origin& a, const Origin& b) {
   return static_cast<int>(std::ranges::mismatch(first, second).in1 - first.begin());
 }
 
-Hook hook_of(const Document& document) {
+namespace {
+
+constexpr const char* kArgoHook = "argocd.argoproj.io/hook";
+constexpr const char* kHelmHook = "helm.sh/hook";
+
+std::string deployer_kind_of(const Document& document) {
   const std::vector<Owner>& deployers = document.origin.deployers;
-  const std::string deployer = deployers.empty() ? "" : deployers.back().id.kind;
-  const std::string of_argo = object_annotation(document.object, "argocd.argoproj.io/hook");
-  const std::string of_helm = object_annotation(document.object, "helm.sh/hook");
-  if (deployer == "Kustomization") return Hook::None;
-  if (!of_argo.empty() && of_argo != "Skip" && deployer != "HelmRelease") return Hook::Recreated;
+  return deployers.empty() ? "" : deployers.back().id.kind;
+}
+
+}  // namespace
+
+std::map<std::string, std::string> hook_annotations(const Document& document) {
+  const std::string deployer = deployer_kind_of(document);
+  std::map<std::string, std::string> found;
+  if (deployer == "Kustomization") return found;
+
+  found[kHelmHook] = object_annotation(document.object, kHelmHook);
+  if (deployer != "HelmRelease") found[kArgoHook] = object_annotation(document.object, kArgoHook);
+  std::erase_if(found, [](const auto& entry) { return entry.second.empty(); });
+  return found;
+}
+
+Hook hook_of(const Document& document) {
+  auto annotations = hook_annotations(document);
+  const std::string& of_argo = annotations[kArgoHook];
+  const std::string& of_helm = annotations[kHelmHook];
+  if (!of_argo.empty() && of_argo != "Skip") return Hook::Recreated;
   if (of_helm.empty() || of_helm == "crd-install") return Hook::None;
 
   // Argo CD runs the hooks of an installation in every sync.
-  return has_any(of_helm, deployer == "Application" ? "upgrade install" : "upgrade")
+  return has_any(of_helm,
+                 deployer_kind_of(document) == "Application" ? "upgrade install" : "upgrade")
              ? Hook::Recreated
              : Hook::Once;
 }

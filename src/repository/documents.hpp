@@ -128,7 +128,8 @@ inline bool is_database(const Document& one) { return cluster_kind(one.object) !
 /// Whether it is a HelmRelease, Flux Kustomization, Application or ApplicationSet.
 bool is_deployer(const doc::Tree& object);
 
-/// An annotation counts only if the object's deployer reads it, or is not known.
+/// The object's hook annotations that its deployer reads, or all if the deployer is not known.
+std::map<std::string, std::string> hook_annotations(const Document& document);
 Hook hook_of(const Document& document);
 
 /// One document of a text, before it is parsed.

@@ -194,6 +194,15 @@ class Rendering(Gate):
             self.start({"db.yaml": database(**spec)})
             self.assertEqual(self.gate({"db.yaml": database(2, **spec)}), [3, "tc/shop blocked"], self.text)
 
+    def test_unknown_name_hides_no_danger(self):
+        def shop(stores, metadata):
+            return {"db.yaml": database(stores) | {"metadata": database()["metadata"] | metadata}}
+        for metadata in ({"name": "${N}"}, {"name": "shop-${N}"}, {"namespace": "${N}"}):
+            self.start(shop(3, metadata))
+            row = "tc/" + metadata.get("name", "shop")
+            self.assertEqual(self.gate(shop(2, metadata)), [3, f"{row} blocked"], self.text)
+            self.assertEqual(self.gate(shop(4, metadata)), [2, f"{row} unchecked"], self.text)
+
     def test_variable_that_becomes_unknown(self):
         self.start({"prod/db.yaml": flux("db", "db", postBuild={"substituteFrom": [{"kind": "ConfigMap", "name": "sizes"}]}),
                     "prod/sizes.yaml": thing("ConfigMap", "sizes", data={"STORES": "5"}), "db/db.yaml": database("${STORES}")})
@@ -399,10 +408,14 @@ class Deletion(Gate):
             self.assertEqual(self.gate({"data/templates/db.yaml": annotated(database(), keep | hook)}), result)
         self.start({"argo/root.yaml": application("root", "apps"), "apps/db.yaml": application("db", "db"), "db/db.yaml": database()})
         self.assertEqual(self.gate({"apps/db.yaml": annotated(application("db", "db"), argo)})[0], 3)
-        # Flux's Kustomization knows no hooks, and an old hook is no news.
-        for start in ({"prod/db.yaml": flux("db", "db"), "db/db.yaml": database()}, {"db/db.yaml": annotated(database(), helm)}):
-            self.start(start)
-            self.assertEqual(self.gate({"db/db.yaml": annotated(database(4), helm)}), [2, "tc/shop unchecked"])
+        # Flux's Kustomization knows no hooks.
+        self.start({"prod/db.yaml": flux("db", "db"), "db/db.yaml": database()})
+        self.assertEqual(self.gate({"db/db.yaml": annotated(database(4), helm)}), [2, "tc/shop no-danger"], self.text)
+        # An old hook matters when the cluster is edited.
+        for hook, result in ((helm, [2, "tc/shop unchecked"]), ({"helm.sh/hook": "post-upgrade"}, [3, "tc/shop deleted"]), (argo, [3, "tc/shop deleted"])):
+            self.start({"db/db.yaml": annotated(database(), hook)} | web("red"))
+            self.assertEqual(self.gate({"db/db.yaml": annotated(database(4), hook)}), result)
+            self.assertEqual(self.gate(web("blue")), [0])
 
     def test_release_moves_to_another_namespace(self):
         self.start(chart("db") | {"db/templates/cluster.yaml": database(), "prod/db.yaml": helm_release("db", "db", releaseName="db")})
@@ -717,7 +730,11 @@ class Dependencies(Gate):
         quota = thing("ResourceQuota", "team", "db", spec={"hard": {"pods": "10"}})
         self.start({"db.yaml": [database(), quota]})
         self.assertEqual(self.gate({"db.yaml": [database(4), quota]}), [2, "tc/shop no-danger"])
-        self.assertEqual(self.gate({"db.yaml": [database(14), quota]}), [3, "tc/shop unsafe"])
+        for stores in (14, 8):
+            self.assertEqual(self.gate({"db.yaml": [database(stores), quota]}), [3, "tc/shop unsafe"])
+        self.assertEqual(self.gate({"db.yaml": [database(4), quota | {"spec": {"hard": {"pods": "lots"}}}]}), [1, "tc/shop error"], self.text)
+        self.assertIn("db.yaml:", self.text)
+        self.assertEqual(self.gate({"db.yaml": [database(2), quota | {"spec": {"hard": {"pods": "${N}"}}}]}), [3, "tc/shop blocked"], self.text)
 
     def test_one_of_two_equal_objects_is_removed(self):
         self.start({"db/db.yaml": database(), "db/class.yaml": thing("StorageClass", "fast"), "infra/class.yaml": thing("StorageClass", "fast")})

@@ -99,11 +99,6 @@ Words unfollowed_settings(const doc::Tree& manifest, const SyncOptions& sync) {
         });
       },
       [](const std::string& option) { return "the sync option " + option; });
-  // By default, a hook is deleted and created again in every deployment.
-  for (const char* key : {"helm.sh/hook", "argocd.argoproj.io/hook"}) {
-    if (!object_annotation(manifest, key).empty())
-      found.push_back(fmt::format("the annotation {}", key));
-  }
   if (has_flux_setting(manifest, "force", "enabled"))
     found.emplace_back("kustomize.toolkit.fluxcd.io/force");
   return found;

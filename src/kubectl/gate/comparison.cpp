@@ -174,6 +174,8 @@ bool Comparison::follow_deployers(Manifest& manifest, const Rendering& revision)
                 (!settings.empty() && contains(deployers_, std::pair(&one, Change::AddedOrEdited)));
   }
   append_all(manifest.unfollowed, unfollowed_settings(manifest.object, manifest.sync_options));
+  for (const auto& annotation : repo::hook_annotations(manifest))
+    manifest.unfollowed.push_back("the annotation " + annotation.first);
   return is_edited;
 }
 

@@ -75,6 +75,14 @@ class DesiredReader {
                                           qualified_name(*live))};
         return {};
       }
+      if (live != nullptr && options_.compares() && capture_.is_touched &&
+          repo::hook_of(manifest) == repo::Hook::Recreated) {
+        capture_.unplanned = {Rank::Deleted,
+                              fmt::format("{} is a hook, so every upgrade or sync deletes it with "
+                                          "all pods, and creates it again.",
+                                          qualified_name(*live))};
+        return {};
+      }
       if (!manifest.unfollowed.empty()) {
         capture_.assume(
             "A-SYNC-OPTION",
