@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <span>
 #include <utility>
 
 #include "ballast/core/collect.hpp"
@@ -127,6 +128,7 @@ class PluginRun {
     }
     const int status = cli::worst_status(
         std::array{decide_rows(options_, rows_), decide_rows(options_, warned_rows_)});
+    if (Status used = report_unused(); !used) return fail(used.error());
 
     // All is decided, so the format only chooses how it is shown.
     if (!is_table && results.front() && results.front()->answer) {
@@ -147,6 +149,19 @@ class PluginRun {
     if (Status read = read_clusters(); !read) return fail(read.error());
     return read_pool(options_, captures_, surroundings_,
                      [this](Capture& one) { return complete(one); });
+  }
+
+  /// An unused input may hold the edit, so "no changes" would be a guess.
+  Status report_unused() {
+    const auto is_change = [](const Row& row) {
+      return row.is_touched && row.is_change &&
+             (!row.plan || row.plan->result != plan::Outcome::NoChange);
+    };
+    const bool is_error = !reading_.unused.empty() && options_.command == "plan" &&
+                          std::ranges::none_of(rows_, is_change);
+    for (const Error& error : std::span(reading_.unused).subspan(is_error ? 1 : 0))
+      streams_.err(fmt::format("{}: warning: {}\n", kTool, visible(to_string(error))));
+    return is_error ? fail(reading_.unused.front()) : Status();
   }
 
   [[nodiscard]] bool has_table() const {

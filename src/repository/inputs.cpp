@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <span>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/input.hpp"
@@ -43,6 +44,28 @@ bool has_manifest_files(const fs::path& directory) {
   return false;
 }
 
+bool is_kubernetes_object(const Document& one) {
+  return one.error || one.object.find("kind") != nullptr ||
+         one.object.find("apiVersion") != nullptr;
+}
+
+/// The place of a text that cannot be applied. An empty rendering or List is a valid input.
+std::optional<Place> ignored_part(const Chunk& whole, std::span<const Document> documents) {
+  for (const Document& one : documents) {
+    if (!is_kubernetes_object(one) && one.object.find("spec") != nullptr) return one.object.place();
+  }
+
+  const auto is_content = [](std::string_view line) {
+    line = trimmed(line);
+    return !line.empty() && !line.starts_with('#') && !line.starts_with("---") && line != "[]";
+  };
+  const bool is_list = documents.empty() && has_name(whole.text, "items");
+  if (is_list || std::ranges::any_of(documents, is_kubernetes_object) ||
+      std::ranges::none_of(split(whole.text, '\n'), is_content))
+    return std::nullopt;
+  return Place{whole.file};
+}
+
 /// What the options name for one revision.
 struct Named {
   const Request& options;
@@ -54,6 +77,7 @@ struct Named {
   Words locations{};                ///< the absolute directories of all inputs
   Words skipped{};  ///< the subdirectories with manifests that are not read without -R
   Words values{};   ///< the files of --values that this revision has
+  std::vector<Error> unused{};
   bool has_stream = false;
 
   void add_text(const Chunk& whole, Checkout& checkout, const Rendered& rendered = {}) {
@@ -126,11 +150,22 @@ struct Named {
     return checkout.status();
   }
 
-  Status add_file(const std::string& path) {
+  /// A directory may have other files beside its manifests, so only a named one is reported.
+  Status add_file(const std::string& path, bool is_named) {
     if (Status inside = options.compares() ? check_links(path) : Status(); !inside) return inside;
     const auto text = read_input(path);
     if (!text) return fail(text.error());
-    add_text({*text, path == "-" ? "standard input" : path}, checkouts.front());
+
+    const Chunk whole{*text, path == "-" ? "standard input" : path};
+    const std::size_t known = scope.given.size();
+    add_text(whole, checkouts.front());
+    if (const auto place = ignored_part(whole, std::span(scope.given).subspan(known));
+        place && is_named)
+      unused.push_back(
+          {"this input is ignored, because it is not a Kubernetes object; give the "
+           "cluster's whole manifest, or use --set",
+           *place});
+
     if (std::error_code ignored; path != "-" && fs::is_regular_file(path, ignored)) {
       locations.push_back(directory_of(real_path(path)));
     } else if (!text->empty()) {
@@ -140,7 +175,7 @@ struct Named {
   }
 
   Status add(const std::string& path, bool is_recursive) {
-    if (!is_directory(path)) return add_file(path);
+    if (!is_directory(path)) return add_file(path, true);
     if (!options.release.empty() && has_chart(path)) return add_chart(path);
     locations.push_back(real_path(path));
     if (is_recursive) {
@@ -157,9 +192,30 @@ struct Named {
       if (fs::is_directory(entry, error)) {
         if (has_manifest_files(entry)) skipped.push_back(entry.string());
       } else if (type_of(entry.string()) == FileType::Manifest) {
-        if (Status added = add_file(entry.string()); !added) return added;
+        if (Status added = add_file(entry.string(), false); !added) return added;
       }
     }
+    return {};
+  }
+
+  /// For the new revision. If a directory is its only input, an empty one removes everything.
+  Status add_desired(const std::string& path) {
+    const std::size_t known = scope.given.size();
+    const std::size_t known_skipped = skipped.size();
+    if (Status added = add(path, options.is_recursive); !added) return added;
+    if (!is_directory(path) || has_chart(path) ||
+        (options.files.size() == 1 && options.kustomization.empty()))
+      return {};
+
+    std::error_code ignored;
+    const bool has_effect =
+        options.is_recursive
+            ? !fs::is_empty(path, ignored)
+            : std::ranges::any_of(std::span(scope.given).subspan(known), is_kubernetes_object) ||
+                  (options.compares() && skipped.size() > known_skipped);
+    if (!has_effect)
+      unused.push_back(
+          {"this directory is ignored, because none of its files is a manifest", {path}});
     return {};
   }
 
@@ -198,7 +254,7 @@ Status read_named(const Request& options, Named& base, Named& head) {
 
   if (options.compares()) base.hosts.close();
   for (const std::string& path : options.files) {
-    if (Status added = head.add(path, options.is_recursive); !added) return added;
+    if (Status added = head.add_desired(path); !added) return added;
   }
   if (!options.kustomization.empty()) {
     if (Status added = head.add_kustomization(options.kustomization); !added) return added;
@@ -288,6 +344,9 @@ Result<Inputs> read_inputs(const Request& options, const Kustomizer& kustomize, 
   Named base{options, kustomize, sandbox, hosts, reading.named};
   Named head{options, kustomize, sandbox, hosts, reading.named};
   if (Status read = read_named(options, base, head); !read) return fail(read.error());
+  reading.unused = head.unused;
+  for (const Error& error : base.unused) append_once(reading.unused, error);
+
   const std::string old_root = checkout_root(base, head);
   both.root = checkout_root(head, base);
   for (const auto& [named, root, checkout] :

@@ -92,6 +92,7 @@ struct Reading {
   Revision head;
   std::vector<ObjectChange> changes;
   std::vector<Gap> gaps;
+  std::vector<Error> unused;  ///< what the user has named, but what has no Kubernetes object
   bool has_database = false;  ///< a rendered one, in either revision
   bool has_unrendered_database = false;
 };

@@ -2,6 +2,7 @@
 // hplan: shows, checks, resumes and takes back plans.
 #include "ballast/cli/plan_output.hpp"
 #include "ballast/cli/run_main.hpp"
+#include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/strings.hpp"
@@ -17,6 +18,7 @@
 #include "ballast/core/wrap_width.hpp"
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
+#include "cli/options.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/driver/plan_check.hpp"
@@ -39,6 +41,7 @@ struct Wishes {
   ganeti::cli::Settings settings;  ///< where the snapshot comes from
   cli::PlanOutput output;
   cli::GivenOptions planner_options;  ///< options for the planner of an operator
+  cli::GivenOptions typed;            ///< all options of the command line, without defaults
   int made = 0;                       ///< steps up to this number are said to be made
   bool is_strict = false;             ///< resume: all or nothing
   bool quiet_if_nothing = false;
@@ -86,6 +89,54 @@ std::vector<cli::Option> options_of(Wishes& wishes) {
   return options;
 }
 
+void warn(const std::vector<std::string>& texts, cli::Streams& streams) {
+  for (const std::string& text : texts) streams.err(fmt::format("hplan: warning: {}\n", text));
+}
+
+/// The input of a Ganeti cluster that the option gives, if any.
+std::string ganeti_input(const cli::GivenOption& option) {
+  if (option.name == "snapshot") return "text-data";
+  const auto names = split("text-data ialloc-src luxi master mond-data storage-from", ' ');
+  return contains(names, option.name) ? option.name : "";
+}
+
+/// Reading a pipe here would take its content from the reader.
+bool are_equal_inputs(const cli::GivenOption& a, const cli::GivenOption& b) {
+  const auto is_file = [](const cli::GivenOption& option) {
+    std::error_code ignored;
+    return std::filesystem::is_regular_file(option.value.value_or(""), ignored);
+  };
+  return a.value == b.value ||
+         (is_file(a) && is_file(b) && read_file(*a.value) == read_file(*b.value));
+}
+
+/// A warning for each input that the command does not read. `plan` is null if it reads no cluster.
+/// The planners of the databases report the inputs that they get, but do not use.
+std::vector<std::string> ignored_inputs(const cli::GivenOptions& typed, const std::string& command,
+                                        const plan::Plan* plan) {
+  const bool is_ganeti = plan != nullptr && plan->system == plan::System::Ganeti;
+  std::vector<std::string> texts;
+  for (const cli::GivenOption& option : typed) {
+    const std::string input = ganeti_input(option);
+    if (input.empty() && !is_database_input(option)) continue;
+    // diff applies the other inputs to its snapshots.
+    if (command == "diff" && (input == "mond-data" || input == "storage-from")) continue;
+
+    std::string reason;
+    if (plan == nullptr) {
+      reason = command + " reads only its arguments";
+    } else if (input.empty() == is_ganeti) {
+      reason = is_ganeti ? "the plan is for Ganeti" : "the plan is not for Ganeti";
+    } else if (is_ganeti) {
+      const auto last = std::ranges::find(typed.rbegin(), typed.rend(), input, ganeti_input);
+      if (!are_equal_inputs(option, *last)) reason = option_text(*last) + " replaces it";
+    }
+    if (!reason.empty())
+      texts.push_back(fmt::format("{} is ignored, because {}", option_text(option), reason));
+  }
+  return texts;
+}
+
 bool shares_a_node(const plan::Plan& plan, const ganeti::Cluster& cluster) {
   const auto* nodes = plan.before.get<ValueMap>();
   return nodes == nullptr || nodes->empty() ||
@@ -125,6 +176,8 @@ class Run {
           "hplan: {}: warning: the file was edited after it was written (checksum mismatch)\n",
           file_));
     }
+    warn(ignored_inputs(wishes_.typed, command, command == "show" ? nullptr : &read->plan),
+         streams_);
     if (command == "show") {
       if (!seal_holds_) report::mark_as_edited(read->plan);
       // A plan of another release would otherwise gain or lose keys, and get another checksum.
@@ -237,6 +290,7 @@ class Run {
     }
     const auto today = roll_today(plan, wishes_.planner_options);
     if (!today) return failure(today.error());
+    warn(today->file_warnings, streams_);
     return print_check(plan, today->check.value(), today->plan.value());
   }
 
@@ -257,6 +311,7 @@ class Run {
     if (const Status same = check_same_cluster(plan, today->plan); !same)
       return failure({same.error().message, {file_}});
 
+    warn(today->unused, streams_);
     if (today->may_lack_desired) {
       if (wanted != Replan::Rest) {
         return failure({fmt::format("with these inputs, there is no change to {}. Give the inputs "
@@ -293,8 +348,7 @@ class Run {
       return failure({"a temporary drain ends in the state in which it began", {file_}});
 
     if (level == report::Level::Unsafe) streams_.err(fitted("hplan: warning: " + verdict));
-    for (const std::string& warning : today.state->warnings)
-      streams_.err(fmt::format("hplan: warning: {}\n", warning));
+    warn(today.state->warnings, streams_);
     return cli::write_output(operators::state_stream(today.state->files), wishes_.output, "hplan",
                              streams_);
   }
@@ -388,10 +442,14 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
     streams.err(
         "hplan: warning: --write-state has no effect; use hplan after, or give it to hfdb or "
         "htidb\n");
+  std::vector<std::string> arguments;
+  wishes.typed = cli::scan_options(usage(), options, invocation.words, arguments)
+                     .value_or(cli::GivenOptions());
   wishes.settings.output.format = wishes.output.format;
   wishes.settings.load.counts_once = true;  // as when the plan was saved
   if (words[0] == "diff") {
     if (words.size() == 3) {
+      warn(ignored_inputs(wishes.typed, "diff", nullptr), streams);
       return run_diff(words[1], words[2], wishes.settings, wishes.output, wishes.quiet_if_nothing,
                       streams);
     }

@@ -3,6 +3,7 @@
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/words.hpp"
@@ -98,6 +99,15 @@ void add_operator_options(std::vector<cli::Option>& options, cli::GivenOptions& 
   }
 }
 
+bool is_database_input(const cli::GivenOption& option) {
+  return contains(split("current desired kube nodes pd peer peer-set pvs set status", ' '),
+                  option.name);
+}
+
+std::string option_text(const cli::GivenOption& option) {
+  return "--" + option.name + (option.value ? " " + visible(shell_word(*option.value)) : "");
+}
+
 Error joined_errors(const std::vector<operators::Diagnostic>& errors) {
   return {join(operators::error_lines(errors), "\nhplan: "), {}};
 }
@@ -147,8 +157,12 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
   const bool may_lack_desired =
       !knows_edit && is_idle(answer) &&
       (!is_undo || is_idle((*planner)->answer(*inputs, request_for(false))));
-  return PlanToday{std::move(answer->plan).value(), std::move(answer->check).value(),
-                   may_lack_desired, answer->progress, std::move(answer->state)};
+  return PlanToday{std::move(answer->plan).value(),
+                   std::move(answer->check).value(),
+                   may_lack_desired,
+                   answer->progress,
+                   std::move(answer->state),
+                   engine::unused_warnings(*inputs)};
 }
 
 Result<engine::Response> roll_today(const plan::Plan& saved, const cli::GivenOptions& given) {
@@ -159,7 +173,15 @@ Result<engine::Response> roll_today(const plan::Plan& saved, const cli::GivenOpt
       return saved_database(saved, given, directory, is_fdb);
     });
     if (!pool) return fail(pool.error());
-    return engine::answer_roll(std::move(*pool), {.question = engine::Roll(), .saved = &saved});
+
+    auto today =
+        engine::answer_roll(std::move(*pool), {.question = engine::Roll(), .saved = &saved});
+    for (const cli::GivenOption& other : given) {
+      if (today && is_database_input(other) && other.value != current)
+        today->file_warnings.push_back(fmt::format("{} is ignored, because {} has all inputs",
+                                                   option_text(other), visible(current)));
+    }
+    return today;
   }
 
   if (saved.tool != "hfdb" && saved.tool != "htidb")

@@ -17,6 +17,12 @@ namespace ballast::tools {
 /// outlive the table.
 void add_operator_options(std::vector<cli::Option>& options, cli::GivenOptions& given);
 
+/// Whether the option of hfdb or htidb gives an input or an edit.
+bool is_database_input(const cli::GivenOption& option);
+
+/// The option as a user writes it.
+std::string option_text(const cli::GivenOption& option);
+
 /// The planner of a database with these options, and with its defaults for all others.
 Result<std::unique_ptr<operators::Frontend>> planner_with(bool is_fdb,
                                                           const cli::GivenOptions& given);
@@ -32,6 +38,7 @@ struct PlanToday {
   bool may_lack_desired = false;
   report::StageProgress progress{};
   std::optional<operators::NextState> state{};  ///< none for a plan that leaves no new state
+  std::vector<std::string> unused{};            ///< a warning for each input without an effect
 };
 
 enum class Replan : std::uint8_t { Rest, RestAndState, Undo };

@@ -183,6 +183,81 @@ class MisplacedFiles(WithFiles):
         self.assertIn("status.json", run("hfdb", "status", sample, status, status=0).stdout)
         self.assertIn("status.json", run("hfdb", "status", sample, "--status", sample / "status.json", status, status=0).stderr)
 
+    def test_a_repeated_option_is_reported(self):
+        sample = SAMPLES["hfdb"]
+        saved = write(self.tmp / "plan.json", run("hfdb", "plan", sample, GROW["hfdb"], "--json", status=0).stdout)
+        for option, last in (("--status", sample / "status.json"), ("--current", sample / "cluster.yaml"), ("--current", sample)):
+            start = ["--current", sample] if option == "--status" else []
+            first = write(self.tmp / "first.txt", "" if last.is_dir() else last.read_text() + "\n")
+            equal = f"{last}/" if last.is_dir() else shutil.copy(last, self.tmp / "equal.txt")
+            for words, status in ((["hfdb", "plan"], 1), (["hfdb", "plan", GROW["hfdb"]], 0), (["hfdb", "status"], 0), (["hplan", "check", saved], None)):
+                with self.subTest(words, option=option, last=last):
+                    self.assertIn("first.txt", run(*words, *start, option, first, option, last, status=status).stderr)
+                    self.assertNotIn("ignored", run(*words, *start, option, equal, option, last).stderr)
+
+    def test_a_manifest_in_the_option_of_an_export(self):
+        for tool, option, export in (("htidb", "--kube", "pods.yaml"), ("hfdb", "--kube", "pods.yaml"),
+                                     ("hfdb", "--nodes", "nodes.yaml"), ("hfdb", "--pvs", "volumes.yaml")):
+            with self.subTest(tool=tool, option=option):
+                sample = SAMPLES[tool]
+                self.assertIn("next.yaml", run(tool, "plan", sample, option, self.edited(tool), status=1).stderr)
+                live = yaml.safe_load((sample / "cluster.yaml").read_text())
+                neighbour = manifest(tool) | {"metadata": {"name": "other", "namespace": "db", "uid": "1"}}
+                objects = [live, neighbour, *yaml.safe_load_all((sample / export).read_text())]
+                run(tool, "plan", sample, option, write(self.tmp / "all.yaml", yaml.safe_dump_all(objects)), status=0)
+
+    def test_an_edit_behind_an_unchanged_manifest(self):
+        for tool, sample in SAMPLES.items():
+            same = manifest(tool) | {"spec": yaml.safe_load((sample / "cluster.yaml").read_text())["spec"]}
+            for kind, status in (("wrong-case", 1), ("helm-release", 1), ("overlay", 1), ("secret", 0), ("config-map", 0)):
+                path = write(self.tmp / "both.yaml", yaml.safe_dump(same) + "---\n" + stray_files(tool, random.Random(0))[kind][1])
+                for words in ([path], ["-f", path]):
+                    with self.subTest(words, tool=tool, kind=kind):
+                        self.assertEqual(run(tool, "plan", sample, *words, status=status).stderr.count("both.yaml"), status)
+                self.assertEqual("both.yaml" in run(tool, "plan", sample, GROW[tool], "--then", "-f", path).stderr, status == 1)
+
+    def test_errors_give_advice_that_works(self):
+        for tool, sample in SAMPLES.items():
+            twice = write(self.tmp / "twice.yaml", yaml.safe_dump_all([manifest(tool), manifest(tool) | {"spec": {"version": "1"}}]))
+            self.assertIn("also defined at", run(tool, "plan", sample, "-f", twice, status=1).stderr)
+            self.assertIn("with -f", run(tool, "plan", sample, write(self.tmp / "patch.yaml", "spec: {version: v9}\n"), status=1).stderr)
+        mistyped = write(self.tmp / "new.yaml", yaml.safe_dump(manifest("hfdb") | {"kind": "FDBCluster"}))
+        done = harness.run("kubectl-ballast", "plan", "--offline", "--previous", self.edited("hfdb"), "-f", mistyped, status=1)
+        self.assertIn("mean FoundationDBCluster", " ".join((done.stdout + done.stderr).split()))
+
+    def test_the_plugin_reports_what_it_cannot_apply(self):
+        same = self.edited("htidb")
+        grown = write(self.tmp / "grown.yaml", same.read_text().replace("replicas: 6", "replicas: 7"))
+        (self.tmp / "empty").mkdir()
+
+        def plugin(*files, status):
+            words = [word for file in files for word in ("-f", file)]
+            return harness.run("kubectl-ballast", "plan", "--offline", "--previous", same, *words, status=status).stderr
+        strays = {"patch.yaml": "spec: {tikv: {replicas: 2}}\n", "values.yaml": "tikv: {replicas: 2}\n", "README.md": "# Billing\n\nAsk Ann.\n",
+                  "pd.json": (SAMPLES["htidb"] / "pd.json").read_text(), "empty": {}, "notes": {"values.yaml": "a: b\n"},
+                  "second.yaml": json.dumps(thing("v1", "Secret")) + "\n---\nspec: {paused: true}\n"}
+        for name, content in strays.items():
+            with self.subTest(name):
+                self.assertIn(name, plugin(same, write(self.tmp / name, content), status=1))
+                self.assertIn(name, plugin(grown, self.tmp / name, status=0))
+        for content in (json.dumps(thing("apps/v1", "Deployment")), "---\n# Source: a.yaml\n", '{"apiVersion": "v1", "kind": "List", "items": []}'):
+            self.assertEqual(plugin(same, write(self.tmp / "other.yaml", content), status=0), "")
+
+    def test_hplan_names_what_it_does_not_read(self):
+        sample, release = SAMPLES["htidb"], write(self.tmp / "release.yaml", stray_files("htidb", random.Random(0))["helm-release"][1])
+        saved = write(self.tmp / "plan.json", run("htidb", "plan", sample, GROW["htidb"], "--json", status=0).stdout)
+        inputs = ["--current", sample, "--kube", sample / "pods.yaml", "--kube", sample / "operator.yaml"]
+        for words in (["resume", *inputs, "--kube"], ["after", *inputs, "--kube"], ["check", *inputs, "-t"], ["show", "-f"], ["show", "--current"],
+                      ["diff", saved, "--current"]):
+            with self.subTest(words):
+                self.assertEqual(run("hplan", *words, release, saved, status=0).stderr.count("release.yaml"), 1)
+
+        snapshot = harness.ROOT / "data/ganeti/office.data"
+        write(saved, harness.run("hbal", "-t", snapshot, "--json").stdout)
+        for option in ("-t", "--snapshot", "--current"):
+            self.assertIn("release.yaml", harness.run("hplan", "check", option, release, "-t", snapshot, saved).stderr)
+        self.assertEqual(harness.run("hplan", "check", "-t", shutil.copy(snapshot, self.tmp), "-t", snapshot, saved).stderr, "")
+
     def test_a_manifest_that_was_found_is_named(self):
         for tool, sample in SAMPLES.items():
             directory = shutil.copytree(sample, self.tmp / tool)

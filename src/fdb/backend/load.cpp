@@ -296,6 +296,10 @@ class Loader {
                                               const std::vector<Tree*>& named) const {
     const auto name_of = [](const Tree* object) { return text_at(*object, {"metadata", "name"}); };
     if (named.size() > 1) {
+      if (name_of(named[0]) == name_of(named[1]) &&
+          is_in(*named[0], text_at(*named[1], {"metadata", "namespace"})))
+        return fmt::format("this FoundationDBCluster is also defined at {}; keep only one",
+                           to_string(named[0]->place()));
       return fmt::format("found {} FoundationDBClusters; select one with {}", named.size(),
                          name_of(named[0]) == name_of(named[1]) ? "--namespace" : "--name");
     }

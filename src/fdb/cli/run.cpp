@@ -2,6 +2,7 @@
 // The program hfdb and the library, which both ask fdb/engine.
 #include "ballast/fdb/cli/run.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/fdb.hpp"
 #include "fdb/cli/present.hpp"
 #include "fdb/cli/settings.hpp"
@@ -16,8 +17,15 @@ class FdbFrontend final : public operators::Frontend {
 
   [[nodiscard]] operators::Program program() const override { return kProgram; }
   [[nodiscard]] cli::Usage usage() const override { return fdb::usage(); }
-  cli::OptionTable rows() override { return option_rows(settings_); }
   Settings& settings() override { return settings_; }
+
+  cli::OptionTable rows() override {
+    cli::OptionTable table = option_rows(settings_);
+    cli::Option& status = find_by(table, "status", &cli::TableRow::id)->option;
+    status =
+        cli::Binding{status}.then([this] { statuses_.push_back(*settings_.load.status); }).option;
+    return table;
+  }
 
   [[nodiscard]] engine::Answer answer(const engine::InputSet& inputs,
                                       const engine::Request& request) const override {
@@ -31,15 +39,14 @@ class FdbFrontend final : public operators::Frontend {
   }
 
   [[nodiscard]] operators::InputFiles files() const override {
-    operators::InputFiles files{.desired = settings_.desired,
-                                .kube = settings_.kube,
-                                .nodes = settings_.nodes,
-                                .volumes = settings_.volumes,
-                                .peers = settings_.peers,
-                                .is_fdb = true};
-    if (!settings_.current.empty()) files.current = {settings_.current.back()};
-    if (settings_.load.status) files.responses = {*settings_.load.status};
-    return files;
+    return {.current = settings_.current,
+            .desired = settings_.desired,
+            .kube = settings_.kube,
+            .nodes = settings_.nodes,
+            .volumes = settings_.volumes,
+            .responses = statuses_,
+            .peers = settings_.peers,
+            .is_fdb = true};
   }
 
   [[nodiscard]] operators::Directories directories() const override {
@@ -94,6 +101,7 @@ class FdbFrontend final : public operators::Frontend {
   }
 
   Settings settings_;
+  std::vector<std::string> statuses_;  ///< the released Settings keep only the last --status
 };
 
 operators::Answer answer_to(const std::string& command, FdbFrontend& frontend,

@@ -31,17 +31,18 @@ struct MeantType {
   std::size_t distance = std::string::npos;
 };
 
-/// The planned kind whose name is closest, regardless of case.
-MeantType nearest_type(const std::string& kind) {
+/// The planned kind whose name is closest, regardless of case. A `group` limits the choice.
+MeantType nearest_type(const std::string& kind, std::string_view group = {}) {
   MeantType best;
   const auto consider = [&](const ClusterKind& cluster, std::string_view known) {
     const std::size_t distance = edit_distance(lower_case(kind), lower_case(known));
     if (distance < best.distance) best = {&cluster, known, distance};
   };
   for (const ClusterKind& cluster : kClusterKinds) {
+    if (!group.empty() && cluster.group != group) continue;
     consider(cluster, cluster.kind);
     if (cluster.owner != Operator::TidbV2) continue;
-    for (const std::string_view group : kGroupKinds) consider(cluster, group);
+    for (const std::string_view known : kGroupKinds) consider(cluster, known);
   }
   return best;
 }
@@ -74,11 +75,15 @@ bool is_near_miss(const doc::Tree& object, const MeantType& meant) {
 std::optional<Error> identity_error(const doc::Tree& object) {
   const std::string kind = text_at(object, {"kind"});
   const std::string version = text_at(object, {"apiVersion"});
-  const MeantType meant = nearest_type(kind);
+  MeantType meant = nearest_type(kind);
   if (!is_near_miss(object, meant)) {
     if (cluster_kind(object) == nullptr || !object_name(object).empty()) return std::nullopt;
     return Error{"metadata.name is missing", object.place()};
   }
+
+  // An operator's exact API group says more than a kind that is only similar.
+  const MeantType of_group = nearest_type(kind, version.substr(0, version.find('/')));
+  if (meant.distance > 0 && of_group.cluster != nullptr) meant = of_group;
   const char* key = kind == meant.kind ? "apiVersion" : "kind";
   const doc::Tree* value = object.find(key);
   if (value == nullptr) return Error{fmt::format("{} is missing", key), object.place()};

@@ -104,6 +104,7 @@ InputSet Frontend::with_later_stages(InputSet inputs) const {
     if (files().is_fdb) reader.keep_last(stage.desired, inputs.unused);
     const auto manifests =
         mapped(stage.desired, [&](const std::string& path) { return reader.source(path); });
+    add_ignored_edits(manifests, inputs.unused);
     inputs.later_stages.push_back({manifests, stage.sets, stage.peer_sets});
   }
   return inputs;

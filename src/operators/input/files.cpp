@@ -209,8 +209,8 @@ class FileSorter {
       if (is_desired || (is_manifest && !is_response(object))) list = &SavedInput::desired;
       if (list == nullptr)
         return fail(
-            "this is not an input that Ballast knows; leave the file out, or give it with its "
-            "option",
+            "this is not an input that Ballast knows; give a patch with -f, and any other input "
+            "with its option, or leave the file out",
             object.place());
       append_once(found_.*list, file);
       if (list == &SavedInput::current && !is_cluster) {
@@ -333,7 +333,30 @@ std::optional<std::int64_t> time_of_exports(const InputFiles& files) {
   return newest;
 }
 
+/// The readers report a source that cannot be parsed.
+std::vector<doc::Tree> manifests_in(const Sources& sources) {
+  std::vector<doc::Tree> objects;
+  std::vector<Remark> repeated_keys;
+  for (const Source& source : sources) {
+    if (const auto& documents = source.manifests(repeated_keys))
+      append_all(objects, kube::flatten_lists(*documents));
+  }
+  return objects;
+}
+
 }  // namespace
+
+void add_ignored_edits(const Sources& manifests, std::vector<Error>& unused) {
+  // htidb reads a desired group even without its apiVersion.
+  const auto is_abridged_group = [](const doc::Tree& object) {
+    return object.find("apiVersion") == nullptr && text_at(object, {"kind"}).ends_with("Group");
+  };
+  for (const Source& manifest : manifests) {
+    std::vector<doc::Tree> objects = manifests_in({manifest});
+    std::erase_if(objects, is_abridged_group);
+    if (auto ignored = ignored_edit(objects)) append_once(unused, std::move(*ignored));
+  }
+}
 
 Provenance provenance_of(const std::string& manifest) {
   const std::filesystem::path file(manifest);
@@ -387,9 +410,11 @@ void InputReader::keep_last(std::vector<std::string>& paths, std::vector<Error>&
   while (paths.size() > 1) {
     const Source& first = source(paths.front());
     const Source& last = source(paths.back());
-    if (first.text() != last.text()) {
+    std::error_code ignored;
+    if (first.text() != last.text() &&
+        !std::filesystem::equivalent(paths.front(), paths.back(), ignored)) {
       unused.push_back(
-          {fmt::format("this file is ignored, because {} replaces it", visible(last.name())),
+          {fmt::format("this input is ignored, because {} replaces it", visible(last.name())),
            {first.name()}});
     }
     paths.erase(paths.begin());
@@ -554,7 +579,7 @@ Result<InputSet> InputReader::from_arguments(InputFiles files) {
 
   auto inputs = read(files);
   if (!inputs) return inputs;
-  append_all(inputs->unused, sorter.unused());
+  for (const Error& error : sorter.unused()) append_once(inputs->unused, error);
   append_all(inputs->assumptions, sorter.assumptions());
   const auto add_named = [&](InputSet& cluster) {
     for (const InputRole& role : input_roles(files)) {
@@ -601,10 +626,29 @@ Result<InputSet> InputReader::from_options(const InputFiles& files) {
   return with_peers(from_files(files), files);
 }
 
+/// For the options that take exports of other objects than the cluster.
+void InputReader::add_ignored_exports(const InputFiles& files, InputSet& inputs) {
+  Sources manifests = inputs.current;
+  append_all(manifests, inputs.desired);
+  for (const InputSet& peer : inputs.peers) append_all(manifests, peer.current);
+
+  for (const auto* paths : {&files.kube, &files.nodes, &files.volumes}) {
+    for (const std::string& path : *paths) {
+      const auto objects =
+          kube::flatten_lists(source(path).documents().value_or(std::vector<doc::Tree>()));
+      auto ignored = ignored_objects(objects, files.is_fdb);
+      if (!ignored && std::ranges::any_of(objects, is_cluster_object))
+        ignored = misplaced_cluster(objects, manifests_in(manifests));
+      if (ignored) append_once(inputs.unused, std::move(*ignored));
+    }
+  }
+}
+
 Result<InputSet> InputReader::read(const InputFiles& given) {
   InputFiles files = given;
   std::vector<Error> unused;
   if (files.is_fdb) {
+    keep_last(files.current, unused);
     keep_last(files.desired, unused);
     keep_last(files.responses, unused);
   }
@@ -615,17 +659,12 @@ Result<InputSet> InputReader::read(const InputFiles& given) {
     }
   }
 
-  for (const std::string& path : files.kube) {
-    const auto objects =
-        kube::flatten_lists(source(path).documents().value_or(std::vector<doc::Tree>()));
-    if (auto ignored = ignored_objects(objects, files.is_fdb))
-      unused.push_back(std::move(*ignored));
-  }
-
   auto inputs = files.arguments.empty() ? from_options(files) : from_arguments(files);
   if (!inputs) return inputs;
   // from_arguments() calls this function again, with the same options.
   for (Error& error : unused) append_once(inputs->unused, std::move(error));
+  add_ignored_edits(inputs->desired, inputs->unused);
+  add_ignored_exports(files, *inputs);
   return inputs;
 }
 

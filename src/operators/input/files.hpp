@@ -67,6 +67,7 @@ class InputReader {
   void keep_last(std::vector<std::string>& paths, std::vector<Error>& unused);
 
  private:
+  void add_ignored_exports(const InputFiles& files, InputSet& inputs);
   Result<InputSet> from_options(const InputFiles& files);
   InputSet from_files(const InputFiles& files);
   InputSet from_capture(InputFiles files, SavedInput index, const std::string& directory);
@@ -78,6 +79,9 @@ class InputReader {
 
   std::map<std::string, Source> sources_;
 };
+
+/// Adds the objects of desired manifests that may hold the edit, but that no planner reads.
+void add_ignored_edits(const Sources& manifests, std::vector<Error>& unused);
 
 Provenance provenance_of(const std::string& manifest);
 

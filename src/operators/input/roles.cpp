@@ -133,6 +133,21 @@ bool may_concern_cluster(const doc::Tree& object) {
                        "-pd -peer -pump -scheduling -ticdc -tidb -tiflash -tikv -tiproxy -tso");
 }
 
+bool is_deployer_manifest(const doc::Tree& object) {
+  const std::string kind = text_at(object, {"kind"});
+  return !is_exported(object) && (kind == "HelmRelease" || kind == "Kustomization" ||
+                                  (kind.starts_with("Application") &&
+                                   text_at(object, {"apiVersion"}).starts_with("argoproj.io/")));
+}
+
+bool are_namesakes(const doc::Tree& a, const doc::Tree& b) {
+  const std::string first = text_at(a, {"metadata", "namespace"});
+  const std::string second = text_at(b, {"metadata", "namespace"});
+  return text_at(a, {"kind"}) == text_at(b, {"kind"}) &&
+         text_at(a, {"metadata", "name"}) == text_at(b, {"metadata", "name"}) &&
+         (first.empty() || second.empty() || first == second);
+}
+
 Error ignored_because(const doc::Tree& object, std::string_view reason) {
   return {
       fmt::format("{} is ignored, because {}",
@@ -206,8 +221,33 @@ std::optional<Error> mistyped_cluster(std::span<const doc::Tree> documents) {
   return std::nullopt;
 }
 
-std::optional<Error> ignored_objects(std::span<const doc::Tree> documents, bool is_fdb) {
+std::optional<Error> ignored_edit(std::span<const doc::Tree> documents) {
   if (auto mistyped = mistyped_cluster(documents)) return mistyped;
+
+  const doc::Tree* deployer = find_where(documents, is_deployer_manifest);
+  if (deployer == nullptr) return std::nullopt;
+  return ignored_because(
+      *deployer, "it is not part of the cluster; to plan an edit, give the cluster's own manifest");
+}
+
+std::optional<Error> misplaced_cluster(std::span<const doc::Tree> documents,
+                                       std::span<const doc::Tree> planned) {
+  for (const doc::Tree& object : documents) {
+    if (!is_cluster_object(object)) continue;
+    const auto is_namesake = [&](const doc::Tree& one) { return are_namesakes(one, object); };
+    const auto is_repeated = [&](const doc::Tree& one) {
+      return is_namesake(one) && doc::value_at(one, {"spec"}) == doc::value_at(object, {"spec"});
+    };
+    // The export of a namespace also has its other clusters.
+    const bool is_neighbour = is_exported(object) && std::ranges::none_of(planned, is_namesake);
+    if (!is_neighbour && std::ranges::none_of(planned, is_repeated))
+      return ignored_because(object, "this option reads no cluster; give a new manifest with -f");
+  }
+  return std::nullopt;
+}
+
+std::optional<Error> ignored_objects(std::span<const doc::Tree> documents, bool is_fdb) {
+  if (auto edit = ignored_edit(documents)) return edit;
 
   const auto serves = [&](const doc::Tree& document) { return serves_planner(document, is_fdb); };
   const doc::Tree* ignored = find_where(documents, [&](const auto& one) { return !serves(one); });

@@ -33,6 +33,12 @@ bool serves_planner(const doc::Tree& document, bool is_fdb);
 
 /// The complaint about an object that seems to be meant as a cluster, but has a mistyped kind.
 std::optional<Error> mistyped_cluster(std::span<const doc::Tree> documents);
+/// Likewise, or about a deployer's object, whose values or patches may hold the edit.
+std::optional<Error> ignored_edit(std::span<const doc::Tree> documents);
+/// The complaint about a cluster's manifest in an export of other objects, unless it repeats one of
+/// the `planned` objects.
+std::optional<Error> misplaced_cluster(std::span<const doc::Tree> documents,
+                                       std::span<const doc::Tree> planned);
 /// The complaint about a file that the user has named, if its objects do not serve the planner.
 std::optional<Error> ignored_objects(std::span<const doc::Tree> documents, bool is_fdb);
 

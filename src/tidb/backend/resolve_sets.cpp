@@ -82,13 +82,21 @@ class Resolver {
         mains.push_back(&object);
     }
     if (mains.size() == 1) return mains.front();
-    errors_.add("E010", "-",
-                mains.empty() ? nothing_asked_for()
-                : object_name_of(*mains[0]) == object_name_of(*mains[1])
-                    ? "several TidbClusters have this name; select one with --namespace"
-                    : "there are several clusters; select one with --name",
+    errors_.add("E010", "-", mains.empty() ? nothing_asked_for() : ambiguity(*mains[0], *mains[1]),
                 mains.empty() ? side_.objects.front().place() : mains[1]->place());
     return nullptr;
+  }
+
+  static std::string ambiguity(const Tree& first, const Tree& second) {
+    if (object_name_of(first) != object_name_of(second))
+      return "there are several clusters; select one with --name";
+
+    const std::string one = namespace_of_object(first);
+    const std::string other = namespace_of_object(second);
+    if (!one.empty() && !other.empty() && one != other)
+      return "several TidbClusters have this name; select one with --namespace";
+    return fmt::format("this TidbCluster is also defined at {}; keep only one",
+                       to_string(first.place()));
   }
 
   bool is_asked_for(const Tree& object) const {
