@@ -297,55 +297,6 @@ class QuotaCheck {
   QuotaAmounts peak_;
 };
 
-/// A database whose waves also have the findings of the quotas.
-class QuotaBoundDatabase final : public operators::PoolDatabase {
- public:
-  QuotaBoundDatabase(std::unique_ptr<PoolDatabase> database, InputSet inputs)
-      : database_(std::move(database)), inputs_(std::move(inputs)) {}
-
-  operators::WavePart next_wave(const operators::NameSet& nodes,
-                                const operators::Fates& fates) override {
-    operators::WavePart part = database_->next_wave(nodes, fates);
-    if (!part.margin) return part;
-
-    // A wave stops pods, but may leave it to the roll to count them.
-    auto& restarted = part.drain.totals.restarted;
-    const auto counted = std::exchange(restarted, 1);
-    check_quotas(
-        inputs_, [] { return std::nullopt; }, part.drain);
-    restarted = counted;
-    return part;
-  }
-
-  [[nodiscard]] const operators::DatabaseFacts& facts() const override {
-    return database_->facts();
-  }
-  [[nodiscard]] std::optional<plan::Blocked> obstacle(
-      const operators::NameSet& nodes) const override {
-    return database_->obstacle(nodes);
-  }
-  [[nodiscard]] std::string loss_at_once(const operators::NameSet& nodes) const override {
-    return database_->loss_at_once(nodes);
-  }
-  [[nodiscard]] bool is_fully_replicated() const override {
-    return database_->is_fully_replicated();
-  }
-  [[nodiscard]] std::map<std::string, kube::RecreatedPod> recreated_pods() const override {
-    return database_->recreated_pods();
-  }
-  operators::Survival survival(const operators::Destinations& moved) override {
-    return database_->survival(moved);
-  }
-  void relocate(const operators::Destinations& moved) override { database_->relocate(moved); }
-  void add_final_tolerance(plan::Plan& drain) const override {
-    database_->add_final_tolerance(drain);
-  }
-
- private:
-  std::unique_ptr<PoolDatabase> database_;
-  InputSet inputs_;
-};
-
 /// Kubernetes also accepts amounts that are too large for a Quantity. They cap nothing.
 bool is_valid_amount(std::string_view text) {
   const std::size_t unit = std::min(text.find_first_not_of("0123456789."), text.size());
@@ -390,8 +341,14 @@ void check_quotas(const InputSet& inputs,
 
 void check_quotas_of_waves(const InputSet& inputs, operators::Pool& pool) {
   for (auto& database : pool.databases) {
-    if (!quotas_among(given_objects(database->facts().name_space, inputs)).empty())
-      database = std::make_unique<QuotaBoundDatabase>(std::move(database), inputs);
+    if (quotas_among(given_objects(database->facts().name_space, inputs)).empty()) continue;
+    database->further_check = [inputs](plan::Plan& drain) {
+      // A wave stops pods, but may leave it to the roll to count them.
+      const auto restarted = std::exchange(drain.totals.restarted, 1);
+      check_quotas(
+          inputs, [] { return std::nullopt; }, drain);
+      drain.totals.restarted = restarted;
+    };
   }
 }
 

@@ -164,7 +164,9 @@ JudgedOutage OutageJudge::judge(const NameSet& nodes) {
     if (own.empty() && !settings_.is_drain) continue;
 
     Aftermath& aftermath = aftermaths[database];
-    WavePart part = pool_.databases[database]->next_wave(own, aftermath.fates);
+    PoolDatabase& model = *pool_.databases[database];
+    WavePart part = model.next_wave(own, aftermath.fates);
+    if (model.further_check && part.margin) model.further_check(part.drain);
     judge_aftermath(aftermath, part.drain);
     judge::judge_wave(facts.diagnosis,
                       {own, part.fails_over, settings_.is_drain && settings_.allows_unsafe},

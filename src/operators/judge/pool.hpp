@@ -2,6 +2,7 @@
 // The nodes of a Kubernetes cluster with the databases on them, as drains and rolls see them.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -72,6 +73,9 @@ class PoolDatabase {
   virtual void relocate(const Destinations& moved) = 0;
   /// Gives a judged drain the fault tolerance with which it ends.
   virtual void add_final_tolerance(plan::Plan& drain) const = 0;
+
+  /// For what only the database's inputs show, such as quotas. It may be empty.
+  std::function<void(plan::Plan& drain)> further_check;
 };
 
 /// A database that no planner could load.
