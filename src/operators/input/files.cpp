@@ -489,7 +489,7 @@ Result<InputSet> InputReader::from_directory(InputFiles files) {
   }
 
   const bool supplies_desired =
-      files.desired.empty() && !found->desired.empty() && files.takes_desired;
+      !is_capture && files.desired.empty() && !found->desired.empty() && files.takes_desired;
   if (!is_capture) fill_absent_options(*found, files);
   InputSet inputs = is_capture ? from_capture(files, *found, directory) : from_files(files);
   split_mixed_files(inputs);

@@ -255,7 +255,9 @@ std::optional<Error> ignored_objects(std::span<const doc::Tree> documents, bool 
   // if a rendering lacks the database, a budget or a PVC in it is not what the user wants planned.
   const auto is_purpose = [&](const doc::Tree& document) {
     const FileList list = list_for(document);
-    return serves(document) && (is_exported(document) || deploys_operator(document) ||
+    // An abridged export may have lost its status, but a rendering has no owners.
+    const bool has_owner = document.at({"metadata", "ownerReferences"}) != nullptr;
+    return serves(document) && (is_exported(document) || has_owner || deploys_operator(document) ||
                                 (list != &SavedInput::kube && list != &SavedInput::volumes));
   };
   if (ignored == nullptr || std::ranges::any_of(documents, is_purpose)) return std::nullopt;
