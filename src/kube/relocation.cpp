@@ -109,13 +109,13 @@ std::vector<Eviction> Relocator::drain(const std::set<std::string>& nodes, bool 
 
   // The pods compete for the free capacity in no fixed order. Those with volumes do the most harm
   // by moving, so they come first, and each other strategy starts with another pod.
-  std::ranges::stable_partition(unbound, [&](const Eviction* eviction) {
+  std::stable_partition(unbound.begin(), unbound.end(), [&](const Eviction* eviction) {
     return !shared_->pods[eviction->pod].rules->claims.empty();
   });
-  if (!unbound.empty())
-    std::ranges::rotate(
-        unbound, unbound.begin() +
-                     static_cast<std::ptrdiff_t>((strategy_ - kFirstPlausible) % unbound.size()));
+  if (!unbound.empty()) {
+    const auto first = static_cast<std::ptrdiff_t>((strategy_ - kFirstPlausible) % unbound.size());
+    std::rotate(unbound.begin(), unbound.begin() + first, unbound.end());
+  }
 
   // A node that somebody else has cordoned stays so.
   std::vector<std::size_t> drained;
