@@ -38,6 +38,7 @@ FILES = {
 }
 FDB = "--current data/fdb/density/cluster.yaml --status data/fdb/density/status.json --now 2026-11-28T12:00:00Z"
 TIDB = "--current data/tidb/figures/values-fig5.yaml --now 2026-11-28T12:00:00Z"
+HALL = "--current data/fdb/halls/hall-a.yaml --now 2026-11-28T12:00:00Z"
 STATE = "data/tidb/state/fig5-healthy"
 # The command line to which an option is added. "TOOL OPTION" takes precedence over "TOOL".
 COMMANDS = {
@@ -55,10 +56,13 @@ COMMANDS = {
     "hspace dates": "--forecast c.data c.data --json",
     "hsqueeze": "-t c.data --json",
     "hplan": "check -t c.data 1.plan",
+    **{f"hplan {name}": f"resume tidb.plan {TIDB} --json" for name in ("set", "kube", "pd")},
+    "hplan peer": f"resume hall.plan {HALL} --json",
+    "hplan peer-set": f"resume hall.plan {HALL} --peer data/fdb/halls/hall-b.yaml --json",
     "hfdb": f"plan {FDB} --json",
     "hfdb goal": "plan --current data/fdb/density --nodes nodes.json --json",
-    "hfdb peer": "plan --current data/fdb/halls/hall-a.yaml --now 2026-11-28T12:00:00Z --json",
-    "hfdb peer-set": "plan --current data/fdb/halls/hall-a.yaml --peer data/fdb/halls/hall-b.yaml --now 2026-11-28T12:00:00Z --json",
+    "hfdb peer": f"plan {HALL} --json",
+    "hfdb peer-set": f"plan {HALL} --peer data/fdb/halls/hall-b.yaml --json",
     **{f"hfdb {name}": f"drain {FDB} --kube data/fdb/density/pods.json --json" for name in ("node", "zone", "class", "condition")},
     "hfdb node-label": f"drain {FDB} --kube data/fdb/density/pods.json --nodes nodes.json --json",
     "htidb": f"plan {TIDB} --json",
@@ -148,6 +152,8 @@ def main():
 
         for plan, instance in (("1.plan", "shop"), ("2.plan", "wiki")):
             run("hbal", ["-t", "c.data", "--select-instances", instance, "--save-plan", plan])
+        run("htidb", f"plan {TIDB} --set tikv.replicas=6 --save-plan tidb.plan".split())
+        run("hfdb", f"plan {HALL} --set processCounts.storage=7 --save-plan hall.plan".split())
         for tool in (name for name in COMMANDS if " " not in name):
             options = list_options(run(tool, ["--help"])[1])
             if not options:
