@@ -148,6 +148,9 @@ bool are_namesakes(const doc::Tree& a, const doc::Tree& b) {
          (first.empty() || second.empty() || first == second);
 }
 
+constexpr std::string_view kNotOfCluster =
+    "it is not part of the cluster; to plan an edit, give the cluster's own manifest";
+
 Error ignored_because(const doc::Tree& object, std::string_view reason) {
   return {
       fmt::format("{} is ignored, because {}",
@@ -226,8 +229,7 @@ std::optional<Error> ignored_edit(std::span<const doc::Tree> documents) {
 
   const doc::Tree* deployer = find_where(documents, is_deployer_manifest);
   if (deployer == nullptr) return std::nullopt;
-  return ignored_because(
-      *deployer, "it is not part of the cluster; to plan an edit, give the cluster's own manifest");
+  return ignored_because(*deployer, kNotOfCluster);
 }
 
 std::optional<Error> misplaced_cluster(std::span<const doc::Tree> documents,
@@ -261,8 +263,7 @@ std::optional<Error> ignored_objects(std::span<const doc::Tree> documents, bool 
                                 (list != &SavedInput::kube && list != &SavedInput::volumes));
   };
   if (ignored == nullptr || std::ranges::any_of(documents, is_purpose)) return std::nullopt;
-  return ignored_because(
-      *ignored, "it is not part of the cluster; to plan an edit, give the cluster's own manifest");
+  return ignored_because(*ignored, kNotOfCluster);
 }
 
 bool has_other_ending(const std::string& file) {
