@@ -202,7 +202,6 @@ Fullest fullest_of(const Cluster& cluster, const State& state, const Part& part,
   return found;
 }
 
-/// "memory: n2 has 70.3 %"
 struct LimitedResource {
   std::string_view name;
   std::optional<double> Thresholds::*limit;
@@ -215,6 +214,7 @@ constexpr auto kLimitedResources = std::to_array<LimitedResource>({
     {"cpu", &Thresholds::cpu, &NodeShares::cpu},
 });
 
+/// "memory 70.3 % on n2"
 std::string fullest_text(const Cluster& cluster, const State& state, const Part& part,
                          const Thresholds& thresholds) {
   std::vector<std::string> parts;
