@@ -44,7 +44,7 @@ ballast_library(tidb_backend tidb/backend ballast_tidb_model ballast_operators_i
 ballast_library(tidb_simulation tidb/simulation ballast_tidb_model ballast_operators_rules ballast_operators_judge)
 ballast_library(tidb_checks tidb/checks ballast_tidb_simulation ballast_tidb_backend ballast_operators_judge)
 ballast_library(tidb_state tidb/state ballast_tidb_checks ballast_operators_state)
-ballast_library(tidb_engine tidb/engine ballast_tidb_state ballast_operators_engine)
+ballast_library(tidb_engine tidb/engine ballast_tidb_state ballast_operators_engine nlohmann_json::nlohmann_json)
 ballast_library(tidb_cli tidb/cli ballast_tidb_engine ballast_operators_cli)
 
 ballast_library(repository repository ballast_kube yaml-cpp)

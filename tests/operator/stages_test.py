@@ -286,7 +286,7 @@ class Fdb(Stages):
 
     def test_an_upgrade_goes_alone(self):
         route = self.route(ORDERS, "--set=version=7.4.5", "--set=storageServersPerPod=2")
-        self.assertEqual(assignments(route), [["storageServersPerPod=2"], ["version=7.4.5"]])
+        self.assertEqual(assignments(route), [["version=7.4.5"], ["storageServersPerPod=2"]])
 
     def test_localities_come_first(self):
         inputs = self.write(hosts=12, data_pods=9, voters=9, is_unified=True, has_zone_rule=True)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Workarounds for a block.
-#include "ballast/fdb/checks/remedies.hpp"
+#include "fdb/checks/remedies.hpp"
 
 #include <fmt/format.h>
 
@@ -20,8 +20,8 @@
 
 namespace ballast::fdb {
 
-// Each remedy is planned again, alone, on top of the user's edit; the first that is not blocked
-// wins, and alternatives that are not blocked either stand beside it.
+// The programs leave the choice among the lines of the table to the engine. The released
+// find_remedies() has only the model, so it simulates each line and keeps those that end the block.
 
 namespace {
 
@@ -61,10 +61,7 @@ operators::Tried<plan::Remedy> try_out(const RemedyContext& context, const Remed
     if (fits || !working) working = number;
     if (fits) break;
   }
-  if (working)
-    return {{edit.counts ? with_number({remedy.text}, *working).front() : remedy.text,
-             with_number(edit.set, *working), with_number(edit.commands, *working)},
-            true};
+  if (working) return {operators::worded(numbered(edit, *working)), true};
   if (const auto at = remedy.text.find("{} "); edit.counts && at != std::string::npos)
     remedy.text.erase(at, 3);
   remedy.text += edit.counts
@@ -81,6 +78,14 @@ operators::Tried<plan::Remedy> try_out(const RemedyContext& context, const Remed
 }
 
 }  // namespace
+
+operators::Remedy numbered(const RemedyEdit& edit, int number) {
+  operators::Remedy remedy = edit;
+  if (edit.counts) remedy.text = with_number({edit.text}, number).front();
+  remedy.set = with_number(edit.set, number);
+  remedy.commands = with_number(edit.commands, number);
+  return remedy;
+}
 
 RemedyEdit advice(std::string text, plan::Loss loss) {
   RemedyEdit edit;

@@ -184,9 +184,9 @@ class Table : RemedyContext {
     if (model != nullptr) {
       RemedyEdit& edit = edits_.emplace_back(
           advice("add capacity: {} more of the nodes like " + model->name, Loss::Effort));
-      edit.apply = [model](Trial& trial, int count) {
-        add_new_nodes(kube::nodes_like(*model, *trial.snapshot.scheduling,
-                                       {{kube::availability_zone(model->labels), count}}),
+      edit.apply = [node = *model](Trial& trial, int count) {
+        add_new_nodes(kube::nodes_like(node, *trial.snapshot.scheduling,
+                                       {{kube::availability_zone(node.labels), count}}),
                       trial.snapshot);
       };
       edit.counts = edit.is_alternative = true;

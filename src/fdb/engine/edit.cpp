@@ -23,7 +23,6 @@ operators::SpreadAdvice judge_scheduler(
   const auto plan_of_strategy = [&](std::uint64_t strategy) {
     PlanOptions options = cluster.options.plan;
     options.scheduler_strategy = strategy;
-    options.skips_remedies = true;
     return plan_with(options);
   };
   const auto advice = [&](const kube::OtherPlacement& placement, const plan::Warning& finding) {
@@ -83,7 +82,8 @@ engine::Answer plan_with_peers(const LoadedCluster& cluster) {
   JointPlan joint = plan_together(objects, cluster.options.plan);
   if (!joint.problems.empty()) return engine::broken_plan(joint.problems);
   std::vector<Simulation> simulations;
-  if (cluster.request.wants_state || cluster.loaded.snapshot.given.nodes)
+  if (cluster.request.wants_state || cluster.loaded.snapshot.given.nodes ||
+      !joint.plan.blocked.empty())
     simulations = simulate_together(objects, cluster.options.plan).objects;
   const auto plan_with = [&](const PlanOptions& other) {
     return plan_together(objects, other).plan;
@@ -166,9 +166,15 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
   end.rejected_fields.clear();
   // The status is simulated too, so it is not stale.
   if (end.database.timestamp) end.database.timestamp = end.now;
-  auto back = replayed_plan(cluster, end, loaded.snapshot.spec);
+  ClusterSpec original = loaded.snapshot.spec;
+  PlanOptions unused = options;
+  apply_effects(cluster.request, end, original, unused);
+  auto back = replayed_plan(cluster, end, original);
   if (!back) return tl::unexpected(back.error());
-  return engine::Response{.plan = std::move(back->plan)};
+
+  engine::EditFacts facts{.proposals =
+                              proposals_for(cluster, {&back->simulation, 1}, back->plan, {})};
+  return engine::Response{.plan = std::move(back->plan), .edit = std::move(facts)};
 }
 
 engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,

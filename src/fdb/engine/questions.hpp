@@ -33,9 +33,19 @@ engine::OrErrors<CheckedPlan> checked_plan(const LoadedCluster& cluster,
 /// Adds the next state if the request asks for it.
 engine::Answer response_for(const LoadedCluster& cluster, CheckedPlan planned);
 
-/// The simulations are those of the cluster and its peers. They are needed only for a next state.
+/// The simulations are those of the cluster and its peers. They are needed only for a next state
+/// and for a block.
 engine::EditFacts edit_facts(const LoadedCluster& cluster, std::span<const Simulation> simulations,
                              const plan::Plan& plan);
+
+std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster,
+                                            std::span<const Simulation> simulations,
+                                            const plan::Plan& plan,
+                                            std::span<const engine::EditedObject> objects);
+
+/// Applies what the fixes of a trial change outside the spec.
+void apply_effects(const engine::Request& request, Cluster& snapshot, ClusterSpec& desired,
+                   PlanOptions& options);
 
 /// What a process can substitute for the availability zone of its node, after node_label_access().
 inline constexpr std::string_view kZoneVariable = "$NODE_LABEL_TOPOLOGY_KUBERNETES_IO_ZONE";

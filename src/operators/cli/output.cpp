@@ -95,8 +95,6 @@ OwnForms forms_of(const engine::PlanDetails& details, plan::System system, bool 
   own.tells_dangers = system != plan::System::Tidb;
   if (is_verbose && details.below_headline) own.below_headline = details.below_headline();
 
-  if (!details.workaround.empty())
-    own.ending += "\nThe workaround as Helm values:\n" + details.workaround;
   if (is_verbose && !details.free_capacity.empty()) {
     own.ending += "\nFree capacity of the nodes at the end:\n";
     for (const std::string& line : details.free_capacity) own.ending += fitted("  " + line + "\n");

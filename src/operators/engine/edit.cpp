@@ -99,6 +99,43 @@ std::vector<FieldChange> effective_changes(const EditedObject& object, const Edi
                   });
 }
 
+std::vector<FieldChange> version_changes(std::span<const EditedObject> objects) {
+  std::vector<FieldChange> changes;
+  for (const EditedObject& object : objects) {
+    if (object.before.is_null()) continue;
+    for (FieldChange& change : field_changes(object.prefix, object.before, object.after())) {
+      if (!is_version(change.path) || change.to.is_null()) continue;
+      // A component without a version of its own has that of the cluster.
+      if (change.from.is_null()) change.from = value_at(object.before, {"version"});
+      changes.push_back(std::move(change));
+    }
+  }
+  return changes;
+}
+
+std::vector<std::string> upgrade_stops(operators::Server server, std::string from,
+                                       const std::string& to) {
+  const std::string prefix = to.starts_with('v') ? "v" : "";
+  std::vector<std::string> stops;
+  while (true) {
+    const std::string via = operators::upgrade_path(server, from, to).via;
+    if (via.empty() || prefix + via == from) return stops;
+    from = stops.emplace_back(prefix + via);
+  }
+}
+
+Proposal intermediate_releases(operators::Server server, std::span<const EditedObject> objects) {
+  Proposal proposal;
+  for (const FieldChange& change : version_changes(objects)) {
+    proposal.paths.push_back(change.path);
+    const auto stops = upgrade_stops(server, change.from.text(), change.to.text());
+    proposal.before.resize(std::max(proposal.before.size(), stops.size()));
+    for (std::size_t i = 0; i < stops.size(); ++i)
+      proposal.before[i].push_back(change.path + "=" + stops[i]);
+  }
+  return proposal;
+}
+
 std::string assignment_of(const std::string& path, const doc::Tree& value) {
   const bool is_plain = value.as_string() && doc::emit_yaml(value) == value.text() + "\n";
   return path + "=" + (is_plain ? value.text() : doc::emit_json(value));

@@ -3,7 +3,6 @@
 // without knowing the database.
 #pragma once
 
-#include <functional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,12 +10,12 @@
 
 #include "ballast/doc/tree.hpp"
 #include "ballast/plan/plan.hpp"
+#include "operators/engine/proposal.hpp"
 #include "operators/input/sources.hpp"
 #include "operators/judge/survival.hpp"
+#include "operators/rules/settings.hpp"
 
 namespace ballast::engine {
-
-using operators::Assignments;
 
 /// A custom resource of the database, or a values file.
 struct EditedObject {
@@ -28,30 +27,22 @@ struct EditedObject {
   [[nodiscard]] const doc::Tree& after() const;
 };
 
-/// Intermediate edits that a database proposes for a rejected edit.
-struct Detour {
-  /// The fields whose changes it concerns. Without any, it is an alternative for the whole edit.
-  std::vector<std::string> paths{};
-  std::vector<Assignments> before{};  ///< stages that precede those changes, in order
-  Assignments beside{};               ///< in the same stage
-  Assignments after{};                ///< in a later stage
-  bool drops_changes = false;         ///< `beside` takes their place
-  std::string end{};                  ///< a clause about what stays different from the request
-  /// An assumption that no stage may need. An accepted edit that has it gets this alternative too.
-  std::string_view avoids{};
-};
-
 struct EditFacts {
   std::vector<EditedObject> objects{};
-  std::vector<Detour> detours{};
-  /// The fields with which the user holds the operator back. To postpone one would defeat it.
-  std::vector<std::string> guards{};
+  /// Other objects that belong into the written stages, such as the budget of a new set.
+  std::vector<doc::Tree> companions{};
   plan::Peak growth{};
   bool shows_progress = false;  ///< the inputs show whether the operator has finished
-
-  /// For each fix of the first block, its plan if assignments alone cannot express it; else null.
-  std::vector<std::function<plan::Plan()>> manual_fixes{};
   operators::SpreadAdvice spread{};
+
+  // These are set only for Request::wants_proposals.
+
+  /// The fixes are tried in this order.
+  std::vector<Proposal> proposals{};
+  /// The fields with which the user holds the operator back. To postpone one would defeat it.
+  std::vector<std::string> guards{};
+  /// The fields that can rely on other changes, as the switch for TLS does on the certificates.
+  std::vector<std::string> switches{};
 };
 
 struct FieldChange {
@@ -72,6 +63,16 @@ std::vector<FieldChange> effective_changes(const EditedObject& object, const Edi
 inline bool is_version(std::string_view path) {
   return path == "version" || path.ends_with(".version");
 }
+
+/// The changes that give a field a new version.
+std::vector<FieldChange> version_changes(std::span<const EditedObject> objects);
+
+/// The releases at which the documented upgrade path stops between these two.
+std::vector<std::string> upgrade_stops(operators::Server server, std::string from,
+                                       const std::string& to);
+
+/// Passes through those releases. It has no stages if the path is direct.
+Proposal intermediate_releases(operators::Server server, std::span<const EditedObject> objects);
 
 std::string assignment_of(const std::string& path, const doc::Tree& value);
 std::string assigned_path(std::string_view assignment);

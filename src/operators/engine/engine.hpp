@@ -13,7 +13,7 @@
 //
 // Questions compose. A Response can hold the files of the next state, which are a complete input
 // for another question, and copies of an InputSet share their parsed documents. Procedures, routes
-// and the proof of each fix are built from such questions; see procedure.hpp.
+// and fixes are built from such questions; see procedure.hpp.
 //
 // Two results concern several databases, and start from their Responses: answer_roll() and
 // share_capacity().
@@ -28,6 +28,7 @@
 #include "operators/judge/waves.hpp"
 #include "operators/state/writer.hpp"
 #include "report/check_output.hpp"
+#include <any>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -106,6 +107,8 @@ struct Request {
   bool wants_stages = false;                 ///< the manifests to apply
   /// The engine only wants the verdict, and the next state if the edit is accepted.
   bool is_trial = false;
+  bool wants_proposals = true;
+  std::vector<std::any> effects{};  ///< of the fixes that a trial applies; see Proposal
   Comparison comparison{};
   /// The question was asked before, so an added object may exist and a drained node may be empty.
   bool may_have_begun = false;
@@ -135,7 +138,6 @@ struct PlanDetails {
   std::optional<std::string> brief{};
   /// Tables are laid out only when they are printed, because that depends on the terminal.
   std::function<std::string()> below_headline{};
-  std::string workaround{};                  ///< as Helm values
   std::vector<std::string> free_capacity{};  ///< of the nodes at the end
 };
 

@@ -6,33 +6,188 @@
 #include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <fmt/format.h>
-#include <map>
+#include <tuple>
 
 namespace ballast::engine {
 namespace {
 
-/// None if the assignments are not valid.
-std::optional<plan::Plan> plan_with_fix(const Query& query, const Assignments& fix,
-                                        const Planner& planner) {
-  Query trial = query.as_trial();
-  append_all(trial.request.sets, fix);
-  Answer answer = planner(trial);
-  return answer ? std::move(answer->plan) : std::nullopt;
+using report::Level;
+
+/// Each component that moves to new nodes can have a block of its own.
+constexpr int kMostPrerequisites = 2;
+
+bool is_accepted(const TriedFix& fix) { return fix.response && fix.level < Level::Unsafe; }
+
+/// Commands have no effect that the engine could plan, unless the database describes it.
+bool is_advice(const Proposal& proposal) {
+  if (proposal.effect.has_value() || proposal.new_nodes.count > 0) return false;
+  return proposal.fix.set.empty() || !proposal.fix.commands.empty();
 }
 
-/// Returns the verdict if it rejects the fix, and otherwise Safe.
-report::Level record_trial(const plan::Plan& tried, plan::Remedy& fix) {
-  const report::Review review = report::review_of(tried);
-  const report::Judged* worst = find_by(review.checks, review.level, report::check_level);
-  if (review.level < report::Level::Unsafe || worst == nullptr) return report::Level::Safe;
+Proposal combined(Proposal first, const Proposal& second) {
+  operators::Remedy& fix = first.fix;
+  fix.text += ", and also " + second.fix.text;
+  fix.loss = std::max(fix.loss, second.fix.loss);
+  if (!fix.cost.empty() && !second.fix.cost.empty()) fix.cost += "; ";
+  fix.cost += second.fix.cost;
+  append_all(fix.set, second.fix.set);
+  append_all(fix.commands, second.fix.commands);
+  first.new_nodes.append(second.new_nodes);
+  return first;
+}
 
-  if (review.level == report::Level::Unsafe) {
-    fix.text += "; not safe: " + (worst->moment.empty() ? worst->text : worst->moment);
-  } else {
-    fix.blocked_by = tried.blocked.empty() ? std::string(worst->cause) : tried.blocked.front().code;
-    fix.text += fmt::format(" (then blocked by {})", report::explained_code(fix.blocked_by));
+/// The fixes that a block has already come from the same place as the block itself.
+std::vector<Proposal> proposals_for(const plan::Blocked& block, const Response& response) {
+  std::vector<Proposal> proposals = mapped(block.remedies, [](const plan::Remedy& remedy) {
+    return Proposal{.fix = {.text = remedy.text, .set = remedy.set, .commands = remedy.commands}};
+  });
+  const std::vector<plan::Blocked>& blocks = response.plan.value().blocked;
+  for (const Proposal& proposal : response.edit.proposals) {
+    const plan::Blocked* meant = proposal.block.empty()
+                                     ? &blocks.front()
+                                     : find_by(blocks, proposal.block, &plan::Blocked::code);
+    if (meant == &block && !proposal.has_stages()) proposals.push_back(proposal);
   }
-  return review.level;
+  return proposals;
+}
+
+/// The gravest failure for which the fix is to blame, or that rejects its plan. Null if it has
+/// none.
+const report::Judged* flaw_of(const report::Review& with_fix, const report::Review& without) {
+  return find_where(with_fix.by_cause, [&](const report::Judged& check) {
+    if (with_fix.level < Level::Caution || report::check_level(check) != with_fix.level)
+      return false;
+    return with_fix.level > Level::Caution ||
+           !contains(without.by_cause, check.cause, &report::Judged::cause);
+  });
+}
+
+struct FixSearch {
+  const Planner& planner;
+  std::function<bool(const Proposal&)> admits = [](const Proposal&) { return true; };
+  bool wants_only_one = false;
+
+  /// The fixes that are worth printing, in the order of the proposals.
+  [[nodiscard]] std::vector<TriedFix> fixes(const Query& query, const plan::Blocked& block,
+                                            const Response& rejected, int depth = 0) const {
+    const report::Review review = report::review_of(rejected.plan.value());
+    std::vector<TriedFix> tried;
+    const auto is_superseded = [&](const Proposal& proposal) {
+      return std::ranges::any_of(tried, [&](const TriedFix& fix) {
+        return is_accepted(fix) && (wants_only_one || fix.proposal.fix.loss <= proposal.yields_to);
+      });
+    };
+    for (const Proposal& proposal : proposals_for(block, rejected)) {
+      if (!admits(proposal) || is_superseded(proposal)) continue;
+      if (is_advice(proposal)) {
+        tried.push_back({proposal});
+      } else if (auto fix = weakest(query, proposal, review); fix && gets_past(block, *fix)) {
+        tried.push_back(std::move(*fix));
+      }
+    }
+
+    TriedFix* further = find_by(tried, Level::Blocked, &TriedFix::level);
+    if (further != nullptr && depth < kMostPrerequisites &&
+        std::ranges::none_of(tried, is_accepted)) {
+      // A program may apply the assignments of a fix, so these must be all that it needs.
+      const FixSearch search{planner, [&](const Proposal& next) {
+                               return admits(next) &&
+                                      next.fix.set.empty() == further->proposal.fix.set.empty();
+                             }};
+      if (auto second = search.first_accepted(query.with_fix(further->proposal), depth + 1)) {
+        second->proposal = combined(further->proposal, second->proposal);
+        *further = std::move(*second);
+      }
+    }
+
+    const bool has_accepted = std::ranges::any_of(tried, is_accepted);
+    return filtered(tried, [&](const TriedFix& fix) {
+      return is_accepted(fix) || !has_accepted ||
+             (fix.level < Level::Blocked && !fix.proposal.yields_to);
+    });
+  }
+
+  [[nodiscard]] std::optional<TriedFix> first_accepted(const Query& query, int depth = 0) const {
+    // A trial makes no proposals, because some of them take many simulations.
+    Query asked = query.as_trial();
+    asked.request.wants_proposals = true;
+    const Answer rejected = planner(asked);
+    if (!rejected || rejected->plan.value().blocked.empty()) return std::nullopt;
+
+    const FixSearch search{planner, admits, true};
+    auto found = search.fixes(query, rejected->plan->blocked.front(), *rejected, depth);
+    TriedFix* accepted = find_where(found, is_accepted);
+    return accepted == nullptr ? std::nullopt : std::optional(std::move(*accepted));
+  }
+
+  /// None if the assignments are not valid.
+  [[nodiscard]] std::optional<TriedFix> planned(const Query& query, Proposal proposal,
+                                                const report::Review& without) const {
+    Answer answer = planner(query.with_fix(proposal));
+    if (!answer) return std::nullopt;
+    proposal.stronger.clear();
+    TriedFix fix{std::move(proposal), std::make_shared<Response>(std::move(*answer))};
+
+    const report::Review review = report::review_of(fix.response->plan.value());
+    if (const report::Judged* flaw = flaw_of(review, without)) {
+      fix.flaw = flaw->moment.empty() ? flaw->text : flaw->moment;
+      fix.flaw_code = flaw->cause;
+    }
+    if (review.level >= Level::Unsafe || !fix.flaw.empty()) fix.level = review.level;
+    return fix;
+  }
+
+  /// The smallest number that gets the best verdict. The numbers double until one has no flaw,
+  /// because a large number can fail for another reason than a small one.
+  [[nodiscard]] std::optional<TriedFix> weakest(const Query& query, const Proposal& proposal,
+                                                const report::Review& without) const {
+    std::optional<TriedFix> best = planned(query, proposal, without);
+    if (!best) return best;
+
+    // The number that is sought is in stronger[low] to stronger[high].
+    const std::vector<Proposal>& stronger = proposal.stronger;
+    std::size_t low = 0;
+    std::size_t high = 0;
+    for (std::size_t next = 0; next < stronger.size() && best->level > Level::Safe;) {
+      const std::size_t index = std::min(2 * next, stronger.size() - 1);
+      if (auto fix = planned(query, stronger[index], without); fix && fix->level < best->level) {
+        best = std::move(fix);
+        low = next;
+        high = index;
+      }
+      next = index + 1;
+    }
+
+    while (low < high) {
+      const std::size_t middle = (low + high) / 2;
+      if (auto fix = planned(query, stronger[middle], without); fix && fix->level <= best->level) {
+        best = std::move(fix);
+        high = middle;
+      } else {
+        low = middle + 1;
+      }
+    }
+    return best;
+  }
+
+  /// To be stuck at another pod of the same group is no progress.
+  static bool gets_past(const plan::Blocked& block, const TriedFix& fix) {
+    return std::ranges::none_of(fix.response->plan.value().blocked, [&](const auto& later) {
+      return later.code == block.code && later.subject.group == block.subject.group;
+    });
+  }
+};
+
+plan::Remedy remedy_of(const TriedFix& fix) {
+  plan::Remedy remedy = operators::worded(fix.proposal.fix);
+  if (fix.level == Level::Blocked) {
+    const std::vector<plan::Blocked>& blocks = fix.response->plan.value().blocked;
+    remedy.blocked_by = blocks.empty() ? fix.flaw_code : blocks.front().code;
+    remedy.text += fmt::format(" (then blocked by {})", report::explained_code(remedy.blocked_by));
+  } else if (!fix.flaw.empty()) {
+    remedy.text += fmt::format("; {}: {}", report::verdict_label(fix.level), fix.flaw);
+  }
+  return remedy;
 }
 
 void prove_spread_rules(const Query& query, const Planner& planner, Response& response) {
@@ -52,9 +207,10 @@ void prove_spread_rules(const Query& query, const Planner& planner, Response& re
                .with_edit({query.inputs.desired, assignments, query.request.peer_sets});
   }
 
-  const auto tried = plan_with_fix(edit, advice.rules, planner);
-  if (!tried || report::is_rejected(*tried) ||
-      contains(tried->warnings, warning->code, &plan::Warning::code))
+  const Answer tried =
+      planner(edit.as_trial().with_fix({.fix = {.text = "", .set = advice.rules}}));
+  if (!tried || report::is_rejected(tried->plan.value()) ||
+      contains(tried->plan->warnings, warning->code, &plan::Warning::code))
     return;
   warning->text += fmt::format(". To spread the pods, {}: {}",
                                advice.is_own_stage ? "first roll out this edit alone" : "add",
@@ -63,33 +219,31 @@ void prove_spread_rules(const Query& query, const Planner& planner, Response& re
 
 }  // namespace
 
-void prove_fixes(const Query& query, const Planner& planner, Response& response) {
-  std::span<const std::function<plan::Plan()>> manual_fixes = response.edit.manual_fixes;
-  std::map<Assignments, std::optional<plan::Plan>> trials;  // Several blocks can have the same fix.
-
+std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner,
+                                    Response& response) {
+  const auto rank_of = [](const TriedFix& fix) {
+    return std::tuple(std::max(fix.level, Level::Caution), fix.proposal.fix.loss);
+  };
+  std::optional<plan::Loss> least;
   for (plan::Blocked& block : response.plan.value().blocked) {
-    std::multimap<report::Level, plan::Remedy> ranked;
-    for (std::size_t i = 0; i < block.remedies.size(); ++i) {
-      plan::Remedy& fix = block.remedies[i];
-      report::Level level = report::Level::Safe;
-      if (!fix.blocked_by.empty()) {
-        level = report::Level::Blocked;
-      } else if (!fix.set.empty() && fix.commands.empty()) {
-        const auto [trial, is_new] = trials.try_emplace(fix.set);
-        if (is_new) trial->second = plan_with_fix(query, fix.set, planner);
-        if (!trial->second) continue;
-        level = record_trial(*trial->second, fix);
-      } else if (i < manual_fixes.size() && manual_fixes[i]) {
-        level = record_trial(manual_fixes[i](), fix);
-      }
-      ranked.emplace(level, std::move(fix));
+    std::vector<TriedFix> fixes = FixSearch{planner}.fixes(query.as_trial(), block, response);
+    std::ranges::stable_sort(fixes, {}, rank_of);
+    block.remedies.clear();
+    for (const TriedFix& fix : fixes) {
+      if (block.remedies.size() < operators::kMostRemedies)
+        append_once(block.remedies, remedy_of(fix));
+      if (fix.response && fix.level < Level::Caution)
+        least = std::min(least.value_or(plan::Loss::Data), fix.proposal.fix.loss);
     }
-    block.remedies = mapped(ranked, [](const auto& entry) { return entry.second; });
-    manual_fixes = {};
   }
 
-  response.edit.manual_fixes.clear();
   prove_spread_rules(query, planner, response);
+  return least;
+}
+
+std::optional<TriedFix> prerequisite_of(const Query& stage, const Planner& planner,
+                                        const std::function<bool(const Proposal&)>& admits) {
+  return FixSearch{planner, admits}.first_accepted(stage);
 }
 
 }  // namespace ballast::engine

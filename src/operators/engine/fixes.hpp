@@ -1,14 +1,35 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// A database proposes fixes from its model of the operator, which sees only where the operator
-// stops. Each is therefore planned again as the user would give it, and gets that plan's verdict.
+// Plans the proposals that have one stage; see proposal.hpp.
+//
+// If none is accepted, the first one that gets past the block becomes the prerequisite for the
+// fixes of the block behind it.
 #pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
 
 #include "operators/engine/procedure.hpp"
 
 namespace ballast::engine {
 
-/// Marks each fix that is blocked or not safe, and moves it behind those that work. A rule that
-/// spreads the pods is added to its warning only if it settles the scheduler's choice.
-void prove_fixes(const Query& query, const Planner& planner, Response& response);
+struct TriedFix {
+  Proposal proposal;
+  std::shared_ptr<Response> response{};  ///< null for advice, which cannot be planned
+  /// Safe, unless its plan is rejected or fails a check that the edit alone does not fail.
+  report::Level level = report::Level::Safe;
+  std::string flaw{};  ///< the clause of that failure
+  std::string flaw_code{};
+};
+
+/// Lists the fixes of each block, the accepted ones first. A rule that spreads the pods is added to
+/// its warning only if it settles the scheduler's choice.
+///
+/// Returns what the least harmful fix loses, among those without a flaw.
+std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner, Response& response);
+
+/// The first fix with which the blocked stage is accepted, among those that the caller admits.
+std::optional<TriedFix> prerequisite_of(const Query& stage, const Planner& planner,
+                                        const std::function<bool(const Proposal&)>& admits);
 
 }  // namespace ballast::engine

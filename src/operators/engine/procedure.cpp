@@ -47,13 +47,20 @@ void record_manifests(const Query& query, Response& stage) {
 std::vector<PlannedStage> add_fixes_and_route(const Query& query, const Planner& planner,
                                               Response& response) {
   if (!response.plan) return {};
-  prove_fixes(query, planner, response);
+  const std::optional<plan::Loss> least_loss = add_fixes(query, planner, response);
   if (!query.request.asks<Edit>() || query.request.saved != nullptr) return {};
 
-  const auto is_improvement = [](const Detour& detour) { return !detour.avoids.empty(); };
-  const bool needs_route = report::is_rejected(*response.plan) ||
-                           std::ranges::any_of(response.edit.detours, is_improvement);
-  return needs_route ? add_route(query, planner, response) : std::vector<PlannedStage>();
+  std::erase_if(response.edit.proposals, [&](const Proposal& proposal) {
+    return !proposal.has_stages() || (least_loss && least_loss <= proposal.yields_to);
+  });
+  return add_route(query, planner, response, least_loss.has_value());
+}
+
+/// The stages of a route as a choice for --stages. `plan` is that of the user's edit.
+StageChoice choice_of_route(const std::vector<PlannedStage>& stages, const plan::Plan& plan) {
+  StageChoice choice{.files = manifest_files(stages), .route = plan.route};
+  for (const PlannedStage& stage : stages) choice.new_nodes.append(stage.prerequisite.new_nodes);
+  return choice;
 }
 
 /// Request::stop_after counts the steps of all stages.
@@ -111,11 +118,14 @@ Answer answer_procedure(const Query& start, const Planner& planner) {
   }
 
   if (!start.request.wants_stages) return response;
+  StageChoice choice{.files = manifest_files(stages)};
   if (!route.empty() && stages.size() > later.size()) {
+    const plan::Plan last = std::move(stages.back().plan);
     stages.pop_back();
     append_all(stages, route);
+    choice = choice_of_route(stages, last);
   }
-  choose_stage_files(start, {{manifest_files(stages), !route.empty()}}, planner, response);
+  choose_stage_files(start, {choice}, planner, response);
   return response;
 }
 
@@ -133,6 +143,16 @@ Query Query::with_edit(const StageEdit& edit) const {
   return query;
 }
 
+Query Query::with_fix(const Proposal& proposal) const {
+  Query query = *this;
+  // The assignments of an undo describe the edit that it reverts.
+  if (!request.asks<Undo>()) append_all(query.request.sets, proposal.fix.set);
+  if (proposal.effect.has_value()) query.request.effects.push_back(proposal.effect);
+  append_all(query.inputs.nodes, proposal.new_nodes.nodes);
+  append_all(query.inputs.volumes, proposal.new_nodes.volumes);
+  return query;
+}
+
 Query Query::without_edit() const {
   Query query = *this;
   query.request.question = Edit();
@@ -147,6 +167,7 @@ Query Query::without_edit() const {
 Query Query::as_trial(bool wants_state) const {
   Query query = *this;
   query.request.is_trial = true;
+  query.request.wants_proposals = false;
   query.request.wants_state = wants_state;
   query.request.wants_stages = false;
   query.request.stop_after.reset();
@@ -190,9 +211,10 @@ Answer answer_stages(const Query& query, const Planner& planner) {
 
   // The printed route comes first, unless the database's own stages reach the desired state and it
   // does not.
-  std::vector<StageChoice> choices{{manifest_files(route), true},
-                                   {answer->stages.value_or(Files())},
-                                   {manifest_files({{*answer->plan, answer->edit}})}};
+  std::vector<StageChoice> choices{
+      choice_of_route(route, *answer->plan),
+      {with_companions(answer->stages.value_or(Files()), answer->edit)},
+      {manifest_files({{*answer->plan, answer->edit}})}};
   if (answer->plan->route && answer->plan->route->end_differs) std::swap(choices[0], choices[1]);
   // Accepted stages of its edit would still not reach a goal that is blocked.
   if (query.request.asks<Goal>() && report::is_rejected(*answer->plan)) choices.clear();

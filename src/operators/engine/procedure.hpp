@@ -31,6 +31,8 @@ struct Query {
 
   /// Replaces the assignments of the request, and the manifests if the edit has any.
   [[nodiscard]] Query with_edit(const StageEdit& edit) const;
+  /// Adds the fix to the edit.
+  [[nodiscard]] Query with_fix(const Proposal& proposal) const;
   /// Also drops the desired state that the inputs have.
   [[nodiscard]] Query without_edit() const;
   [[nodiscard]] Query as_trial(bool wants_state = false) const;
@@ -41,6 +43,7 @@ struct Query {
 struct PlannedStage {
   plan::Plan plan;
   EditFacts edit{};
+  Proposal prerequisite{};  ///< the fix that a stage of a route needs
 };
 
 /// Answers for one stage, and tries no fix.

@@ -4,18 +4,19 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/plan/changes.hpp"
 #include "core/strings.hpp"
 #include "core/value_types.hpp"
+#include "operators/engine/fixes.hpp"
 #include "operators/engine/route_parts.hpp"
 #include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <cassert>
-#include <deque>
 #include <fmt/format.h>
+#include <map>
 #include <memory>
 #include <set>
-#include <tuple>
 
 namespace ballast::engine {
 namespace {
@@ -36,39 +37,46 @@ struct RouteLeg {
 struct FoundRoute {
   std::vector<RouteLeg> legs;
   std::vector<std::string> ends{};
-
-  [[nodiscard]] report::Level level() const {
-    return std::ranges::max(mapped(legs, &RouteLeg::level));
-  }
-
-  [[nodiscard]] auto cost() const {
-    const auto bytes = [](const RouteLeg& leg) { return leg.stage->plan.totals.bytes.value_or(0); };
-    return std::tuple(legs.size(), ends.size(), level() > report::Level::NoDanger,
-                      sum_of(legs, bytes));
-  }
 };
 
 /// The stages that may follow `done`, the most promising first.
-std::vector<PartSet> next_stages(const Division& division, PartSet done) {
-  PartSet required = 0;
-  std::vector<std::size_t> ready;
+std::vector<PartSet> next_stages(const Division& division, PartSet done, bool tries_all_orders) {
+  PartSet guards = 0;
+  std::map<PartKind, PartSet> of_kind;
+  std::vector<std::size_t> rest;
   for (std::size_t i = 0; i < division.parts.size(); ++i) {
     const EditPart& part = division.parts[i];
     if ((done >> i & 1U) != 0 || (part.follows & ~done) != 0) continue;
-    ready.push_back(i);
-    if (part.must_be_first) required |= PartSet{1} << i;
+    of_kind[part.kind] |= PartSet{1} << i;
+    if (part.must_be_first) guards |= PartSet{1} << i;
+    if (part.kind > PartKind::Upgrade) rest.push_back(i);
   }
-  std::ranges::stable_sort(ready, {}, [&](std::size_t i) { return division.parts[i].kind; });
-  const auto singles = mapped(ready, [](std::size_t i) { return PartSet{1} << i; });
+  std::ranges::stable_sort(rest, {}, [&](std::size_t i) { return division.parts[i].kind; });
+  const auto singles = mapped(rest, [](std::size_t i) { return PartSet{1} << i; });
   const PartSet all = sum_of(singles);
 
   std::vector<PartSet> stages;
-  const auto offer = [&](PartSet stage) { append_once(stages, stage | required); };
+  const auto offer = [&](PartSet stage) {
+    if (stage != 0) append_once(stages, stage | guards);
+  };
+  offer(lookup(of_kind, PartKind::Prerequisite));
+  if (const PartSet upgrade = lookup(of_kind, PartKind::Upgrade); upgrade != 0) {
+    offer(guards);
+    offer(upgrade);
+    // If the upgrade is rejected, other parts may be its prerequisites.
+    if (!tries_all_orders) return stages;
+    offer(lookup(of_kind, PartKind::Growth));
+  }
+
+  offer(all);
+  if (!tries_all_orders) {
+    if (!of_kind.empty()) offer(of_kind.begin()->second);
+    return stages;
+  }
   for (std::size_t count = singles.size(); count > 0; --count)
     offer(sum_of(std::span(singles).first(count)));
   for (const PartSet single : singles) offer(all & ~single);
   std::ranges::for_each(singles, offer);
-  std::erase(stages, PartSet{0});
   return stages;
 }
 
@@ -84,14 +92,18 @@ std::string typed_value_in(const EditPart& part, const std::string& path) {
 }
 
 /// It has no free text of the manifest, so a pull request's comment can show it.
-std::string stage_text(const Division& division, PartSet stage) {
+std::string stage_text(const Division& division, PartSet stage, const Proposal& prerequisite) {
+  std::vector<EditPart> parts;
+  for (std::size_t i = 0; i < division.parts.size(); ++i) {
+    if ((stage >> i & 1U) != 0) parts.push_back(division.parts[i]);
+  }
+  parts.push_back(inserted_part(prerequisite.fix.set, PartKind::Prerequisite));
+
   std::vector<std::string> clauses;
   std::vector<std::string> objects;
   std::vector<std::string> assignments;
   std::vector<std::string> fields;
-  for (std::size_t i = 0; i < division.parts.size(); ++i) {
-    if ((stage >> i & 1U) == 0) continue;
-    const EditPart& part = division.parts[i];
+  for (const EditPart& part : parts) {
     for (const std::string& path : part.paths) {
       if (std::ranges::any_of(objects,
                               [&](const std::string& object) { return path.starts_with(object); }))
@@ -119,22 +131,23 @@ std::string stage_text(const Division& division, PartSet stage) {
 
 class RouteSearch {
  public:
-  RouteSearch(const Query& start, const Planner& planner, const Response& rejected)
+  RouteSearch(const Query& start, const Planner& planner, const Response& rejected,
+              const report::Review& review, bool has_fix)
       : start_(start),
         planner_(planner),
         rejected_(rejected),
-        review_(report::review_of(rejected.plan.value())),
-        budget_(trial_budget(*rejected.plan)) {}
+        review_(review),
+        is_rejected_(review.level >= report::Level::Unsafe),
+        has_fix_(has_fix),
+        budget_(trial_budget(rejected.plan.value())) {}
 
   std::optional<FoundRoute> run() {
-    const std::vector<Division> divisions = divisions_of(start_.request, rejected_);
-    // An alternative has a fixed order and costs few trials. They get slower, so the first that
-    // works is enough.
-    for (const Division& alternative : std::span(divisions).subspan(1)) {
-      if (!best_) search(alternative);
+    for (const Division& division : divisions_of(start_.request, rejected_)) {
+      if (!is_worth_trying(division)) continue;
+      reached_.clear();
+      if (auto route = search(division, {0, start_})) return route;
     }
-    if (review_.level >= report::Level::Unsafe) search(divisions.front());
-    return std::move(best_);
+    return std::nullopt;
   }
 
  private:
@@ -144,70 +157,127 @@ class RouteSearch {
     std::vector<RouteLeg> legs{};
   };
 
-  void search(const Division& division) {
-    // An object that the edit deletes is emptied instead, which can be a route by itself.
-    const Node root{0, start_};
-    if (!division.ends.empty()) finish(division, root);
+  /// Another order can avoid a failed check, but only a proposal can settle an open one.
+  [[nodiscard]] bool is_worth_trying(const Division& division) const {
+    return review_.level >= report::Level::Caution || !division.avoids.empty() ||
+           (division.has_proposals && report::shown_level(review_) == report::Level::Unchecked);
+  }
 
-    std::set<PartSet> reached{division.all()};
-    for (std::deque<Node> queue{root}; !queue.empty(); queue.pop_front()) {
-      const Node& node = queue.front();
-      for (const PartSet next : next_stages(division, node.done)) {
-        if (budget_ <= 0 || (best_ && best_->legs.size() < node.legs.size() + 2)) return;
-        if (reached.contains(node.done | next)) continue;
-        auto child = advance(division, node, next);
-        if (!child) continue;
+  /// If a fix works for the whole edit, only the manual's order is a reason to repeat it in a
+  /// route.
+  [[nodiscard]] bool may_use_fixes(const Division& division) const {
+    return is_rejected_ && (!has_fix_ || division.has_proposals ||
+                            contains(division.parts, PartKind::Upgrade, &EditPart::kind));
+  }
 
-        reached.insert(child->done);
-        finish(division, *child);
-        queue.push_back(std::move(*child));
-      }
+  std::optional<FoundRoute> search(const Division& division, const Node& node) {
+    if (node.done == division.all()) return finished(division, node);
+
+    // Before the first stage, all parts together are the user's edit, unless it ends differently.
+    std::vector<PartSet> stages = next_stages(division, node.done, is_rejected_);
+    if (node.done == 0 && division.ends.empty()) std::erase(stages, division.all());
+
+    std::optional<PartSet> blocked;
+    for (const PartSet next : stages) {
+      if (budget_ <= 0) return std::nullopt;
+      if (reached_.contains(node.done | next)) continue;
+      const Query query = query_of(division, node, next);
+      Answer answer = counted_planner()(query);
+      if (!answer) continue;
+      if (!blocked && !answer->plan.value().blocked.empty()) blocked = next;
+      TriedFix stage{{}, std::make_shared<Response>(std::move(*answer))};
+      if (auto route = search_after(division, node, next, std::move(stage))) return route;
     }
-  }
 
-  /// None if the stage is rejected.
-  std::optional<Node> advance(const Division& division, const Node& node, PartSet next) {
-    const bool is_last = (node.done | next) == division.all();
-    const StageEdit edit = division.stage(node.done, next);
-    const Query query = node.query.with_edit(edit).as_trial(!is_last);
-    --budget_;
-    Answer answer = planner_(query);
-    if (!answer) return std::nullopt;
-    const report::Review review = report::review_of(answer->plan.value());
-    if (!is_acceptable(*answer->plan, review) ||
-        contains(answer->plan->assumptions, division.avoids, &plan::CodedText::code))
+    // One stage with a fix is no route. The plan lists it among its fixes.
+    if (!blocked || budget_ <= 0 || *blocked == division.all() || !may_use_fixes(division))
       return std::nullopt;
-
-    if (!is_last) --budget_;
-    Node child{node.done | next, is_last ? query : query.after(*answer), node.legs};
-    child.legs.push_back({edit, stage_text(division, next), review.level,
-                          std::make_shared<const PlannedStage>(
-                              PlannedStage{std::move(*answer->plan), std::move(answer->edit)})});
-    return child;
+    auto fix = prerequisite_of(query_of(division, node, *blocked), counted_planner(),
+                               [&](const Proposal& proposal) { return is_harmless(proposal); });
+    return fix ? search_after(division, node, *blocked, std::move(*fix)) : std::nullopt;
   }
 
-  /// A stage must not pass because the operator skips it, or because it merely inherits a danger
-  /// that an earlier stage has caused.
-  [[nodiscard]] bool is_acceptable(const plan::Plan& stage, const report::Review& review) const {
-    const auto is_new_danger = [&](const report::Judged& check) {
-      return check.is_danger &&
-             std::ranges::none_of(review_.by_cause, [&](const report::Judged& known) {
+  /// None if the planned stage is not acceptable, or leads nowhere.
+  std::optional<FoundRoute> search_after(const Division& division, const Node& node, PartSet next,
+                                         TriedFix stage) {
+    Response& response = *stage.response;
+    const report::Review review = report::review_of(response.plan.value());
+    if (!is_acceptable(division, *response.plan, review)) return std::nullopt;
+
+    Node child{node.done | next, query_of(division, node, next), node.legs};
+    if (child.done != division.all()) {
+      --budget_;
+      child.query = child.query.with_fix(stage.proposal).after(response);
+      reached_.insert(child.done);
+    }
+    StageEdit edit = division.stage(node.done, next);
+    append_all(edit.sets, stage.proposal.fix.set);
+    std::string text = stage_text(division, next, stage.proposal);
+    child.legs.push_back(
+        {std::move(edit), std::move(text), review.level,
+         std::make_shared<const PlannedStage>(PlannedStage{
+             std::move(*response.plan), std::move(response.edit), std::move(stage.proposal)})});
+    return search(division, child);
+  }
+
+  static Query query_of(const Division& division, const Node& node, PartSet next) {
+    const bool is_last = (node.done | next) == division.all();
+    return node.query.with_edit(division.stage(node.done, next)).as_trial(!is_last);
+  }
+
+  Planner counted_planner() {
+    return [this](const Query& query) {
+      --budget_;
+      return planner_(query);
+    };
+  }
+
+  /// A route may add assignments or nodes, but it overrules nothing that the user has chosen.
+  [[nodiscard]] bool is_harmless(const Proposal& proposal) const {
+    const EditFacts& facts = rejected_.edit;
+    std::vector<std::string> chosen = facts.guards;
+    for (const EditedObject& object : facts.objects)
+      append_all(chosen, mapped(effective_changes(object, facts, rejected_.plan.value()),
+                                &FieldChange::path));
+    const auto overrules = [&](const std::string& assignment) {
+      return std::ranges::any_of(chosen, [&](const std::string& path) {
+        return overlap(assigned_path(assignment), path, facts);
+      });
+    };
+    return proposal.fix.loss <= plan::Loss::Effort && !proposal.effect.has_value() &&
+           std::ranges::none_of(proposal.fix.set, overrules);
+  }
+
+  /// A stage must be better than the edit. It must not pass because the operator skips it, or
+  /// because it merely inherits a failure that an earlier stage has caused.
+  [[nodiscard]] bool is_acceptable(const Division& division, const plan::Plan& stage,
+                                   const report::Review& review) const {
+    const bool may_need_review = is_rejected_ || !division.avoids.empty();
+    const auto is_new_failure = [&](const report::Judged& check) {
+      const bool counts =
+          may_need_review ? check.is_danger : check.result == report::CheckResult::Failed;
+      return counts && std::ranges::none_of(review_.by_cause, [&](const report::Judged& known) {
                return known.cause == check.cause && (known.is_preexisting || known.is_worsened);
              });
     };
-    return review.level < report::Level::Unsafe && stage.result != plan::Outcome::Skipped &&
-           !is_postponed(stage) && std::ranges::none_of(review.by_cause, is_new_danger);
+    const report::Level limit = may_need_review ? report::Level::Unsafe : review_.level;
+    return report::shown_level(review) < limit && stage.result != plan::Outcome::Skipped &&
+           !is_postponed(stage) && std::ranges::none_of(review.by_cause, is_new_failure) &&
+           !contains(stage.assumptions, division.avoids, &plan::CodedText::code);
   }
 
-  void finish(const Division& division, const Node& node) {
-    const PartSet rest = division.all() & ~node.done;
-    if (!contains(next_stages(division, node.done), rest)) return;
-    auto end = advance(division, node, rest);
-    if (!end) return;
+  [[nodiscard]] std::optional<FoundRoute> finished(const Division& division,
+                                                   const Node& end) const {
+    // An edit can have no parts, if the cluster is blocked without it.
+    if (end.legs.empty()) return std::nullopt;
 
-    FoundRoute route{std::move(end->legs), division.ends};
+    FoundRoute route{end.legs, division.ends};
     if (route.ends.empty()) route.ends = other_values(route.legs.back().stage->edit);
-    if (!best_ || route.cost() < best_->cost()) best_ = std::move(route);
+    for (const RouteLeg& leg : route.legs) {
+      const operators::Remedy& fix = leg.stage->prerequisite.fix;
+      if (!fix.set.empty()) route.ends.push_back("it includes a fix (" + fix.text + ")");
+    }
+    return route;
   }
 
   /// An added object starts as a copy of another one, so its values depend on its stage.
@@ -227,9 +297,11 @@ class RouteSearch {
   const Query& start_;
   const Planner& planner_;
   const Response& rejected_;
-  report::Review review_;
+  const report::Review& review_;
+  bool is_rejected_;
+  bool has_fix_;
   std::ptrdiff_t budget_;
-  std::optional<FoundRoute> best_;
+  std::set<PartSet> reached_;
 };
 
 std::string route_text(const FoundRoute& route) {
@@ -238,16 +310,31 @@ std::string route_text(const FoundRoute& route) {
   }));
   std::string text =
       route.legs.size() == 1 ? "" : fmt::format("use {} stages: ", route.legs.size());
-  text += fmt::format("first {} (verdict: {})", joined(route.legs, "; then ", &RouteLeg::text),
-                      report::verdict_label(level));
+  text += "first " + joined(route.legs, "; then ", &RouteLeg::text);
+
+  const auto nodes = filtered(
+      route.legs, [](const RouteLeg& leg) { return leg.stage->prerequisite.new_nodes.count > 0; },
+      [](const RouteLeg& leg) { return leg.stage->prerequisite.fix.text; });
+  if (!nodes.empty()) text = fmt::format("{}. With those nodes, {}", join(nodes, ", and "), text);
+  text += fmt::format(" (verdict: {})", report::verdict_label(level));
   if (!route.ends.empty()) text += ". The result differs from your edit: " + join(route.ends, "; ");
+
+  std::vector<std::string> companions;
+  for (const RouteLeg& leg : route.legs) {
+    for (const doc::Tree& object : leg.stage->edit.companions)
+      append_once(companions,
+                  text_at(object, {"kind"}) + " " + text_at(object, {"metadata", "name"}));
+  }
+  if (!companions.empty()) text += ". The files of --stages also have " + listed(companions);
   return text;
 }
 
 }  // namespace
 
-std::vector<PlannedStage> add_route(const Query& query, const Planner& planner,
-                                    Response& rejected) {
+std::vector<PlannedStage> add_route(const Query& query, const Planner& planner, Response& rejected,
+                                    bool has_fix) {
+  const report::Review review = report::review_of(rejected.plan.value());
+  if (review.level < report::Level::Caution && rejected.edit.proposals.empty()) return {};
   // A new cluster has no state to start from.
   if (std::ranges::all_of(rejected.edit.objects, &doc::Tree::is_null, &EditedObject::before))
     return {};
@@ -259,7 +346,8 @@ std::vector<PlannedStage> add_route(const Query& query, const Planner& planner,
     start =
         query.without_edit().with_edit({.sets = assignments, .peer_sets = query.request.peer_sets});
   }
-  const std::optional<FoundRoute> found = RouteSearch(start, planner, rejected).run();
+  const std::optional<FoundRoute> found =
+      RouteSearch(start, planner, rejected, review, has_fix).run();
   if (!found) return {};
 
   plan::Route route{.text = route_text(*found), .end_differs = !found->ends.empty()};
@@ -267,9 +355,14 @@ std::vector<PlannedStage> add_route(const Query& query, const Planner& planner,
   const auto options_of = [](const RouteLeg& leg) { return stage_options(leg.edit); };
   const std::string options = joined(found->legs, " --then ", options_of);
   route.command = trimmed(fmt::format("{} {}", query.request.command, trimmed(options)));
-  for (const RouteLeg& leg : found->legs)
+  for (const RouteLeg& leg : found->legs) {
+    // No input shows the nodes that this stage and the later ones rely on.
+    route.missing_nodes += leg.stage->prerequisite.new_nodes.count;
+    const report::Level level =
+        route.missing_nodes > 0 ? std::max(leg.level, report::Level::Unchecked) : leg.level;
     route.stages.push_back(
-        {leg.edit.sets, leg.edit.peer_sets, std::string(report::verdict_word(leg.level))});
+        {leg.edit.sets, leg.edit.peer_sets, std::string(report::verdict_word(level))});
+  }
 
   rejected.plan.value().route = std::move(route);
   return mapped(found->legs, [](const RouteLeg& leg) { return *leg.stage; });

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Searches for a procedure that reaches a rejected edit in accepted stages.
+// Searches for a procedure that reaches an edit in accepted stages.
 //
-// The edit is divided into parts (route_parts.hpp), and the search is breadth-first over the sets
-// of parts that have been applied. Each edge is one ordinary plan. A set is expanded only once,
-// because the order of its parts hardly changes the state, and a state costs more than a plan.
+// The edit and the proposals for it (proposal.hpp) are divided into parts (route_parts.hpp). The
+// search is depth-first over the sets of parts that have been applied, and each edge is one
+// ordinary plan. A set is expanded only once, because the order of its parts hardly changes the
+// state, and a state costs more than a plan. The first complete route is the result.
 //
-// From each state, the search tries all that is left, then the usual order (growth, other changes,
-// the upgrade, reductions), then all parts but one, and then each part alone. For three parts, that
-// is every order. The number of trials is bounded, and falls with the size of the cluster.
-//
-// The best route has the fewest stages. Among those, one that ends as requested and one that needs
-// no review come first, and then the one that copies the least data.
+// From each state, the search follows the operators' manuals: the prerequisites, then an upgrade
+// alone, and then all the rest. If the rest is rejected, growth comes first and reductions last.
+// For a rejected edit, it then tries all parts but one, each part alone, and finally a fix for the
+// stage that was blocked. An edit that only needs review gets no such search, because it must stay
+// about as fast as any accepted edit. The number of trials falls with the size of the cluster.
 #pragma once
 
 #include <vector>
@@ -19,8 +19,9 @@
 
 namespace ballast::engine {
 
-/// Makes the best route the first fix of the plan, and returns its stages. None if there is no
-/// route.
-std::vector<PlannedStage> add_route(const Query& query, const Planner& planner, Response& rejected);
+/// Makes a route the first fix of the plan, and returns its stages. None if the edit needs no
+/// route, or has none. `has_fix` says that a fix without a flaw is known.
+std::vector<PlannedStage> add_route(const Query& query, const Planner& planner, Response& rejected,
+                                    bool has_fix);
 
 }  // namespace ballast::engine

@@ -7,6 +7,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "core/strings.hpp"
 #include <algorithm>
+#include <array>
 #include <cassert>
 #include <fmt/format.h>
 #include <limits>
@@ -17,8 +18,13 @@ namespace {
 /// With more parts, the search would spend its trials on the first stage alone.
 constexpr std::size_t kMostParts = 6;
 
-PartKind kind_of_change(const FieldChange& change) {
+PartKind kind_of_change(const FieldChange& change, const EditFacts& facts) {
   if (is_version(change.path)) return PartKind::Upgrade;
+  const auto has_change = [&](const std::string& field) {
+    return overlap(field, change.path, facts);
+  };
+  if (std::ranges::any_of(facts.switches, has_change)) return PartKind::Switch;
+
   const auto from = kube::parse_quantity(change.from.text());
   const auto to = kube::parse_quantity(change.to.text());
   if (!from || !to) return PartKind::Other;
@@ -36,10 +42,47 @@ void absorb(const EditPart& other, EditPart& part) {
 /// Removes the parts that match, and returns them as one.
 template <class Matches>
 EditPart take_parts(std::vector<EditPart>& parts, Matches matches) {
-  EditPart taken{.kind = PartKind::Growth};
+  EditPart taken{.kind = PartKind::Prerequisite};
   for (const EditPart& part : filtered(parts, matches)) absorb(part, taken);
   std::erase_if(parts, matches);
   return taken;
+}
+
+/// An assignment that adds an object belongs with all others for that object.
+std::string scope_of(const std::string& assignment) {
+  if (!assignment.starts_with('+')) return assigned_path(assignment);
+  return assignment.substr(1, assignment.find('.'));
+}
+
+/// Merges the parts of one kind that have the same key.
+template <class KeyOf>
+void merge_parts(std::vector<EditPart>& parts, PartKind kind, KeyOf key_of) {
+  for (const EditPart& sample :
+       filtered(parts, [&](const auto& part) { return part.kind == kind; })) {
+    EditPart merged = take_parts(parts, [&](const EditPart& part) {
+      return part.kind == kind && key_of(part) == key_of(sample);
+    });
+    parts.push_back(std::move(merged));
+  }
+}
+
+/// Parts of different kinds are never merged, so the order of the manuals is always possible.
+void limit_parts(std::vector<EditPart>& parts) {
+  const auto no_key = [](const EditPart&) { return 0; };
+  const auto top_field = [](const EditPart& part) {
+    return part.paths.front().substr(0, part.paths.front().find('.'));
+  };
+  constexpr std::array kKinds{PartKind::Other, PartKind::Growth, PartKind::Reduction,
+                              PartKind::Switch};
+
+  // The components of a database are upgraded together.
+  merge_parts(parts, PartKind::Upgrade, no_key);
+  for (const PartKind kind : kKinds) {
+    if (parts.size() > kMostParts) merge_parts(parts, kind, top_field);
+  }
+  for (const PartKind kind : kKinds) {
+    if (parts.size() > kMostParts) merge_parts(parts, kind, no_key);
+  }
 }
 
 class Divider {
@@ -60,47 +103,32 @@ class Divider {
       } else {
         for (const FieldChange& change : effective_changes(object, facts_, rejected.plan.value()))
           add_unless_assigned({.paths = {change.path},
-                               .kind = kind_of_change(change),
+                               .kind = kind_of_change(change, facts_),
                                .manifest_sets = {assignment_of(change.path, change.to)},
                                .holds = {assignment_of(change.path, change.from)}});
       }
     }
   }
 
-  [[nodiscard]] Division with(const std::vector<Detour>& detours) const {
+  [[nodiscard]] Division with(const std::vector<Proposal>& proposals) const {
     Division division = division_;
-    std::vector<EditPart>& parts = division.parts;
-    const auto concerned = mapped(detours, [&](const Detour& detour) {
-      return take_parts(parts, [&](const EditPart& part) {
-        return detour.paths.empty() || touches(part, detour.paths);
+    const auto concerned = mapped(proposals, [&](const Proposal& proposal) {
+      return take_parts(division.parts, [&](const EditPart& part) {
+        if (proposal.paths.empty())
+          return part.kind != PartKind::Upgrade || division_.parts.size() == 1;
+        return touches(part, proposal.paths);
       });
     });
+    limit_parts(division.parts);
 
-    // The components of a database are upgraded together.
-    for (const PartKind kind :
-         {PartKind::Upgrade, PartKind::Other, PartKind::Growth, PartKind::Reduction}) {
-      if ((kind == PartKind::Upgrade || parts.size() > kMostParts) &&
-          std::ranges::count(parts, kind, &EditPart::kind) > 1) {
-        EditPart merged =
-            take_parts(parts, [&](const EditPart& part) { return part.kind == kind; });
-        parts.push_back(std::move(merged));
-      }
+    for (std::size_t i = 0; i < proposals.size(); ++i) {
+      if (!concerned[i].paths.empty()) add_proposal(proposals[i], concerned[i], division);
     }
-
-    for (std::size_t i = 0; i < detours.size(); ++i) {
-      if (!concerned[i].paths.empty()) add_detour(detours[i], concerned[i], division);
-    }
-    assert(std::ssize(parts) < std::numeric_limits<PartSet>::digits);
+    assert(std::ssize(division.parts) < std::numeric_limits<PartSet>::digits);
     return division;
   }
 
  private:
-  /// An assignment that adds an object belongs with all others for that object.
-  static std::string scope_of(const std::string& assignment) {
-    if (!assignment.starts_with('+')) return assigned_path(assignment);
-    return assignment.substr(1, assignment.find('.'));
-  }
-
   [[nodiscard]] bool touches(const EditPart& part, const std::vector<std::string>& paths) const {
     const auto is_same_field = [&](const std::string& own, const std::string& other) {
       return overlap(own, other, facts_);
@@ -146,27 +174,40 @@ class Divider {
         fmt::format("{} has no pods, and you can delete it", trimmed(object.prefix, ".")));
   }
 
-  static void add_detour(const Detour& detour, EditPart changes, Division& division) {
+  static void add_proposal(const Proposal& proposal, EditPart changes, Division& division) {
     PartSet earlier = 0;
     const auto chain = [&](EditPart part) {
       part.follows = earlier;
       earlier = PartSet{1} << division.parts.size();
       division.parts.push_back(std::move(part));
     };
-    const auto inserted = [](const Assignments& sets, PartKind kind) {
-      return EditPart{.paths = mapped(sets, scope_of), .kind = kind, .sets = sets};
-    };
 
-    for (const Assignments& sets : detour.before) chain(inserted(sets, PartKind::Growth));
-    if (detour.drops_changes) changes = {.kind = PartKind::Reduction, .holds = changes.holds};
+    // Stages that take the place of the user's changes add what those would have changed.
+    const bool is_upgrade = changes.kind == PartKind::Upgrade;
+    PartKind kind_before = proposal.drops_changes ? PartKind::Growth : PartKind::Prerequisite;
+    if (is_upgrade) kind_before = PartKind::Upgrade;
+    for (const Assignments& sets : proposal.before) chain(inserted_part(sets, kind_before));
+
+    if (proposal.drops_changes)
+      changes = {.kind = is_upgrade ? PartKind::Upgrade : PartKind::Reduction,
+                 .holds = changes.holds};
     std::erase_if(changes.sets, [&](const std::string& own) {
-      return contains(detour.beside, assigned_path(own), assigned_path);
+      return contains(proposal.fix.set, assigned_path(own), assigned_path);
     });
-    absorb(inserted(detour.beside, changes.kind), changes);
+    absorb(inserted_part(proposal.fix.set, changes.kind), changes);
+    // No input shows whether the switch relies on the other changes, as a CA does on the
+    // certificates. If it needs a stage of preparation anyway, it waits for them too.
+    for (std::size_t i = 0; i < division.parts.size(); ++i) {
+      if (changes.kind == PartKind::Switch && !proposal.before.empty() &&
+          division.parts[i].kind == PartKind::Other)
+        earlier |= PartSet{1} << i;
+    }
     chain(std::move(changes));
-    if (!detour.after.empty()) chain(inserted(detour.after, PartKind::Reduction));
-    if (!detour.end.empty()) division.ends.push_back(detour.end);
-    if (!detour.avoids.empty()) division.avoids = detour.avoids;
+    for (const Assignments& sets : proposal.after) chain(inserted_part(sets, PartKind::Reduction));
+
+    division.has_proposals = true;
+    if (!proposal.end.empty()) division.ends.push_back(proposal.end);
+    if (!proposal.avoids.empty()) division.avoids = proposal.avoids;
   }
 
   const EditFacts& facts_;
@@ -197,14 +238,24 @@ StageEdit Division::stage(PartSet done, PartSet next) const {
   return edit;
 }
 
+EditPart inserted_part(const Assignments& sets, PartKind kind) {
+  return {.paths = mapped(sets, scope_of), .kind = kind, .sets = sets};
+}
+
 std::vector<Division> divisions_of(const Request& request, const Response& rejected) {
   const Divider divider(request, rejected);
-  const auto is_alternative = [](const Detour& detour) { return detour.paths.empty(); };
+  const std::vector<Proposal>& proposals = rejected.edit.proposals;
+  const auto is_for_whole_edit = [](const Proposal& proposal) { return proposal.paths.empty(); };
+  const std::vector<Proposal> for_fields = filtered(proposals, std::not_fn(is_for_whole_edit));
 
-  std::vector<Division> divisions{
-      divider.with(filtered(rejected.edit.detours, std::not_fn(is_alternative)))};
-  for (const Detour& detour : filtered(rejected.edit.detours, is_alternative))
-    divisions.push_back(divider.with({detour}));
+  std::vector<Division> divisions;
+  for (const Proposal& proposal : filtered(proposals, is_for_whole_edit)) {
+    std::vector<Proposal> all = for_fields;
+    all.push_back(proposal);
+    divisions.push_back(divider.with(all));
+  }
+  divisions.push_back(divider.with(for_fields));
+  if (divisions.back().has_proposals) divisions.push_back(divider.with({}));
   return divisions;
 }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Divides a rejected edit into the parts that a route can apply in different stages.
+// Divides an edit into the parts that a route can apply in different stages.
 //
 // The user's assignments keep their wording. The changes of a manifest become assignments too: the
 // first stage takes the manifest and holds back what comes later, so nothing in the manifest is
@@ -14,8 +14,8 @@
 
 namespace ballast::engine {
 
-/// The order that is most often safe.
-enum class PartKind : std::uint8_t { Growth, Other, Upgrade, Reduction };
+/// The order of the operators' manuals.
+enum class PartKind : std::uint8_t { Prerequisite, Upgrade, Growth, Other, Switch, Reduction };
 
 /// One bit for each part of a division.
 using PartSet = std::uint32_t;
@@ -36,15 +36,19 @@ struct EditPart {
 struct Division {
   std::vector<EditPart> parts{};
   std::vector<std::string> ends{};  ///< clauses about how it ends differently from the request
-  std::string_view avoids{};        ///< see Detour
+  std::string_view avoids{};        ///< see Proposal
+  bool has_proposals = false;
 
   [[nodiscard]] PartSet all() const { return (PartSet{1} << parts.size()) - 1; }
   /// The stage that applies `next` after `done`.
   [[nodiscard]] StageEdit stage(PartSet done, PartSet next) const;
 };
 
-/// The division with the detours that some of its parts need, and then one for each detour of the
-/// whole edit.
+/// The part that has these assignments, which are not the user's.
+EditPart inserted_part(const Assignments& sets, PartKind kind);
+
+/// The divisions to try, in order: one for each proposal that concerns the whole edit, one with all
+/// other proposals, and one with none.
 std::vector<Division> divisions_of(const Request& request, const Response& rejected);
 
 }  // namespace ballast::engine

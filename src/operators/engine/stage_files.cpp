@@ -15,6 +15,9 @@ namespace {
 /// The comment that says what applying the file leaves to do.
 std::string manual_steps(const PlannedStage& stage) {
   std::string text;
+  if (stage.prerequisite.new_nodes.count > 0)
+    text += fmt::format("# Before you apply this file, {}.\n",
+                        report::one_line(stage.prerequisite.fix.text));
   for (const EditedObject& object : stage.edit.objects) {
     if (object.manifest.is_null())
       text += fmt::format("# kubectl apply deletes nothing. Delete {} yourself.\n",
@@ -63,8 +66,18 @@ doc::Tree committed_manifest(doc::Tree object) {
   return object;
 }
 
+Files with_companions(Files files, const EditFacts& edit) {
+  for (auto& [name, text] : files) {
+    for (const doc::Tree& object : edit.companions)
+      text += "---\n" + doc::emit_yaml(committed_manifest(object));
+  }
+  return files;
+}
+
 Files manifest_files(const std::vector<PlannedStage>& stages) {
   Files files;
+  // A tool that prunes would delete a companion that a later file omits.
+  EditFacts so_far;
   for (const PlannedStage& stage : stages) {
     if (report::is_rejected(stage.plan)) return {};
     const auto manifests = filtered(
@@ -72,8 +85,10 @@ Files manifest_files(const std::vector<PlannedStage>& stages) {
         [](const EditedObject& object) {
           return doc::emit_yaml(committed_manifest(object.manifest));
         });
-    files.emplace_back(fmt::format("{:02}-stage.yaml", files.size() + 1),
-                       manual_steps(stage) + join(manifests, "---\n"));
+    for (const doc::Tree& object : stage.edit.companions) append_once(so_far.companions, object);
+    append_all(files, with_companions({{fmt::format("{:02}-stage.yaml", files.size() + 1),
+                                        manual_steps(stage) + join(manifests, "---\n")}},
+                                      so_far));
   }
   return files;
 }
@@ -81,14 +96,17 @@ Files manifest_files(const std::vector<PlannedStage>& stages) {
 void choose_stage_files(const Query& query, const std::vector<StageChoice>& choices,
                         const Planner& planner, Response& response) {
   std::string obstacle;
-  for (const auto& [files, is_route] : choices) {
+  for (const auto& [files, route, new_nodes] : choices) {
     if (files.empty()) continue;
-    obstacle = obstacle_to(files, query, planner);
+    obstacle = obstacle_to(files, query.with_fix({.new_nodes = new_nodes}), planner);
     if (!obstacle.empty()) continue;
     response.stages = files;
-    if (is_route)
-      response.file_warnings.emplace_back(
-          "the written stages follow the route of the first fix, and not the plan of your edit");
+    if (route) {
+      response.file_warnings.push_back(fmt::format(
+          "the written stages follow the route of the first fix, and not the plan of your edit. To "
+          "save their plan for hplan check{}, run:\n  {} --save-plan route.json",
+          new_nodes.count > 0 ? " once the nodes exist" : "", visible(route->command)));
+    }
     return;
   }
 

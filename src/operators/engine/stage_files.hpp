@@ -2,6 +2,7 @@
 // The manifests that --stages writes.
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "operators/engine/procedure.hpp"
@@ -15,9 +16,13 @@ doc::Tree committed_manifest(doc::Tree object);
 /// One file for each stage, with all objects of the database. Empty if a stage is rejected.
 Files manifest_files(const std::vector<PlannedStage>& stages);
 
+/// Adds the companions of the edit to each file.
+Files with_companions(Files files, const EditFacts& edit);
+
 struct StageChoice {
   Files files;
-  bool is_route = false;
+  std::optional<plan::Route> route{};  ///< that the files follow instead of the user's edit
+  NewNodes new_nodes{};                ///< that the files rely on
 };
 
 /// Sets Response::stages to the first choice whose files are accepted when they are planned one

@@ -98,7 +98,9 @@ std::vector<RemarkLine> goal_lines(const plan::GoalEdit& goal) {
 
 std::vector<plan::Remedy> fixes_of(const plan::Plan& plan, const plan::Blocked& blocked) {
   std::vector<plan::Remedy> fixes = blocked.remedies;
-  if (plan.route && blocked == plan.blocked.front()) {
+  // A format may have reworded its copy of the block.
+  const plan::Blocked& first = plan.blocked.front();
+  if (plan.route && blocked.code == first.code && blocked.subject == first.subject) {
     plan::Remedy route{plan.route->text, {}, {}};
     if (!plan.route->command.empty()) route.commands.push_back(plan.route->command);
     fixes.insert(fixes.begin(), std::move(route));

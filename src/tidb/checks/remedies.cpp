@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <range/v3/view/take.hpp>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
@@ -16,6 +18,8 @@
 #include "ballast/tidb/simulation/engine.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/strings.hpp"
+#include "kube/new_nodes.hpp"
 #include "kube/volume_binder.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
 
@@ -65,23 +69,22 @@ std::optional<operators::DeadEnd> dead_end_of(const Outcome& outcome) {
 
 }  // namespace
 
-std::vector<Candidate> propose_remedies(const Input& input, Outcome& outcome) {
+void add_cycles(const Input& input, Outcome& outcome) {
   for (Line& step : outcome.steps) {
     if (step.action == Action::Blocked) step.cycle = cycle_of(input, step);
   }
-  const Line* block = outcome.first_block();
-  if (block == nullptr) return {};
-  std::vector<Candidate> candidates = candidates_for(input, *block);
-  outcome.remedies =
-      operators::tried_out(input, *dead_end_of(outcome), candidates,
-                           [](const Input& changed) { return dead_end_of(plan_steps(changed)); });
-  for (const Remedy& remedy : outcome.remedies) {
-    if (outcome.snippet.empty()) outcome.snippet = remedy.snippet;
-  }
-  return candidates;
 }
 
-void add_remedies(const Input& input, Outcome& outcome) { propose_remedies(input, outcome); }
+// The programs leave the choice among the candidates to the engine. This released function has
+// only the model, so it keeps those with which the simulation gets further.
+void add_remedies(const Input& input, Outcome& outcome) {
+  add_cycles(input, outcome);
+  const Line* block = outcome.first_block();
+  if (block == nullptr) return;
+  outcome.remedies =
+      operators::tried_out(input, *dead_end_of(outcome), candidates_for(input, *block),
+                           [](const Input& changed) { return dead_end_of(plan_steps(changed)); });
+}
 
 Remedy& Candidates::add(std::string text, Price price, std::vector<std::string> set,
                         std::vector<std::string> commands, std::function<void(Input&)> apply) {
@@ -311,7 +314,6 @@ std::string brief(const Outcome& outcome) {
 
 namespace {
 
-constexpr std::int64_t kMostNodes = 64;  // how far is searched; it is never told
 constexpr std::int64_t kMostReplicas = 200;
 
 /// What is lost with `n` pods of the set instead of the desired number.
@@ -338,58 +340,6 @@ void fewer_pods(Candidates& into, const BlockedSet& at) {
              price_of_fewer(at.input, spec, n), {at.assignment("replicas", n)}, {}, apply);
     return;
   }
-}
-
-std::string entry(const std::string& indent, const SetSpec& spec, std::int64_t replicas,
-                  const std::string& name) {
-  const Placement& asked = spec.placement;
-  std::string text =
-      fmt::format("{}- name: {}\n{}  replicas: {}\n", indent, name, indent, replicas);
-  text += fmt::format("{}  resources:\n{}    requests:\n", indent, indent);
-  if (asked.cpu_milli > 0)
-    text += fmt::format("{}      cpu: \"{}\"\n", indent, kube::format_cpu(asked.cpu_milli));
-  if (asked.memory_bytes > 0)
-    text += fmt::format("{}      memory: {}\n", indent, kube::format_bytes(asked.memory_bytes));
-  if (spec.storage_bytes)
-    text += fmt::format("{}      storage: {}\n", indent, kube::format_bytes(*spec.storage_bytes));
-  return text;
-}
-
-/// A new set with the wished resources beside the old one at 0, as values.
-std::string values_of(const SetSpec& old, const SetSpec& beside) {
-  std::string text = fmt::format("{}:\n", name_of(old.component));
-  if (old.name == kDefaultSet) {
-    text += "  replicas: 0\n  extra:\n";
-  } else {
-    text += fmt::format("  extra:\n  - name: {}\n    replicas: 0\n", old.name);
-  }
-  return text + entry("  ", beside, beside.replicas, beside.name);
-}
-
-/// A new set with the wished requests, and the old one drained.
-void new_set(Candidates& into, const Input& input, const SetSpec& spec) {
-  const LiveSet* live = input.live.find(spec.component, spec.name);
-  if (live == nullptr || live->replicas == 0 || restart_fields(live->spec, spec).empty()) return;
-  const SetSpec beside = set_beside(input, spec, live->replicas);
-  // Only v1.6 drains the old set before it would restart it.
-  std::vector<std::string> set;
-  if (input.options.profile == Profile::V16) set = set_first_extra(input, beside);
-  SetSpec old = set.empty() ? live->spec : spec;
-  old.replicas = 0;
-  if (!set.empty())
-    set.push_back(set_key(input.desired, spec.component, spec.name, "replicas") + "=0");
-  Remedy& remedy =
-      into.add(fmt::format("add the {} {} with the desired resources and {}, and scale {} to 0",
-                           new_set_noun(input.desired), beside.name,
-                           counted(beside.replicas, "replica"), spec.statefulset),
-               {Loss::Effort, row_of(spec.component).holds_regions() ? "all its data is copied"
-                                                                     : "all its pods are replaced"},
-               std::move(set), {}, [c = spec.component, beside, old](Input& tried) {
-                 *wished_set(tried, c, old.name) = old;
-                 tried.desired.of(c).push_back(beside);
-               });
-  if (input.desired.form != Form::Groups && !adds_tidb_cluster(input.desired))
-    remedy.snippet = values_of(spec, beside);
 }
 
 /// No more than the smallest node that may take a pod has in all.
@@ -421,46 +371,128 @@ void smaller_requests(Candidates& into, const BlockedSet& at) {
            }));
 }
 
-/// Nodes that would each take one pod of the set.
-void add_nodes(Input& input, const SetSpec& spec, std::int64_t count) {
-  for (std::int64_t n = 1; n <= count; ++n) {
-    Machine& node = input.live.nodes.emplace_back();
-    node.name = fmt::format("new-{}", n);
-    node.labels = spec.placement.node_selector;
-    node.labels["kubernetes.io/hostname"] = node.name;
-    node.cpu_milli = spec.placement.cpu_milli + spec.placement.extra_cpu_milli;
-    node.memory_bytes = spec.placement.memory_bytes + spec.placement.extra_memory_bytes;
-    input.live.volumes.push_back({node.name + "-volume", node.name, spec.storage_class,
-                                  spec.storage_bytes.value_or(0), true, ""});
+/// For each zone in which the set can get pods, the nodes that have a pod of its component now.
+std::map<std::string, std::vector<const Machine*>> hosts_by_zone(const Input& input,
+                                                                 const SetSpec& spec) {
+  const std::string pinned = pinned_value(spec, node_keys_of("zone"));
+  std::map<std::string, std::vector<const Machine*>> hosts;
+  for (const LivePod& pod : all_pods(input.live, spec.component)) {
+    const Machine* node = find_by(input.live.nodes, pod.node, &Machine::name);
+    if (node != nullptr) hosts[kube::availability_zone(node->labels)].push_back(node);
   }
+  if (!pinned.empty()) return {{pinned, hosts[pinned]}};
+
+  for (const Machine& node : input.live.nodes) {
+    const std::string zone = kube::availability_zone(node.labels);
+    if (!zone.empty() && node_refusal(node, spec.placement).empty()) hosts[zone];
+  }
+  if (hosts.empty()) hosts[""];
+  return hosts;
 }
 
-/// The fewest nodes that help; none do where a pod is tied to its node by its volume.
-void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
-  const auto helps = [&](std::int64_t count) {
-    return block_after(input, [&](Input& tried) { add_nodes(tried, spec, count); }) != "U-CAPACITY";
+/// Enough nodes for all pods of the set. Each fits one pod exactly, so the scheduler prefers the
+/// existing nodes.
+std::vector<Machine> nodes_for_all_pods(const Input& input, const SetSpec& spec) {
+  const Placement& asked = spec.placement;
+  const auto zones = hosts_by_zone(input, spec);
+  const std::int64_t share = (spec.replicas + std::ssize(zones) - 1) / std::ssize(zones);
+
+  std::vector<Machine> nodes;
+  for (const auto& [zone, hosts] : zones) {
+    Machine node;
+    node.cpu_milli = asked.cpu_milli + asked.extra_cpu_milli;
+    node.memory_bytes = asked.memory_bytes + asked.extra_memory_bytes;
+    if (!hosts.empty()) node.labels = hosts.front()->labels;
+    if (!zone.empty()) node.labels[kube::kZoneLabel] = zone;
+    for (const auto& term : asked.node_terms | ranges::views::take(1)) {
+      for (const Requirement& rule : term) {
+        if (rule.op == Requirement::Op::In && !rule.values.empty() &&
+            !contains(rule.values, lookup(node.labels, rule.key)))
+          node.labels[rule.key] = rule.values.front();
+      }
+    }
+    for (const auto& [key, value] : asked.node_selector) node.labels[key] = value;
+
+    const bool moves_pods = input.live.find(spec.component, spec.name) != nullptr;
+    for (std::int64_t n = std::max(share, moves_pods ? std::ssize(hosts) : 0); n > 0; --n) {
+      node.name = fmt::format("new-node-{}", input.live.nodes.size() + nodes.size() + 1);
+      node.labels[kube::kHostLabel] = node.name;
+      nodes.push_back(node);
+    }
+  }
+  return nodes;
+}
+
+/// Whether a new pod of the set needs a volume that exists already.
+bool needs_static_volume(const Input& input, const SetSpec& spec) {
+  if (!spec.storage_bytes || !input.live.volumes_known) return false;
+  if (!input.live.scheduling) return true;
+  return std::ranges::none_of(input.live.scheduling->classes, [&](const kube::StorageClass& known) {
+    return known.provisions &&
+           (spec.storage_class.empty() ? known.is_default : known.name == spec.storage_class);
+  });
+}
+
+void add_nodes(Input& input, const SetSpec& spec, const std::vector<Machine>& nodes) {
+  append_all(input.live.nodes, nodes);
+  if (!needs_static_volume(input, spec)) return;
+  for (const Machine& node : nodes)
+    input.live.volumes.push_back({node.name + "-volume", node.name, spec.storage_class,
+                                  spec.storage_bytes.value_or(0), true, ""});
+}
+
+/// "2 in east and 1 in west"; empty if the nodes have no zone.
+std::string zones_text(const std::vector<Machine>& nodes) {
+  kube::NodesByZone counts;
+  for (const Machine& node : nodes) ++counts[kube::availability_zone(node.labels)];
+  counts.erase("");
+  return joined(counts, ", ",
+                [](const auto& zone) { return fmt::format("{} in {}", zone.second, zone.first); });
+}
+
+/// Offers the scheduler a node for each pod, and returns those that it needs.
+std::vector<Machine> missing_nodes(const Input& input, const SetSpec& spec) {
+  const auto outcome_with = [&](const std::vector<Machine>& nodes) {
+    Input tried = input;
+    add_nodes(tried, spec, nodes);
+    return plan_steps(tried);
   };
-  if (!helps(kMostNodes)) return;
-  std::int64_t missing = 1;
-  while (!helps(missing)) ++missing;
-  const std::string asks_for =
-      spec.storage_class.empty() ? "volume" : fmt::format("{} volume", spec.storage_class);
-  const std::string zone = pinned_value(spec, node_keys_of("zone"));
+  std::vector<Machine> nodes = nodes_for_all_pods(input, spec);
+  const Outcome outcome = outcome_with(nodes);
+  std::erase_if(nodes, [&](const Machine& node) {
+    return std::ranges::none_of(outcome.steps, [&](const Line& step) {
+      return step.node == node.name || contains(step.nodes, node.name);
+    });
+  });
+
+  // To spread the pods, the scheduler can take a new node although an existing one has capacity.
+  constexpr std::size_t kMostTrials = 12;
+  for (std::size_t i = std::min(nodes.size(), kMostTrials); i-- > 0 && nodes.size() > 1;) {
+    std::vector<Machine> fewer = nodes;
+    fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
+    if (dead_end_of(outcome_with(fewer)) == dead_end_of(outcome)) nodes = std::move(fewer);
+  }
+  return nodes;
+}
+
+void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
+  const std::vector<Machine> nodes = missing_nodes(input, spec);
+  if (nodes.empty()) return;
+
   std::vector<std::string> asked;
-  const std::int64_t cpu = spec.placement.cpu_milli + spec.placement.extra_cpu_milli;
-  const std::int64_t memory = spec.placement.memory_bytes + spec.placement.extra_memory_bytes;
-  if (cpu > 0) asked.push_back(kube::format_cpu(cpu) + " cpu");
-  if (memory > 0) asked.push_back(kube::format_bytes(memory) + " memory");
-  const std::string volume =
-      spec.storage_bytes && input.live.volumes_known
-          ? fmt::format(" and a {} of {}", asks_for, kube::format_bytes(*spec.storage_bytes))
-          : "";
-  into.add(fmt::format("add {}{} with {}{}{}", counted(missing, "node"),
-                       zone.empty() ? "" : " in " + zone,
-                       asked.empty() ? "capacity for the pod" : join(asked, ", "), volume,
-                       of_count(missing, "", " each")),
-           {Loss::Effort, missing == 1 ? "more hardware" : counted(missing, "machine")}, {}, {},
-           [spec, missing](Input& tried) { add_nodes(tried, spec, missing); });
+  const Machine& node = nodes.front();
+  if (node.cpu_milli > 0) asked.push_back(kube::format_cpu(node.cpu_milli) + " cpu");
+  if (node.memory_bytes > 0) asked.push_back(kube::format_bytes(node.memory_bytes) + " memory");
+  std::string text = fmt::format("add {} with {}", counted(nodes.size(), "node"),
+                                 asked.empty() ? "free capacity" : join(asked, ", "));
+  if (needs_static_volume(input, spec)) {
+    text += fmt::format(" and a {} of {}", trimmed(spec.storage_class + " volume"),
+                        kube::format_bytes(spec.storage_bytes.value_or(0)));
+  }
+  text += fmt::format("{} for {}", of_count(nodes.size(), "", " each"), spec.statefulset);
+  if (const std::string zones = zones_text(nodes); !zones.empty()) text += " (" + zones + ")";
+  into.add(std::move(text), {Loss::Effort, "more hardware"}, {}, {},
+           [spec, nodes](Input& changed) { add_nodes(changed, spec, nodes); });
 }
 
 /// Nodes that are kept free of pods: the first that helps alone, else all of them.
@@ -505,7 +537,6 @@ void capacity_remedies(Candidates& into, const Input& input, const Line& block) 
 
   uncordoned(into, input);
   more_nodes(into, input, *at.spec);
-  new_set(into, input, *at.spec);
   smaller_requests(into, at);
   fewer_pods(into, at);
 }

@@ -42,7 +42,7 @@ struct BlockedSet {
   }
 };
 
-/// add_remedies(), which also returns the candidates that it has chosen from.
-std::vector<Candidate> propose_remedies(const Input& input, Outcome& outcome);
+/// Names the cycle of each block.
+void add_cycles(const Input& input, Outcome& outcome);
 
 }  // namespace ballast::tidb

@@ -84,15 +84,6 @@ plan::Plan trial_plan(const Input& input) {
   return plan_of(input, outcome, replay(input, outcome).weakest, Value::map());
 }
 
-/// For engine::EditFacts::manual_fixes.
-std::function<plan::Plan()> trial_of_remedy(const Input& input, const Candidate* candidate) {
-  if (candidate == nullptr) return nullptr;
-  return [changed = input, apply = candidate->apply]() mutable {
-    apply(changed);
-    return trial_plan(changed);
-  };
-}
-
 operators::Placements placements_of(const Input& input, const Outcome& outcome) {
   return {.others = other_placements(input, outcome.scheduler.get()),
           .plan_with =
@@ -124,8 +115,7 @@ engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& inpu
 
 engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input& input) {
   Outcome outcome = plan_steps(input);
-  std::vector<Candidate> candidates;
-  if (!cluster.request.is_trial) candidates = propose_remedies(input, outcome);
+  add_cycles(input, outcome);
   review(input, outcome);
   append_all(outcome.assumptions, cluster.plan_assumptions());
   assume_expansion(cluster, outcome);
@@ -133,7 +123,7 @@ engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input
   if (!report.problems.empty()) return engine::broken_plan(lines_of(report));
 
   plan::Plan plan = plan_of(input, outcome, std::move(report.weakest), Value::map());
-  return Planned{std::move(outcome), std::move(plan), std::move(candidates)};
+  return Planned{std::move(outcome), std::move(plan)};
 }
 
 bool is_creation(const plan::Plan& plan) {
@@ -152,16 +142,11 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
     return engine::Response{.plan = std::move(planned->plan), .edit = std::move(facts)};
 
   facts.spread = judge_placements(placements_of(input, outcome), planned->plan);
-  const auto text_of_candidate = [](const Candidate& candidate) { return candidate.remedy.text; };
-  for (const Remedy& remedy : outcome.remedies)
-    facts.manual_fixes.push_back(
-        trial_of_remedy(input, find_by(planned->candidates, remedy.text, text_of_candidate)));
 
   engine::Response response{
       .details = {
           .brief = brief(outcome),
           .below_headline = [text = text_head(outcome.summary, planned->plan)] { return text; },
-          .workaround = outcome.snippet,
           .free_capacity = outcome.leftovers}};
   response.plan = std::move(planned->plan);
   response.edit = std::move(facts);

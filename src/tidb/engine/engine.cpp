@@ -162,6 +162,7 @@ Input LoadedCluster::input_of(const Loaded& state) const {
   const auto now = request.now ? request.now : options.load.saved_at;
   input.options.now = now.value_or(input.live.newest);
   if (!now && input.options.now == 0) input.options.now = inputs.clock;
+  for (const std::any& effect : request.effects) std::any_cast<const FixEffect&>(effect)(input);
   return input;
 }
 

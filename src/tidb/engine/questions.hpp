@@ -2,9 +2,9 @@
 // The answer to each kind of question, for a cluster that has been loaded.
 #pragma once
 
-#include "ballast/tidb/checks/remedies.hpp"
 #include "tidb/engine/engine.hpp"
 #include "tidb/engine/to_plan.hpp"
+#include <functional>
 #include <vector>
 
 namespace ballast::tidb {
@@ -30,7 +30,6 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
 struct Planned {
   Outcome outcome;
   plan::Plan plan;
-  std::vector<Candidate> candidates{};  ///< of the remedies
 };
 
 /// Simulates, replays and converts.
@@ -38,6 +37,24 @@ engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input
 
 engine::EditFacts edit_facts(const LoadedCluster& cluster, const Input& input,
                              const Planned& planned);
+
+/// The type of engine::Proposal::effect.
+using FixEffect = std::function<void(Input&)>;
+
+std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster, const Input& input,
+                                            const Planned& planned,
+                                            std::span<const engine::EditedObject> objects);
+
+/// The ways to give sets other volumes or nodes, the one that copies least first.
+std::vector<engine::Proposal> moves_for(const Loaded& loaded, const Input& input,
+                                        const Planned& planned,
+                                        std::span<const engine::EditedObject> objects);
+
+/// What starts the paths of an object in --set; empty for the main TidbCluster.
+std::string path_prefix(const doc::Tree& object, const ClusterSpec& cluster);
+
+/// The TidbCluster or group that has the set, or null.
+const doc::Tree* owner_of(const Documents& side, const ClusterSpec& cluster, const SetSpec& set);
 
 /// Whether the plan creates the cluster.
 bool is_creation(const plan::Plan& plan);

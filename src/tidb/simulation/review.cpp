@@ -259,7 +259,6 @@ void block_at(Outcome& outcome, std::size_t index, Line block, Remedy remedy) {
   });
   if (outcome.first_block() != &outcome.steps.back()) return;
   outcome.remedies = {std::move(remedy)};
-  outcome.snippet.clear();
 }
 
 void review(const Input& input, Outcome& outcome) {

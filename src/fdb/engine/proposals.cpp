@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The fixes of the remedy table, and the stages that the operator's manual describes, as proposals
+// for the engine; see operators/engine/proposal.hpp.
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
+#include "ballast/core/strings.hpp"
+#include "ballast/doc/access.hpp"
+#include "ballast/fdb/model/counts.hpp"
+#include "doc/manifest.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/checks/remedies.hpp"
+#include "fdb/engine/questions.hpp"
+#include <fmt/format.h>
+#include <set>
+
+namespace ballast::fdb {
+namespace {
+
+using Proposals = std::vector<engine::Proposal>;
+using Effect = std::function<void(Trial&)>;
+
+engine::Proposal proposal_of(const RemedyEdit& edit, int number, bool is_undo) {
+  engine::Proposal proposal{.fix = numbered(edit, number)};
+  if (!edit.is_alternative) proposal.yields_to = plan::Loss::Data;
+  if (edit.apply && (edit.set.empty() || is_undo))
+    proposal.effect = Effect([apply = edit.apply, number](Trial& trial) { apply(trial, number); });
+  return proposal;
+}
+
+void propose_fixes(const RemedyContext& context, bool is_undo, Proposals& proposals) {
+  for (const RemedyEdit& edit : remedy_edits(context)) {
+    engine::Proposal& proposal = proposals.emplace_back(proposal_of(edit, edit.from + 1, is_undo));
+    proposal.block = context.dead_end.gate;
+    for (int number = edit.from + 2; number <= edit.most; ++number)
+      proposal.stronger.push_back(proposal_of(edit, number, is_undo));
+  }
+}
+
+/// Lets the monitor of one pod template read the labels of its node. --set cannot append to a list,
+/// so the assignment repeats the items that the list has.
+void add_node_watch(const doc::Tree& spec, std::string_view owner, engine::Assignments& sets) {
+  const auto named = [](const auto& items, std::string_view name) {
+    return find_where(items, [&](const doc::Tree& one) { return text_at(one, {"name"}) == name; });
+  };
+  const std::string path = fmt::format("processes.{}.podTemplate.spec.containers", owner);
+  const std::string variable = R"({name: ENABLE_NODE_WATCH, value: "true"})";
+  const auto& containers =
+      items_of(spec.at({"processes", owner, "podTemplate", "spec", "containers"}));
+  const doc::Tree* server = named(containers, "foundationdb");
+  if (server == nullptr) {
+    auto items = mapped(containers, doc::flow_text);
+    items.push_back("{name: foundationdb, env: [" + variable + "]}");
+    return sets.push_back(fmt::format("{}=[{}]", path, join(items, ", ")));
+  }
+  const auto& variables = items_of(server->find("env"));
+  const doc::Tree* old = named(variables, "ENABLE_NODE_WATCH");
+  if (old != nullptr && text_at(*old, {"value"}) == "true") return;
+  auto items = filtered(
+      variables, [&](const doc::Tree& one) { return &one != old; }, doc::flow_text);
+  items.push_back(variable);
+  sets.push_back(fmt::format("{}[name=foundationdb].env=[{}]", path, join(items, ", ")));
+}
+
+/// The processes must report their data halls before the redundancy mode relies on them.
+void propose_halls(const Loaded& loaded, Proposals& proposals) {
+  const ClusterSpec& spec = loaded.desired;
+  if (!spec.redundancy().is_three_data_hall ||
+      !spec.parameter(ProcessClass::Storage, "locality_data_hall", spec.data_hall).empty())
+    return;
+
+  engine::Assignments halls{fmt::format("dataHall={}", kZoneVariable)};
+  append_all(halls, node_label_access(loaded));
+  std::string end = "each process takes the availability zone of its node as its data hall";
+
+  // The operator spreads only the pods of one class, and each hall needs three hosts for
+  // coordinators.
+  constexpr int kCoordinators = 9;
+  const PerClass<int> pods = wanted_pods(spec);
+  if (std::max(pods[index(ProcessClass::Storage)], pods[index(ProcessClass::Log)]) <
+      kCoordinators) {
+    halls.push_back(fmt::format("processCounts.log={}", kCoordinators));
+    end += fmt::format(", and there are {} log pods for the coordinators", kCoordinators);
+  }
+  proposals.push_back(
+      {.paths = {"databaseConfiguration.redundancy_mode"}, .before = {halls}, .end = end});
+}
+
+/// The operator ignores a process of another data center, so the processes first get the ID as a
+/// parameter. The field then takes its place without a restart.
+void propose_data_center(const Loaded& loaded, Proposals& proposals) {
+  const ClusterSpec& spec = loaded.desired;
+  const bool is_implied =
+      spec.data_center_of(ProcessClass::Storage).empty() && !spec.database.regions.empty();
+  const std::string id = is_implied ? main_id(spec.database.regions.front()) : spec.data_center;
+  if (id.empty() || !loaded.snapshot.spec.data_center_of(ProcessClass::Storage).empty()) return;
+
+  engine::Proposal proposal{.paths = {"dataCenter", "databaseConfiguration.regions",
+                                      "databaseConfiguration.usable_regions"}};
+  proposal.fix.set = {engine::assignment_of("dataCenter", doc::Tree::string(id))};
+  if (is_implied) proposal.end = "dataCenter is that of the first region";
+
+  std::set<std::string> owners{"general"};
+  for (const auto& [owner, settings] : entries_of(loaded.desired_spec.find("processes"))) {
+    if (settings.find("customParameters") != nullptr) owners.insert(owner);
+  }
+  engine::Assignments& first = proposal.before.emplace_back();
+  for (const std::string& owner : owners) {
+    const std::string& path =
+        proposal.paths.emplace_back(fmt::format("processes.{}.customParameters", owner));
+    const doc::Tree& desired =
+        value_at(loaded.desired_spec, {"processes", owner, "customParameters"});
+    doc::Tree extended = doc::Tree::list(desired.items());
+    extended.items().push_back(doc::Tree::string("locality_dcid=" + id));
+    first.push_back(engine::assignment_of(path, extended));
+    proposal.fix.set.push_back(engine::assignment_of(path, desired));
+  }
+  proposals.push_back(std::move(proposal));
+}
+
+/// The assignment that gives a field of automationOptions its desired value again.
+std::string restored_option(const Loaded& loaded, const std::string& option) {
+  return engine::assignment_of("automationOptions." + option,
+                               value_at(loaded.desired_spec, {"automationOptions", option}));
+}
+
+/// The operator groups the pods that it deletes by a variable, which they may not report yet.
+void propose_single_deletions(const Loaded& loaded, const plan::Plan& plan, Proposals& proposals) {
+  engine::Proposal proposal;
+  if (contains(plan.warnings, "operator-ignores-zones", &plan::Warning::code)) {
+    proposal.fix.set = {"automationOptions.deletionMode=ProcessGroup"};
+    proposal.after = {{restored_option(loaded, "deletionMode")}};
+  }
+
+  const auto variable_in = [](const doc::Tree& spec) {
+    return text_at(spec, {"faultDomain", "valueFrom"});
+  };
+  const std::string variable = variable_in(loaded.desired_spec);
+  if (variable != variable_in(loaded.current_spec)) {
+    proposal.paths = {"faultDomain"};
+    const engine::Assignments access = node_label_access(loaded);
+    if (variable.starts_with("$NODE_LABEL_") && !access.empty()) {
+      proposal.before = {access};
+      proposal.end = "the pods watch the labels of their nodes";
+    }
+  }
+  if (proposal.has_stages()) proposals.push_back(std::move(proposal));
+}
+
+/// The operator finds its objects by matchLabels, so they must have the new labels first.
+void propose_both_labels(const Loaded& loaded, Proposals& proposals) {
+  const ClusterSpec& running = loaded.snapshot.spec;
+  const auto is_present = [&](const auto& label) {
+    return contains(running.match_labels, label) || contains(running.resource_labels, label);
+  };
+  if (std::ranges::all_of(loaded.desired.match_labels, is_present)) return;
+
+  doc::Tree both = doc::Tree::map();
+  for (const auto* labels : {&running.resource_labels, &running.match_labels,
+                             &loaded.desired.resource_labels, &loaded.desired.match_labels}) {
+    for (const auto& [key, value] : *labels) both.set(key, doc::Tree::string(value));
+  }
+  const std::string path = "labels.resourceLabels";
+  const std::string with_both = engine::assignment_of(path, both);
+  const doc::Tree& desired = value_at(loaded.desired_spec, {"labels", "resourceLabels"});
+  proposals.push_back({.paths = {"labels.matchLabels"},
+                       .before = {{with_both}},
+                       .after = {{engine::assignment_of(path, desired)}}});
+}
+
+/// Running pods rely on the old items of these lists until they all have the new ones.
+void propose_both_lists(const Loaded& loaded, Proposals& proposals) {
+  using List = std::vector<std::string> ClusterSpec::*;
+  constexpr auto kLists = std::to_array<std::pair<const char*, List>>(
+      {{"trustedCAs", &ClusterSpec::trusted_cas},
+       {"labels.processClassLabels", &ClusterSpec::class_labels},
+       {"labels.processGroupIDLabels", &ClusterSpec::id_labels}});
+
+  for (const auto& [path, list] : kLists) {
+    const std::vector<std::string>& running = loaded.snapshot.spec.*list;
+    const std::vector<std::string>& desired = loaded.desired.*list;
+    std::vector<std::string> both = running;
+    for (const std::string& item : desired) append_once(both, item);
+    if (both.size() == running.size() || both.size() == desired.size()) continue;
+
+    const auto items =
+        mapped(both, [](const std::string& item) { return doc::Tree::string(item); });
+    proposals.push_back(
+        {.paths = {path}, .before = {{engine::assignment_of(path, doc::Tree::list(items))}}});
+  }
+}
+
+/// Fewer replacements at a time need fewer spare nodes. A last stage restores the limit.
+void propose_replacement_limits(const Loaded& loaded, const plan::Plan& plan,
+                                Proposals& proposals) {
+  constexpr std::string_view kPending = "pods-pending";
+  if (!contains(plan.assumptions, kPending, &plan::CodedText::code)) return;
+
+  const std::string path = "automationOptions.maxConcurrentReplacements";
+  const std::string restored = restored_option(loaded, "maxConcurrentReplacements");
+  std::int64_t limit = plan.totals.replaced.value_or(0);
+  if (const auto& own = loaded.desired.automation.max_concurrent_replacements)
+    limit = std::min<std::int64_t>(limit, *own);
+  while (limit > 1) {
+    limit = (limit + 2) / 3;
+    proposals.push_back({.fix = {.text = "", .set = {fmt::format("{}={}", path, limit)}},
+                         .after = {{restored}},
+                         .avoids = kPending});
+  }
+}
+
+}  // namespace
+
+engine::Assignments node_label_access(const Loaded& loaded) {
+  const ClusterSpec& spec = loaded.desired;
+  engine::Assignments sets;
+  if (spec.image_type == ImageType::Split) sets.emplace_back("imageType=unified");
+  const PerClass<int> pods = wanted_pods(spec);
+  std::set<std::string_view> owners;
+  for (std::size_t i = 0; i < kClassCount; ++i) {
+    if (pods[i] > 0)
+      owners.insert(spec.processes[i].pod_is_general ? "general" : name(class_at(i)));
+  }
+  for (const std::string_view owner : owners) add_node_watch(loaded.desired_spec, owner, sets);
+  return sets;
+}
+
+std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster,
+                                            std::span<const Simulation> simulations,
+                                            const plan::Plan& plan,
+                                            std::span<const engine::EditedObject> objects) {
+  Proposals proposals;
+  for (const Simulation& simulation : simulations) {
+    const World& world = simulation.world;
+    for (const TraceStep& step : simulation.steps) {
+      if (step.action != Action::Blocked ||
+          contains(proposals, step.gate, &engine::Proposal::block))
+        continue;
+      propose_fixes({*world.snapshot, world.spec, cluster.options.plan, simulation, step},
+                    cluster.request.asks<engine::Undo>(), proposals);
+    }
+  }
+  if (!cluster.request.asks<engine::Edit>()) return proposals;
+
+  const Loaded& loaded = cluster.loaded;
+  propose_halls(loaded, proposals);
+  propose_data_center(loaded, proposals);
+  propose_single_deletions(loaded, plan, proposals);
+  propose_replacement_limits(loaded, plan, proposals);
+  // These stages would have to change the peers too.
+  if (!cluster.peers.empty()) return proposals;
+
+  propose_both_labels(loaded, proposals);
+  propose_both_lists(loaded, proposals);
+  engine::Proposal stops = engine::intermediate_releases(operators::Server::Fdbserver, objects);
+  if (stops.has_stages()) proposals.push_back(std::move(stops));
+  return proposals;
+}
+
+void apply_effects(const engine::Request& request, Cluster& snapshot, ClusterSpec& desired,
+                   PlanOptions& options) {
+  if (request.effects.empty()) return;
+  Trial trial{std::move(snapshot), std::move(desired), std::move(options)};
+  for (const std::any& effect : request.effects) std::any_cast<const Effect&>(effect)(trial);
+  snapshot = std::move(trial.snapshot);
+  desired = std::move(trial.spec);
+  options = std::move(trial.options);
+}
+
+}  // namespace ballast::fdb
