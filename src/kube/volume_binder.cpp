@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <limits>
 #include <numeric>
 #include <string_view>
 #include <utility>
@@ -16,6 +17,10 @@
 
 namespace ballast::kube {
 namespace {
+
+/// The binding of a claim that was deleted. A new claim of the same name has nothing of the old
+/// one.
+constexpr std::size_t kDeleted = std::numeric_limits<std::size_t>::max();
 
 std::string claim_key(const std::string& name_space, const std::string& claim) {
   std::string key;
@@ -107,14 +112,17 @@ VolumeBinder::VolumeBinder(std::shared_ptr<const SchedulingState> state)
 
 const ExistingClaim* VolumeBinder::existing(const PodRules& pod, const ClaimRequest& claim) const {
   if (index_->claims.empty()) return nullptr;
-  const auto found = index_->claims.find(claim_key(pod.name_space, claim.name));
+  const std::string key = claim_key(pod.name_space, claim.name);
+  if (lookup(bound_, key) == kDeleted) return nullptr;
+  const auto found = index_->claims.find(key);
   return found == index_->claims.end() ? nullptr : found->second;
 }
 
 std::optional<std::size_t> VolumeBinder::volume_of(const PodRules& pod,
                                                    const ClaimRequest& claim) const {
   const std::string key = claim_key(pod.name_space, claim.name);
-  if (const auto found = bound_.find(key); found != bound_.end()) return found->second;
+  if (const auto found = bound_.find(key); found != bound_.end())
+    return found->second == kDeleted ? std::nullopt : std::optional(found->second);
   if (const ExistingClaim* stored = existing(pod, claim)) {
     const auto found = index_->by_name.find(stored->volume);
     if (found != index_->by_name.end()) return found->second;
@@ -233,7 +241,7 @@ bool VolumeBinder::release(const std::string& name_space, const std::string& cla
   PodRules owner;
   owner.name_space = name_space;
   const auto volume = volume_of(owner, {claim});
-  bound_.erase(claim_key(name_space, claim));
+  bound_[claim_key(name_space, claim)] = kDeleted;
   provisioned_.erase(claim_key(name_space, claim));
   if (!volume || !index_->node_of[*volume]) return false;
   const PersistentVolume& freed = state_->volumes[*volume];

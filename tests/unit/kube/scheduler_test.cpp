@@ -141,6 +141,12 @@ volumeBindingMode: WaitForFirstConsumer)",
   CHECK(assumes(scheduler, "A-VOLUME-REUSE"));
 }
 
+TEST_CASE("a new claim does not get the volume of a deleted one with its name") {
+  Scheduler scheduler(three_nodes({volume_on("old", "zone", "b", "claimRef: {name: p-0},")}), "db");
+  scheduler.delete_claim("p-0");
+  CHECK(outcome(scheduler, db_pod("p", "nodeSelector: {zone: a}", 1)).starts_with("a"));
+}
+
 TEST_CASE("a zonal volume keeps its pod in its zone") {
   Scheduler scheduler(
       three_nodes({volume_on("v", "zone", "b", "claimRef: {name: p-0, namespace: db},")}), "db");
