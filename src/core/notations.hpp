@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Parsers for Go durations, versions and the names of container images.
+// Parsers for Go durations, versions, hosts and the names of container images.
 #pragma once
 
 #include <array>
@@ -21,6 +21,12 @@ struct VersionParts {
 
 /// Returns nothing unless the text has two or three numbers.
 std::optional<VersionParts> split_version(std::string_view text);
+
+/// A host without the brackets in which an address shows an IPv6 host.
+inline std::string_view without_brackets(std::string_view host) {
+  const bool has_brackets = host.starts_with('[') && host.ends_with(']');
+  return has_brackets ? host.substr(1, host.size() - 2) : host;
+}
 
 /// The parts of REPOSITORY[:TAG][@DIGEST]. They point into the text.
 struct ImageName {

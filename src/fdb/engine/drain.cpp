@@ -8,6 +8,7 @@
 #include "ballast/plan/gate.hpp"
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
+#include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
 #include "fdb/checks/outage.hpp"
@@ -152,8 +153,7 @@ engine::OrErrors<void> check_outage_inputs(const LoadedCluster& cluster, const c
 
 /// Without pods, a host is known by its machine ID, or by the address of one of its processes.
 std::set<std::string> machines_named(const std::string& name, const Cluster& snapshot) {
-  // An address shows an IPv6 host in brackets.
-  const std::string_view host = trimmed(name, "[]");
+  const std::string_view host = without_brackets(name);
   std::set<std::string> machines;
   for (const ForeignProcess& other : snapshot.database.foreign) {
     const Process& process = other.process;

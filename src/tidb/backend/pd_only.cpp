@@ -14,6 +14,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "core/notations.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/load.hpp"
 #include "tidb/model/live.hpp"
@@ -155,9 +156,8 @@ tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(const operators:
 
 std::vector<std::string> hosts_named(const Live& live, const std::vector<std::string>& names) {
   std::vector<std::string> hosts;
-  for (std::string name : names) {
-    // An address shows an IPv6 host in brackets.
-    if (name.starts_with('[') && name.ends_with(']')) name = name.substr(1, name.size() - 2);
+  for (const std::string& given : names) {
+    const std::string name(without_brackets(given));
     const auto has_label = [&](const Store& store) { return lookup(store.labels, "host") == name; };
     const auto labelled = filtered(live.stores, has_label, machine_of);
     for (const std::string& host : labelled.empty() ? std::vector{name} : labelled)
