@@ -74,8 +74,4 @@ QuotaAmounts quota_usage(const doc::Tree& object) {
   return kind == "PersistentVolumeClaim" ? claim_usage(spec) : QuotaAmounts();
 }
 
-void add_quota_usage(const doc::Tree& object, QuotaAmounts& sum) {
-  for (const auto& [key, amount] : quota_usage(object)) sum[key] += amount;
-}
-
 }  // namespace ballast::kube

@@ -20,7 +20,4 @@ QuotaAmounts read_quota_amounts(const doc::Tree* map);
 /// What a pod or a PVC takes from the quotas of its namespace. Empty for other objects.
 QuotaAmounts quota_usage(const doc::Tree& object);
 
-/// Adds that to `sum`.
-void add_quota_usage(const doc::Tree& object, QuotaAmounts& sum);
-
 }  // namespace ballast::kube

@@ -16,6 +16,7 @@
 #include <fmt/format.h>
 #include <limits>
 #include <map>
+#include <memory>
 #include <utility>
 
 namespace ballast::engine {
@@ -196,14 +197,11 @@ class QuotaCheck {
              {"requests.storage", amount(extra.volume_bytes)}};
   }
 
-  void run(const std::string& name, const Quota& quota) {
+  void run(const std::string& name, const Quota& quota, bool starts_pods) {
     if (quota.is_for_best_effort && !started_.empty() &&
         std::ranges::all_of(started_, has_requests))
       return;
 
-    const plan::Totals& totals = plan_.totals;
-    const bool starts_pods =
-        totals.added > 0 || totals.replaced > 0 || totals.restarted > 0 || totals.recreated > 0;
     // A premise stands for the capacity that the inputs do not show.
     const bool doubts_usage = quota.used.empty() && !start_.sum.contains("pods") &&
                               !contains(plan_.assumptions, kPremise, &plan::CodedText::code);
@@ -297,6 +295,26 @@ class QuotaCheck {
   QuotaAmounts peak_;
 };
 
+/// The quotas of one namespace, and what its objects use at the start. It points into the inputs.
+class NamespaceQuotas {
+ public:
+  NamespaceQuotas(const InputSet& inputs, const std::string& name_space)
+      : quotas_(quotas_among(given_objects(name_space, inputs))),
+        start_(quotas_.empty() ? ObjectPointers() : objects_in(name_space, inputs.kube)) {}
+
+  [[nodiscard]] bool empty() const { return quotas_.empty(); }
+
+  /// `end` is null if there is no next state.
+  void check(const NamespaceUsage* end, bool starts_pods, plan::Plan& plan) const {
+    QuotaCheck check(start_, end, plan);
+    for (const auto& [name, quota] : quotas_) check.run(name, quota, starts_pods);
+  }
+
+ private:
+  std::map<std::string, Quota> quotas_;
+  NamespaceUsage start_;
+};
+
 /// Kubernetes also accepts amounts that are too large for a Quantity. They cap nothing.
 bool is_valid_amount(std::string_view text) {
   const std::size_t unit = std::min(text.find_first_not_of("0123456789."), text.size());
@@ -328,26 +346,26 @@ void check_quotas(const InputSet& inputs,
                   plan::Plan& plan) {
   if (plan.steps.empty()) return;
   const std::string name_space = cluster_fact(plan, "namespace");
-  const auto quotas = quotas_among(given_objects(name_space, inputs));
+  const NamespaceQuotas quotas(inputs, name_space);
   if (quotas.empty()) return;
 
-  const NamespaceUsage start(objects_in(name_space, inputs.kube));
   const auto state = next_state();
   const InputSet next = state ? operators::state_inputs(state->files, "", 0) : InputSet();
   const NamespaceUsage end(objects_in(name_space, next.kube));
-  QuotaCheck check(start, state ? &end : nullptr, plan);
-  for (const auto& [name, quota] : quotas) check.run(name, quota);
+  const plan::Totals& totals = plan.totals;
+  const bool starts_pods =
+      totals.added > 0 || totals.replaced > 0 || totals.restarted > 0 || totals.recreated > 0;
+  quotas.check(state ? &end : nullptr, starts_pods, plan);
 }
 
 void check_quotas_of_waves(const InputSet& inputs, operators::Pool& pool) {
+  // The pool outlives the caller's inputs.
+  const auto kept = std::make_shared<const InputSet>(inputs);
   for (auto& database : pool.databases) {
-    if (quotas_among(given_objects(database->facts().name_space, inputs)).empty()) continue;
-    database->further_check = [inputs](plan::Plan& drain) {
-      // A wave stops pods, but may leave it to the roll to count them.
-      const auto restarted = std::exchange(drain.totals.restarted, 1);
-      check_quotas(
-          inputs, [] { return std::nullopt; }, drain);
-      drain.totals.restarted = restarted;
+    NamespaceQuotas quotas(*kept, database->facts().name_space);
+    if (quotas.empty()) continue;
+    database->further_check = [kept, quotas = std::move(quotas)](plan::Plan& drain) {
+      if (!drain.steps.empty()) quotas.check(nullptr, /*starts_pods=*/true, drain);
     };
   }
 }

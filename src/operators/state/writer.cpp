@@ -170,7 +170,8 @@ void recount_budget(Tree& object, const std::vector<kube::Pod>& old_pods,
 using UsageByNamespace = std::map<std::string, kube::QuotaAmounts>;
 
 void add_usage(const Tree& object, UsageByNamespace& usage) {
-  kube::add_quota_usage(object, usage[text_at(object, {"metadata", "namespace"})]);
+  kube::QuotaAmounts& sum = usage[text_at(object, {"metadata", "namespace"})];
+  for (const auto& [key, amount] : kube::quota_usage(object)) sum[key] += amount;
 }
 
 /// Like recount_budget(), this applies only the difference.
