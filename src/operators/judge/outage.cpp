@@ -145,13 +145,20 @@ std::vector<WaveRule> OutageJudge::rules_for(const NameSet& nodes) const {
   return rules;
 }
 
-Obstacle OutageJudge::obstacle(const NameSet& nodes) const {
+Obstacle OutageJudge::broken_rule(const NameSet& nodes) const {
   for (const WaveRule& rule : rules_for(nodes)) {
     if (Obstacle found = rule.obstacle(rule.nodes)) return found;
   }
-  if (Obstacle found = node_obstacle(nodes)) return found;
-  const judge::Conditions conditions = pod_conditions(nodes);
-  return conditions.empty() ? std::nullopt : judge::eviction_block(conditions.front());
+  return std::nullopt;
+}
+
+Obstacle JudgedOutage::obstacle() const {
+  return of_nodes || of_pods.empty() ? of_nodes : judge::eviction_block(of_pods.front());
+}
+
+Obstacle OutageJudge::obstacle(const NameSet& nodes) const {
+  if (Obstacle found = broken_rule(nodes)) return found;
+  return JudgedOutage{node_obstacle(nodes), pod_conditions(nodes), {}}.obstacle();
 }
 
 JudgedOutage OutageJudge::judge(const NameSet& nodes) {

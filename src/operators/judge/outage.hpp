@@ -54,6 +54,9 @@ struct JudgedOutage {
   Obstacle of_nodes;          ///< the nodes cannot go down, whatever they run
   judge::Conditions of_pods;  ///< each of them holds up kubectl drain
   std::vector<JudgedPart> parts;
+
+  /// The first reason among the nodes and the pods.
+  [[nodiscard]] Obstacle obstacle() const;
 };
 
 class OutageJudge {
@@ -67,7 +70,8 @@ class OutageJudge {
 
   /// They concern only the given nodes, and are valid until the next call of judge().
   [[nodiscard]] std::vector<WaveRule> rules_for(const NameSet& nodes) const;
-  /// Why the nodes cannot be the next wave.
+  [[nodiscard]] Obstacle broken_rule(const NameSet& nodes) const;
+  /// Why the nodes cannot be the next wave: a broken rule, or the obstacle that judge() would find.
   [[nodiscard]] Obstacle obstacle(const NameSet& nodes) const;
   Harm harm_of(const NameSet& nodes) { return placement_.harm_of(nodes); }
 

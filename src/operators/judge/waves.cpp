@@ -299,9 +299,11 @@ class RollPlanner {
     writer.cordon(open);
 
     // Both depend on where the pods run before the wave.
-    Obstacle obstacle = judge_.obstacle(nodes);
+    Obstacle obstacle = judge_.broken_rule(nodes);
     Task budgets = budget_wait(nodes);
-    std::vector<JudgedPart> parts = judge_.judge(nodes).parts;
+    JudgedOutage outage = judge_.judge(nodes);
+    if (!obstacle) obstacle = outage.obstacle();
+    std::vector<JudgedPart>& parts = outage.parts;
     const auto margins = filtered(
         parts, [](const JudgedPart& judged) { return judged.part.margin.has_value(); },
         [](const JudgedPart& judged) {
