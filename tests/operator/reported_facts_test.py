@@ -189,6 +189,8 @@ class FoundationDb(Pipes):
                 self.assertEqual(plan["verdict"], "safe")
                 self.assertIn(sentence, json.dumps(plan["notes"]))
                 self.assertEqual(self.answer(f"hfdb {affected} $T")["verdict"], "existing-problem")
+                if harmless == reboot:
+                    self.assertIn(sentence, json.dumps(self.answer("hfdb roll $T")["notes"]))
 
 
 class Pd(Pipes):

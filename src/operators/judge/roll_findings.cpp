@@ -112,6 +112,8 @@ void RollFindings::add_drain(const std::string& database, const plan::Plan& drai
     if (report::has_effect(note.code, report::Effect::Unchecked) ||
         report::has_effect(note.code, report::Effect::Unseen))
       append_once(plan_.notes, note);
+    if (note.code == "status-message")
+      append_once(plan_.notes, {note.code, fmt::format("in {}, {}", database, note.text)});
   }
   for (const report::Judged& check : report::review_of(drain).by_cause) {
     if (check.result == report::CheckResult::Passed || check.code == report::kCompletion) continue;
