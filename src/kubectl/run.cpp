@@ -268,7 +268,7 @@ class PluginRun {
     if (!loss || std::ranges::any_of(captures_, judges_all)) return;
     rows_.push_back({.name_space = "-",
                      .cluster = "control plane",
-                     .rank = Rank::Blocked,
+                     .rank = options_.shared.allow_unsafe ? Rank::Unsafe : Rank::Blocked,
                      .summary = fmt::format("{} cannot go down: {}; {}.", options_.drained_text(),
                                             loss->text, loss->fix),
                      .is_cluster = false});
