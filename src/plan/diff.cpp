@@ -11,6 +11,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/plan/diff.hpp"
 #include "ballast/plan/drift.hpp"
+#include "plan/new_groups.hpp"
 
 namespace ballast::plan {
 namespace {
@@ -62,9 +63,7 @@ std::vector<std::string> only_in_first(const std::vector<std::string>& first,
   return only;
 }
 
-}  // namespace
-
-Diff diff_of(const Plan& first, const Plan& second) {
+Diff diff_by_name(const Plan& first, const Plan& second) {
   Diff diff;
   diff.is_of_plans = true;
   diff.objects = find_object_drift(first.objects, second.objects);
@@ -89,6 +88,15 @@ Diff diff_of(const Plan& first, const Plan& second) {
   diff.said_before = only_in_first(before, now);
   diff.said_now = only_in_first(now, before);
   return diff;
+}
+
+}  // namespace
+
+Diff diff_of(const Plan& first, const Plan& second) {
+  const GroupIds first_ids = invented_ids(first);
+  const GroupIds second_ids = invented_ids(second);
+  if (first_ids.empty() && second_ids.empty()) return diff_by_name(first, second);
+  return diff_by_name(without_ids(first, first_ids), without_ids(second, second_ids));
 }
 
 namespace {

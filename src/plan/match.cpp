@@ -5,6 +5,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/plan/changes.hpp"
 #include "plan/diff.hpp"
+#include "plan/new_groups.hpp"
 #include "plan/query.hpp"
 
 #include <fmt/format.h>
@@ -29,21 +30,42 @@ Key object_key(const Step& step, const Subject& object) {
 
 Key match_key(const Step& step) { return object_key(step, step.subject); }
 
-/// TiDB Operator v2 ends the name of an instance at random, and a plan has a placeholder for that.
-template <class Entry>
-Entry& entry_for(std::map<Key, Entry>& planned, const Step& step, Subject object) {
-  constexpr std::size_t kRandom = 6;
-  if (!planned.contains(object_key(step, object)) && object.name.size() > kRandom)
-    object.name.replace(object.name.size() - kRandom, kRandom, kRandom, '?');
-  return planned[object_key(step, object)];
-}
+/// What identifies an action on an object in both plans. On one snapshot, that is always the name.
+class Identities {
+ public:
+  Identities(const Plan& planned, const Plan& today) {
+    if (planned.system != System::Fdb || is_of_one_snapshot(planned, today)) return;
+    real_ids_ = real_ids(planned, today);
+    has_open_coordinators_ = has_open_coordinators(planned);
+  }
 
-/// The operator forms its batches anew in each reconcile, so any of these can be the subject.
-std::vector<Subject> objects_of(const Step& step) {
-  std::vector<Subject> objects{step.subject};
-  append_all(objects, step.targets);
-  return objects;
-}
+  /// Whether the step may reach any objects, any number of times.
+  [[nodiscard]] bool is_free_choice(const Step& step) const {
+    return has_open_coordinators_ && step.action == "change-coordinators";
+  }
+
+  [[nodiscard]] Subject of(const Subject& object) const {
+    return real_ids_ && !real_ids_->contains(object.name) ? unnamed(object) : object;
+  }
+
+  [[nodiscard]] Key key(const Step& step, const Subject& object) const {
+    return object_key(step, is_free_choice(step) ? Subject() : of(object));
+  }
+
+  /// TiDB Operator v2 ends the name of an instance at random, and a plan has a placeholder for
+  /// that.
+  template <class Entry>
+  Entry& entry_for(std::map<Key, Entry>& planned, const Step& step, Subject object) const {
+    constexpr std::size_t kRandom = 6;
+    if (!real_ids_ && !planned.contains(key(step, object)) && object.name.size() > kRandom)
+      object.name.replace(object.name.size() - kRandom, kRandom, kRandom, '?');
+    return planned[key(step, object)];
+  }
+
+ private:
+  std::optional<GroupIds> real_ids_;
+  bool has_open_coordinators_ = false;
+};
 
 bool is_wait(const Step& step) { return step.action == "wait"; }
 
@@ -97,12 +119,14 @@ std::vector<std::string_view> differing_parts(const Step& stored, const Step& to
   require(is_added_later || std::ranges::equal(stored.changes, today.changes, is_same_change),
           "changes");
   require(std::ranges::equal(stored.waits_for, today.waits_for, is_same), "waits");
-  require(has_same_gates(stored, today, is_same_release), "completion checks");
-  // Only the same model of PD gives the same forecast. Plans up to 0.5.0 do not name theirs.
+  // Only the same model of the database gives the same forecast. Early plans do not name theirs.
   const Value* model = today.system.find("forecast_model");
   const Value* stored_model = stored.system.find("forecast_model");
   const bool is_other_forecast =
       model != nullptr && (!is_same_release || stored_model == nullptr || *stored_model != *model);
+  const bool awaits_other_copies = is_other_forecast && stored.action == "configure-database";
+  require(has_same_gates(stored, today, is_same_release) || awaits_other_copies,
+          "completion checks");
   require(stored.cost.bytes == today.cost.bytes || is_other_forecast ||
               (!is_same_release && !stored.cost.bytes),
           "bytes");
@@ -144,27 +168,23 @@ void find_disorder(const Match& match, std::vector<StepProblem>& problems) {
 void find_other_contents(const Plan& planned, const Plan& today, const Match& match,
                          std::vector<StepProblem>& problems) {
   const bool is_strict = is_of_one_snapshot(planned, today);
+  const Identities identities(planned, today);
   std::map<Key, int> allowed;
   for (const Step& step : planned.steps) {
-    for (const Subject& object : objects_of(step)) ++allowed[object_key(step, object)];
+    for (const Subject& object : objects_of(step)) ++allowed[identities.key(step, object)];
   }
   // If a removal is later than planned, a batch also reaches the pod that is leaving.
   std::set<std::string_view> leaving;
-  // If a pod starts earlier than planned, the operator can choose it as a coordinator.
-  std::set<std::string_view> joining;
   for (const PlacedPod& pod : planned.pods) {
     if (!pod.after) leaving.insert(pod.name);
-    if (pod.after && !pod.before) joining.insert(pod.name);
   }
 
   for (const Match::Pair& pair : match.pairs) {
     const Step& step = step_numbered(planned, pair.planned);
     const Step& now = step_numbered(today, pair.today);
     const auto is_new = [&](const Subject& object) {
-      const bool depends_on_timing =
-          leaving.contains(object.name) ||
-          (now.action == "change-coordinators" && joining.contains(object.name));
-      return --entry_for(allowed, now, object) < 0 && (is_strict || !depends_on_timing);
+      const bool may_vary = leaving.contains(object.name) || identities.is_free_choice(now);
+      return --identities.entry_for(allowed, now, object) < 0 && (is_strict || !may_vary);
     };
     if (const auto names = filtered(objects_of(now), is_new, &Subject::name); !names.empty()) {
       problems.push_back(
@@ -238,19 +258,24 @@ void keep_rule_findings(const Plan& planned, const Match& match, Plan& today) {
 /// Steps of a plan that nothing was matched with yet, under each of their objects.
 class OpenSteps {
  public:
-  explicit OpenSteps(const Plan& plan) {
-    for (const Step& step : plan.steps) {
-      for (const Subject& object : objects_of(step))
-        steps_[object_key(step, object)].push_back(&step);
+  OpenSteps(const Plan& planned, const Plan& today) : identities_(planned, today) {
+    for (const Step& step : planned.steps) {
+      for (const Subject& object : objects_of(step)) {
+        std::vector<const Step*>& steps = steps_[identities_.key(step, object)];
+        if (steps.empty() || steps.back() != &step) steps.push_back(&step);
+      }
     }
   }
 
-  /// Takes the last step that does the same to the subject of `step`, and is suitable.
-  template <class Predicate>
-  std::optional<int> take(const Step& step, Predicate is_suitable) {
-    const auto& steps = entry_for(steps_, step, step.subject);
+  /// Takes the last step that does the same to the subject of `step`. If `is_exact`, it must have
+  /// the same targets too.
+  std::optional<int> take(const Step& step, bool is_exact) {
+    const auto& steps = identities_.entry_for(steps_, step, step.subject);
+    const auto identity = [&](const Subject& object) { return identities_.of(object); };
     const auto last = std::find_if(steps.rbegin(), steps.rend(), [&](const Step* other) {
-      return !taken_.contains(other->n) && is_suitable(*other);
+      return !taken_.contains(other->n) &&
+             (!is_exact ||
+              std::ranges::equal(objects_of(*other), objects_of(step), {}, identity, identity));
     });
     if (last == steps.rend()) return std::nullopt;
     return *taken_.insert((*last)->n).first;
@@ -258,12 +283,16 @@ class OpenSteps {
 
   /// A batch of the plan, which the operator may have split into several steps.
   std::optional<int> batch_with(const Step& step) {
-    const auto& steps = entry_for(steps_, step, step.subject);
-    if (steps.empty() || steps.back()->targets.empty()) return std::nullopt;
-    return steps.back()->n;
+    const auto& steps = identities_.entry_for(steps_, step, step.subject);
+    const auto last = std::find_if(steps.rbegin(), steps.rend(), [&](const Step* other) {
+      return !other->targets.empty() || identities_.is_free_choice(*other);
+    });
+    if (last == steps.rend()) return std::nullopt;
+    return (*last)->n;
   }
 
  private:
+  Identities identities_;
   std::map<Key, std::vector<const Step*>> steps_;
   std::set<int> taken_;
 };
@@ -276,22 +305,19 @@ bool is_of_one_snapshot(const Plan& planned, const Plan& today) {
 
 Match match_plans(const Plan& planned, const Plan& today) {
   const bool is_strict = is_of_one_snapshot(planned, today);
-  OpenSteps open(planned);
+  OpenSteps open(planned, today);
   Match match;
   std::vector<const Step*> others;
   for (auto step = today.steps.rbegin(); step != today.steps.rend(); ++step) {
     if (is_wait(*step)) continue;
-    const auto is_equal = [&](const Step& other) {
-      return other.subject == step->subject && other.targets == step->targets;
-    };
-    if (const auto number = open.take(*step, is_equal)) {
+    if (const auto number = open.take(*step, /*is_exact=*/true)) {
       match.pairs.push_back({*number, step->n});
     } else {
       others.push_back(&*step);
     }
   }
   for (const Step* step : others) {
-    auto number = open.take(*step, [](const Step&) { return true; });
+    auto number = open.take(*step, /*is_exact=*/false);
     if (!number && !is_strict) number = open.batch_with(*step);
     if (number) {
       match.pairs.push_back({*number, step->n});

@@ -17,6 +17,7 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
+#include "plan/new_groups.hpp"
 #include "report/verdict/verdict.hpp"
 
 namespace ballast::report {
@@ -151,13 +152,9 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
   check.drifts = plan::find_drift(planned.before, today.before);
   check.objects = plan::find_object_drift(planned.objects, today.objects);
   check.end_drifts = plan::find_drift(planned.after, today.after);
-  // The address of a pod that did not exist yet is a placeholder in angle brackets. If the operator
-  // has yet to choose the coordinators, the comparison of that step judges its choice.
-  const bool is_open = contains(today.steps, "change-coordinators", &plan::Step::action);
-  std::erase_if(check.end_drifts, [&](const plan::Drift& one) {
-    return one.name.ends_with("coordinators") &&
-           (is_open || contains(value_text(one.planned), '<')) &&
-           !plan::is_of_one_snapshot(planned, today);
+  std::erase_if(check.end_drifts, [&](const plan::Drift& drift) {
+    return !plan::is_of_one_snapshot(planned, today) &&
+           plan::is_choice_of_coordinators(drift, planned, today);
   });
   // Once the pods have stopped, a temporary drain has nothing left to plan, and so no final state.
   if (contains(planned.steps, "stop-processes", &plan::Step::action) &&

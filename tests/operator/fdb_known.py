@@ -138,7 +138,28 @@ def without_file_timing(_scenario, _plan, theirs, ours):
     return flat(theirs), flat(ours)
 
 
+def added_groups(result):
+    return [group for effects in result.passes for effect in effects if effect.action == "add-process-group" for group in effect.targets]
+
+
+def reuses_an_id(scenario, _plan, theirs, _ours):
+    return any(group["processGroupID"] in added_groups(theirs) for group in scenario["cluster"]["status"]["processGroups"])
+
+
+def with_recorded_ids(_scenario, _plan, theirs, ours):
+    recorded = dict(zip(added_groups(ours), added_groups(theirs), strict=False))
+    passes = [[effect._replace(targets=tuple(sorted(recorded.get(group, group) for group in effect.targets))) for effect in effects]
+              for effects in ours.passes]
+    return theirs, ours._replace(passes=passes)
+
+
 DIFFERENCES = [
+    Difference(
+        "the ID of a removed group",
+        "the recordings give a new group the lowest free ID instead of a random one; a plan never repeats an ID, so its new groups are renamed",
+        reuses_an_id,
+        with_recorded_ids,
+    ),
     Difference(
         "an address that no server has",
         "the operator excludes the IP of a pod whose servers still go by that of its service, and deletes them with their data; a plan stops before",

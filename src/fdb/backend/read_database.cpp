@@ -262,6 +262,7 @@ void read_data(const MapReader& data, Database& db) {
       (trackers.empty() || !std::ranges::all_of(trackers, omits_count)))
     db.replicas_remaining.emplace();
   for (const MapReader& tracker : trackers) {
+    db.has_unhealthy_servers |= whole(tracker, "unhealthy_servers") > 0;
     if (const auto least = whole(tracker.child("state"), "min_replicas_remaining"))
       db.replicas_remaining->push_back(static_cast<int>(*least));
   }

@@ -256,6 +256,9 @@ void find_healing(const Examined& at, judge::Conditions& found) {
     found.push_back({.text = "the database moves data away from excluded servers",
                      .role = "storage",
                      .codes = {"not-reconciled"}});
+  } else if (is_entering_data_halls(at.world, workers_of(at.world))) {
+    found.push_back({.text = "some data is not in three data halls yet, so no hall may fail",
+                     .role = "storage"});
   } else {
     found.push_back({.text = "data distribution is not healthy", .role = "storage"});
   }
@@ -288,9 +291,7 @@ void find_unschedulable_pods(const Examined& at, judge::Conditions& found) {
 
 void find_low_space(const Examined& at, judge::Conditions& found) {
   std::vector<std::string> full = nearly_full_groups(*at.world.snapshot);
-  append_all(full, loose_processes(at.world, [](const Process& process) {
-               return free_share(process).value_or(1) < 0.1;
-             }));
+  append_all(full, loose_processes(at.world, is_nearly_full));
   if (!full.empty()) {
     found.push_back({"less than 10 % of the space is free on " + listed(full), std::move(full)});
   } else if (at.state.fullest > kDangerousShare + 1e-6) {

@@ -65,7 +65,7 @@ class GateWriter {
       case Action::SetStatus:
         return status_fields(step);
       case Action::ConfigureDatabase:
-        return configured();
+        return configured(step);
       case Action::CreateService:
       case Action::DeleteService:
         return services(step);
@@ -215,9 +215,16 @@ class GateWriter {
                     is_target(".locality.instance_id"), *snapshot_.database.timestamp));
   }
 
-  void configured() {
+  void configured(const TraceStep& step) {
     require("the database has the desired configuration", object_,
             ".status.configured == true and .status.generations.needsConfigurationChange == null");
+    // The operator calls the cluster reconciled while the database is still copying.
+    if (step.awaited_mode.empty()) return;
+    require(fmt::format("the database has placed all replicas as {} requires", step.awaited_mode),
+            kStatus,
+            fmt::format(".cluster.configuration.redundancy_mode == {} and "
+                        ".cluster.data.state.healthy == true",
+                        plan::jq_text(step.awaited_mode)));
   }
 
   void new_connection_string() {

@@ -16,6 +16,7 @@
 #include "ballast/fdb/simulation/pods.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "fdb/checks/planner.hpp"
+#include "fdb/simulation/database/distributor.hpp"
 
 namespace ballast::fdb {
 
@@ -48,6 +49,8 @@ Value facts(const TraceStep& step, int wave) {
   // Plans without this key assume a recovery after each of these steps, so they have other waits.
   if (step.action == Action::Exclude || step.action == Action::Include)
     system.set("timing_model", 2);
+  // Plans without this key copy no data for a change to three data halls, and await no replicas.
+  if (!step.awaited_mode.empty()) system.set("forecast_model", 1);
   system.set("requeue", step.ends_pass ? "ends-pass" : step.is_delayed ? "delayed" : "none");
   if (!step.moves.empty()) {
     system.set("moves", value_list(step.moves, [](const TraceStep::Move& of) {
@@ -295,7 +298,8 @@ std::optional<std::int64_t> rebalance_bytes(const Cluster& snapshot, const Clust
     stored += group.stored_bytes().value_or(0);
   }
   const int grown = wanted_pods(desired)[index(ProcessClass::Storage)] - groups;
-  if (grown <= 0 || servers == 0 || simulation.steps.empty()) return 0;
+  if (grown <= 0 || servers == 0 || simulation.steps.empty() || !rebalances(snapshot.database))
+    return 0;
   if (!is_known) return std::nullopt;
   const int extra = grown * desired.density(ProcessClass::Storage);
   std::int64_t moved = 0;

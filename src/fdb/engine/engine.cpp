@@ -4,8 +4,10 @@
 #include "ballast/core/contains.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/engine/questions.hpp"
+#include "plan/new_groups.hpp"
 #include <algorithm>
 #include <fmt/format.h>
+#include <set>
 
 namespace ballast::fdb {
 namespace {
@@ -15,6 +17,19 @@ namespace {
 bool has_assumed_recovery(const plan::Step& step) {
   return (step.action == "exclude" || step.action == "include") &&
          step.system.find("timing_model") == nullptr;
+}
+
+/// Plans up to 0.7.0 give a new group the ID of one that they have removed. On the same snapshot,
+/// such a plan can only be compared with one that does the same.
+bool has_reused_ids(const plan::Plan& saved) {
+  std::set<std::string> dropped;
+  for (const plan::Step& step : saved.steps) {
+    for (const plan::Subject& group : plan::objects_of(step)) {
+      if (step.action == "drop-process-group") dropped.insert(group.name);
+      if (step.action == "add-process-group" && dropped.contains(group.name)) return true;
+    }
+  }
+  return false;
 }
 
 void apply_request(const engine::Request& request, PlannerOptions& options) {
@@ -40,9 +55,10 @@ void apply_request(const engine::Request& request, PlannerOptions& options) {
   options.plan.skips_remedies = true;  // The engine tries them.
   options.plan.rate_mib = request.rate_mib;
   options.plan.parallel = static_cast<int>(request.parallel);
-  if (request.saved != nullptr && undo == nullptr &&
-      std::ranges::any_of(request.saved->steps, has_assumed_recovery))
+  if (request.saved == nullptr || undo != nullptr) return;
+  if (std::ranges::any_of(request.saved->steps, has_assumed_recovery))
     options.plan.assumes_recoveries = true;
+  options.plan.reuses_ids = has_reused_ids(*request.saved);
 }
 
 /// The object of the inputs and then its peers, each with its own desired state.

@@ -192,7 +192,9 @@ operators::Activity activity_of(const Analysis& analysis, const World& now,
         left > 0 ? fmt::format("{}: {} left", work, size_text(left.value_or(0))) : work);
   };
   if (!leaving.empty()) add("excluding " + ballast::listed(leaving, 3), bytes);
-  if (db.is_healing && (leaving.empty() || !analysis.replication.empty())) {
+  if (is_entering_data_halls(now, workers_of(now))) {
+    add("moving the replicas into three data halls", db.moving_bytes);
+  } else if (db.is_healing && (leaving.empty() || !analysis.replication.empty())) {
     add("restoring missing replicas", db.moving_bytes);
   } else if (leaving.empty() && db.moving_bytes > 0) {
     add("moving data between storage servers", db.moving_bytes);

@@ -98,6 +98,12 @@ bool changes_replicas(const World& world) {
              total_replicas(live_configuration(old.database, old.spec));
 }
 
+bool changes_places(const World& world) {
+  const Cluster& old = *world.snapshot;
+  return world.replication_pending && enters_data_halls(live_configuration(old.database, old.spec),
+                                                        live_configuration(world.db, world.spec));
+}
+
 /// Copies that a new configuration asks for are made.
 void replicate(World& world) {
   if (world.replication_pending && world.db.replicas_remaining) {
@@ -112,7 +118,7 @@ void heal_data(World& world) {
   Database& db = world.db;
   if (!db.data_is_healthy) db.zone_failures.reset();
   db.data_is_healthy = true;
-  db.is_healing = false;
+  db.is_healing = db.has_unhealthy_servers = false;
   if (!db.replicas_remaining) return;
   const int copies = required_zones(db, world.spec);
   for (int& left : *db.replicas_remaining) left = std::max(left, copies);
@@ -275,7 +281,8 @@ bool settle(World& world) {
   for (const std::size_t i : world.pass.is_quiet ? world.departing() : world.awake())
     settle_group(world, zones, world.groups[i], may_drain, events);
   if (std::exchange(world.spread_pending, false) ||
-      (may_drain && (events.drained || events.refilled || changes_replicas(world))))
+      (may_drain &&
+       (events.drained || events.refilled || changes_replicas(world) || changes_places(world))))
     spread_data(world);
   if (recovers && !world.pass.is_quiet) recruit_roles(world);
   if (events.killed) finish_upgrade(world);

@@ -34,6 +34,14 @@ void end_waits(World& world) {
   world.capture();
 }
 
+/// Whether the simulation has added a storage server to which no step has moved data.
+bool has_empty_server(const World& world) {
+  return std::ranges::any_of(world.groups, [](const Member& group) {
+    return group.is_new && group.process_class == ProcessClass::Storage &&
+           !group.processes.empty() && group.stored_bytes().value_or(0) == 0;
+  });
+}
+
 /// What is stuck at one gate for one reason is one dead end.
 void merge_dead_ends(std::vector<TraceStep>& dead_ends) {
   std::vector<TraceStep> joined;
@@ -188,6 +196,7 @@ Simulation simulate(const Cluster& snapshot, const ClusterSpec& desired, const P
   result.passes = world.passes;
   result.steps = std::move(world.steps);
   finish(result);
+  if (has_empty_server(world)) finish_rebalancing(world);
   return result;
 }
 
@@ -257,8 +266,11 @@ class Meeting {
       share(simulation.world);
       finish(simulation);
     }
+    const bool has_grown = std::ranges::any_of(
+        operators_, [](const Operator& own) { return has_empty_server(own.simulation.world); });
     JointSimulation result;
     for (Operator& own : operators_) {
+      if (has_grown) finish_rebalancing(own.simulation.world);
       result.turns.push_back(std::move(own.turns));
       result.objects.push_back(std::move(own.simulation));
     }

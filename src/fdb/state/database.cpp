@@ -53,15 +53,22 @@ class DatabaseStatus {
   }
 
   /// `holder` is the section `data`, or one of its team trackers.
-  void end_healing(Tree& holder) const {
-    Tree state = Tree::map({{"healthy", Tree::boolean(true)}, {"name", text("healthy")}});
+  void set_data_state(Tree& holder) const {
+    if (!has_healed() && !has_begun_healing()) return;
+    Tree state = Tree::map({{"healthy", Tree::boolean(db_.data_is_healthy)},
+                            {"name", text(db_.data_is_healthy ? "healthy" : "healing")}});
     if (db_.replicas_remaining && !db_.replicas_remaining->empty())
       put(state, "min_replicas_remaining", std::ranges::min(*db_.replicas_remaining));
     holder.set("state", std::move(state));
     if (holder.find("unhealthy_servers") != nullptr)
       holder.set("unhealthy_servers", Tree::integer(0));
-    if (holder.at({"moving_data", "highest_priority"}) != nullptr)
+    if (has_healed() && holder.at({"moving_data", "highest_priority"}) != nullptr)
       map_at(holder, "moving_data").set("highest_priority", Tree::integer(0));
+  }
+
+  /// The database is copying data for a redundancy mode that the plan has configured.
+  [[nodiscard]] bool has_begun_healing() const {
+    return db_.is_healing && !world_.snapshot->database.is_healing;
   }
 
   void set_client(Tree& client) const {
@@ -69,6 +76,7 @@ class DatabaseStatus {
     state.set("available", Tree::boolean(db_.is_available));
     if (state.find("healthy") == nullptr || has_healed())
       state.set("healthy", Tree::boolean(db_.is_available));
+    if (has_begun_healing()) state.set("healthy", Tree::boolean(false));
     client.set("timestamp", Tree::integer(world_.now));
     if (!db_.quorum_reachable) client.set("messages", messages_node({"quorum_not_reachable"}));
     if (db_.is_available && !db_.client_message.empty() && !db_.lists_processes)
@@ -140,7 +148,7 @@ class DatabaseStatus {
     map_at(data, "moving_data").set("in_queue_bytes", Tree::integer(moving));
     map_at(data, "moving_data").set("in_flight_bytes", Tree::integer(db_.moving_bytes));
     map_at(data, "state").set("healthy", Tree::boolean(db_.data_is_healthy));
-    if (has_healed()) end_healing(data);
+    set_data_state(data);
     if (!db_.replicas_remaining) return;
     const Tree& old = value_at(data, {"team_trackers"});
     Tree trackers = Tree::list();
@@ -149,7 +157,7 @@ class DatabaseStatus {
           i < old.items().size() ? old.items()[i] : Tree::map({{"primary", Tree::boolean(i == 0)}});
       map_at(tracker, "state")
           .set("min_replicas_remaining", Tree::integer((*db_.replicas_remaining)[i]));
-      if (has_healed()) end_healing(tracker);
+      set_data_state(tracker);
       trackers.items().push_back(std::move(tracker));
     }
     data.set("team_trackers", std::move(trackers));

@@ -180,6 +180,31 @@ void wait_out_recovery(World& world) {
       std::max(world.now, world.db.recovered_at.value_or(0) + world.spec.minimum_uptime_seconds);
 }
 
+/// The simulation copies the data for a new redundancy mode between two reconciles. That really
+/// takes far longer than the steps after it, so it is still under way unless one of them had to
+/// wait for it.
+void keep_copying(std::span<const TraceStep> done, World& world) {
+  const auto last = std::find_if(done.rbegin(), done.rend(), [](const TraceStep& step) {
+    return step.action == Action::ConfigureDatabase;
+  });
+  if (last == done.rend() || last->awaited_mode.empty()) return;
+
+  // The operator deletes no pod while replicas are missing, but it does not see misplaced ones.
+  const Cluster& snapshot = *world.snapshot;
+  const int replicas = required_zones(snapshot.database, snapshot.spec);
+  const bool has_deleted_pods = std::any_of(done.rbegin(), last, [](const TraceStep& step) {
+    return step.action == Action::DeletePod || step.action == Action::DeleteResources;
+  });
+  Database& db = world.db;
+  if (!db.is_given || (has_deleted_pods && replicas < required_zones(db, world.spec))) return;
+
+  db.data_is_healthy = false;
+  db.is_healing = true;
+  db.moving_bytes = last->bytes.value_or(0);
+  db.replicas_remaining =
+      std::vector(db.replicas_remaining ? db.replicas_remaining->size() : 1, replicas);
+}
+
 /// All operators adopt the connection string of the one that last changed the coordinators.
 void share_connection_string(std::vector<World>& worlds) {
   const World* author = find_where(worlds, [](const World& world) {
@@ -261,6 +286,8 @@ tl::expected<operators::NextState, std::vector<Diagnostic>> next_state(
     const int serial = serials.at(static_cast<std::size_t>(*stop_after) - 1);
     worlds.front() =
         *simulate(main.snapshot, main.desired, options, {serial}).world.captures.taken.at(serial);
+    keep_copying(std::span(simulations.front().steps).first(static_cast<std::size_t>(*stop_after)),
+                 worlds.front());
     // A step can leave the fingerprint as it is, so only the time shows hplan that it has run.
     worlds.front().now = std::max(worlds.front().now, main.snapshot.now + 1);
   }

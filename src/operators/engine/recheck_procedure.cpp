@@ -8,11 +8,13 @@
 #include "ballast/report/words.hpp"
 #include "operators/engine/recheck.hpp"
 #include "operators/judge/table.hpp"
+#include "plan/new_groups.hpp"
 #include "plan/procedure.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <fmt/format.h>
+#include <set>
 
 namespace ballast::engine {
 namespace {
@@ -68,6 +70,12 @@ bool has_work_left(const plan::Plan& plan) {
   if (std::ranges::any_of(plan.notes, is_pod_away) ||
       std::ranges::any_of(plan.warnings, is_pod_away) ||
       contains(plan.warnings, judge::name_of(judge::Kind::PodTerminating), &plan::Warning::rule))
+    return true;
+
+  // FoundationDB's operator does not wait for the copies that a new redundancy mode needs.
+  constexpr const char* kCopying = "W-REPLICAS-AWAY";
+  if (plan.system == plan::System::Fdb && (contains(plan.notes, kCopying, &plan::CodedText::code) ||
+                                           contains(plan.warnings, kCopying, &plan::Warning::code)))
     return true;
 
   return !plan.blocked.empty() || plan.result == plan::Outcome::Skipped || !plan.steps.empty();
@@ -175,7 +183,7 @@ class ProcedureCheck {
       const auto stages = std::span(saved_.stages).subspan(first, applied - first);
       if (!plan::net_differences(stages.first(1)).empty() &&
           plan::net_differences(stages).empty() && !has_work_left(today) &&
-          !has_other_names(stages.front().objects, today.objects))
+          !has_other_pods(first, today))
         return {first, is_snapshot_of(first) ? State::Finished : State::Unknown};
     }
     return {.applied = applied};
@@ -190,9 +198,31 @@ class ProcedureCheck {
     return today.fingerprint == stage.fingerprint && today.now == stage.now;
   }
 
-  static bool has_other_names(const Value& planned, const Value& found) {
-    return std::ranges::any_of(plan::find_object_drift(planned, found),
-                               [](const plan::Drift& drift) { return drift.figure.empty(); });
+  /// The IDs in the snapshot of a stage that the stages before it have invented.
+  [[nodiscard]] plan::GroupIds invented_before(std::size_t index) const {
+    plan::GroupIds ids;
+    for (const plan::Plan& stage : std::span(saved_.stages).first(index))
+      ids.merge(plan::invented_ids(stage));
+    return ids;
+  }
+
+  /// Whether the cluster has other pods than the stage starts with. An invented process group
+  /// stands for any new one of its class.
+  [[nodiscard]] bool has_other_pods(std::size_t index, const plan::Plan& today) const {
+    const plan::GroupIds invented = invented_before(index);
+    const auto class_of = [](const Value& object) {
+      const Value* name = object.find("class");
+      return name == nullptr ? "" : report::value_text(*name);
+    };
+    std::multiset<std::string> missing;
+    std::multiset<std::string> unknown;
+    for (const auto& drift : plan::find_object_drift(saved_.stages[index].objects, today.objects)) {
+      if (plan::change_of(drift) == plan::DriftChange::Came) unknown.insert(class_of(drift.found));
+      if (plan::change_of(drift) != plan::DriftChange::Went) continue;
+      if (!invented.contains(drift.name)) return true;
+      missing.insert(class_of(drift.planned));
+    }
+    return missing != unknown;
   }
 
   void add_finished(std::size_t index, const plan::Plan& today) {
@@ -213,7 +243,9 @@ class ProcedureCheck {
   }
 
   Answer add_remaining(std::size_t index, Query query, bool is_applied) {
-    const plan::Plan& stage = saved_.stages[index];
+    const plan::Plan stage = index == 0
+                                 ? saved_.stages.front()
+                                 : plan::without_ids(saved_.stages[index], invented_before(index));
     if (index == 0) query.request.question = question_;
     if (index == 0 || is_applied) query.request.saved = &stage;
     Answer answer = planner_(query);

@@ -431,8 +431,40 @@ def control_plane(case: Case, draw: Random) -> Iterator[Trial]:
             yield Trial(answer.level == STOP, f"the control plane would lose its majority, but the {question.name} is {answer}", (answer,))
 
 
+def stored_bytes(case: Case, files: dict[str, Json]) -> float:
+    """The data of all storage servers or stores."""
+    if case.db == "fdb":
+        return sum(role.get("stored_bytes", 0) for process in files["status-json"]["cluster"]["processes"].values() for role in process["roles"])
+    sizes = [store["status"]["used_size"] for store in files["store"]["stores"]]
+    return sum(float(size[:-3]) * 1024 ** ("KMGT".index(size[-3]) + 1) for size in sizes if size.endswith("iB"))
+
+
+def grown(case: Case, _draw: Random) -> Iterator[Trial]:
+    """After a scale-out, the new pods hold data. So the outage of as many new hosts as there are replicas is not safe, and a revert copies data.
+
+    PD needs time to even out its stores, so the revert must copy only a third of an even share.
+    """
+    shape, cluster = case.shape, build(replace(case.shape, spares=6, has_budgets=False))
+    inputs = case.write("roomy", cluster.files())
+    counts = (shape.data_pods + max(3, shape.replicas), shape.data_pods)
+    grow, revert = (plan(Edit(f"to {count} pods", "routine", {COUNT_PATH[case.db]: count})) for count in counts)
+    if (answer := case.ask(grow, inputs)).level == STOP:
+        return
+    state = case.state(grow, inputs)
+    old = {one["metadata"]["name"] for one in objects_in(inputs) if one["kind"] == "Pod"}
+    new = [one["spec"]["nodeName"] for one in objects_in(state) if one["kind"] == "Pod" and one["metadata"]["name"] not in old]
+    domains = {cluster.zone_of[node] if shape.domain == "zone" else node: node for node in new}
+    if len(domains) >= shape.replicas:
+        outage = case.ask(drain(*list(domains.values())[: shape.replicas]), state)
+        yield Trial(outage.level == STOP, f"the outage of {shape.replicas} new hosts is {outage}", (answer, outage))
+    if (back := case.ask(revert, state)).level < STOP:
+        share = stored_bytes(case, cluster.files()) * len(new) / (shape.data_pods + len(new))
+        moved = back.document["totals"].get("bytes", 0)
+        yield Trial(moved >= share / 3, f"the revert is {back} and copies {moved} bytes, but the new pods hold about {share:.0f}", (answer, back))
+
+
 LAWS: list[Law] = [
     order, names, manifest, formats, applied, fault, fewer_inputs, extra_edit, more_nodes, tolerance, safe_end,
     promise, pods_fit, fixes, added_nodes, stepwise, goal_reached, goal_cheapest, progress, undo,
-    state_complete, state_settled, sequence, drain_is_wave, evicted, control_plane,
+    state_complete, state_settled, sequence, drain_is_wave, evicted, control_plane, grown,
 ]

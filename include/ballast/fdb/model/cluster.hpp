@@ -298,6 +298,7 @@ struct Database {
   std::string recovery_need{};            ///< what the recovery in the status waits for
   /// The issues or the reasons that the status lists for some of `messages`.
   std::map<std::string, std::vector<std::string>> message_details{};
+  bool has_unhealthy_servers{};  ///< the data distributor counts a failed or unwanted server
 };
 
 // The snapshot that is planned on.

@@ -177,6 +177,8 @@ struct TraceStep {
   std::vector<std::string> coordinator_hosts{};  ///< that the step chooses, of all objects
   std::vector<std::string> included{};           ///< the addresses and localities that it includes
   double total_share{};                          ///< SpaceCheck::total_share of an exclusion
+  /// The redundancy mode that the step configures, if it protects the data only after a copy.
+  std::string awaited_mode{};
 };
 
 /// "number \t class \t targets \t action \t detail", a line a step, numbers from 1.
@@ -237,6 +239,7 @@ struct PlanOptions {
   bool assumes_recoveries{};  ///< after every exclusion and inclusion, whatever the roles
   std::uint64_t scheduler_strategy{};  ///< see kube::Scheduler::follow
   bool skips_remedies{};  ///< nobody reads them, and their trials take most of the time
+  bool reuses_ids{};      ///< a new group may get the ID of a removed one, as in plans up to 0.7.0
 };
 
 }  // namespace ballast::fdb

@@ -376,6 +376,64 @@ void spread_data(World& world) {
   world.db.moving_bytes = 0;
 }
 
+bool rebalances(const Database& db) {
+  return !db.is_rebalancing_off && !db.messages.contains("data_distribution_disabled");
+}
+
+void finish_rebalancing(World& world) {
+  // An exclusion that still runs at the end of a simulation is stuck, and its data stays.
+  if (!world.db.is_available || !rebalances(world.db) ||
+      std::ranges::any_of(world.groups, &Member::exclude_running) ||
+      forecast_of(world, workers_of(world)).is_closed)
+    return;
+  spread_data(world);
+}
+
+// The change to three data halls.
+
+namespace {
+
+using ServerCounts = std::map<std::string_view, double>;
+
+/// The number of ways to choose three servers in three different places.
+double count_teams(const ServerCounts& places) {
+  double singles = 0;
+  double pairs = 0;
+  double teams = 0;
+  for (const auto& [place, servers] : places) {
+    teams += pairs * servers;
+    pairs += singles * servers;
+    singles += servers;
+  }
+  return teams;
+}
+
+}  // namespace
+
+bool enters_data_halls(const DatabaseConfiguration& from, const DatabaseConfiguration& to) {
+  return !redundancy_of(from.redundancy_mode).is_three_data_hall &&
+         redundancy_of(to.redundancy_mode).is_three_data_hall;
+}
+
+// A team is bad if it is too small or violates the policy (addTeam). Its shards move to a good team
+// that is chosen by its load, so a member of that team has the shard only by chance.
+std::optional<double> share_copied_into_halls(const World& world, int team_size) {
+  ServerCounts zones;
+  ServerCounts halls;
+  double servers = 0;
+  for (const Worker& worker : workers_of(world)) {
+    if (!worker.holds_data || worker.process == nullptr) continue;
+    if (worker.hall.empty() || is_unknown_place(worker.hall)) return std::nullopt;
+    ++zones[worker.zone];
+    ++halls[worker.hall];
+    ++servers;
+  }
+  if (count_teams(zones) == 0) return std::nullopt;
+
+  const double good = team_size < 3 ? 0 : std::min(1.0, count_teams(halls) / count_teams(zones));
+  return (1 - good) * (1 - team_size / servers);
+}
+
 // Healing.
 
 bool reacts_to_failures(const Database& db) {

@@ -45,6 +45,20 @@ inline constexpr const char* kClosedText =
 /// change that, because it ends by itself.
 Forecast forecast_of(const World& world, const Workers& workers);
 
+/// Whether the distributor moves data to storage servers that have less than the others.
+bool rebalances(const Database& db);
+
+/// Gives the storage servers of a scale-out their share. No step waits for that, so it happens
+/// after the last one.
+void finish_rebalancing(World& world);
+
+/// Whether the change of the configuration puts the replicas into three data halls.
+bool enters_data_halls(const DatabaseConfiguration& from, const DatabaseConfiguration& to);
+
+/// The share of all replicas that is copied by such a change, from teams of `team_size` servers.
+/// Nothing if the data hall of a storage server is not known.
+std::optional<double> share_copied_into_halls(const World& world, int team_size);
+
 /// Whether the replicas of a failed storage server are copied to the others.
 bool reacts_to_failures(const Database& db);
 

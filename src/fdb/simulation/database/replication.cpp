@@ -339,6 +339,16 @@ const DatabaseConfiguration& live_configuration(const Database& db, const Cluste
   return db.configuration ? *db.configuration : spec.database;
 }
 
+bool is_entering_data_halls(const World& world, const Workers& workers) {
+  const Database& db = world.db;
+  const auto loses_data = [](const Worker& worker) {
+    return worker.holds_data && (worker.process == nullptr || worker.is_excluded);
+  };
+  return db.is_healing && !db.has_unhealthy_servers &&
+         redundancy_of(live_configuration(db, world.spec).redundancy_mode).is_three_data_hall &&
+         std::ranges::none_of(workers, loses_data);
+}
+
 int filled_places(const ReplicaPool& pool, const ReplicationPolicy& policy, const Workers& workers,
                   const WorkerFilter& is_chosen) {
   std::map<std::string_view, std::set<std::string_view>> zones;
@@ -468,6 +478,7 @@ void Availability::count_hidden_losses(const World& world) {
       continue;
     }
     const int replicas = pool.policy.replicas();
+    pool.is_misplaced = is_entering_data_halls(world, workers_);
     // The status omits the servers of other objects that are down.
     if (is_complete_ || pool.region != pools_.front().region)
       pool.hidden_losses =
@@ -495,7 +506,10 @@ Availability Availability::repaired() const {
   std::erase_if(after.workers_,
                 [](const Worker& worker) { return !worker.is_up && node_of(worker).empty(); });
   for (Worker& worker : after.workers_) worker.is_up = true;
-  for (ReplicaPool& pool : after.pools_) pool.hidden_losses = 0;
+  for (ReplicaPool& pool : after.pools_) {
+    pool.hidden_losses = 0;
+    pool.is_misplaced = false;
+  }
   after.unlisted_coordinators_ += coordinators_ - after.reachable_coordinators();
   return after;
 }
@@ -538,6 +552,7 @@ bool Availability::is_lost(const ReplicaPool& pool) const {
   ReplicationPolicy policy = is_whole ? pool.policy : pool.fallback;
   if (pool.kind == Replicas::Storage) {
     policy.places -= pool.hidden_losses;
+    if (pool.is_misplaced) policy.level = Locality::Zone;
   } else if (pool.hidden_losses > 0) {
     policy = {Locality::Zone, std::max(0, policy.replicas() - pool.hidden_losses)};
   }
@@ -589,8 +604,9 @@ std::string Availability::commit_loss() const {
 }
 
 std::string Availability::loss() const {
-  return has_all_data() ? commit_loss()
-                        : "some data would have no replica on a running storage server";
+  if (has_all_data()) return commit_loss();
+  const std::string text = "some data would have no replica on a running storage server";
+  return pools_.front().is_misplaced ? text + ", because it is not in three data halls yet" : text;
 }
 
 namespace {

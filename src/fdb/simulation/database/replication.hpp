@@ -109,6 +109,7 @@ struct ReplicaPool {
   bool has_anti_quorum = false;      ///< a commit waits only for the logs of `fallback`
   /// Replicas that the status reports as missing, beyond those of the workers that are down.
   int hidden_losses = 0;
+  bool is_misplaced = false;  ///< some data is only in different zones, whatever `policy` demands
 
   [[nodiscard]] bool admits(const Worker& worker) const;
 };
@@ -127,6 +128,10 @@ inline std::string unmodelled_mode(const Database& db) {
   const std::string mode = db.configuration ? db.configuration->redundancy_mode : "";
   return is_known_redundancy_mode(mode) ? "" : mode;
 }
+
+/// Whether the data is still moving after a change to three data halls. The status does not name
+/// the cause of a move. If no storage server has failed or is excluded, it is the policy itself.
+bool is_entering_data_halls(const World& world, const Workers& workers);
 
 using WorkerFilter = std::function<bool(const Worker&)>;
 

@@ -209,6 +209,13 @@ double server_fill(const Process& process) {
   return free && total > 0 ? 1 - (real(free) + real(process.reusable_bytes)) / total : 0;
 }
 
+bool is_nearly_full(const Process& process) {
+  const double total = real(process.disk_total_bytes);
+  const bool can_reuse = total > 0 && !process.has_log_role && !stores_in_memory(process);
+  const double reusable = can_reuse ? real(process.reusable_bytes) / total : 0;
+  return free_share(process).value_or(1) + reusable < 0.1;
+}
+
 bool shows_memory_overhead(const Cluster& snapshot, const std::string& engine) {
   const std::string& configured =
       live_configuration(snapshot.database, snapshot.spec).storage_engine;
@@ -398,9 +405,7 @@ SpaceCheck check_space(const World& world, const std::vector<const Member*>& lea
 
 std::vector<std::string> nearly_full_groups(const Cluster& cluster) {
   const auto is_full = [](const ProcessGroup& group) {
-    return std::ranges::any_of(group.processes, [](const Process& process) {
-      return free_share(process).value_or(1) < 0.1;
-    });
+    return std::ranges::any_of(group.processes, is_nearly_full);
   };
   return filtered(cluster.groups, is_full, &ProcessGroup::id);
 }

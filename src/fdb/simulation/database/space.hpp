@@ -37,6 +37,10 @@ bool stores_in_memory(const Process& process);
 /// The share in use of the server's disk or memory, as the data distributor sees it; 0 if unknown.
 double server_fill(const Process& process);
 
+/// Whether less than a tenth of its space is free. The files of a storage server keep their size
+/// when data leaves, but only a log on the same disk cannot use the space inside them.
+bool is_nearly_full(const Process& process);
+
 /// Whether enough data is in this memory engine to show its overhead. That depends on the number of
 /// keys, which the status does not report. An empty name stands for any memory engine.
 bool shows_memory_overhead(const Cluster& snapshot, const std::string& engine);

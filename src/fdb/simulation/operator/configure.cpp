@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cmath>
 #include <map>
 #include <optional>
 #include <set>
@@ -51,7 +52,12 @@ std::optional<std::int64_t> bytes_to_move(const World& world, const DatabaseConf
   // The wiggle rewrites every server, even if the engine stays the same.
   if (live.storage_engine != next.storage_engine || (has_wiggle(next) && !has_wiggle(live)))
     return *total * redundancy_of(live.redundancy_mode).replicas;
-  return *total * std::max(0, total_replicas(next) - total_replicas(live));
+  if (!enters_data_halls(live, next))
+    return *total * std::max(0, total_replicas(next) - total_replicas(live));
+
+  const auto share = share_copied_into_halls(world, redundancy_of(live.redundancy_mode).replicas);
+  if (!share) return std::nullopt;
+  return std::llround(*share * static_cast<double>(*total) * total_replicas(next));
 }
 
 /// From 7.0 on the database keeps its storage engine while storage_migration_type is "disabled",
@@ -273,6 +279,10 @@ void configure_database(World& world) {
   step.needs_lock = world.spec.uses_locks;
   step.bytes = bytes_to_move(world, live, next);
   step.moves_data = true;
+  const bool adds_replicas =
+      redundancy_of(next.redundancy_mode).replicas > redundancy_of(live.redundancy_mode).replicas;
+  if (adds_replicas || (enters_data_halls(live, next) && step.bytes != 0))
+    step.awaited_mode = next.redundancy_mode;
   // Settings that the wish does not name stay what they are.
   std::map<std::string, std::string> others = std::move(world.db.configuration->knobs);
   world.db.configuration = next;

@@ -66,6 +66,21 @@ Pod pod_for(World& world, const Member& group) {
   return pod;
 }
 
+/// The numbers that a new group of the class does not get. The operator draws one of 99,999, so in
+/// practice it never repeats that of a removed group. A plan that did would confuse the two.
+std::set<int> used_numbers(const World& world, ProcessClass c) {
+  std::set<int> used = taken_numbers(world.groups, c);
+  if (world.options.reuses_ids) return used;
+  used.merge(taken_numbers(world.snapshot->groups, c));
+  for (const TraceStep& step : world.steps) {
+    if (step.action != Action::AddProcessGroup) continue;
+    for (const std::string& id : step.targets) {
+      if (class_of_id(id) == c) used.insert(parse_group_id(id).value().number);
+    }
+  }
+  return used;
+}
+
 /// How the operator would pick the numbers of the new groups.
 std::string draw_text(ProcessClass c, std::int64_t count, const std::set<int>& taken) {
   return fmt::format(
@@ -85,12 +100,13 @@ void add_groups(World& world) {
     const ProcessClass c = class_at(i);
     const int missing = world.wanted[i] - unmarked[i];
     if (missing <= 0) continue;
-    const std::set<int> taken = taken_numbers(world.groups, c);
+    const std::set<int> used = used_numbers(world, c);
     const std::vector<int> domains = new_domains(world, c, missing);
-    if (world.options.ids == NewIds::RandomNote) draws.push_back(draw_text(c, missing, taken));
+    if (world.options.ids == NewIds::RandomNote)
+      draws.push_back(draw_text(c, missing, taken_numbers(world.groups, c)));
     int number = 0;
     for (int k = 0; k < missing; ++k) {
-      number = next_free_number(number, c, taken, *world.snapshot, world.spec, world.db);
+      number = next_free_number(number, c, used, *world.snapshot, world.spec, world.db);
       Member group = new_member(world, c, number);
       if (!domains.empty()) {
         group.fault_domain = domain_key(c, domains[static_cast<std::size_t>(k)]);
