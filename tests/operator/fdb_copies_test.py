@@ -121,7 +121,8 @@ class Copies(unittest.TestCase):
 
     def test_third_replica_counts_only_after_the_copy(self):
         live = self.in_halls("double")
-        self.assertEqual(self.health(self.state(live, mode("triple"), "--stop-after=3"))["host_failures"], 1)
+        last = len(harness.plan("hfdb", "plan", live, mode("triple"))["steps"])
+        self.assertEqual(self.health(self.state(live, mode("triple"), f"--stop-after={last}"))["host_failures"], 1)
         self.assertEqual(self.health(self.state(live, mode("triple")))["host_failures"], 2)
 
     def test_recorded_servers(self):

@@ -21,7 +21,7 @@ from laws.trials import build
 HERE = pathlib.Path(__file__).resolve().parent
 GROUP_ID = re.compile(r"\b(log|stateless|storage)-(\d+)\b")
 UPGRADE, GROW = "--set=version=7.4.5", "--set=processCounts.storage=7"
-TWO_AT_A_TIME = "--set=automationOptions.maxConcurrentReplacements=2"
+ONE_AT_A_TIME, TWO_AT_A_TIME = (f"--set=automationOptions.maxConcurrentReplacements={limit}" for limit in (1, 2))
 
 
 def groups_of(plan, action):
@@ -97,12 +97,12 @@ class NewGroups(unittest.TestCase):
         self.assertTrue(harness.plan("hplan", "diff", self.scratch / "plan.json", self.scratch / "other.json")["same"])
 
     def test_new_pods_get_new_volumes(self):
-        files = build(Shape("fdb", spares=6, has_local_disks=True)).files()
+        files = build(Shape("fdb", data_pods=12, spares=9, has_local_disks=True)).files()
         used = {pod["spec"].get("nodeName") for pod in files["pods"]["items"] if "storage" in pod["metadata"]["name"]}
         for node in files["nodes"]["items"]:
             node["metadata"]["labels"]["generation"] = "old" if node["metadata"]["name"] in used else "new"
         self.live = self.directory(files)
-        plan = self.plan("--set=processes.general.podTemplate.spec.nodeSelector={generation: new}", TWO_AT_A_TIME)
+        plan = self.plan("--set=processes.storage.podTemplate.spec.nodeSelector={generation: new}", ONE_AT_A_TIME)
         self.assertEqual(plan["blocked"], [])
         self.assertEqual(set(groups_of(plan, "add-process-group")) & set(groups_of(plan, "drop-process-group")), set())
 
@@ -110,7 +110,7 @@ class NewGroups(unittest.TestCase):
         self.live = harness.ROOT / "data/fdb/orders"
         (self.scratch / "plan.json").write_bytes(lzma.decompress((HERE / "fdb_reused_ids.json.xz").read_bytes()))
         self.assert_valid(self.check(self.live))
-        self.assert_valid(self.check(self.state("--set=storageServersPerPod=2", "--set=automationOptions.maxConcurrentReplacements=1")))
+        self.assert_valid(self.check(self.state("--set=storageServersPerPod=2", ONE_AT_A_TIME)))
 
     def test_ids_that_the_operator_drew(self):
         recording = json.loads(lzma.decompress((HERE / "fdb_random_ids.json.xz").read_bytes()))
