@@ -4,6 +4,7 @@ ballast_script_test(operator/tidb operator operator/tidb/run.py --bin "${CMAKE_B
 ballast_script_test(operator/tidb_groups operator operator/tidb/groups.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/tidb_replacements operator operator/tidb/replacements.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/replacement golden tidb/replacement_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(tidb/moves golden tidb/moves_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/edits golden tidb/edits.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/crd_fields golden tidb/crd_fields.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(tidb/mutations golden tidb/crd_fields.py --bin "${CMAKE_BINARY_DIR}/bin" --mutations)

@@ -141,6 +141,9 @@ StorageClass:
     annotations: {storageclass.kubernetes.io/is-default-class,
                   storageclass.beta.kubernetes.io/is-default-class}
   provisioner:
+  parameters: {type, iops, iopsPerGB, throughput, encrypted, kmsKeyId, skuName, DiskIOPSReadWrite,
+               DiskMBpsReadWrite, cachingMode, diskEncryptionSetID, fsType,
+               csi.storage.k8s.io/fstype}
   volumeBindingMode:
   allowedTopologies:
   allowVolumeExpansion:

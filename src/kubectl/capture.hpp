@@ -115,6 +115,7 @@ struct Capture {
   LiveSecrets secrets;
   Words config_maps;  ///< the names of those that are deployed with its manifests
   Objects quotas;     ///< the ResourceQuotas that are deployed likewise
+  Objects budgets;    ///< the PodDisruptionBudgets that are deployed with a TiDB cluster
 
   /// KIND/NAME, as the plugin accepts it.
   [[nodiscard]] std::string label() const {

@@ -198,9 +198,12 @@ void add_cluster_files(Capture& capture) {
     if (!list.empty()) capture.add_file(role, name, list.text());
   };
   add(capture.current, capture.index.current, "current.json");
-  // The change may raise a quota together with the cluster that needs it.
+  // The change may raise a quota or extend a budget together with the cluster that needs it.
   Objects desired = capture.desired;
-  if (!desired.empty()) append_all(desired, capture.quotas);
+  if (!desired.empty()) {
+    append_all(desired, capture.quotas);
+    append_all(desired, capture.budgets);
+  }
   add(desired, capture.index.desired, "desired.json");
   // A TidbCluster may join a cluster that is not in this namespace.
   const Objects& objects = capture.desired.empty() ? capture.current : capture.desired;

@@ -605,6 +605,8 @@ void add_dependencies(const Options& options, const repo::Reading& reading, Capt
       continue;
     const std::string kind = text_at(document.object, {"kind"});
     if (kind == "ConfigMap") capture.config_maps.push_back(object_name(document.object));
+    if (kind == "PodDisruptionBudget" && capture.kind->owner != Operator::Fdb)
+      capture.budgets.push_back(as_written(document.object));
     if (kind != "ResourceQuota") continue;
 
     // The planners would reject an unknown amount as invalid.

@@ -148,7 +148,7 @@ class ResourceReader {
     }
     has_all_pods_ = pods.is_cluster_wide;
     read_operators();
-    if (options_.command != "plan") read_budgets();
+    if (needs_budgets()) read_budgets();
     if (options_.command != "analyze") read_quotas();
     if (options_.no_nodes) {
       assume_all("A-NO-NODES", "new and recreated pods can be scheduled (--no-nodes was given)");
@@ -209,7 +209,7 @@ class ResourceReader {
     announce_own(kServiceList, is_fdb_capture);
     announce_own(kServiceList, has_tidb_service);
     announce_own(kStatefulSetList, has_statefulsets);
-    if (options_.command != "plan") lists_.announce(kBudgetList, budget_namespaces());
+    if (needs_budgets()) lists_.announce(kBudgetList, budget_namespaces());
   }
 
   Listing read_own(const Resource& resource,
@@ -243,6 +243,13 @@ class ResourceReader {
         namespaces.insert(cluster.capture->index.name_space);
     }
     return namespaces;
+  }
+
+  /// A plan needs them only for TiDB, whose stores can move to a set that no budget selects.
+  [[nodiscard]] bool needs_budgets() const {
+    return options_.command != "plan" || std::ranges::any_of(clusters_, [](const Cluster& one) {
+             return !is_fdb_capture(*one.capture);
+           });
   }
 
   [[nodiscard]] std::set<std::string> budget_namespaces() const {
@@ -291,9 +298,20 @@ class ResourceReader {
                          out_.add_object(name_space, kube::trimmed_object(budget));
                          add_to_pool(budget);
                        });
-    if (!listing.failures.empty())
-      assume_all("A-NO-BUDGETS",
-                 "no PodDisruptionBudget holds up a drain (they could not be listed)");
+    if (listing.failures.empty()) return;
+    if (options_.command != "plan")
+      return assume_all("A-NO-BUDGETS",
+                        "no PodDisruptionBudget holds up a drain (they could not be listed)");
+
+    const bool assigns_new_set =
+        std::ranges::any_of(options_.sets, [](const auto& one) { return one.starts_with('+'); });
+    for (const Cluster& cluster : clusters_) {
+      Capture& capture = *cluster.capture;
+      const bool adds_object = capture.desired.size() > capture.current.size();
+      if (!capture.current.empty() && !is_fdb_capture(capture) && (assigns_new_set || adds_object))
+        capture.assume("A-NO-BUDGETS",
+                       "no PodDisruptionBudget misses the new pods (they could not be listed)");
+    }
   }
 
   /// Older roles lack this permission, and a denied list would fail a joined call, so it is read

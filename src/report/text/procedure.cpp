@@ -92,8 +92,11 @@ Summary procedure_summary(const plan::Plan& procedure) {
   summary.verdict.effort = sums_of_stages(procedure, review.level != Level::Blocked);
   summary.alerts = stage_remarks(procedure);
 
-  // The notes are left to the full text, because each is about one stage.
+  // The notes are left to the full text, because each is about one stage. The exception is a task
+  // that no stage does for the user.
   for (const plan::Plan& stage : procedure.stages) {
+    if (const auto* task = find_by(stage.notes, "N-MONITOR-ENTRY", &plan::CodedText::code))
+      summary.remarks.push_back({kNoteLabel, fmt::format("{} [{}]", task->text, task->code)});
     for (const Remark& remark : summary_of(stage).remarks) {
       if (remark.label != kNoteLabel && !contains(summary.remarks, remark.text, &Remark::text))
         summary.remarks.push_back(remark);

@@ -318,6 +318,7 @@ constexpr auto kTidbActions = std::to_array<ActionRow>({
     {"failover-mark", ActionKind::Plain, "Record {} as failed"},
     {"failover-replace", ActionKind::Plain, "Replace the failed {}"},
     {"failover-clear", ActionKind::Plain, "Clear the failover records of {}"},
+    {"modify-volume", ActionKind::Plain, "Modify the disks of {}", "PVC"},
     {"cordon-node", ActionKind::Plain, "Cordon {}"},
     {"transfer-leader", ActionKind::Plain, "Move the PD leadership away from {}"},
     {"evict-leaders", ActionKind::Plain, "Move the Region leaders away from {}"},
@@ -342,6 +343,9 @@ constexpr auto kTidbConsequences = std::to_array<ConsequenceRow>({
      "VOLUMES_GONE", "the volume of a replaced pod is deleted, so its data is copied again"},
     {"expand-volume", "", &Consequences::lasting, "a volume cannot shrink again", "VOLUMES_GROWN",
      "expanded volumes keep their new size"},
+    {"modify-volume", "", &Consequences::lasting, "", "VOLUMES_MODIFIED",
+     "the operator waits 6 h before it modifies a volume again"},
+    {"modify-volume", "", &Consequences::clients, "latency can rise while the disks are modified"},
     {"delete-statefulset", "", &Consequences::lasting, "", "SETS_DELETED",
      "deleted sets are created again; their old volumes are reused only if the PVCs have the same "
      "names"},

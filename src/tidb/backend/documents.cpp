@@ -87,6 +87,7 @@ class Reader {
       add_object(document, file, Documents::Kind::Groups);
     } else if (document.find("kind") != nullptr) {
       if (operators::is_operator_crd(document)) result_.definitions.push_back(document);
+      if (kind == "PodDisruptionBudget") result_.budgets.push_back(document);
       skip(document, file);
     } else if (const Tree* spec = document.find("spec")) {
       add_patch(document, *spec, file);

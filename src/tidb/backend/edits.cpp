@@ -277,7 +277,7 @@ class VolumeEdits {
       edits_.ignored(from.path, "the existing PVCs and their template keep the old class");
     };
     class_changed(before.storage_class, after.storage_class,
-                  "the operator recreates the StatefulSet without restarting its pods, so only "
+                  "the operator recreates the StatefulSet without restarting its pods, and "
                   "new pods get this class");
     class_changed(before.attributes_class, after.attributes_class,
                   "the operator sets this class on the existing PVCs, and recreates the "

@@ -60,17 +60,16 @@ void group_volume_edits(const Tree& before, const Tree& after, const std::string
         const auto to = kube::parse_quantity(text_of(volume.find(key)));
         if (from && to && *to > *from) edits.in_place(where, "the operator expands the PVCs");
       } else if (key == "storageClassName") {
-        edits.in_place(where, applies_attributes
-                                  ? "only new PVCs get this class"
-                                  : "the operator applies the parameters of this class to AWS EBS "
-                                    "and Azure disks. Otherwise, only new PVCs get it");
+        edits.in_place(where, "new PVCs get this class");
       } else if (key == "volumeAttributesClassName" && value_at(volume, {key}).is_null()) {
         edits.immutable(where);
+      } else if (key == "volumeAttributesClassName" && applies_attributes) {
+        edits.in_place(where, "the operator sets this class on the existing PVCs");
       } else if (key == "volumeAttributesClassName") {
-        edits.in_place(where, applies_attributes
-                                  ? "the operator sets this class on the existing PVCs"
-                                  : "the instances are updated, but their PVCs get the class only "
-                                    "with the feature gate VolumeAttributesClass");
+        edits.in_place(where, "the instances are updated without a restart");
+        edits.add(Edit::Kind::Ignored, "W-CLASS-IGNORED", where,
+                  fmt::format("the PVCs ignore {} without the feature gate VolumeAttributesClass",
+                              where));
       } else if (key != "storage" && key != "mounts") {
         edits.unknown(where);
       }

@@ -17,6 +17,7 @@
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/readers.hpp"
+#include "tidb/model/volumes.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -143,7 +144,9 @@ Claim read_kube_claim(const Tree& object, Diagnostics& errors) {
           .request_bytes = read.request_bytes,
           .is_foreign = !component.empty() && !component_named(component),
           .capacity_bytes = read.capacity_bytes,
-          .created = time_of(object.at({"metadata", "creationTimestamp"}))};
+          .created = time_of(object.at({"metadata", "creationTimestamp"})),
+          .modified_class = text_at(notes, {kModifiedClass}),
+          .modified = time_of(notes.find(kModifiedTime))};
 }
 
 void add_kube_object(const Tree& object, KubeData& data, Diagnostics& errors) {
@@ -323,6 +326,17 @@ Volume read_volume(const Tree& object, Diagnostics& errors) {
           .claim = spec.child("claimRef").string("name")};
 }
 
+void add_storage_class(const Tree& object, const kube::StorageClass& read, Live& live) {
+  live.classes.push_back({.name = read.name,
+                          .provisioner = text_at(object, {"provisioner"}),
+                          .parameters = kube::read_texts(object.find("parameters")),
+                          .is_default = read.is_default,
+                          .created = read.created});
+  if (is_true(object.find("allowVolumeExpansion"))) return;
+  live.fixed_size_classes.push_back(read.name);
+  if (read.is_default) live.fixed_size_classes.emplace_back();
+}
+
 }  // namespace
 
 InfraObjects read_infra(const operators::InputSet& inputs, const KubeData& kube, Live& live,
@@ -342,9 +356,8 @@ InfraObjects read_infra(const operators::InputSet& inputs, const KubeData& kube,
     } else if (kind_of_object(object) != "StorageClass") {
       reject_document(object, inputs.volumes.front().name(), "unknown content: " + expected,
                       errors);
-    } else if (!is_true(object.find("allowVolumeExpansion"))) {
-      live.fixed_size_classes.push_back(object_name_of(object));
-      if (scheduling->classes.back().is_default) live.fixed_size_classes.emplace_back();
+    } else {
+      add_storage_class(object, scheduling->classes.back(), live);
     }
   }
   if (!inputs.volumes.empty()) {

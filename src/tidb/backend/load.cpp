@@ -4,6 +4,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/kube/object.hpp"
 #include "ballast/tidb/backend/readers.hpp"
 #include "operators/input/crds.hpp"
 #include "operators/input/files.hpp"
@@ -52,6 +53,7 @@ class Loader {
     sources_.desired = &result_.desired;
     sources_.profile = result_.profile;
     reconcile();
+    apply_budgets();
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     compare_sides();
     keep_source();
@@ -143,6 +145,34 @@ class Loader {
       std::ranges::move(*objects, std::back_inserter(source_.objects));
     source_.responses = std::move(sources_.pd.documents);
     result_.source = std::make_shared<const operators::StateSource>(std::move(source_));
+  }
+
+  /// A PodDisruptionBudget in the desired manifests is applied with them, so it replaces its
+  /// namesake, both for the checks and in the next state.
+  void apply_budgets() {
+    if (budgets_.empty() || is_way_back_) return;
+    auto scheduling = std::make_shared<kube::SchedulingState>(*result_.live.scheduling);
+    const std::string own = result_.desired.ns.empty() ? result_.live.ns : result_.desired.ns;
+    for (doc::Tree& budget : budgets_) {
+      if (namespace_of_object(budget).empty())
+        kube::put(doc::map_at(budget, "metadata"), "namespace", own.empty() ? "default" : own);
+      const std::string name = object_name_of(budget);
+      const std::string name_space = namespace_of_object(budget);
+
+      // The exported copy of an unchanged budget also has its status.
+      const auto is_unchanged = [&](const doc::Tree& object) {
+        return kind_of_object(object) == "PodDisruptionBudget" && object_name_of(object) == name &&
+               namespace_of_object(object) == name_space &&
+               value_at(object, {"spec"}) == value_at(budget, {"spec"});
+      };
+      if (name.empty() || std::ranges::any_of(sources_.kube.objects, is_unchanged)) continue;
+      std::erase_if(scheduling->budgets, [&](const kube::DisruptionBudget& old) {
+        return old.meta.name == name && old.meta.name_space == name_space;
+      });
+      scheduling->add(budget);
+      source_.objects.push_back(std::move(budget));
+    }
+    result_.live.scheduling = std::move(scheduling);
   }
 
   void reconcile() {
@@ -250,6 +280,8 @@ class Loader {
         (sources_.kube.objects.empty() || !std::ranges::all_of(sources_.kube.objects, is_crd));
     if (!readable) return;
     read_crds(current, desired);
+    current.budgets.clear();
+    budgets_ = std::exchange(desired.budgets, {});
     if (current.patch) {
       errors_.add("E015", "-", "--current needs an object or a values file, not a patch",
                   current.patch->place());
@@ -435,6 +467,13 @@ class Loader {
     }
   }
 
+  static Edit empty_set_left(const std::string& path, const SetSpec& set) {
+    return {Edit::Kind::InPlace, "N-IN-PLACE", path,
+            fmt::format(
+                "{} is removed, and the operator leaves the empty StatefulSet {} for you to delete",
+                path, set.statefulset)};
+  }
+
   /// The operator leaves the StatefulSet of a component alone if its block is removed. With one
   /// TidbCluster the simulation knows that; with several it would drain the set.
   void keep_dropped_components(std::vector<Edit>& edits) {
@@ -448,6 +487,11 @@ class Loader {
           continue;
         result_.desired.of(c).push_back(set);
         const std::string path = fmt::format("{}.spec.{}", owner, name_of(c));
+        const LiveSet* live = result_.live.find(c, set.name);
+        if (set.replicas == 0 && (live == nullptr || live->pods.empty())) {
+          edits.push_back(empty_set_left(path, set));
+          continue;
+        }
         edits.push_back({Edit::Kind::Ignored, "W-COMPONENT-DROPPED", path,
                          fmt::format("{} is removed, but its pods keep running; set its replicas "
                                      "to 0 first",
@@ -474,9 +518,7 @@ class Loader {
     for (const Component c : kAllComponents) {
       const std::vector<SetSpec>& sets = result_.current->of(c);
       if (sets.empty() || total_replicas(sets) > 0 || result_.desired.given_of(c)) continue;
-      edits.push_back({Edit::Kind::InPlace, "N-IN-PLACE", fmt::format("spec.{}", name_of(c)),
-                       fmt::format("the operator leaves the empty StatefulSet {} for you to delete",
-                                   sets.front().statefulset)});
+      edits.push_back(empty_set_left(fmt::format("spec.{}", name_of(c)), sets.front()));
     }
   }
 
@@ -647,6 +689,7 @@ class Loader {
   std::string operator_version_;
   std::vector<Edit> undone_edits_;
   std::vector<Edit> pruned_edits_;
+  std::vector<doc::Tree> budgets_;  ///< of the desired manifests
   // The normalized copies of the two sides, from which the specifications are read.
   Documents current_;
   Documents desired_;

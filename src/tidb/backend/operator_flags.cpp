@@ -27,12 +27,13 @@ enum class FlagKind : std::uint8_t { Switch, Period, Features, InertSwitch, Iner
 /// The flags of v1.6 and of its logging library. An inert one changes no step of a plan.
 constexpr auto kFlags = std::to_array<std::pair<FlagKind, std::string_view>>({
     {FlagKind::Switch,
-     "auto-failover cluster-permission-node cluster-permission-sc cluster-scoped"},
+     "auto-failover cluster-permission-node cluster-permission-pv cluster-permission-sc "
+     "cluster-scoped"},
     {FlagKind::Period,
      "pd-failover-period tidb-failover-period tiflash-failover-period tikv-failover-period"},
     {FlagKind::Features, "features"},
     {FlagKind::InertSwitch,
-     "add_dir_header alsologtostderr cluster-permission-pv detect-node-failure logtostderr "
+     "add_dir_header alsologtostderr detect-node-failure logtostderr "
      "one_output skip_headers skip_log_headers test-mode"},
     {FlagKind::InertValue,
      "dm-master-failover-period dm-worker-failover-period kube-client-burst kube-client-qps "

@@ -153,6 +153,7 @@ class Applier {
       set.spec.manages_config = wished->manages_config;
     }
     if (action == Action::ExpandVolume) expand(set, *wished, step);
+    if (action == Action::ModifyVolume) modify(set, *wished, step);
   }
 
   void record_volumes(LivePod& pod, const std::vector<kube::ClaimRequest>& volumes) {
@@ -429,6 +430,31 @@ class Applier {
       member->healthy = true;
       member->since.reset();
     }
+  }
+
+  /// The PVC keeps its class. The set gets the new one with the volume of its last pod.
+  void modify(LiveSet& set, const SetSpec& desired, const Line& step) {
+    const auto templates = claim_templates_of(desired);
+    for (const LivePod& pod : set.pods) {
+      const auto* request = find_by(templates, step.object, [&](const kube::ClaimRequest& one) {
+        return claim_name(one.name, pod.name);
+      });
+      if (request == nullptr) continue;
+      if (Claim* claim = find_by(live_.claims, step.object, &Claim::name)) {
+        claim->modified_class = request->storage_class.value_or("");
+        claim->modified = result_.options.now;
+      }
+    }
+
+    if (set.pods.empty() ||
+        (!step.object.ends_with(set.pods.back().name) && !step.object.ends_with('?')))
+      return;
+    set.spec.storage_class = desired.storage_class;
+    for (const kube::ClaimRequest& other : desired.placement.claims) {
+      if (auto* running = find_by(set.spec.placement.claims, other.name, &kube::ClaimRequest::name))
+        running->storage_class = other.storage_class;
+    }
+    current_as_running(set);
   }
 
   void expand(LiveSet& set, const SetSpec& wished, const Line& step) {

@@ -79,6 +79,39 @@ std::optional<ReleaseGap::Kind> gap_between(const SetRelease& older, const SetRe
   return is_first ? OutOfOrder : Unfinished;
 }
 
+/// The operator does not order the upgrades of several TidbClusters, so the user must upgrade PD
+/// alone, and then the other sets. An edit that gives the series to PD and to other components at
+/// once is meant as the whole upgrade instead.
+bool is_staged_upgrade(const Live& live, const ClusterSpec& desired, const Series& series) {
+  bool upgrades_pd = false;
+  bool upgrades_others = false;
+  for (const SetSpec& spec : all_sets(desired)) {
+    const LiveSet* set = live.find(spec.component, spec.name);
+    const bool is_pd = spec.component == Component::Pd || row_of(spec.component).is_microservice();
+    const bool has_series = series_in(version_in(spec)) == series;
+    if (set != nullptr && !set->pods.empty() && has_series &&
+        series_in(version_in(set->spec)) != series)
+      (is_pd ? upgrades_pd : upgrades_others) = true;
+  }
+  const auto leads = [&](const SetSpec& pd) {
+    return pd.replicas > 0 && series_in(version_in(pd)) == series;
+  };
+  return desired.form == Form::Hetero && !(upgrades_pd && upgrades_others) &&
+         std::ranges::any_of(desired.of(Component::Pd), leads);
+}
+
+/// The sets are in the order of an upgrade.
+plan::Warning rest_of_upgrade(std::span<const ReleaseGap> gaps) {
+  const auto names = mapped(gaps, [](const ReleaseGap& gap) { return gap.older.statefulset; });
+  const std::string& version = gaps.front().newer.after;
+  std::string text =
+      names.size() == 1
+          ? fmt::format("to finish the upgrade, upgrade {} to {} next", names.front(), version)
+          : fmt::format("to finish the upgrade to {}, upgrade one set at a time, in this order: {}",
+                        version, listed(names, 10));
+  return {"W-VERSION-LEFT-BEHIND", Severity::Warning, std::move(text), {}, {"", names.front(), ""}};
+}
+
 }  // namespace
 
 std::optional<Series> series_in(const std::string& text) {
@@ -94,11 +127,20 @@ std::vector<ReleaseGap> release_gaps(const Live& live, const ClusterSpec& desire
   for (const SetRelease& set : sets)
     distinct.try_emplace({set.component, set.before, set.after}, &set);
 
+  std::set<Series> staged;
+  for (const auto& [versions, set] : distinct) {
+    const Series series = series_in(set->after).value();
+    if (is_staged_upgrade(live, desired, series)) staged.insert(series);
+  }
+
   std::vector<ReleaseGap> gaps;
   for (const SetRelease& older : sets) {
     std::optional<ReleaseGap> worst;
     for (const auto& [versions, newer] : distinct) {
-      const auto kind = gap_between(older, *newer);
+      auto kind = gap_between(older, *newer);
+      if (kind == ReleaseGap::Kind::Unfinished && older.before == older.after &&
+          !newer->before.empty() && staged.contains(series_in(newer->after).value()))
+        kind = ReleaseGap::Kind::Staged;
       if (kind && (!worst || *kind > worst->kind)) worst = {*kind, older, *newer};
     }
     if (worst) gaps.push_back(std::move(*worst));
@@ -107,6 +149,14 @@ std::vector<ReleaseGap> release_gaps(const Live& live, const ClusterSpec& desire
 }
 
 std::vector<plan::Warning> sets_left_behind(std::span<const ReleaseGap> gaps) {
+  const auto is_out_of_order = [](const ReleaseGap& gap) {
+    return gap.kind == ReleaseGap::Kind::OutOfOrder && !gap.newer.owner.empty();
+  };
+  if (std::ranges::any_of(gaps, is_out_of_order)) return {};
+  const auto staged =
+      filtered(gaps, [](const ReleaseGap& gap) { return gap.kind == ReleaseGap::Kind::Staged; });
+  if (!staged.empty()) return {rest_of_upgrade(staged)};
+
   std::map<std::pair<std::string, std::string>, std::vector<std::string>> by_versions;
   for (const auto& [kind, older, newer] : gaps) {
     if ((kind != ReleaseGap::Kind::Patch && kind != ReleaseGap::Kind::Unfinished) ||

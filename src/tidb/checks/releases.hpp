@@ -38,6 +38,7 @@ struct ReleaseGap {
   enum class Kind : std::uint8_t {
     Patch,       ///< an upgrade leaves the set on an older patch release
     Existing,    ///< the edit changes neither series
+    Staged,      ///< the edit is a stage of an upgrade that the operator cannot order itself
     Unfinished,  ///< the older set can still follow in the order of an upgrade
     OutOfOrder,  ///< the older set should have been upgraded first
     Joins,       ///< the older set gets its first pods
@@ -52,7 +53,8 @@ struct ReleaseGap {
 /// sets of other TidbClusters that PD lists stores for, but no set whose tag is not a version.
 std::vector<ReleaseGap> release_gaps(const Live& live, const ClusterSpec& desired);
 
-/// Names the sets that should follow an upgrade, with one warning for each version.
+/// Names the sets that should follow an upgrade, with one warning for each version. If the edit
+/// is out of order, the rule version-skew gives the order instead.
 std::vector<plan::Warning> sets_left_behind(std::span<const ReleaseGap> gaps);
 
 }  // namespace ballast::tidb

@@ -23,6 +23,7 @@
 #include "kube/volume_binder.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/checks/set_edit.hpp"
+#include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {
 
@@ -211,12 +212,45 @@ bool has_invalid_port_name(const SetSettings& settings) {
 
 // Edits that the operator rolls out, but after which a pod may not come back.
 
+/// The operators derive these names from that of the set's own TidbCluster or group.
+std::vector<std::string> tls_secrets_of(const ClusterSpec& cluster, const SetSpec& spec) {
+  const bool has_own_name =
+      spec.group || (cluster.form == Form::Hetero && spec.name != kDefaultSet);
+  const std::string& owner = has_own_name ? spec.name : cluster.name;
+  const bool shares_pd_secret = !spec.group && row_of(spec.component).is_microservice();
+
+  // The operator itself reaches PD and the stores with the client's certificate.
+  return {
+      fmt::format("{}-{}-cluster-secret", owner, shares_pd_secret ? "pd" : name_of(spec.component)),
+      (spec.group ? cluster.name : owner) + "-cluster-client-secret"};
+}
+
+/// Names the Secrets of all new sets at the first one, except those that a running set needs too.
+void new_cluster_secrets(const SetEdit& edit, RuleFindings& found) {
+  const Live& live = edit.input.live;
+  const auto is_new_set = [&](const Line& step) {
+    return step.action == Action::CreateStatefulSet && !live.suspended_of(*step.component);
+  };
+  if (!edit.cluster.tls || !contains(edit.steps, find_where(edit.outcome.steps, is_new_set)))
+    return;
+
+  std::vector<std::string> names;
+  for (const Line& step : edit.outcome.steps) {
+    if (!is_new_set(step)) continue;
+    for (std::string& name :
+         tls_secrets_of(edit.cluster, *edit.cluster.find(*step.component, step.set)))
+      append_once(names, std::move(name));
+  }
+  for (const LiveSet& set : all_sets(live)) {
+    for (const std::string& name : tls_secrets_of(edit.cluster, set.spec)) std::erase(names, name);
+  }
+  if (names.empty()) return;
+  found.add(fmt::format("you have created the {} {}; otherwise the new pods do not start or join",
+                        of_count(names.size(), "Secret", "Secrets"), listed(names, 12)));
+}
+
 void new_secrets(const SetEdit& edit, RuleFindings& found) {
-  if (edit.has_step(Action::CreateStatefulSet) && edit.cluster.tls &&
-      !edit.input.live.suspended_of(edit.spec.component))
-    found.add(
-        "you have created the cluster Secret of each new component; otherwise its pods do not "
-        "start");
+  if (edit.has_step(Action::CreateStatefulSet)) new_cluster_secrets(edit, found);
   if (!std::ranges::all_of(edit.written("*tidb.tlsClient.enabled"), &Value::is_null))
     found.add(
         "you have created the server and client Secrets of TiDB; otherwise the first restarted pod "
@@ -452,7 +486,7 @@ void version_skew(const SetEdit& edit, RuleFindings& found) {
     // The rule older-new-pods says what PD does with a set that is behind all stores.
     const bool is_covered = gap.kind == ReleaseGap::Kind::Joins &&
                             series_in(gap.older.after) < edit.stores.oldest_after;
-    if (gap.kind > ReleaseGap::Kind::Existing && !is_covered &&
+    if (gap.kind > ReleaseGap::Kind::Staged && !is_covered &&
         (worst == nullptr || gap.kind > worst->kind))
       worst = &gap;
   }
@@ -461,9 +495,14 @@ void version_skew(const SetEdit& edit, RuleFindings& found) {
   const auto& [kind, older, newer] = *worst;
   const bool is_about_newer = kind != ReleaseGap::Kind::Joins && newer.before != newer.after;
   if (edit.spec.statefulset != (is_about_newer ? newer : older).statefulset) return;
-  if (kind == ReleaseGap::Kind::OutOfOrder)
-    return found.add(fmt::format("{0} is newer than the {1} of {2}. Upgrade {2} first", newer.after,
-                                 older.after, older.statefulset));
+  if (kind == ReleaseGap::Kind::OutOfOrder) {
+    // With several TidbClusters, the set that is behind may itself have to wait for another one.
+    const std::string advice = edit.cluster.form == Form::Hetero && !newer.before.empty()
+                                   ? upgrade_advice(edit.input.live, newer.after)
+                                   : fmt::format("Upgrade {} first", older.statefulset);
+    return found.add(fmt::format("{} is newer than the {} of {}. {}", newer.after, older.after,
+                                 older.statefulset, advice));
+  }
   found.add(
       fmt::format("{} would run {} beside the {} of {}. Mix release series only during an upgrade",
                   older.statefulset, older.after, newer.after, newer.statefulset));

@@ -65,6 +65,7 @@ void apply_flags(const OperatorFlags& flags, PlanOptions& options) {
   if (lookup(flags.switches, "cluster-scoped", true)) return;
   options.reads_nodes = lookup(flags.switches, "cluster-permission-node");
   options.reads_storage_classes = lookup(flags.switches, "cluster-permission-sc");
+  options.reads_volumes = lookup(flags.switches, "cluster-permission-pv");
 }
 
 /// A saved plan is also checked while it runs, when the objects that it adds exist already.

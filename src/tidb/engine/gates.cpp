@@ -18,6 +18,7 @@
 #include "ballast/tidb/simulation/input.hpp"
 #include "plan/query.hpp"
 #include "tidb/engine/to_plan.hpp"
+#include "tidb/model/volumes.hpp"
 
 namespace ballast::tidb {
 
@@ -86,6 +87,8 @@ class GateWriter {
                    : Gates{};
       case Action::ExpandVolume:
         return is_bigger(step);
+      case Action::ModifyVolume:
+        return is_modified(step);
       default:
         return {};
     }
@@ -336,6 +339,15 @@ class GateWriter {
     const bool is_given = live_.find(*step.component, step.set)->pod(step.ordinal) != nullptr;
     return pod_is("recreated", ".metadata.creationTimestamp > " +
                                    (is_given ? now : "$set.metadata.creationTimestamp"));
+  }
+
+  [[nodiscard]] Gates is_modified(const Line& step) const {
+    if (has_drawn_name(step.object)) return {};
+    const std::string& name = *step.changes.front().to.get<std::string>();
+    return {plan::json_gate(fmt::format("PVC {} has the parameters of {}", step.object, name),
+                            kube_.get("pvc", step.object),
+                            fmt::format(".metadata.annotations[{}] == {}",
+                                        plan::jq_text(kModifiedClass), plan::jq_text(name)))};
   }
 
   [[nodiscard]] Gates is_bigger(const Line& step) const {

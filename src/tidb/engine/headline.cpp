@@ -45,11 +45,13 @@ std::vector<std::string> never_reached(const Outcome& outcome) {
 }
 
 std::string unsettled_text(const Outcome& outcome, const judge::Conditions& conditions) {
-  if (const auto sets = never_reached(outcome); !sets.empty())
-    return fmt::format("Change the volumes of {}.", listed(sets, 4));
+  if (const auto sets = never_reached(outcome); !sets.empty()) {
+    const bool moves = contains(outcome.warnings, "W-TOPOLOGY-IGNORED", &plan::Warning::code);
+    return fmt::format("Change the {} of {}.", moves ? "topologies" : "volumes", listed(sets, 4));
+  }
   if (std::ranges::any_of(outcome.warnings, [](const plan::Warning& one) {
         return report::has_effect(one.code, report::Effect::Unmet) ||
-               one.code == "W-COMPONENT-DROPPED";
+               one.code == "W-COMPONENT-DROPPED" || one.code == "W-SET-UNUSED";
       }))
     return "No steps, but the desired state is not reached: see the warnings.";
   const judge::HealthVerdict verdict(filtered(conditions, [](const judge::Condition& one) {
@@ -94,7 +96,7 @@ std::vector<VersionMove> version_moves(const Input& input) {
   std::vector<VersionMove> moves;
   for (const LiveSet& set : all_sets(input.live)) {
     const SetSpec* desired = input.desired.find(set.component, set.name);
-    if (desired == nullptr) continue;
+    if (desired == nullptr || set.pods.empty()) continue;
     const std::string to = version_in(*desired);
     const std::string from = old_version(input, set, to);
     if (from.empty() || to.empty() || from == to) continue;

@@ -16,6 +16,15 @@ const Claim* listed_claim(const Live& live, const std::string& claim_template, c
 
 }  // namespace
 
+const VolumeClass* find_class(const Live& live, const std::string& name) {
+  if (!name.empty()) return find_by(live.classes, name, &VolumeClass::name);
+  const VolumeClass* newest = nullptr;
+  for (const VolumeClass& one : live.classes) {
+    if (one.is_default && (newest == nullptr || one.created > newest->created)) newest = &one;
+  }
+  return newest;
+}
+
 std::vector<kube::ClaimRequest> claim_templates_of(const SetSpec& set) {
   return mapped(set.claim_templates, [&](const std::string& name) {
     kube::ClaimRequest request{.name = name, .access_modes = {"ReadWriteOnce"}};

@@ -8,6 +8,13 @@
 
 namespace ballast::tidb {
 
+// The annotations in which both operators record their changes to a PVC's volume.
+inline constexpr const char* kModifiedClass = "status.tidb.pingcap.com/storage-class";
+inline constexpr const char* kModifiedTime = "status.tidb.pingcap.com/last-transition-timestamp";
+
+/// The empty name stands for the default class. Null if the inputs lack the class.
+const VolumeClass* find_class(const Live& live, const std::string& name);
+
 /// The PVC templates, with their own names.
 std::vector<kube::ClaimRequest> claim_templates_of(const SetSpec& set);
 

@@ -119,6 +119,7 @@ constexpr auto kActions = std::to_array<ActionRow>({
     {"deferred", "pod"},
     {"stop-pods", "group"},
     {"start-pods", "group"},
+    {"modify-volume", "claim"},
 });
 
 }  // namespace

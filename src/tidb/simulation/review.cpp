@@ -15,6 +15,7 @@
 #include "operators/rules/diff.hpp"
 #include "tidb/model/spec.hpp"
 #include "tidb/model/volumes.hpp"
+#include "tidb/simulation/moved_sets.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/v1/volume_replacer.hpp"
 
@@ -103,9 +104,6 @@ std::string_view known_difference(const Input& input, const LiveSet& live, const
   if (is_replacement_due(input.live, live, spec)) return "";
   if (spec.component == Component::Pump && spec.replicas == 0 && added < 0)
     return "a change to TiDB or TiCDC starts while Pump still has pods";
-  if (spec.storage_class != live.spec.storage_class &&
-      input.options.features.contains("VolumeModifying"))
-    return "the operator modifies the existing volumes through the cloud provider's API";
   if (spec.component == Component::Tikv && added > 0 && (live.rolling() || !fields.empty()))
     return "the first leader eviction can start on another store, and new pods can restart "
            "together or twice";
@@ -294,6 +292,7 @@ void review(const Input& input, Outcome& outcome) {
   assume_other_parts(input, outcome);
   check_late_expansion(input, outcome);
   check_independent_sets(input, outcome);
+  check_moved_sets(input, outcome);
   if (input.options.profile == Profile::V16) check_known_differences(input, outcome);
   if (input.options.profile == Profile::V2) check_starting_instances(input, outcome);
   if (!outcome.steps.empty() || !edits.empty()) add_operator_assumptions(input, outcome);
@@ -455,6 +454,15 @@ void check_services(const Input& input, Outcome& outcome) {
 
 }  // namespace
 
+std::string upgrade_advice(const Live& live, const std::string& version) {
+  const auto is_behind = [&](const LiveSet& set) {
+    return !set.pods.empty() && set.component != Component::Tiproxy &&
+           parse_version(version_in(set.spec)) != parse_version(version);
+  };
+  const auto names = filtered(all_sets(live), is_behind, &LiveSet::statefulset);
+  return "Upgrade one set at a time, in this order: " + listed(names, 10);
+}
+
 void check_independent_sets(const Input& input, Outcome& outcome) {
   const Form form = input.desired.form;
   const bool are_independent = form == Form::Hetero || form == Form::Groups;
@@ -475,10 +483,14 @@ void check_independent_sets(const Input& input, Outcome& outcome) {
   });
   for (const LiveSet& set : upgraded) {
     for (const LiveSet& first : upgraded) {
-      if (first.name != set.name && row_of(set.component).upgrades_after.contains(first.component))
-        add_warning(
-            outcome, "W-UPGRADE-ORDER", set.statefulset,
-            fmt::format("its upgrade does not wait for {}; use --stages", first.statefulset));
+      if (first.name == set.name || !row_of(set.component).upgrades_after.contains(first.component))
+        continue;
+      std::string text =
+          fmt::format("the upgrade of {} does not wait for {}", set.statefulset, first.statefulset);
+      if (!contains(outcome.warnings, "W-UPGRADE-ORDER", &plan::Warning::code))
+        text += ". " + upgrade_advice(input.live,
+                                      version_in(*input.desired.find(set.component, set.name)));
+      add_warning(outcome, "W-UPGRADE-ORDER", set.statefulset, std::move(text));
     }
   }
 }

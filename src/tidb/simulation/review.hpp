@@ -21,6 +21,8 @@ std::vector<plan::Warning> store_problems(const Input& input);
 void check_capture_drains(const Input& input, Outcome& outcome);
 /// Warns about what separate TidbClusters or groups do without regard to each other.
 void check_independent_sets(const Input& input, Outcome& outcome);
+/// A sentence that lists the sets which do not run `version` yet, in the order of an upgrade.
+std::string upgrade_advice(const Live& live, const std::string& version);
 /// Warns about what the running release of the operator does differently, or that it is unknown.
 void check_operator_release(const Input& input, Outcome& outcome);
 

@@ -115,6 +115,14 @@ kube::PodPointer shared(kube::PodRules pod) {
 
 }  // namespace
 
+kube::Labels pod_labels(const Input& input, const SetSpec& set) {
+  kube::PodRules pod;
+  if (set.placement.pod) pod.labels = set.placement.pod->labels;
+  add_operator_labels(set, input.desired.name, input.options.profile,
+                      input.desired.form == Form::Hetero, pod);
+  return std::move(pod.labels);
+}
+
 std::map<std::string, kube::RecreatedPod> recreated_pods(const Input& input) {
   const ClusterSpec& cluster = input.desired;
   const Profile profile = input.options.profile;

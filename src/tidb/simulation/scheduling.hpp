@@ -13,6 +13,9 @@ namespace ballast::tidb {
 /// The nodes, the volumes, the claims, and the pods that do not belong to the cluster.
 kube::SchedulingState scheduling_state(const Live& live, const std::string& name_space);
 
+/// The labels of a new pod of the set, including those that the operator adds.
+kube::Labels pod_labels(const Input& input, const SetSpec& set);
+
 /// The pods that have a node, by name, as the templates of the running sets would recreate them.
 std::map<std::string, kube::RecreatedPod> recreated_pods(const Input& input);
 

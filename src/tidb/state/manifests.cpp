@@ -64,7 +64,10 @@ bool is_outdated(const Input& input, Component c, std::string_view set) {
 void set_running_block(Tree& spec, const Input& input, Component c, std::string_view set,
                        const Tree& was, const Tree& wish) {
   const LiveSet* live = input.live.find(c, set);
-  if (live == nullptr) {
+  // Nothing runs by the removed block of an empty set.
+  const bool is_dropped = live != nullptr && live->pods.empty() && !wish.is_null() &&
+                          find_block(value_at(wish, {"spec"}), c) == nullptr;
+  if (live == nullptr || is_dropped) {
     if (!input.live.suspended_of(c)) set_block(spec, c, Tree());
     return;
   }

@@ -393,6 +393,11 @@ void update_claims(const Transition& change, StateWriter& writer) {
 
     if (claim.request_bytes && claim.request_bytes != old.request_bytes)
       writer.expand(key, *claim.request_bytes);
+    if (claim.modified != old.modified) {
+      Tree& notes = map_at(map_at(*writer.find(key), "metadata"), "annotations");
+      kube::put(notes, kModifiedClass, claim.modified_class);
+      kube::put_time(notes, kModifiedTime, claim.modified);
+    }
     if (!claim.deferred || old.deferred) continue;
     Tree& metadata = map_at(*writer.find(key), "metadata");
     metadata = patched(metadata, {}, value_at(modelled, {"metadata"}));

@@ -151,7 +151,8 @@ def difference(record, plan):
         return None
     if "while_paused" in record and (record["while_paused"] or all(one["code"] != "W-PAUSED" for one in plan["warnings"])):
         return "the pause is not planned as it was recorded"
-    blocked = sorted({block["subject"]["group"] for block in plan["blocked"]})
+    # The operator finishes an edit that it only ignores, although the goal is not reached.
+    blocked = sorted({block["subject"]["group"] for block in plan["blocked"] if block.get("gate") != "goal"})
     if blocked != record["end"]["unfinished"] and not suspends(record["desired"]):
         return f"the plan blocks {blocked}, but the operator does not finish {record['end']['unfinished']}"
     return order_difference(record, plan, theirs, ours) or effect_difference(record, plan, theirs)

@@ -33,6 +33,7 @@ struct Documents {
   std::vector<ballast::Remark> repeated_keys = {};  // of read_desired_documents
   std::vector<doc::Tree> definitions = {};     // the CRDs in the files, until load() reads them
   std::shared_ptr<operators::Crds> crds = {};  // those of all inputs; null: the built-in ones
+  std::vector<doc::Tree> budgets = {};         // the PodDisruptionBudgets, until load() reads them
 };
 
 /// What one side's files hold. Texts are given with their names, so that nothing here reads files.

@@ -95,6 +95,8 @@ struct Claim {
   bool is_foreign = false;  // of another workload, by its labels or by the pod that mounts it
   std::optional<std::int64_t> capacity_bytes{};
   std::optional<Time> created{};
+  std::string modified_class{};    // whose parameters the operator has applied to the disk
+  std::optional<Time> modified{};  // when the operator last began to change the volume
 };
 
 struct LivePod {
@@ -195,6 +197,15 @@ struct Volume {
   std::string claim;  // bound to
 };
 
+/// What decides whether the operator can modify the volumes of a StorageClass.
+struct VolumeClass {
+  std::string name;
+  std::string provisioner;
+  Fields parameters;
+  bool is_default = false;
+  std::string created;  // of several default classes, the newest applies
+};
+
 using kube::Machine;
 using kube::Taint;
 
@@ -262,6 +273,7 @@ struct Live {
   std::shared_ptr<const PdScheduling> pd_scheduling{};  // may be null
   std::string earlier_operator{};  // empty unless the change upgrades it to operator_version
   std::shared_ptr<const operators::ObjectHealth> object_health{};  // may be null
+  std::vector<VolumeClass> classes{};                              // empty: not known
 
   const std::vector<LiveSet>& of(Component c) const { return element_for(c, sets, optional_sets); }
   std::vector<LiveSet>& of(Component c) { return element_for(c, sets, optional_sets); }

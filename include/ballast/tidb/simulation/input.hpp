@@ -41,6 +41,7 @@ struct PlanOptions {
   bool reads_nodes = true;
   bool reads_storage_classes = true;
   std::uint64_t scheduler_strategy = 0;  ///< see kube::Scheduler::follow
+  bool reads_volumes = true;             ///< whether the operator may read PersistentVolumes
 
   bool advanced_statefulset() const { return features.contains("AdvancedStatefulSet"); }
 };
@@ -86,8 +87,9 @@ enum class Action : std::uint8_t {
   ExpandVolume,
   Blocked,
   Deferred,
-  StopPods,  // v2: the cluster is suspended
-  StartPods  // v2: the cluster is resumed
+  StopPods,   // v2: the cluster is suspended
+  StartPods,  // v2: the cluster is resumed
+  ModifyVolume
 };
 std::string_view name_of(Action action);
 /// The kind of object that the action changes, such as "pod".

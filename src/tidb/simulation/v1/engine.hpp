@@ -111,7 +111,6 @@ class PvcManager : public Reconciler {
   void expand();
 
  private:
-  [[nodiscard]] bool is_class_changed(const SetSpec& spec, const LiveSet& live) const;
   struct Resize {
     std::string claim_template;
     std::string storage_class;

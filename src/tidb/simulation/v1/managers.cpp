@@ -7,6 +7,7 @@
 #include "ballast/kube/quantity.hpp"
 #include "tidb/model/volumes.hpp"
 #include "tidb/simulation/v1/engine.hpp"
+#include "tidb/simulation/volume_modifier.hpp"
 
 namespace ballast::tidb {
 
@@ -199,61 +200,29 @@ void PvcManager::mark_for_deletion(const LiveSet& live, Line& step) {
   }
 }
 
-/// A class that one side omits may be the default class, unless the edit itself changes it.
-bool PvcManager::is_class_changed(const SetSpec& spec, const LiveSet& live) const {
-  if (spec.storage_class == live.spec.storage_class) return false;
-  if (!spec.storage_class.empty() && !live.spec.storage_class.empty()) return true;
-  const SetSpec* before = input_.current ? input_.current->find(component_, spec.name) : nullptr;
-  return before != nullptr && before->storage_class != spec.storage_class;
-}
-
-namespace {
-
-/// The operator asks only whether the StorageClass allows expansion, also for a volume of one host.
-/// Without the class, the name shows a provisioner, which names a volume after its claim's UID.
-bool is_provisioned(const Volume& volume, const Live& live) {
-  const auto* known = live.scheduling ? find_by(live.scheduling->classes, volume.storage_class,
-                                                &kube::StorageClass::name)
-                                      : nullptr;
-  return known != nullptr ? known->provisions : volume.name.starts_with("pvc-");
-}
-
-}  // namespace
-
 void PvcManager::expand() {
   const std::string workaround = fmt::format(
       ". To replace them, add a {} with the desired storage, and scale the old pods to 0",
       new_set_noun(input_.desired));
-  const auto shown = [](const std::string& name) { return name.empty() ? "(default)" : name; };
   for (const SetSpec& spec : sets()) {
     LiveSet* live = running(spec.name);
     if (live == nullptr || live->spec.claim_templates.empty() || uses_replacement(*live, spec))
       continue;
-    if (is_class_changed(spec, *live)) {
-      journal_.warn(
-          "W-CLASS-IGNORED", live->statefulset,
-          fmt::format("the existing PVCs ignore the change of storageClassName from {} to {}{}",
-                      shown(live->spec.storage_class), shown(spec.storage_class), workaround));
-    }
+    VolumeModifier(simulation_, component_).modify(spec, live->pods);
     std::vector<Resize> grown;
     for (const Resize& resize : resizes(spec, *live)) {
       const std::string from = kube::format_bytes(resize.from_bytes);
       const std::string to = kube::format_bytes(resize.to_bytes);
-      const bool is_local = std::ranges::any_of(live_.volumes, [&](const Volume& volume) {
-        return volume.storage_class == resize.storage_class && !volume.node.empty() &&
-               !is_provisioned(volume, live_);
-      });
+      const std::string_view obstacle = expansion_obstacle(live_, resize.storage_class);
       if (resize.to_bytes < resize.from_bytes) {
         journal_.warn(
             "W-STORAGE-SHRINK", live->statefulset,
             fmt::format("volumes cannot shrink, so the PVCs of {} stay at {} instead of {}{}",
                         live->statefulset, from, to, workaround));
-      } else if (is_local || contains(live_.fixed_size_classes, resize.storage_class)) {
+      } else if (!obstacle.empty()) {
         journal_.warn("W-STORAGE-IGNORED", live->statefulset,
-                      fmt::format("{}, so the change {}->{} has no effect{}",
-                                  is_local ? "statically provisioned local volumes cannot grow"
-                                           : "the StorageClass lacks allowVolumeExpansion",
-                                  from, to, workaround));
+                      fmt::format("{}, so the change {}->{} has no effect{}", obstacle, from, to,
+                                  workaround));
       } else {
         assume_expansion(resize.storage_class);
         grown.push_back(resize);
@@ -269,17 +238,23 @@ void PvcManager::expand() {
 
 std::vector<PvcManager::Resize> PvcManager::resizes(const SetSpec& spec,
                                                     const LiveSet& live) const {
+  const LiveSet* before = initial(spec.name);
+  // The class that a volume has decides whether it can grow, even if the edit names another one.
+  const auto class_of = [&](const std::string& claim_template) {
+    return running_class(input_.live, before != nullptr ? *before : live, claim_template);
+  };
+
   std::vector<Resize> result;
   if (spec.storage_bytes && live.spec.storage_bytes &&
       spec.storage_bytes != live.spec.storage_bytes)
-    result.push_back({live.spec.claim_templates.front(), spec.storage_class,
-                      *live.spec.storage_bytes, *spec.storage_bytes});
-  const LiveSet* before = initial(spec.name);
+    result.push_back({live.spec.claim_templates.front(),
+                      class_of(live.spec.claim_templates.front()), *live.spec.storage_bytes,
+                      *spec.storage_bytes});
   if (before == nullptr || row_.is_microservice()) return result;
   for (const kube::ClaimRequest& claim : spec.placement.claims) {
     const auto* old = find_by(before->spec.placement.claims, claim.name, &kube::ClaimRequest::name);
     if (old != nullptr && old->bytes != claim.bytes && claim.name != row_.data_volume)
-      result.push_back({claim.name, claim.storage_class.value_or(""), old->bytes, claim.bytes});
+      result.push_back({claim.name, class_of(claim.name), old->bytes, claim.bytes});
   }
   return result;
 }

@@ -12,6 +12,7 @@
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/quantity.hpp"
 #include "ballast/tidb/simulation/review.hpp"
+#include "tidb/model/spec.hpp"
 #include "tidb/model/volumes.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/pd/forecast.hpp"
@@ -451,6 +452,14 @@ void review_replacements(const Input& input, Outcome& outcome) {
     if (!spec->may_replace_volumes || std::ranges::none_of(outcome.steps, deletes_volumes))
       continue;
 
+    if (live.component == Component::Pd && predates(input.live, since::kPdReplacementWait)) {
+      add_warning(
+          outcome, "W-PD-REPLACEMENT-RACE", live.statefulset,
+          fmt::format("operator {} can remove a spare member while the last replaced one "
+                      "still joins. PD then keeps a member without a pod, and its pods "
+                      "crash. Upgrade the operator to {} or later first",
+                      input.live.operator_version, release_name(since::kPdReplacementWait)));
+    }
     if (const auto doubt = replacement_doubt(input, outcome, live, *spec); !doubt.empty())
       add_warning(outcome, "W-STEPS-UNCERTAIN", live.statefulset, std::string(doubt));
     if (input.desired.reclaim_policy != "Delete" && !live.spec.claim_templates.empty())

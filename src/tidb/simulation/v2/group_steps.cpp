@@ -8,6 +8,7 @@
 #include "ballast/tidb/simulation/input.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "tidb/simulation/v2/groups.hpp"
+#include "tidb/simulation/volume_modifier.hpp"
 
 namespace ballast::tidb {
 
@@ -42,6 +43,7 @@ bool GroupUpdater::has_work() const {
          next_move(counts_of(group_)) != Move::Finish ||
          std::ranges::any_of(group_.instances, &Instance::is_leaving) ||
          group_.desired->storage_bytes != group_.live->spec.storage_bytes ||
+         group_.desired->storage_class != group_.live->spec.storage_class ||
          group_.desired->config != group_.live->spec.config;
 }
 
@@ -76,6 +78,9 @@ bool GroupUpdater::begin() {
       return false;
   }
   update_config();
+  if (group_.target() > 0)
+    VolumeModifier(simulation_, component_).modify(group_.spec(), group_.live->pods);
+  check_other_volumes();
   expand();
   if (!group_.fields.empty()) update_template();
   const std::int64_t missing = group_.target() - counts_of(group_).actual();
@@ -203,6 +208,7 @@ bool GroupUpdater::finish(std::size_t first) {
     }
   }
   warn_about_removals(first);
+  placer().check_topologies();
   group_.done = true;
   if (group_.desired == nullptr)
     emit(Action::DeleteStatefulSet, on(group_.live->statefulset), "SET_REMOVED",
@@ -358,6 +364,22 @@ void GroupUpdater::update_config() {
       .changes = config_changes(before, *group_.desired, Form::Groups);
 }
 
+/// Only the growth of the data volume has steps.
+void GroupUpdater::check_other_volumes() {
+  const SetSpec& before = group_.live->spec;
+  if (!before.group || !group_.spec().group) return;
+  for (const auto& [name, bytes] : group_.spec().group->volume_bytes) {
+    if (name == "data" || bytes <= lookup(before.group->volume_bytes, name, bytes)) continue;
+    const std::string storage_class = running_class(input_.live, *group_.live, name);
+    if (const auto obstacle = expansion_obstacle(input_.live, storage_class); !obstacle.empty()) {
+      journal_.warn("W-STORAGE-IGNORED", before.statefulset,
+                    fmt::format("{}, so the volume {} keeps its size", obstacle, name));
+    } else {
+      assume_expansion(storage_class);
+    }
+  }
+}
+
 void GroupUpdater::expand() {
   const auto& before = group_.live->spec.storage_bytes;
   const auto& after = group_.desired->storage_bytes;
@@ -372,13 +394,12 @@ void GroupUpdater::expand() {
             "with the desired storage and scale the old one to 0",
             change));
   }
-  if (contains(input_.live.fixed_size_classes, group_.live->spec.storage_class)) {
-    return journal_.warn(
-        "W-STORAGE-IGNORED", group_.spec().statefulset,
-        fmt::format("the StorageClass lacks allowVolumeExpansion, so the change {} has no effect",
-                    change));
+  const std::string storage_class = running_class(input_.live, *group_.live, "data");
+  if (const auto obstacle = expansion_obstacle(input_.live, storage_class); !obstacle.empty()) {
+    return journal_.warn("W-STORAGE-IGNORED", group_.spec().statefulset,
+                         fmt::format("{}, so the change {} has no effect", obstacle, change));
   }
-  assume_expansion(group_.live->spec.storage_class);
+  assume_expansion(storage_class);
   for (const Instance& instance : group_.instances) {
     const std::string claim = claim_name("data", instance.pod.name);
     Line& step = emit(Action::ExpandVolume, on(claim), "STORAGE_RAISED",

@@ -424,6 +424,73 @@ std::size_t GroupPlacer::weakest_of(bool updated, bool leaves) const {
   return weakest(group_, updated, live_.leader, preferred);
 }
 
+/// The labels of the place where each instance runs; none if the inputs do not show all places.
+std::optional<std::vector<Machine>> GroupPlacer::locations() const {
+  const std::vector<Topology>& before = group_.live->spec.spread;
+  std::vector<std::int64_t> counts(before.size(), 0);
+  std::vector<Machine> places;
+  for (const Instance& instance : group_.instances) {
+    Machine& place = places.emplace_back();
+    if (instance.topology) {
+      place.labels = group_.spec().spread[*instance.topology].labels;
+    } else if (const Machine* node = simulation_.capacity.node(instance.pod.node)) {
+      place.labels = node->labels;
+    } else if (before.empty()) {
+      return std::nullopt;
+    } else if (instance.pod.node_selector) {
+      place.labels = *instance.pod.node_selector;
+    } else {
+      // The operator has spread the instances by the old policy.
+      const std::size_t turn = emptiest(before, counts);
+      ++counts[turn];
+      place.labels = before[turn].labels;
+    }
+  }
+  return places;
+}
+
+/// The operator uses the policies only when it adds or removes an instance.
+void GroupPlacer::check_topologies() const {
+  if (group_.live == nullptr || group_.desired == nullptr || group_.instances.empty()) return;
+  const std::vector<Topology>& spread = group_.desired->spread;
+  const auto is_same = [](const Topology& a, const Topology& b) {
+    return a.labels == b.labels && a.weight == b.weight;
+  };
+  if (spread.empty() || std::ranges::is_permutation(spread, group_.live->spec.spread, is_same))
+    return;
+
+  const std::string& name = group_.desired->statefulset;
+  const auto places = locations();
+  if (!places) {
+    return journal_.assume(
+        "A-TOPOLOGIES",
+        fmt::format("the instances of {} already run as the new schedulePolicies demand", name));
+  }
+  std::vector<std::int64_t> counts(spread.size(), 0);
+  for (const Machine& place : *places) {
+    if (const auto at = tidb::topology_of(spread, place)) ++counts[*at];
+  }
+
+  // A topology may be less than one instance away from its share.
+  const std::int64_t total = std::ssize(*places);
+  const std::int64_t weight = sum_of(spread, &Topology::weight);
+  const std::int64_t outside = total - sum_of(counts);
+  bool is_even = outside == 0;
+  for (std::size_t i = 0; i < spread.size(); ++i)
+    is_even = is_even && std::abs(counts[i] * weight - total * spread[i].weight) < weight;
+  if (is_even) return;
+
+  // An edit that also scales is one step of such a move, and a later scale-in can finish it.
+  const bool scales = std::ranges::any_of(journal_.steps, [&](const Line& step) {
+    return is_scaling(step) && step.component == component_ && step.set == group_.desired->name;
+  });
+  journal_.warn(scales ? "W-TOPOLOGY-UNEVEN" : "W-TOPOLOGY-IGNORED", name,
+                fmt::format("the operator moves no instance for new schedulePolicies, so the group "
+                            "keeps {}{}. To move instances, scale it out and then in again",
+                            counts_text(spread, counts),
+                            outside == 0 ? "" : fmt::format(", and {} elsewhere", outside)));
+}
+
 std::string GroupPlacer::next_key() {
   return fmt::format("{}-??????+{}", group_.spec().statefulset, ++group_.keys);
 }

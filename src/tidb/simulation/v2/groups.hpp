@@ -112,6 +112,8 @@ class GroupPlacer : public ComponentView {
   [[nodiscard]] std::size_t weakest_of(bool updated, bool leaves) const;
   /// The number of instances in each topology.
   [[nodiscard]] std::vector<std::int64_t> spread_of(bool only_updated = false) const;
+  /// Warns if the instances of a finished group do not follow its new schedulePolicies.
+  void check_topologies() const;
 
  private:
   bool place_by_weight(std::int64_t count);
@@ -120,6 +122,7 @@ class GroupPlacer : public ComponentView {
   [[nodiscard]] std::optional<std::size_t> topology_of(const Instance& instance) const;
   [[nodiscard]] bool was_spread(const Instance& instance) const;
   [[nodiscard]] bool is_spread_known() const;
+  [[nodiscard]] std::optional<std::vector<Machine>> locations() const;
 
   GroupState& group_;
 };
@@ -160,6 +163,7 @@ class GroupUpdater : public ComponentView {
   void create();
   void update_template();
   void update_config();
+  void check_other_volumes();
   void expand();
   bool add();
   bool remove(std::size_t index);
