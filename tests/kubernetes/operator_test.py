@@ -116,7 +116,7 @@ def parse_options():
     parser.add_argument("--seeds", type=int, default=3, help="the number of seeds")
     parser.add_argument("--edits", type=int, default=3, help="the number of edits for each seed")
     parser.add_argument("--moments", type=int, default=1, help="also plan at this many random moments of each rollout")
-    parser.add_argument("--route", action="store_true", help="instead of the edits, follow the route to smaller volumes")
+    parser.add_argument("--route", action="store_true", help="instead of the edits, follow a move to smaller volumes, evictions and an upgrade")
     parser.add_argument("--keep", action="store_true", help="keep the logs, the plans and their inputs")
     parser.add_argument("--verbose", action="store_true", help="also print what matches")
     parser.add_argument("--inside", type=pathlib.Path, help=argparse.SUPPRESS)

@@ -3,13 +3,15 @@
 import dataclasses
 import json
 import random
+import shlex
 
 from routes import Route
-from server import resource
+from server import ApiError, resource, wait_for
 
 from . import compare
+from .database import split_pod_name
 from .deployers import deployer_for
-from .edits import History
+from .edits import VERSIONS, History
 
 
 @dataclasses.dataclass
@@ -53,8 +55,7 @@ class Trial:
         while len(self.site.objects["Pod"]) < count:
             self.site.wait(lambda: self.site.work)
             self.site.advance()
-        while self.site.has_work():
-            self.site.advance()
+        self.finish_work()
         assert len(self.site.objects["Pod"]) == count, f"{self.site.namespace}: the operator created {sorted(self.site.objects['Pod'])}"
 
     def clean_up_after(self, cluster):
@@ -100,10 +101,10 @@ class Trial:
         for cluster in clusters_before - self.history.clusters.keys():
             self.clean_up_after(cluster)
 
-    def run_route(self):
-        """Volumes cannot shrink, so the stores must move to a new set."""
-        self.install()
-        route = Route(self.server, self.directory, ["shop", "-n", self.site.namespace, "--no-nodes"], ["tikv.requests.storage=95Gi"])
+    def follow_route(self, name, assignment):
+        directory = self.directory / name
+        directory.mkdir()
+        route = Route(self.server, directory, ["shop", "-n", self.site.namespace, "--no-nodes"], [assignment])
         faults = route.check(0, "finished")
         for number, (stage, file) in enumerate(zip(route.stages, route.files, strict=True), 1):
             expected, whole_sets = compare.planned(stage | {"kind": "plan"}, list(self.site.objects["Pod"]))
@@ -111,13 +112,57 @@ class Trial:
             self.deployer.run("kubectl", "apply", "-f", file)
             self.site.wait(lambda: self.site.work)
             faults += route.check(number, "running")
-            while self.site.has_work():
-                self.site.advance()
+            self.finish_work()
 
             actual = compare.observed(self.site.events)
             faults += route.check(number, "finished") + compare.differences(expected, actual, whole_sets)
-            yield Result("edit", f"stage-{number}", route.command, actual, faults)
+            yield Result("edit", f"{name}-stage-{number}", route.command, actual, faults)
             faults = []
+
+    def finish_work(self):
+        while self.site.has_work():
+            self.site.advance()
+
+    def create_budgets(self):
+        report = self.server.plan("kubectl-ballast", "status", "shop", "-n", self.site.namespace)
+        (missing,) = [one for one in report["findings"] if one["code"] == "N-BUDGET-MISSING"]
+        for command in missing["action"].split(" && "):
+            self.deployer.run(*shlex.split(command))
+
+    def evict(self, name):
+        """Returns False if a PodDisruptionBudget forbids the eviction."""
+        pod = resource("Pod", name, self.site.namespace)
+        try:
+            self.server.request("POST", self.server.path(pod) + "/eviction", resource("Eviction", name, self.site.namespace, "policy/v1"))
+        except ApiError as error:
+            if '"DisruptionBudget"' not in str(error):
+                raise
+            return False
+        return True
+
+    def check_evictions(self, stores):
+        """The first store stays down until the held work is done, so the second eviction must fail."""
+        self.site.events.clear()
+        # The status of a budget lags behind its pods.
+        wait_for(f"the eviction of {stores[0]}", lambda: self.evict(stores[0]))
+        faults = [f"{stores[1]} could be evicted while {stores[0]} was down"] if self.evict(stores[1]) else []
+        self.site.wait(lambda: self.site.work)
+        self.finish_work()
+        return Result("edit", "evictions", "evict two of the new stores", compare.observed(self.site.events), faults)
+
+    def run_route(self):
+        """Volumes cannot shrink, so the stores must move to a new set. That set must keep its budget, and take part in an upgrade."""
+        self.install()
+        self.create_budgets()
+        old_pods = set(self.site.objects["Pod"])
+        yield from self.follow_route("move", "tikv.requests.storage=95Gi")
+        yield self.check_evictions(sorted(self.site.objects["Pod"].keys() - old_pods))
+
+        yield from self.follow_route("upgrade", f"version={VERSIONS[-1]}")
+        images = {name: pod["spec"]["containers"] for name, pod in self.site.objects["Pod"].items() if split_pod_name(name)[0] != "blog"}
+        behind = [f"{name} does not run {VERSIONS[-1]}" for name, containers in images.items()
+                  if not any(one["image"].endswith(VERSIONS[-1]) for one in containers)]
+        yield Result("edit", "versions", "all pods of the database are upgraded", [], behind)
 
     def run(self, edit_count, moment_count):
         self.install()
