@@ -267,6 +267,7 @@ class AfterTheMove(unittest.TestCase):
 
     def test_the_empty_block_can_be_removed(self):
         self.assertEqual(codes(self.plan("tikv=null")), {"N-IN-PLACE"})
+        self.assertEqual(self.plan("tikv=null --then tidb.replicas=2")["stages"][1]["result"], "no_change")
         self.assertIn("W-COMPONENT-DROPPED", codes(self.plan("next.tikv=null next.tidb.replicas=1 next.tidb.config={}")))
 
 

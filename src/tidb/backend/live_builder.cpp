@@ -197,6 +197,8 @@ class Builder {
       SetSpec spec;
       if (const SetSpec* found = find_by(from_.desired->of(c), kube.name, &SetSpec::statefulset)) {
         spec = *found;
+      } else if (from_.current->form == Form::Hetero && kube.replicas == 0) {
+        continue;  // The operator leaves the empty StatefulSet of a removed block alone.
       } else {
         spec.component = c;
         spec.statefulset = kube.name;
