@@ -121,9 +121,10 @@ class Fdb(Changes):
 
     def test_another_ca_is_trusted_before_the_certificates_change(self):
         """tls.md: Defining a CA File"""
-        inputs = self.after(self.certificates("certs") | {"trustedCAs": ["old"]}, {"mainContainer.enableTls": True})
-        stages = self.route(inputs, self.certificates("new-certs") | {"trustedCAs": ["new"]})
-        self.assertEqual((stages[0], len(stages), fields(stages[-1])), (['trustedCAs=["old","new"]'], 3, {"trustedCAs"}))
+        old, new = (f"-----BEGIN CERTIFICATE-----\n{text}\n-----END CERTIFICATE-----\n" for text in ("b2xk", "bmV3"))
+        inputs = self.after(self.certificates("certs") | {"trustedCAs": [old]}, {"mainContainer.enableTls": True})
+        (both,), _, last = self.route(inputs, self.certificates("new-certs") | {"trustedCAs": [new]})
+        self.assertEqual((json.loads(both.removeprefix("trustedCAs=")), fields(last)), ([old, new], {"trustedCAs"}))
 
     def test_pods_change_after_an_upgrade(self):
         """warnings.md: FDB version upgrades"""
@@ -205,8 +206,8 @@ class Tidb(Changes):
         for file in sorted(directory.iterdir()):
             _, added, budget = yaml.safe_load_all(file.read_text())
             rule, _ = added["spec"]["tikv"]["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
-            for selector in (rule["labelSelector"], budget["spec"]["selector"]):
-                self.assertEqual(selector["matchLabels"]["app.kubernetes.io/instance"], added["metadata"]["name"])
+            self.assertEqual(rule["labelSelector"]["matchLabels"]["app.kubernetes.io/instance"], added["metadata"]["name"])
+            self.assertEqual(budget["spec"]["selector"]["matchExpressions"][0]["values"], ["shop", added["metadata"]["name"]])
             self.expect(self.ask(inputs, "plan", "-f", file), "safe")
             inputs = self.state(inputs, "-f", file)
 

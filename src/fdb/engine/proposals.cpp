@@ -27,8 +27,15 @@ engine::Proposal proposal_of(const RemedyEdit& edit, int number, bool is_undo) {
   return proposal;
 }
 
-void propose_fixes(const RemedyContext& context, bool is_undo, Proposals& proposals) {
+void propose_fixes(const LoadedCluster& cluster, const RemedyContext& context,
+                   Proposals& proposals) {
+  const bool is_undo = cluster.request.asks<engine::Undo>();
   for (const RemedyEdit& edit : remedy_edits(context)) {
+    // After a stage of a route, the process groups can have IDs that the operator will never draw.
+    const bool names_groups =
+        !edit.set.empty() && edit.set.back().starts_with("processGroupsToRemove");
+    if (names_groups && cluster.inputs.is_predicted && cluster.request.is_trial) continue;
+
     engine::Proposal& proposal = proposals.emplace_back(proposal_of(edit, edit.from + 1, is_undo));
     proposal.block = context.dead_end.gate;
     for (int number = edit.from + 2; number <= edit.most; ++number)
@@ -176,7 +183,11 @@ void propose_both_lists(const Loaded& loaded, Proposals& proposals) {
        {"labels.processGroupIDLabels", &ClusterSpec::id_labels}});
 
   for (const auto& [path, list] : kLists) {
-    const std::vector<std::string>& running = loaded.snapshot.spec.*list;
+    // The model has the CAs as the one file that the pods read, and the defaults of the labels.
+    const std::vector<std::string> running =
+        list == &ClusterSpec::trusted_cas ? mapped(items_of(loaded.current_spec.find(path)),
+                                                   [](const doc::Tree& ca) { return ca.text(); })
+                                          : loaded.snapshot.spec.*list;
     const std::vector<std::string>& desired = loaded.desired.*list;
     std::vector<std::string> both = running;
     for (const std::string& item : desired) append_once(both, item);
@@ -235,8 +246,8 @@ std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster,
       if (step.action != Action::Blocked ||
           contains(proposals, step.gate, &engine::Proposal::block))
         continue;
-      propose_fixes({*world.snapshot, world.spec, cluster.options.plan, simulation, step},
-                    cluster.request.asks<engine::Undo>(), proposals);
+      propose_fixes(cluster, {*world.snapshot, world.spec, cluster.options.plan, simulation, step},
+                    proposals);
     }
   }
   if (!cluster.request.asks<engine::Edit>()) return proposals;

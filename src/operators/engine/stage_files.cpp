@@ -3,6 +3,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
+#include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/report/words.hpp"
 #include "core/strings.hpp"
@@ -85,7 +86,12 @@ Files manifest_files(const std::vector<PlannedStage>& stages) {
         [](const EditedObject& object) {
           return doc::emit_yaml(committed_manifest(object.manifest));
         });
-    for (const doc::Tree& object : stage.edit.companions) append_once(so_far.companions, object);
+    for (const doc::Tree& object : stage.edit.companions) {
+      std::erase_if(so_far.companions, [&](const doc::Tree& earlier) {
+        return text_at(earlier, {"metadata", "name"}) == text_at(object, {"metadata", "name"});
+      });
+      so_far.companions.push_back(object);
+    }
     append_all(files, with_companions({{fmt::format("{:02}-stage.yaml", files.size() + 1),
                                         manual_steps(stage) + join(manifests, "---\n")}},
                                       so_far));

@@ -5,10 +5,14 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
+#include "ballast/kube/object.hpp"
+#include "operators/state/writer.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/spec.hpp"
+#include "tidb/simulation/moved_sets.hpp"
+#include "tidb/simulation/scheduling.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 
@@ -37,6 +41,76 @@ std::vector<engine::EditedObject> edited_objects(const Loaded& loaded) {
   return objects;
 }
 
+/// Adds the values that the selector of `budget` needs to select the pods with these labels too.
+void extend_selector(doc::Tree& budget, const kube::Labels& labels) {
+  doc::Tree& selector = map_at(map_at(budget, "spec"), "selector");
+  doc::Tree rules = doc::Tree::list(value_at(selector, {"matchExpressions"}).items());
+  doc::Tree equal = doc::Tree::map();
+  for (const auto& [key, value] : value_at(selector, {"matchLabels"}).entries()) {
+    if (value.text() == lookup(labels, key)) {
+      equal.set(key, value);
+    } else {
+      rules.items().push_back(doc::Tree::map({{"key", doc::Tree::string(key)},
+                                              {"operator", doc::Tree::string("In")},
+                                              {"values", doc::Tree::list({value})}}));
+    }
+  }
+
+  for (doc::Tree& rule : rules.items()) {
+    const auto own = labels.find(text_at(rule, {"key"}));
+    doc::Tree* values = rule.find("values");
+    if (own != labels.end() && text_at(rule, {"operator"}) == "In" && values != nullptr)
+      append_once(values->items(), doc::Tree::string(own->second));
+  }
+  selector = doc::Tree::map({{"matchLabels", equal}, {"matchExpressions", rules}});
+}
+
+/// A budget that lets one pod of the set be evicted at a time.
+doc::Tree own_budget(const doc::Tree& old, const SetSpec& set, const kube::Labels& labels) {
+  doc::Tree selected = doc::Tree::map();
+  for (const char* key :
+       {"app.kubernetes.io/instance", "app.kubernetes.io/component", "pingcap.com/group"}) {
+    if (labels.contains(key)) selected.set(key, doc::Tree::string(labels.at(key)));
+  }
+  doc::Tree budget = renamed(old, set.statefulset);
+  budget.set("spec", doc::Tree::map({{"maxUnavailable", doc::Tree::integer(1)},
+                                     {"selector", doc::Tree::map({{"matchLabels", selected}})}}));
+  return budget;
+}
+
+/// The budgets of the desired manifests, and those that the new sets need.
+std::vector<doc::Tree> budgets_to_apply(const LoadedCluster& cluster, const Input& input) {
+  constexpr std::string_view kKind = "PodDisruptionBudget";
+  std::vector<doc::Tree> budgets;
+  for (const operators::Source& manifest : cluster.inputs.desired) {
+    if (const operators::Source part = manifest.with_only({kKind}); part.documents())
+      append_all(budgets, kube::flatten_lists(*part.documents()));
+  }
+
+  for (const SetSpec& set : all_sets(input.desired)) {
+    if (set.replicas == 0 || input.live.find(set.component, set.name) != nullptr) continue;
+    for (const kube::DisruptionBudget* lost : uncovered_budgets(input, set)) {
+      const auto is_lost = [&](const doc::Tree& object) {
+        return kind_of_object(object) == kKind && object_name_of(object) == lost->meta.name &&
+               contains(std::array<std::string, 2>{lost->meta.name_space, ""},
+                        namespace_of_object(object));
+      };
+      const doc::Tree* old = find_where(cluster.loaded.source->objects, is_lost);
+      if (old == nullptr) continue;
+
+      // The evictions that two budgets allow add up, so one should cover both sets. But with more
+      // pods, minAvailable would allow more evictions.
+      if (lost->max_unavailable.empty()) {
+        append_once(budgets, own_budget(*old, set, pod_labels(input, set)));
+        continue;
+      }
+      if (find_where(budgets, is_lost) == nullptr) budgets.push_back(*old);
+      extend_selector(*find_where(budgets, is_lost), pod_labels(input, set));
+    }
+  }
+  return budgets;
+}
+
 }  // namespace
 
 std::string path_prefix(const doc::Tree& object, const ClusterSpec& cluster) {
@@ -55,6 +129,7 @@ const doc::Tree* owner_of(const Documents& side, const ClusterSpec& cluster, con
 engine::EditFacts edit_facts(const LoadedCluster& cluster, const Input& input,
                              const Planned& planned) {
   engine::EditFacts facts{.objects = edited_objects(cluster.loaded),
+                          .companions = budgets_to_apply(cluster, input),
                           .growth = capacity_growth(input, planned.outcome.steps),
                           .shows_progress = input.live.pods_known};
   if (!cluster.request.wants_proposals) return facts;

@@ -6,8 +6,8 @@
 // 3. A new set takes over, as the operator's manual describes. The operator removes no PD member
 //    that its own TidbCluster still needs, so PD takes the other components along.
 //
-// All three are only proposed. The simulation knows which provisioners and which releases of the
-// operator support the first two, so the engine keeps those that work.
+// All three are only proposed. The simulation knows which releases of the operator support the
+// first two, so the engine keeps those that work.
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
@@ -18,6 +18,7 @@
 #include "tidb/backend/manifests.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/spec.hpp"
+#include "tidb/simulation/volume_modifier.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <set>
@@ -273,7 +274,10 @@ std::vector<engine::Proposal> moves_for(const Loaded& loaded, const Input& input
   std::vector<engine::Proposal> proposals;
   const bool changes_volumes = std::ranges::any_of(moves, &Move::changes_volumes);
   if (changes_volumes && adds_tidb_cluster(loaded.desired)) {
-    if (!input.options.features.contains("VolumeModifying")) proposals.push_back(modification());
+    const auto is_modifiable = [&](const Move& move) {
+      return can_modify_in_place(input, *move.set);
+    };
+    if (std::ranges::all_of(moves, is_modifiable)) proposals.push_back(modification());
     proposals.push_back(replacement(loaded, input, moves));
   }
 

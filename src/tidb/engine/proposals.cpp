@@ -107,6 +107,12 @@ std::vector<UpgradeTurn> upgrade_turns(const Loaded& loaded, const ClusterSpec& 
   return turns;
 }
 
+/// The operator cannot finish the rollout of such a set, and then upgrades no later component.
+bool has_empty_tikv(const engine::EditedObject& object) {
+  return value_at(object.before, {"tikv", "replicas"}).as_int() == 0 &&
+         value_at(object.after(), {"tikv", "replicas"}).as_int().value_or(0) == 0;
+}
+
 /// The stages that take all turns to one release. In its last turn, a TidbCluster gets the version
 /// itself, and the components lose the versions that only the earlier turns needed.
 std::vector<engine::Assignments> upgrade_stages(const std::vector<UpgradeTurn>& turns,
@@ -124,6 +130,7 @@ std::vector<engine::Assignments> upgrade_stages(const std::vector<UpgradeTurn>& 
     }
 
     stage.push_back(fmt::format("{}version={}", owner.prefix, release));
+    if (has_empty_tikv(owner)) stage.push_back(owner.prefix + "tikv=null");
     for (const UpgradeTurn& own : turns) {
       if (own.owner != &owner) continue;
       for (const std::string& component : own.components) {
@@ -159,14 +166,16 @@ engine::Proposal ordered_upgrade(const Loaded& loaded,
   proposal.fix.set = std::move(proposal.before.back());
   proposal.before.pop_back();
 
-  std::vector<std::string> others;
+  std::vector<std::string> ends;
   for (const UpgradeTurn& turn : turns) {
-    if (text_at(turn.owner->after(), {"version"}) != version)
-      append_once(others, object_name_of(turn.owner->manifest));
+    const engine::EditedObject& owner = *turn.owner;
+    const std::string name = object_name_of(owner.manifest);
+    if (text_at(owner.after(), {"version"}) != version)
+      append_once(ends, name + " is upgraded too");
+    if (has_empty_tikv(owner) && owner.after().find("tikv") != nullptr)
+      append_once(ends, name + " loses its empty block tikv");
   }
-  if (!others.empty())
-    proposal.end =
-        fmt::format("{} {} upgraded too", listed(others), of_count(others.size(), "is", "are"));
+  proposal.end = join(ends, "; ");
   return proposal;
 }
 

@@ -56,7 +56,8 @@ void check_budgets(const Input& input, const SetSpec& set, Outcome& outcome) {
   if (names.empty()) return;
   add_warning(outcome, "W-BUDGET-LOST", set.statefulset,
               fmt::format("PodDisruptionBudget {} does not cover the pods of {}, so a drain can "
-                          "evict several of them at once. Extend its selector to {}",
+                          "evict several of them at once. Extend its selector to {}, as the "
+                          "files of --stages do",
                           listed(names), set.statefulset, own_label(input, set)));
 }
 

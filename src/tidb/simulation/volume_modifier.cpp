@@ -250,12 +250,9 @@ void VolumeModifier::modify(const SetSpec& spec, std::span<const LivePod> pods) 
     } else if (!is_enabled || !obstacle->empty()) {
       return journal_.warn(
           "W-CLASS-IGNORED", before->statefulset,
-          fmt::format("the existing PVCs ignore the change of storageClassName from {} to {}{}{}. "
-                      "To replace them, add a {} with the desired storage, and scale the old pods "
-                      "to 0",
+          fmt::format("the existing PVCs ignore the change of storageClassName from {} to {}{}{}",
                       shown_class(change.from), shown_class(change.to),
-                      obstacle->empty() ? "" : ", because ", *obstacle,
-                      new_set_noun(input_.desired)));
+                      obstacle->empty() ? "" : ", because ", *obstacle));
     }
   }
 

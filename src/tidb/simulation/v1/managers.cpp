@@ -201,9 +201,6 @@ void PvcManager::mark_for_deletion(const LiveSet& live, Line& step) {
 }
 
 void PvcManager::expand() {
-  const std::string workaround = fmt::format(
-      ". To replace them, add a {} with the desired storage, and scale the old pods to 0",
-      new_set_noun(input_.desired));
   for (const SetSpec& spec : sets()) {
     LiveSet* live = running(spec.name);
     if (live == nullptr || live->spec.claim_templates.empty() || uses_replacement(*live, spec))
@@ -217,12 +214,11 @@ void PvcManager::expand() {
       if (resize.to_bytes < resize.from_bytes) {
         journal_.warn(
             "W-STORAGE-SHRINK", live->statefulset,
-            fmt::format("volumes cannot shrink, so the PVCs of {} stay at {} instead of {}{}",
-                        live->statefulset, from, to, workaround));
+            fmt::format("volumes cannot shrink, so the PVCs of {} stay at {} instead of {}",
+                        live->statefulset, from, to));
       } else if (!obstacle.empty()) {
         journal_.warn("W-STORAGE-IGNORED", live->statefulset,
-                      fmt::format("{}, so the change {}->{} has no effect{}", obstacle, from, to,
-                                  workaround));
+                      fmt::format("{}, so the change {}->{} has no effect", obstacle, from, to));
       } else {
         assume_expansion(resize.storage_class);
         grown.push_back(resize);
