@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Changes to trees: assignments, patches and differences.
-#include "ballast/doc/edit.hpp"
+#include "doc/edit.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <charconv>
 #include <iterator>
+#include <utility>
 
 namespace ballast::doc {
 namespace {
+
+constexpr std::string_view kNameKey = "name";
 
 /// One step of a path. As written it also starts with the dot or bracket that set it apart.
 struct PathPart {
@@ -19,6 +22,8 @@ struct PathPart {
   std::string value;  ///< to match
   std::size_t index = 0;
   std::string path;  ///< the path up to and with this step, as written
+
+  [[nodiscard]] bool is_name() const { return kind == Kind::Match && key == kNameKey; }
 };
 
 using Path = std::vector<PathPart>;
@@ -46,7 +51,7 @@ class PathReader {
       if (path.size() > kMaxNesting)
         return fail(
             fmt::format("{}: the path has more than {} components", quoted(text_), kMaxNesting));
-      path.back().path = std::string(text_.substr(0, at_));
+      path.back().path = text_read();
     }
     if (at_ == text_.size() || path.empty())
       return fail(fmt::format("{}: expected PATH=VALUE", quoted(text_)));
@@ -54,6 +59,19 @@ class PathReader {
   }
 
   [[nodiscard]] std::string_view rest() const { return text_.substr(at_ + 1); }
+
+  /// Reads on past any error, up to the equals sign.
+  std::vector<std::string> read_keys() {
+    std::vector<std::string> keys{read_until(".[=")};
+    while (at_ < text_.size() && text_[at_] != '=') {
+      const char mark = text_[at_++];
+      if (mark == '[') read_until("]");
+      if (mark == '.') keys.push_back(read_until(".[="));
+    }
+    return keys;
+  }
+
+  [[nodiscard]] std::string_view text_read() const { return text_.substr(0, at_); }
 
  private:
   [[nodiscard]] std::string where() const {
@@ -78,6 +96,9 @@ class PathReader {
       ++at_;
       step.kind = PathPart::Kind::Match;
       step.value = read_until("]");
+    } else if (step.key.find_first_not_of("0123456789") != std::string::npos) {
+      step.kind = PathPart::Kind::Match;
+      step.value = std::exchange(step.key, kNameKey);
     }
     const char* end = step.key.data() + step.key.size();
     const auto [stop, error] = std::from_chars(step.key.data(), end, step.index);
@@ -85,7 +106,8 @@ class PathReader {
     const bool is_closed = at_ < text_.size() && text_[at_] == ']';
     if (!is_closed || step.key.empty() || (step.kind == PathPart::Kind::Index && !is_index)) {
       at_ = start;
-      return fail(fmt::format("{}: expected [INDEX] or [KEY=VALUE] at {}", quoted(text_), where()));
+      return fail(
+          fmt::format("{}: expected [NAME], [INDEX] or [KEY=VALUE] at {}", quoted(text_), where()));
     }
     ++at_;
     path.push_back(std::move(step));
@@ -122,16 +144,10 @@ std::string place_in_path(std::string_view path) {
   return path.empty() ? "the document" : quoted(path);
 }
 
-Result<std::size_t> element_index(const Tree& list, const PathPart& step, std::string_view parent) {
-  if (list.is_null())
-    return fail(fmt::format("{} does not exist: expected a list", place_in_path(parent)));
-  if (!list.is_list()) {
-    return fail(
-        fmt::format("{} is {}: expected a list", place_in_path(parent), to_string(list.kind())));
-  }
-  const auto& items = list.items();
+/// The size of the list stands for an item that is to be appended.
+Result<std::size_t> item_index(const std::vector<Tree>& items, const PathPart& step) {
   if (step.kind == PathPart::Kind::Index) {
-    if (step.index < items.size()) return step.index;
+    if (step.index <= items.size()) return step.index;
     return fail(fmt::format("{}: no such element; the length of the list is {}", quoted(step.path),
                             items.size()));
   }
@@ -140,33 +156,73 @@ Result<std::size_t> element_index(const Tree& list, const PathPart& step, std::s
     return value != nullptr && value->is_scalar() && !value->is_null() &&
            value->text() == step.value;
   });
-  if (it != items.end()) return static_cast<std::size_t>(it - items.begin());
+  if (it != items.end() || step.is_name()) return static_cast<std::size_t>(it - items.begin());
   return fail(fmt::format("{}: expected an element whose {} is {}", quoted(step.path), step.key,
                           quoted(step.value)));
+}
+
+Status assign(Tree& node, const Path& path, std::size_t depth, Tree value);
+
+/// Like assign(), for a step in brackets.
+Status assign_item(Tree& list, const Path& path, std::size_t depth, Tree value) {
+  const PathPart& step = path[depth];
+  const bool is_last = depth + 1 == path.size();
+  if (!list.is_null() && !list.is_list()) {
+    return fail(fmt::format("{} is {}: expected a list",
+                            place_in_path(depth == 0 ? "" : path[depth - 1].path),
+                            to_string(list.kind())));
+  }
+  const std::vector<Tree>& items = std::as_const(list).items();
+  const auto index = item_index(items, step);
+  if (!index) return fail(index.error());
+
+  const bool is_new = *index == items.size();
+  if (value.is_null() && is_new)
+    return is_last ? fail(quoted(step.path) + ": there is no such element to remove") : Status();
+  if (value.is_null() && is_last) {
+    list.items().erase(list.items().begin() + static_cast<std::ptrdiff_t>(*index));
+    return {};
+  }
+
+  Tree item = is_new ? Tree() : items[*index];
+  if (is_last) {
+    item = std::move(value);
+  } else if (Status status = assign(item, path, depth + 1, std::move(value)); !status) {
+    return status;
+  }
+  if (!is_new) {
+    list.items()[*index] = std::move(item);
+    return {};
+  }
+
+  if (step.is_name() && !item.is_map()) {
+    return fail(fmt::format("an element with a name is a mapping; set one of its fields, as in {}",
+                            quoted(fmt::format("[{}].value", step.value))));
+  }
+  if (step.is_name() && item.find(kNameKey) == nullptr)
+    item.entries().emplace(item.entries().begin(), kNameKey, Tree::string(step.value));
+  if (list.is_null()) list = Tree::list();
+  list.items().push_back(std::move(item));
+  return {};
 }
 
 /// `depth` steps have been walked; a value that is null removes.
 Status assign(Tree& node, const Path& path, std::size_t depth, Tree value) {
   const PathPart& step = path[depth];
+  if (step.kind != PathPart::Kind::Key) return assign_item(node, path, depth, std::move(value));
+
   const bool is_last = depth + 1 == path.size();
   const std::string_view parent = depth == 0 ? std::string_view() : path[depth - 1].path;
-  if (step.kind != PathPart::Kind::Key) {
-    const auto index = element_index(node, step, parent);
-    if (!index) return fail(index.error());
-    if (!is_last) return assign(node.items()[*index], path, depth + 1, std::move(value));
-    if (value.is_null()) {
-      node.items().erase(node.items().begin() + static_cast<std::ptrdiff_t>(*index));
-    } else {
-      node.items()[*index] = std::move(value);
-    }
-    return {};
-  }
   if (node.is_null() && value.is_null()) return {};
   if (node.is_null()) {
     Tree fresh = Tree::map();
     Status status = assign(fresh, path, depth, std::move(value));
     if (status) node = std::move(fresh);
     return status;
+  }
+  if (node.is_list()) {
+    return fail(fmt::format("{} is a list; put the name or index of an element in brackets: [{}]",
+                            place_in_path(parent), step.key));
   }
   if (!node.is_map()) {
     return fail(
@@ -254,6 +310,14 @@ void compare(const std::string& path, const Tree& before, const Tree& after, Dif
 }
 
 }  // namespace
+
+std::string_view path_of_assignment(std::string_view assignment) {
+  PathReader reader(assignment);
+  reader.read_keys();
+  return reader.text_read();
+}
+
+std::vector<std::string> path_keys(std::string_view path) { return PathReader(path).read_keys(); }
 
 Status set_path(Tree& document, std::string_view assignment) {
   return set_path_below(document, {}, assignment);

@@ -12,12 +12,13 @@ namespace ballast::doc {
 
 // --set PATH=VALUE and the difference of two specs.
 
-/// Applies `PATH=VALUE` to a document. PATH: keys joined by dots, list elements as [INDEX] or
-/// [key=value] (the element whose `key` has that value), a dot, bracket, equals sign or backslash
-/// in a key behind a backslash. VALUE is a scalar or a flow value of YAML (so 3 is an integer, "3"
-/// a string, {a: 1} a map); null or nothing removes the key or element. Missing maps on the way are
-/// made; a list element that does not exist is an error. On errors the document is unchanged; they
-/// have no place. Nodes that are set have no place either.
+/// Applies `PATH=VALUE` to a document. PATH: keys joined by dots, list elements as [NAME], [INDEX]
+/// or [key=value] (the element whose `key` has that value), a dot, bracket, equals sign or
+/// backslash in a key behind a backslash. VALUE is a scalar or a flow value of YAML (so 3 is an
+/// integer, "3" a string, {a: 1} a map); null or nothing removes the key or element. Missing maps
+/// and lists on the way are created. A new name, or the index after the last one, appends an
+/// element; any other missing element is an error. On errors the document is unchanged; they have
+/// no place. Nodes that are set have no place either.
 Status set_path(Tree& document, std::string_view assignment);
 
 /// The same with PATH below a fixed prefix (hfdb: "spec", so that --set storageServersPerPod=2 is

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Older names, and canonical texts of values.
+// Older names and other spellings of fields, and canonical texts of values.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <utility>
@@ -11,9 +12,11 @@
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
+#include "ballast/doc/manifest.hpp"
 #include "ballast/doc/tree.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/kube/quantity.hpp"
+#include "doc/edit.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/spec.hpp"
@@ -160,7 +163,41 @@ const Rename* rename_in(std::string_view path) {
   return find_by(kRenames, path.substr(0, path.find_first_of("=.[")), &Rename::from);
 }
 
+/// The list has texts such as "knob_x=1". `value` is as it was typed, and null removes the item.
+void assign_parameter(Tree& spec, const std::string& process_class, const std::string& name,
+                      const std::string& value) {
+  const auto parsed = doc::parse_yaml_as_strings(value, "");
+  const bool is_text = parsed && parsed->size() == 1 && parsed->front().is_scalar();
+  const std::string item = fmt::format("{}={}", name, is_text ? parsed->front().text() : value);
+
+  std::vector<Tree> items = items_of(spec.at({"processes", process_class, "customParameters"}));
+  auto place =
+      std::ranges::find(items, name, [](const Tree& one) { return parameter_name(one.text()); });
+  const bool is_removal = value.empty() || value == "null";
+  if (place == items.end() && is_removal) return;
+  if (place != items.end()) place = items.erase(place);
+  if (!is_removal) items.insert(place, Tree::string(item));
+  map_at(map_at(spec, "processes"), process_class).set("customParameters", Tree::list(items));
+}
+
 }  // namespace
+
+std::string below_spec(const std::string& assignment) {
+  constexpr std::string_view kPrefix = "spec.";
+  return assignment.substr(assignment.starts_with(kPrefix) ? kPrefix.size() : 0);
+}
+
+Status assign_field(Tree& spec, const operators::Schema& schema, const std::string& assignment) {
+  const std::string field = current_path(below_spec(assignment));
+  const std::string_view path = doc::path_of_assignment(field);
+  const std::vector<std::string> keys = doc::path_keys(path);
+  const bool is_parameter = keys.size() == 4 && keys[0] == "processes" &&
+                            keys[2] == "customParameters" && !contains(path, '[');
+  if (!is_parameter || path == field) return doc::set_path(spec, typed_assignment(schema, field));
+
+  assign_parameter(spec, keys[1], keys[3], field.substr(path.size() + 1));
+  return {};
+}
 
 std::string current_path(const std::string& path) {
   const Rename* alias = rename_in(path);

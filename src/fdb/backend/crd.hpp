@@ -22,6 +22,14 @@ const operators::Schema& spec_schema();
 std::string spec_path_advice(operators::Schema schema, const doc::Tree& spec,
                              std::string_view path);
 
+/// An assignment without the prefix "spec.", which the paths of a plan have.
+std::string below_spec(const std::string& assignment);
+
+/// Applies one --set. Its path may be any that a plan prints: it may start with "spec.", and it may
+/// name a custom parameter as if it were a key.
+Status assign_field(doc::Tree& spec, const operators::Schema& schema,
+                    const std::string& assignment);
+
 /// If a --set starts with an older name, adds the notes that this name gets in a manifest.
 void note_old_name(const std::string& assignment, const ReadContext& context);
 

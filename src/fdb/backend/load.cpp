@@ -11,7 +11,6 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
-#include "ballast/doc/edit.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/counts.hpp"
 #include "ballast/fdb/model/names.hpp"
@@ -20,6 +19,7 @@
 #include "ballast/kube/object.hpp"
 #include "ballast/kube/objects.hpp"
 #include "ballast/operators/input/schema.hpp"
+#include "doc/edit.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/spec.hpp"
@@ -76,17 +76,7 @@ LoadRequest with_capture(LoadRequest request, const InputSet& inputs) {
 }
 
 /// A path or an assignment without its list indexes, escapes and value.
-std::string keys_of_path(std::string_view path) {
-  std::string keys;
-  bool is_index = false;
-  for (const char c : path) {
-    if (c == '=' && !is_index) break;
-    if (c == '[') is_index = true;
-    if (!is_index && c != '\\') keys += c;
-    if (c == ']') is_index = false;
-  }
-  return keys;
-}
+std::string keys_of_path(std::string_view path) { return join(doc::path_keys(path), "."); }
 
 /// The CRD of operator 1.x stores this default in the object, where it outlives an upgrade.
 void store_split_image(Tree& spec) {
@@ -730,19 +720,15 @@ class Loader {
     return patch != nullptr ? doc::merged(current, *wrapped.find("spec")) : *wrapped.find("spec");
   }
 
-  void apply(Tree& holder, std::string assignment) {
+  void apply(Tree& holder, const std::string& assignment) {
     const std::string given = quoted(assignment);
-    // Plans print paths with this prefix, so users paste it.
-    constexpr std::string_view kPrefix = "spec.";
-    if (assignment.starts_with(kPrefix)) assignment.erase(0, kPrefix.size());
-    note_old_name(assignment, context_);
-    assignment = current_path(assignment);
-    set_paths_.push_back("spec." + keys_of_path(assignment));
-    if (const Status valid = check_assignment(schema(), assignment); !valid)
+    const std::string field = below_spec(assignment);
+    note_old_name(field, context_);
+    set_paths_.push_back("spec." + keys_of_path(current_path(field)));
+    if (const Status valid = check_assignment(schema(), field); !valid)
       return errors_.add("F018", "", valid.error().message);
 
-    const Status status =
-        doc::set_path_below(holder, {"spec"}, typed_assignment(schema(), assignment));
+    const Status status = assign_field(*holder.find("spec"), schema(), assignment);
     if (status) return;
     const std::string& message = status.error().message;
     const bool names_it = message.rfind(given + ":", 0) == 0;
@@ -847,7 +833,7 @@ std::optional<ClusterSpec> assign_fields(const Loaded& loaded, bool is_seed,
                                          const std::vector<std::string>& sets, Tree& spec) {
   if (sets.empty()) return loaded.desired;
   for (const std::string& assignment : sets) {
-    if (!doc::set_path(spec, typed_assignment(spec_schema(), assignment))) return std::nullopt;
+    if (!assign_field(spec, spec_schema(), assignment)) return std::nullopt;
   }
   Diagnostics errors;
   ClusterSpec result =

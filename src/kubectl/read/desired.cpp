@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
@@ -14,6 +15,7 @@
 #include "ballast/doc/edit.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/operators/input/schema.hpp"
+#include "fdb/backend/crd.hpp"
 #include "kubectl/apply/applier.hpp"
 #include "kubectl/apply/helm_patch.hpp"
 #include "kubectl/apply/manifests.hpp"
@@ -22,6 +24,7 @@
 #include "kubectl/read/readers.hpp"
 #include "repository/secrets.hpp"
 #include "repository/text.hpp"
+#include "tidb/backend/manifests.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -118,28 +121,41 @@ class DesiredReader {
 
   Status apply_assignments() {
     const doc::Tree* target = set_target();
-    doc::Tree edited = target == nullptr ? doc::Tree::map() : *target;
-    const auto assign = [&](const std::string& assignment) {
-      // Only the planner can add a set.
-      if (assignment.starts_with('+')) return false;
-      const operators::Schema& schema = capture_.crds->schemas.extended(
-          operators::schema_named(text_at(edited, {"kind"})), edited);
-      return check_assignment(schema, assignment) &&
-             doc::set_path_below(edited, {"spec"}, typed_assignment(schema, assignment));
-    };
-    if (target == nullptr || !std::ranges::all_of(options_.sets, assign)) {
+    std::optional<doc::Tree> edited = target == nullptr ? std::nullopt : assigned(*target);
+    if (!edited) {
       capture_.index.sets = options_.sets;
       assume_accepted("--set was not checked by a dry run");
       return {};
     }
-    if (Status checked = check_spec(edited); !checked)
+    if (Status checked = check_spec(*edited); !checked)
       return fail("--set: " + checked.error().message);
     capture_.index.applied_sets = options_.sets;
-    set_desired(std::move(edited), true);
+    set_desired(std::move(*edited), true);
     return {};
   }
 
  private:
+  /// The object after --set, as its planner would edit it. None if only the planner can apply the
+  /// assignments or explain their errors, for example because they concern another object.
+  [[nodiscard]] std::optional<doc::Tree> assigned(doc::Tree object) const {
+    if (object.find("spec") == nullptr) return std::nullopt;
+    if (capture_.kind->owner == Operator::Fdb) {
+      const operators::Schema& schema = capture_.crds->schemas.extended(fdb::spec_schema(), object);
+      const auto assign = [&](const std::string& assignment) {
+        return check_assignment(schema, assignment) &&
+               fdb::assign_field(*object.find("spec"), schema, assignment);
+      };
+      return std::ranges::all_of(options_.sets, assign) ? std::optional(object) : std::nullopt;
+    }
+
+    tidb::Documents side = tidb::tidb_clusters({std::move(object)});
+    side.crds = {capture_.crds, &capture_.crds->schemas};
+    operators::Diagnostics errors;
+    tidb::apply_sets(side, options_.sets, "", errors);
+    if (!errors.empty() || side.objects.size() != 1) return std::nullopt;
+    return std::move(side.objects.front());
+  }
+
   void make_helm_patch(Edit& edit) {
     HelmPatch helm = helm_patch(*edit.live, edit.manifest);
     const std::string name = qualified_name(*edit.live);

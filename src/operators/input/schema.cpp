@@ -30,6 +30,10 @@ const Schema* Schema::find(std::string_view key) const {
 
 namespace {
 
+/// The mappings whose keys have dots, in a configuration or a chart that no schema describes.
+constexpr auto kLabelMaps = std::to_array<std::string_view>(
+    {"annotations", "extraLabels", "labels", "matchLabels", "nodeSelector", "podAnnotations"});
+
 /// The length of `text` up to the first of `ends` that no backslash escapes.
 std::size_t length_until(std::string_view text, std::string_view ends) {
   std::size_t at = 0;
@@ -92,24 +96,29 @@ std::string typed_assignment(const Schema& root, std::string_view assignment) {
   std::string path;
   std::string_view rest = assignment;
   const Schema* schema = &root;
-  while (schema != nullptr && !rest.empty() && rest.front() != '=') {
+  std::string_view parent;
+  while (!rest.empty() && rest.front() != '=') {
     if (rest.front() == '[') {
       const std::string_view index = rest.substr(0, length_until(rest, "]") + 1);
       path += index;
       rest.remove_prefix(index.size());
-      schema = schema->element;
+      if (schema != nullptr) schema = schema->element;
+      parent = {};
       continue;
     }
     if (rest.front() == '.') {
       path += '.';
       rest.remove_prefix(1);
     }
-    const bool is_last =
-        schema->type == Schema::Type::Map && schema->element->type != Schema::Type::Object;
+    const bool is_typed = schema != nullptr && schema->type != Schema::Type::Any;
+    const bool is_last = is_typed ? schema->type == Schema::Type::Map &&
+                                        schema->element->type != Schema::Type::Object
+                                  : contains(kLabelMaps, parent);
     const std::string_view key = rest.substr(0, length_until(rest, is_last ? "[=" : ".[="));
     path += is_last ? with_escaped_dots(key) : std::string(key);
     rest.remove_prefix(key.size());
-    schema = schema->find(key);
+    schema = is_typed ? schema->find(key) : nullptr;
+    parent = key;
   }
   if (!rest.starts_with('=')) return path.append(rest);
   return path + "=" + typed_value(schema, rest.substr(1));
@@ -351,6 +360,8 @@ Status check_assignment(const Schema& root, std::string_view assignment) {
     return assignment.substr(from + 1, to - from - 1);
   };
   const std::string_view path = assignment.substr(0, marks.front());
+  if (path.starts_with('/'))
+    return fail(fmt::format("--set {}: separate the keys with dots, not slashes", quoted(path)));
 
   // A value that starts with a pair, such as "S.CN=a,S.O=b", is a list of pairs.
   std::size_t next = 1;

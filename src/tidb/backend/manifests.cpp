@@ -19,6 +19,7 @@
 #include "ballast/tidb/backend/documents.hpp"
 #include "ballast/tidb/backend/fields.hpp"
 #include "ballast/tidb/model/spec.hpp"
+#include "doc/edit.hpp"
 #include "operators/input/crds.hpp"
 #include "tidb/backend/documents.hpp"
 #include "tidb/backend/fields.hpp"
@@ -302,47 +303,8 @@ void check_output(const Tree& document, const Documents& accepted, Diagnostics& 
 
 namespace {
 
+using doc::path_keys;
 using Keys = std::span<const std::string>;
-
-/// Rewrites "tikv[big].replicas" to "tikv[name=big].replicas", which doc::set_path reads.
-std::string with_names(std::string_view path) {
-  std::string result;
-  for (std::size_t i = 0; i < path.size(); ++i) {
-    result += path[i];
-    if (path[i] != '[') continue;
-    const std::size_t end = path.find(']', i);
-    if (end == std::string_view::npos) continue;
-    const std::string_view inside = path.substr(i + 1, end - i - 1);
-    const bool number =
-        !inside.empty() && inside.find_first_not_of("0123456789") == std::string_view::npos;
-    if (!number && inside.find('=') == std::string_view::npos) result += "name=";
-  }
-  return result;
-}
-
-/// The position of the first '=' outside brackets.
-std::size_t end_of_path(std::string_view assignment) {
-  bool inside = false;
-  for (std::size_t i = 0; i < assignment.size(); ++i) {
-    if (assignment[i] == '[') inside = true;
-    if (assignment[i] == ']') inside = false;
-    if (assignment[i] == '=' && !inside) return i;
-  }
-  return std::string_view::npos;
-}
-
-/// The keys of a path, without list indexes.
-std::vector<std::string> path_keys(std::string_view path) {
-  std::vector<std::string> keys(1);
-  bool inside = false;
-  for (const char c : path) {
-    if (c == '[') inside = true;
-    if (c == '.' && !inside) keys.emplace_back();
-    if (!inside && c != '.') keys.back() += c;
-    if (c == ']') inside = false;
-  }
-  return keys;
-}
 
 struct WrongKey {
   std::string key;
@@ -497,15 +459,15 @@ Result<Tree*> target_object(Documents& side, const std::string& object_name, std
 }
 
 Status assign(Documents& side, const std::string& assignment, const std::string& object_name) {
-  const std::size_t equals = end_of_path(assignment);
-  if (equals == std::string::npos || equals == 0) return fail("expected PATH=VALUE");
+  const std::size_t equals = doc::path_of_assignment(assignment).size();
+  if (equals == assignment.size() || equals == 0) return fail("expected PATH=VALUE");
   std::string path = assignment.substr(0, equals);
   const std::string value = assignment.substr(equals);
   if (side.kind == Documents::Kind::Values) {
     const operators::Schema& chart = operators::schema_named("ChartValues");
     if (const KeyCheck wrong = check_values_path(path_keys(path)))
       return reject_key(*wrong, path_advice(chart, side.values, path));
-    return set_through_config(side.values, typed_assignment(chart, with_names(path) + value));
+    return set_through_config(side.values, typed_assignment(chart, path + value));
   }
   const auto object = target_object(side, object_name, path);
   if (!object) return tl::unexpected(object.error());
@@ -519,7 +481,7 @@ Status assign(Documents& side, const std::string& assignment, const std::string&
     const std::string prefix = assignment.substr(0, equals - path.size());
     return reject_key(*wrong, path_advice(schema, spec, path, prefix));
   }
-  return set_through_config(spec, typed_assignment(schema, with_names(path) + value));
+  return set_through_config(spec, typed_assignment(schema, path + value));
 }
 
 }  // namespace

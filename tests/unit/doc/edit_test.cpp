@@ -65,27 +65,37 @@ TEST_CASE("null and nothing remove") {
 }
 
 TEST_CASE("set_path says what it cannot do") {
-  CHECK(after("{a: [1]}", "a[1]=2") == "\"a[1]\": no such element; the length of the list is 1");
+  CHECK(after("{a: [1]}", "a[2]=2") == "\"a[2]\": no such element; the length of the list is 1");
   CHECK(after("{a: [{n: x}]}", "a[n=z].v=2") == "\"a[n=z]\": expected an element whose n is \"z\"");
   CHECK(after("{a: 1}", "a.b=2") == "\"a\" is whole number: expected a mapping");
   CHECK(after("{a: {}}", "a[0]=2") == "\"a\" is mapping: expected a list");
-  CHECK(after("{}", "b.a[0]=2") == "\"b.a\" does not exist: expected a list");
-  CHECK(after("{a: null}", "a.b[0]=2") == "\"a.b\" does not exist: expected a list");
+  CHECK(after("{}", "b.a[1]=2") == "\"b.a[1]\": no such element; the length of the list is 0");
+  CHECK(after("{a: []}", "a[x]=null") == "\"a[x]\": there is no such element to remove");
+  CHECK(after("{a: []}", "a.x.v=1").ends_with("in brackets: [x]"));
   CHECK(after("{}", "a") == "\"a\": expected PATH=VALUE");
   CHECK(after("{}", "=1") == "\"=1\": expected PATH=VALUE");
   CHECK(after("{}", "") == "\"\": expected PATH=VALUE");
   CHECK(after("{}", "a..b=1") == "\"a..b=1\": expected a key at \".b=1\"");
   CHECK(after("{}", ".a=1") == "\".a=1\": expected a key at \".a=1\"");
   CHECK(after("{}", "a.=1") == "\"a.=1\": expected a key at \"=1\"");
-  CHECK(after("{}", "a[x]=1") == "\"a[x]=1\": expected [INDEX] or [KEY=VALUE] at \"[x]=1\"");
-  CHECK(after("{}", "a[1=1") == "\"a[1=1\": expected [INDEX] or [KEY=VALUE] at \"[1=1\"");
-  CHECK(after("{}", "a[99999999999999999999]=1").find("expected [INDEX]") != std::string::npos);
+  CHECK(after("{}", "a[x]=1").starts_with("an element with a name is a mapping"));
+  CHECK(after("{}", "a[1=1") == "\"a[1=1\": expected [NAME], [INDEX] or [KEY=VALUE] at \"[1=1\"");
+  CHECK(after("{}", "a[99999999999999999999]=1").find("expected [NAME]") != std::string::npos);
   std::string deep;  // as a tree it would be too much for any stack
   for (int i = 0; i < 100000; ++i) deep += "a.";
   CHECK(after("{}", deep + "a=1").ends_with("more than 200 components"));
   CHECK(after("{}", "a={b: 1").starts_with("value \"{b: 1\": expected"));
   CHECK(after("{}", "a=b: 1") ==
         "value \"b: 1\": expected a scalar, or a mapping or list in flow style");
+}
+
+TEST_CASE("a name selects an element, and a new name or the next index appends one") {
+  CHECK(after("{a: [{name: x}, {name: y}]}", "a[y].v=2") ==
+        R"({"a":[{"name":"x"},{"name":"y","v":2}]})");
+  CHECK(after("{}", "a[x].b[y].v=2") == R"({"a":[{"name":"x","b":[{"name":"y","v":2}]}]})");
+  CHECK(after("{}", "a[name=x]={v: 2}") == R"({"a":[{"name":"x","v":2}]})");
+  CHECK(after("{a: [1]}", "a[1]=2") == R"({"a":[1,2]})");
+  CHECK(after("{}", "a[x].v=null") == "{}");
 }
 
 TEST_CASE("set_path_below starts at its prefix, and what is set has no place") {
