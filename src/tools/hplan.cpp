@@ -42,6 +42,7 @@ struct Wishes {
   cli::PlanOutput output;
   cli::GivenOptions planner_options;  ///< options for the planner of an operator
   cli::GivenOptions typed;            ///< all options of the command line, without defaults
+  std::vector<std::string> inputs;    ///< the arguments besides the plan
   int made = 0;                       ///< steps up to this number are said to be made
   bool is_strict = false;             ///< resume: all or nothing
   bool quiet_if_nothing = false;
@@ -155,10 +156,70 @@ plan::Plan dead_end() {
   return rest;
 }
 
+/// The plan is the argument that is one. A pipe can be read only once, so it is the second choice.
+std::vector<std::string>::iterator plan_among(std::vector<std::string>& arguments) {
+  if (arguments.size() == 1) return arguments.begin();
+  const auto rank = [](const std::string& path) {
+    std::error_code ignored;
+    if (path == "-") return 2;
+    if (std::filesystem::is_directory(path, ignored)) return 5;
+    if (!std::filesystem::is_regular_file(path, ignored)) return 3;
+    const auto text = read_input(path);
+    return text && report::plan_from_json(*text, path) ? 1 : 4;
+  };
+  return std::ranges::min_element(arguments, {}, rank);
+}
+
+/// Only the plan shows which system the snapshot is of, so any tool's spelling may have given it.
+Status settle_snapshot(const plan::Plan& plan, Wishes& wishes) {
+  ganeti::cli::SourceSettings& source = wishes.settings.source;
+  const auto drop_typed = [&](std::string_view names) {
+    std::erase_if(wishes.typed,
+                  [&](const auto& option) { return contains(split(names, ' '), option.name); });
+  };
+  std::vector<std::string> inputs = wishes.inputs;
+  const auto* current = find_by(wishes.typed, "current", &cli::GivenOption::name);
+
+  if (plan.system != plan::System::Ganeti) {
+    if (inputs.empty() && current == nullptr && contains(wishes.typed, "text-data", ganeti_input)) {
+      inputs.push_back(source.text_file.value_or(""));
+      drop_typed("snapshot text-data");
+    }
+    for (const std::string& input : inputs)
+      wishes.planner_options.push_back({kInputArgument, input});
+    return {};
+  }
+
+  const bool is_given = std::ranges::any_of(wishes.typed, [](const cli::GivenOption& option) {
+    return contains(split("text-data ialloc-src luxi master", ' '), ganeti_input(option));
+  });
+  if (inputs.empty() && !is_given && current != nullptr) {
+    inputs.push_back(current->value.value_or(""));
+    drop_typed("current");
+  }
+  if (inputs.empty()) return {};
+  if (is_given || inputs.size() > 1) {
+    return fail(fmt::format("unexpected argument {}: a Ganeti plan takes one snapshot",
+                            quoted(inputs.back())));
+  }
+  // Like -t, the file replaces a source that is only a default.
+  source = {.text_file = inputs.front(), .storage_file = source.storage_file};
+  return {};
+}
+
+/// A parser would only complain about the first word of a plan's text.
+Status check_json(std::string_view text, const std::string& name) {
+  if (trimmed(text).starts_with('{') || trimmed(text).starts_with('[')) return {};
+  return fail(fmt::format("{}; add --json to the command that prints the plan, or save it with "
+                          "--save-plan FILE",
+                          trimmed(text).empty() ? "the input is empty" : "this is not a JSON plan"),
+              Place{name});
+}
+
 /// One run: the wishes, the plan file, and where to print.
 class Run {
  public:
-  Run(const Wishes& wishes, std::string file, cli::Streams& streams)
+  Run(Wishes& wishes, std::string file, cli::Streams& streams)
       : wishes_(wishes),
         file_(std::move(file)),
         streams_(streams),
@@ -168,8 +229,15 @@ class Run {
   int run(const std::string& command) {
     const auto text = read_input(file_);
     if (!text) return failure(text.error());
-    auto read = report::plan_from_json(*text, file_ == "-" ? "standard input" : file_);
-    if (!read) return failure(read.error());
+    const std::string name = file_ == "-" ? "standard input" : file_;
+    auto read = report::plan_from_json(*text, name);
+    if (!read) {
+      const Status json = check_json(*text, name);
+      return failure(json ? read.error() : json.error());
+    }
+    if (const Status settled = command == "show" ? Status() : settle_snapshot(read->plan, wishes_);
+        !settled)
+      return failure(settled.error());
     seal_holds_ = read->seal_holds;
     if (!seal_holds_) {
       streams_.err(fmt::format(
@@ -205,7 +273,7 @@ class Run {
     if (plan.system == plan::System::Pool) return against_pool(command, plan);
     if (plan.system != plan::System::Ganeti) return against_operator(command, plan);
     if (!has_snapshot()) {
-      return failure({command + " needs a snapshot: -t FILE, -L, -m or -I", {}});
+      return failure({command + " needs a snapshot: a file, -L, -m or -I", {}});
     }
     // Undo returns instances to the nodes that the plan's -O or rules took them from.
     auto load = command == "undo" ? ganeti::cli::load_scene : ganeti::cli::load_recorded_scene;
@@ -320,7 +388,7 @@ class Run {
                         {}});
       }
       streams_.err(
-          "hplan: warning: --desired was not given, so the spec in --current counts as the desired "
+          "hplan: warning: --desired was not given, so the current spec counts as the desired "
           "state.\nIf the change has not been applied yet, give the plan's --desired file "
           "again.\n");
     }
@@ -387,7 +455,7 @@ class Run {
     return report::fit_to_comment(std::move(text));
   }
 
-  const Wishes& wishes_;
+  Wishes& wishes_;
   std::string file_;
   cli::Streams& streams_;
   ganeti::cli::Output output_;
@@ -450,17 +518,22 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
   if (words[0] == "diff") {
     if (words.size() == 3) {
       warn(ignored_inputs(wishes.typed, "diff", nullptr), streams);
-      return run_diff(words[1], words[2], wishes.settings, wishes.output, wishes.quiet_if_nothing,
-                      streams);
+      // A default is meant for the mail of cron, and a program still awaits its document.
+      const bool is_quiet = wishes.quiet_if_nothing &&
+                            (wishes.output.format == cli::PlanFormat::Text ||
+                             wishes.output.format == cli::PlanFormat::Brief ||
+                             contains(wishes.typed, "quiet-if-nothing", &cli::GivenOption::name));
+      return run_diff(words[1], words[2], wishes.settings, wishes.output, is_quiet, streams);
     }
     return wrong_usage(wishes, "expected two plans or two snapshots", streams);
   }
-  if (words.size() != 2)
-    return wrong_usage(
-        wishes,
-        "expected one plan file; give the plan as an argument, and other inputs with their options",
-        streams);
-  return Run(wishes, words[1], streams).run(words[0]);
+  if (words.size() == 1 || (words[0] == "show" && words.size() > 2))
+    return wrong_usage(wishes, "expected one plan file, or - for standard input", streams);
+  wishes.inputs.assign(words.begin() + 1, words.end());
+  const auto plan = plan_among(wishes.inputs);
+  std::string file = *plan;
+  wishes.inputs.erase(plan);
+  return Run(wishes, std::move(file), streams).run(words[0]);
 }
 
 }  // namespace

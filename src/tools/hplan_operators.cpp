@@ -100,11 +100,13 @@ void add_operator_options(std::vector<cli::Option>& options, cli::GivenOptions& 
 }
 
 bool is_database_input(const cli::GivenOption& option) {
-  return contains(split("current desired kube nodes pd peer peer-set pvs set status", ' '),
+  return option.name == kInputArgument ||
+         contains(split("current desired kube nodes pd peer peer-set pvs set status", ' '),
                   option.name);
 }
 
 std::string option_text(const cli::GivenOption& option) {
+  if (option.name == kInputArgument) return visible(shell_word(option.value.value_or("")));
   return "--" + option.name + (option.value ? " " + visible(shell_word(*option.value)) : "");
 }
 
@@ -115,7 +117,15 @@ Error joined_errors(const std::vector<operators::Diagnostic>& errors) {
 Result<std::unique_ptr<operators::Frontend>> planner_with(bool is_fdb,
                                                           const cli::GivenOptions& given) {
   auto planner = is_fdb ? fdb::make_frontend() : tidb::make_frontend();
-  if (const auto applied = planner->configure("", given); !applied)
+  cli::GivenOptions options;
+  for (const cli::GivenOption& option : given) {
+    if (option.name == kInputArgument) {
+      planner->arguments().push_back(option.value.value_or(""));
+    } else {
+      options.push_back(option);
+    }
+  }
+  if (const auto applied = planner->configure("", options); !applied)
     return fail(fmt::format("{}: {}", planner->program().tool, applied.error().front().message));
   return planner;
 }
@@ -167,6 +177,7 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
 
 Result<engine::Response> roll_today(const plan::Plan& saved, const cli::GivenOptions& given) {
   const cli::GivenOption* option = find_by(given, "current", &cli::GivenOption::name);
+  if (option == nullptr) option = find_by(given, kInputArgument, &cli::GivenOption::name);
   const std::string current = option != nullptr ? option->value.value_or("") : "";
   if (!current.empty() && operators::is_saved_pool(current)) {
     auto pool = operators::read_saved_pool(current, [&](const std::string& directory, bool is_fdb) {
@@ -185,9 +196,10 @@ Result<engine::Response> roll_today(const plan::Plan& saved, const cli::GivenOpt
   }
 
   if (saved.tool != "hfdb" && saved.tool != "htidb")
-    return fail("this plan needs --current DIR; write DIR with kubectl ballast roll -A --save DIR");
+    return fail(
+        "this plan needs a directory of inputs; write it with kubectl ballast roll -A --save DIR");
   if (current.empty())
-    return fail("--current is required: give the inputs as for " + saved.tool + " roll");
+    return fail("no input was given; give the inputs as for " + saved.tool + " roll");
   const auto planner = planner_of(saved, given);
   if (!planner) return fail(planner.error());
 

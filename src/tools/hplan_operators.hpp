@@ -13,6 +13,9 @@
 
 namespace ballast::tools {
 
+/// The name under which a plain argument stands among the options for a planner.
+inline constexpr const char* kInputArgument = "";
+
 /// Adds the input options of hfdb and htidb. Their uses are collected in `given`, which must
 /// outlive the table.
 void add_operator_options(std::vector<cli::Option>& options, cli::GivenOptions& given);

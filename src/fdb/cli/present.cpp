@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "fdb/cli/present.hpp"
+#include "ballast/core/collect.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
@@ -9,6 +10,7 @@
 #include "fdb/model/spec.hpp"
 #include "report/verdict/checks.hpp"
 #include <fmt/format.h>
+#include <map>
 
 namespace ballast::fdb {
 namespace {
@@ -52,6 +54,29 @@ std::string spread_verdict(const plan::Plan& plan) {
   return verdict.assessment.empty() ? text : text + verdict.assessment + "\n";
 }
 
+/// A status alone has no process groups, but its processes name theirs. A process outside
+/// Kubernetes is its own group.
+GroupTable table_of_processes(const Database& database) {
+  std::map<std::string, GroupRow> rows;
+  for (const ForeignProcess& other : database.foreign) {
+    const Process& process = other.process;
+    GroupRow& row = rows[other.group];
+    row.id = other.group;
+    row.process_class = process.process_class;
+    row.domain = process.zone;
+    if (!process.addresses.empty()) append_once(row.addresses, process.addresses.front().host);
+    row.expected = ++row.reporting;
+    add_known(row.stored_bytes, process.stored_bytes);
+    if (process.is_coordinator) append_once(row.flags, "coordinator");
+    if (process.is_excluded) append_once(row.flags, "excluded");
+  }
+  return {.rows = mapped(rows, [](const auto& entry) { return entry.second; }),
+          .is_rebuilt = true,
+          .disagreements = {},
+          .not_recoverable = {"removal marks, conditions and the times of exclusions",
+                              "processes that do not report to the database"}};
+}
+
 }  // namespace
 
 engine::OrErrors<operators::OwnReport> groups_report(const LoadedCluster& cluster,
@@ -63,9 +88,21 @@ engine::OrErrors<operators::OwnReport> groups_report(const LoadedCluster& cluste
       !given.database)
     return engine::rejection(no_groups_error(cluster.inputs));
 
+  const auto report_of = [&](const GroupTable& table) {
+    return operators::OwnReport{render_answer(
+        settings, with_remarks(groups_document(table, loaded.snapshot), loaded.snapshot),
+        groups_to_text(table, loaded.snapshot))};
+  };
+  if (cluster.inputs.is_database_only()) {
+    if (!settings.write_status.empty())
+      return operators::wrong_usage({"F017", "--write-status", "give the FoundationDBCluster too"});
+    if (loaded.snapshot.database.foreign.empty())
+      return engine::rejection({"F017", "-", "the status lists no process; run hfdb status on it"});
+    return report_of(table_of_processes(loaded.snapshot.database));
+  }
+
   World world = make_world(loaded.snapshot, loaded.snapshot.spec, cluster.options.plan);
   update_status(world);
-  const GroupTable table = group_table(world);
   if (!settings.write_status.empty()) {
     const bool as_map = settings.plan.profile == Profile::Seed;
     const std::string text = doc::emit_yaml(cluster_node(world, loaded.current_spec, as_map));
@@ -76,9 +113,7 @@ engine::OrErrors<operators::OwnReport> groups_report(const LoadedCluster& cluste
     if (settings.write_status == "-") return operators::OwnReport();  // It is the whole output.
   }
 
-  return operators::OwnReport{render_answer(
-      settings, with_remarks(groups_document(table, loaded.snapshot), loaded.snapshot),
-      groups_to_text(table, loaded.snapshot))};
+  return report_of(group_table(world));
 }
 
 std::optional<operators::OwnReport> spread_report(const SpreadResponse& result,

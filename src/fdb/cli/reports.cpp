@@ -17,6 +17,7 @@
 #include "ballast/report/words.hpp"
 #include "core/terminal_layout.hpp"
 #include "fdb/cli/present.hpp"
+#include "operators/input/sources.hpp"
 
 namespace ballast::fdb {
 
@@ -146,10 +147,15 @@ std::string table_text(const GroupTable& table) {
 }  // namespace
 
 std::string groups_to_text(const GroupTable& table, const Cluster& cluster) {
+  const bool is_status_only =
+      contains(cluster.assumptions, operators::kDatabaseOnly, &Remark::code);
   std::string text =
-      fmt::format("Process groups of {}/{} at {}{}\n", cluster.name_space, cluster.name,
-                  kube::format_time(cluster.now),
-                  table.is_rebuilt ? ", rebuilt from pods, volumes, services and database" : "");
+      fmt::format("Process groups of {}{} at {}", is_status_only ? "" : cluster.name_space + "/",
+                  cluster.name, kube::format_time(cluster.now));
+  if (table.is_rebuilt)
+    text += is_status_only ? ", from the database's status"
+                           : ", rebuilt from pods, volumes, services and database";
+  text += "\n";
   text += table.rows.empty() ? "no process groups\n" : table_text(table);
   if (!table.disagreements.empty()) text += "\nstatus-disagrees\n";
   for (const Remark& remark : table.disagreements) text += "  " + remark.text + "\n";

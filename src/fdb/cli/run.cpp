@@ -110,7 +110,7 @@ operators::Answer answer_to(const std::string& command, FdbFrontend& frontend,
   if (command != "spread" && command != "groups" && command != "fix-addresses")
     return run_command(frontend, command, streams);
 
-  const auto request = frontend.request(command);
+  auto request = frontend.request(command);
   const auto inputs = request.and_then([&](const auto& asked) { return frontend.read(asked); });
   if (!inputs) return tl::unexpected(inputs.error());
   const operators::Output output = frontend.output(streams);
@@ -122,6 +122,8 @@ operators::Answer answer_to(const std::string& command, FdbFrontend& frontend,
     return output.deliver(result->response, spread_report(*result, settings));
   }
 
+  // Like a health report, the list needs only the database's own status.
+  if (command == "groups" && inputs->is_database_only()) request->question = engine::Health();
   const auto cluster = load_cluster(*inputs, *request, frontend.options());
   if (!cluster) return tl::unexpected(cluster.error());
   const auto own = (command == "groups" ? groups_report : addresses_report)(*cluster, settings);

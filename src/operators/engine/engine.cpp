@@ -206,7 +206,7 @@ OrErrors<void> check_answerable(const InputSet& inputs, const Request& request,
     return {};
 
   std::string_view reason =
-      "the database's own status is enough only for status and for drain --temporary";
+      "the database's own status is enough only for reports and for drain --temporary";
   if (!inputs.is_database_only()) reason = "the other inputs belong to it";
   return rejection({std::string(usage_code),
                     "",
