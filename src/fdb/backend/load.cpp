@@ -99,10 +99,11 @@ ClusterSpec spec_in_release(const Tree& spec, const Cluster& cluster, bool is_se
 class Loader {
  public:
   /// The inputs must have a current manifest.
-  Loader(const InputSet& inputs, const LoadRequest& request)
+  Loader(const InputSet& inputs, const LoadRequest& request, bool is_new)
       : inputs_(inputs),
         request_(with_capture(request, inputs)),
         was_looked_up_(inputs.capture.has_value()),
+        is_new_(is_new),
         given_now_(request.now),
         stored_(inputs, inputs.current.back().name()),
         evidence_("status-disagrees", inputs.is_one_capture) {
@@ -449,11 +450,10 @@ class Loader {
     if (request_.sets.empty()) return;
     cluster.spec = result_.desired;
     result_.current_spec = result_.desired_spec;
-    if (was_looked_up_) return;
+    if (was_looked_up_ || is_new_) return;
     cluster.assumptions.push_back(
         {"cluster-new",
-         "the cluster is created from the edited spec (the FoundationDBCluster has no status); to "
-         "preview the edit on a running cluster, also give the manifest as --desired"});
+         "the cluster is created from the edited spec (the FoundationDBCluster has no status)"});
   }
 
   /// A manifest from version control has no status. Its pods show that the database exists, so the
@@ -758,6 +758,7 @@ class Loader {
   const InputSet& inputs_;
   const LoadRequest request_;
   bool was_looked_up_;  ///< the kubectl plugin has asked the API server
+  bool is_new_;         ///< the manifest was given only as the desired state
   std::optional<Time> given_now_;
   operators::StoredInputs stored_;
   operators::InputEvidence evidence_;
@@ -799,14 +800,18 @@ LoadResult load_inputs(InputSet inputs, const LoadRequest& request) {
     }
   }
 
+  // With -f alone, nothing runs yet.
+  const bool is_new = inputs.current.empty() && inputs.kube.empty() && inputs.responses.empty();
+  if (is_new) std::swap(inputs.current, inputs.desired);
   if (inputs.current.empty()) {
     return reject({"F017",
-                   "--current",
-                   "this option is required; give the file with the FoundationDBCluster",
+                   "-",
+                   "the running FoundationDBCluster is missing; name its file, a directory, or - "
+                   "for standard input",
                    {},
                    Fault::Usage});
   }
-  return Loader(inputs, request).run();
+  return Loader(inputs, request, is_new).run();
 }
 
 LoadResult load(const LoadRequest& request) {

@@ -2,11 +2,14 @@
 // The plans of an edit, of its undo, and of a spread over logical fault domains.
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/fdb/checks/replay.hpp"
 #include "ballast/fdb/simulation/simulate.hpp"
+#include "ballast/report/words.hpp"
 #include "fdb/checks/survival.hpp"
 #include "fdb/engine/questions.hpp"
 #include "fdb/state/next_state.hpp"
+#include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
 #include <fmt/format.h>
 
@@ -49,16 +52,51 @@ engine::OrErrors<CheckedPlan> replayed_plan(const LoadedCluster& cluster, const 
   return CheckedPlan{std::move(planned), std::move(spread)};
 }
 
-/// The verdict that the same --set would get if a cluster ran the manifest.
-plan::CodedText verdict_if_running(const LoadedCluster& cluster) {
+/// Gives the plan of a new cluster the verdict that the same --set gets on a running one, if that
+/// is worse. A manifest without a status does not show which of the two is meant.
+void judge_as_running(const LoadedCluster& cluster, plan::Plan& plan) {
   engine::InputSet inputs = cluster.inputs;
   inputs.desired = inputs.current;
-  std::string verdict = "was not checked";
-  if (const auto running = load_cluster(inputs, cluster.request, cluster.options)) {
-    if (const auto planned = checked_plan(*running, running->loaded.desired))
-      verdict = "gets the verdict " + report::short_verdict(planned->plan);
+  const auto running = load_cluster(inputs, cluster.request, cluster.options);
+  const auto edit = running.and_then(
+      [](const LoadedCluster& loaded) { return checked_plan(loaded, loaded.loaded.desired); });
+  const std::string clause =
+      edit ? "on a running cluster, the edit gets the verdict " + report::short_verdict(edit->plan)
+           : "on a running cluster, the edit is invalid: " + edit.error().front().message;
+  const std::string text = report::capitalized(clause) + ".";
+
+  // A plan that is not fully checked may or may not need a review.
+  const auto gravity = [](const plan::Plan& one) {
+    const report::Review review = report::review_of(one);
+    return std::pair(review.level, report::shown_level(review));
+  };
+  const auto as_running =
+      edit ? gravity(edit->plan) : std::pair(report::Level::Blocked, report::Level::Blocked);
+  const report::Level level = as_running.first;
+  if (level <= report::Level::Safe || as_running <= gravity(plan)) {
+    plan.notes.push_back({"if-running", text});
+  } else if (level == report::Level::Blocked) {
+    plan.result = plan::Outcome::Blocked;
+    plan::Blocked& block = plan.blocked.emplace_back();
+    block.step = 1;
+    block.code = "blocked-if-running";
+    block.text = clause;
+  } else {
+    const auto severity =
+        level == report::Level::Unsafe ? plan::Severity::Danger : plan::Severity::Warning;
+    const char* code = level >= report::Level::Caution ? "fails-if-running" : "open-if-running";
+    plan.warnings.push_back({code, severity, text, {}, {}});
   }
-  return {"if-running", fmt::format("On a running cluster, the edit {}.", verdict)};
+}
+
+/// The command with which the manifest counts as that of a running cluster. Empty if a shell cannot
+/// read the manifest twice.
+std::string command_for_edit(const LoadedCluster& cluster) {
+  const engine::Request& request = cluster.request;
+  const operators::Source& manifest = cluster.inputs.current.back();
+  if (request.command.empty() || !manifest.provenance.is_regular_file) return "";
+  return fmt::format("{} -f {} {}", request.command, shell_word(manifest.name()),
+                     engine::stage_options({.sets = request.sets}));
 }
 
 engine::Answer with_state(engine::Response response, const LoadedCluster& cluster,
@@ -137,10 +175,14 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
   auto planned = checked_plan(cluster, cluster.loaded.desired);
   if (!planned) return tl::unexpected(planned.error());
   if (contains(cluster.loaded.snapshot.assumptions, "cluster-new", &Remark::code)) {
-    planned->plan.headline +=
-        " This plans a new cluster, because the manifest has no status. To preview the edit on a "
-        "running one, also give the manifest as --desired.";
-    planned->plan.notes.push_back(verdict_if_running(cluster));
+    plan::Plan& plan = planned->plan;
+    const std::string command = command_for_edit(cluster);
+    plan.headline = fmt::format(
+        "This plans a new cluster, because the manifest has no status. {} To plan the edit on a "
+        "running cluster, also give the manifest with -f.",
+        plan.headline);
+    if (!command.empty()) plan.notes.push_back({std::string(report::kCommandIfRunning), command});
+    judge_as_running(cluster, plan);
   }
   return response_for(cluster, std::move(*planned));
 }

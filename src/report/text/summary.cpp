@@ -99,6 +99,9 @@ struct Implied {
 constexpr auto kImplied = std::to_array<Implied>({
     {"alias", "not-in-crd"},
     {"cluster-new", "if-running"},
+    {"cluster-new", "blocked-if-running"},
+    {"cluster-new", "fails-if-running"},
+    {"cluster-new", "open-if-running"},
     {"outage-tolerance", "degraded"},
     {"N-IN-PLACE", "W-STORAGE-SHRINK"},
 });

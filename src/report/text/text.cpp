@@ -14,6 +14,7 @@
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/plan/plan.hpp"
@@ -382,6 +383,8 @@ class SummaryPrinter {
 
   std::string run(std::string_view own_lines) {
     paragraph("", summary_.verdict.goal, 2, Ink::Strong);
+    if (const auto* command = find_by(plan_.notes, kCommandIfRunning, &plan::CodedText::code))
+      print_lines({{command->text, true}});
     if (plan_.goal && !summary_.start.empty()) print_goal();
     for (const std::string& line : summary_.changes) paragraph("  ", line, 6);
     out_ += own_lines;

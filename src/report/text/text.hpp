@@ -22,6 +22,9 @@ std::string full_text_with(const plan::Plan& plan, const TextOptions& options,
 /// One line of CommonMark text that shows exactly `text`, and mentions nobody.
 std::string escaped(std::string_view text);
 
+/// The code of a note whose text is the command that the headline recommends.
+inline constexpr std::string_view kCommandIfRunning = "command-if-running";
+
 inline constexpr std::string_view kAssumedLabel = "Assumed";
 inline constexpr std::string_view kNoteLabel = "Note";
 
