@@ -19,6 +19,7 @@
 #include "cli/option_table.hpp"
 #include "cli/options.hpp"
 #include "report/pool.hpp"
+#include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
 
 namespace ballast::cli {
@@ -67,6 +68,8 @@ std::string render_plan(const plan::Plan& plan, PlanFormat format, bool colour) 
 std::string display_plan(const plan::Plan& plan, PlanFormat format, const PlanStyle& style) {
   if (format == PlanFormat::Brief && plan.system == plan::System::Pool)
     return report::wave_lines(plan);
+  if (format == PlanFormat::Brief && !style.verbose && !style.summary)
+    return report::untagged_summary(plan, style.colour);
   if (format == PlanFormat::Text || format == PlanFormat::Brief) {
     return style.verbose ? render_plan(plan, PlanFormat::Text, style.colour)
                          : report::plan_to_summary(plan, style.colour);

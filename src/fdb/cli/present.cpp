@@ -8,6 +8,7 @@
 #include "ballast/fdb/simulation/reconcilers.hpp"
 #include "core/terminal_layout.hpp"
 #include "fdb/model/spec.hpp"
+#include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
 #include <fmt/format.h>
 #include <map>
@@ -134,8 +135,9 @@ std::optional<operators::OwnReport> spread_report(const SpreadResponse& result,
   const bool is_verbose = settings.verbosity > 0;
   const std::string packing =
       (is_verbose ? spread_to_text : spread_summary)(result.spread, result.snapshot);
-  return operators::OwnReport{
-      fitted(packing + "\n" + operator_text(result, is_verbose) + spread_verdict(plan))};
+  return operators::OwnReport{fitted(report::headline_tag(report::verdict_of(plan).safety) +
+                                     packing + "\n" + operator_text(result, is_verbose) +
+                                     spread_verdict(plan))};
 }
 
 engine::OrErrors<operators::OwnReport> addresses_report(const LoadedCluster& cluster,

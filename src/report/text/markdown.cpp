@@ -213,7 +213,8 @@ class MarkdownPrinter {
 std::string verdict_markdown(const Verdict& verdict, std::string_view hashes) {
   // Only the first sentence is the heading.
   const std::size_t stop = verdict.goal.find(". ");
-  std::string text = fmt::format("{} {}\n", hashes, escaped(verdict.goal.substr(0, stop)));
+  std::string text = fmt::format("{} {}{}\n", hashes, headline_tag(verdict.safety),
+                                 escaped(verdict.goal.substr(0, stop)));
   if (stop != std::string::npos) text += "\n" + escaped(verdict.goal.substr(stop + 2)) + "\n";
   if (!verdict.assessment.empty()) text += "\n**" + escaped(verdict.assessment) + "**\n";
   for (const std::string& detail : verdict.details) text += "\n" + escaped(detail) + "\n";

@@ -72,7 +72,7 @@ class TextPrinter {
   std::string run(std::string_view own_lines) {
     const Review review = review_of(plan_);
     const Verdict verdict = verdict_from(plan_, review);
-    line(0, verdict.goal, Ink::Strong);
+    line(0, headline_tag(verdict.safety) + verdict.goal, Ink::Strong);
     if (!verdict.assessment.empty()) line(0, verdict.assessment, ink_of(verdict.safety));
     for (const std::string& detail : verdict.details) line(0, detail);
     if (!verdict.effort.empty()) line(0, verdict.effort);
@@ -381,8 +381,9 @@ class SummaryPrinter {
   SummaryPrinter(const plan::Plan& plan, bool colour)
       : plan_(plan), summary_(summary_of(plan)), colour_(colour) {}
 
-  std::string run(std::string_view own_lines) {
-    paragraph("", summary_.verdict.goal, 2, Ink::Strong);
+  std::string run(std::string_view own_lines, bool has_tag) {
+    paragraph(has_tag ? headline_tag(summary_.verdict.safety) : "", summary_.verdict.goal, 2,
+              Ink::Strong);
     if (const auto* command = find_by(plan_.notes, kCommandIfRunning, &plan::CodedText::code))
       print_lines({{command->text, true}});
     if (plan_.goal && !summary_.start.empty()) print_goal();
@@ -512,7 +513,17 @@ class SummaryPrinter {
 }  // namespace
 
 std::string summary_with(const plan::Plan& plan, bool colour, std::string_view lines) {
-  return SummaryPrinter(plan, colour).run(lines);
+  return SummaryPrinter(plan, colour).run(lines, true);
+}
+
+std::string untagged_summary(const plan::Plan& plan, bool colour) {
+  return SummaryPrinter(plan, colour).run("", false);
+}
+
+std::string headline_tag(Safety safety) {
+  if (safety < Safety::Unsafe) return "";
+  const Level level = safety == Safety::Blocked ? Level::Blocked : Level::Unsafe;
+  return fmt::format("[{}] ", capitalized(std::string(verdict_label(level))));
 }
 
 std::string plan_to_summary(const plan::Plan& plan, bool colour) {

@@ -14,6 +14,12 @@ namespace ballast::report {
 /// A summary numbers only the steps that people run themselves, because it lists all of those.
 inline bool numbers_steps(const plan::Plan& plan) { return !has_operator(plan.system); }
 
+/// What the first line of a plan starts with: "[Blocked] ", "[Not safe] " or nothing.
+std::string headline_tag(Safety safety);
+
+/// The summary without that tag, for the format `brief`, which scripts read.
+std::string untagged_summary(const plan::Plan& plan, bool colour);
+
 /// plan_to_summary() and plan_to_text(), with `lines` before the findings.
 std::string summary_with(const plan::Plan& plan, bool colour, std::string_view lines);
 std::string full_text_with(const plan::Plan& plan, const TextOptions& options,
