@@ -582,14 +582,15 @@ std::string Recheck::headline() const {
 std::string Recheck::steps_headline() const {
   std::string summary = check_summary(saved_, steps_);
   if (now_.level == Level::Unchanged) return summary;
+  // These are the words of the verdict that follows.
+  const std::string_view label = verdict_label(shown_level(now_));
+  const std::string_view earlier = verdict_label(shown_level(before_));
+  if (label != earlier)
+    return fmt::format(R"({} The verdict is now "{}"; it was "{}".)", summary, label, earlier);
   // Valid steps must not read as a pass.
-  if (now_.level >= Level::Unsafe && now_.level == before_.level)
-    return fmt::format("The plan is still {}. {}", verdict_word(now_.level), summary);
-  return fmt::format("{} The verdict is {}.", summary,
-                     now_.level == before_.level
-                         ? fmt::format("still {}", verdict_word(now_.level))
-                         : fmt::format("now {}; it was {}", verdict_word(now_.level),
-                                       verdict_word(before_.level)));
+  if (now_.level >= Level::Unsafe) return fmt::format("The plan is still {}. {}", label, summary);
+  return fmt::format(R"({} The verdict is still "{}"{}.)", summary, label,
+                     now_.level == before_.level ? "" : ", but for another reason");
 }
 
 std::string Recheck::text() const {

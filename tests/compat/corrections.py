@@ -17,7 +17,7 @@ CORRECTED = {
         "That release did not know that fdbserver ignores an unknown knob. The check now fails.",
     **{f"*-a4a716e5: {line}": "That release passed a roll during a pending restart of all pods, which its own status called unhealthy."
        for line in ("hplan check --current stored/saved-pool stored/pool.json --json: lost: exit status 0",
-                    "plan pool * fails its check: All 44 steps are valid. The verdict is now unsafe; *")},
+                    'plan pool * fails its check: All 44 steps are valid. The verdict is now "not safe"; *')},
     **{f"*: htidb drain --current stored/saved-tidb --node worker-1 --json: lost: {fact}":
        "Those releases failed a check for a pod that only waits for its drained node. Only a failed check has an origin."
        for fact in ("code .checks[[]].result = failed", "key .checks[[]].origin: string")},

@@ -154,7 +154,7 @@ void warn_of_pauses(WarningList& list) {
   const std::int64_t total = list.simulation.world.now - list.snapshot.now;
   if (total > kLongWait) {
     list.warn("long-wait",
-              fmt::format("The operator's own waits take at least {}.", duration_text(total)));
+              fmt::format("The operator's own waits take more than {}.", duration_text(kLongWait)));
   }
 }
 
