@@ -18,7 +18,8 @@ htools_package='ganeti-htools-3.*=file:/usr/lib/ganeti/[0-9]*/usr/bin/htools'
 optional_test_packages=("$htools_package" mandoc=command:mandoc
   python3-jsonschema=python:jsonschema openssl=command:openssl zsh=command:zsh shellcheck=command:shellcheck "${deb_packages[@]}")
 # These have services, or depend on packages that do (D-Bus, the man-db timer), so only CI installs them.
-ci_only_packages=(chromium=command:chromium fish=command:fish man-db=command:man prometheus=command:promtool)
+ci_only_packages=(chromium=command:chromium fish=command:fish man-db=command:man prometheus=command:promtool
+  prometheus-node-exporter=command:prometheus-node-exporter)
 check_packages=(clang=command:clang++ clang-tidy=command:clang-tidy clang-format=command:clang-format lld=command:ld.lld
   "libclang-rt-14-dev=file:/usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer-*.a" python3-venv=python:ensurepip
   shellcheck=command:shellcheck)

@@ -5,6 +5,7 @@
 #include "ballast/report/verdict.hpp"
 #include "report/verdict/checks.hpp"
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/report/checks.hpp"
@@ -201,6 +202,16 @@ void Metrics::add(std::string_view name, std::string_view help, Labels labels, d
   }
 }
 
+void Metrics::label_all(const Labels& labels) {
+  for (Family& family : families_) {
+    for (auto& [own, value] : family.samples) {
+      for (const auto& label : labels) {
+        if (!contains(own, label.first, &Labels::value_type::first)) own.push_back(label);
+      }
+    }
+  }
+}
+
 std::string Metrics::text() const {
   std::string text;
   for (const Family& family : families_) {
@@ -230,8 +241,8 @@ void add_document(const Document& document, Metrics& metrics) {
   for (const Finding& finding : document.findings)
     ++findings[{finding.code, severity_word(finding.severity)}];
   for (const auto& [key, count] : findings) {
-    metrics.add("findings", "Findings by code", {{"code", key.first}, {"severity", key.second}},
-                count);
+    metrics.add("findings", "Findings by code",
+                {{"code", key.first}, {"severity", key.second}, {"tool", document.tool}}, count);
   }
   for (const DataTable& table : document.tables) {
     for (std::size_t row = 0; row < table.rows.size(); ++row)

@@ -57,7 +57,11 @@ def json_facts(value, path=""):
 def line_facts(line):
     if metric := re.match(r"(ballast_\w+)(?:\{(.*)\})? \S+$", line):
         labels = re.findall(r'(\w+)="', metric[2] or "")
-        yield f"metric {metric[1]}({', '.join(labels)})"
+        # Labels that say where a series comes from may follow its released ones.
+        while True:
+            yield f"metric {metric[1]}({', '.join(labels)})"
+            if not labels or labels.pop() not in ("cluster", "group", "namespace", "tool"):
+                break
     elif line.startswith("# TYPE "):
         yield line[2:]
     elif "\t" in line:

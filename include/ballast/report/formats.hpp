@@ -76,6 +76,8 @@ class Metrics {
  public:
   /// `name` without the prefix "ballast_"; `help` is one sentence without a period.
   void add(std::string_view name, std::string_view help, Labels labels, double value);
+  /// Appends these labels to all samples so far. A sample keeps a label that it already has.
+  void label_all(const Labels& labels);
   [[nodiscard]] std::string text() const;
 
  private:

@@ -19,6 +19,7 @@
 #include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 #include "ballast/report/verdict.hpp"
+#include "ballast/report/words.hpp"
 #include "cli/exit_policy.hpp"
 #include "ganeti/driver/sources.hpp"
 #include "ganeti/model/ganeti_release.hpp"
@@ -114,6 +115,13 @@ std::string unmet_goals(const plan::Plan& plan, const Output& output) {
   return lines;
 }
 
+OrExit<void> write_metrics(report::Metrics metrics, const std::string& file, Output& output) {
+  metrics.label_all({{"cluster", output.cluster()}});
+  if (const Status written = write_file(file, metrics.text()); !written)
+    return tl::unexpected(output.fail_at(written.error()));
+  return {};
+}
+
 /// What is written besides what is printed.
 OrExit<void> write_files(const plan::Plan& plan, const OutputSettings& how, Output& output) {
   if (how.report_file) {
@@ -124,11 +132,14 @@ OrExit<void> write_files(const plan::Plan& plan, const OutputSettings& how, Outp
       return tl::unexpected(output.fail_at(written.error()));
     output.note(fmt::format("The plan has been written to file '{}'\n", *how.plan_file));
   }
-  if (how.metrics_file) {
-    if (const auto written = report::write_plan_metrics(plan, *how.metrics_file); !written)
-      return tl::unexpected(output.fail_at(written.error()));
-  }
-  return {};
+  if (!how.metrics_file) return {};
+
+  report::Metrics metrics;
+  report::add_plan(plan, metrics);
+  // Each node group can have its own file.
+  if (const Value* group = plan.cluster.find("group"))
+    metrics.label_all({{"group", report::value_text(*group)}});
+  return write_metrics(std::move(metrics), *how.metrics_file, output);
 }
 
 ballast::cli::ExitPolicy exit_policy_of(const OutputSettings& how) {
@@ -183,8 +194,10 @@ OrExit<void> deliver_document(const report::Document& document,
                               const std::function<report::DocumentPage()>& page,
                               const OutputSettings& how, Output& output) {
   if (how.metrics_file) {
-    if (const auto written = report::write_document_metrics(document, *how.metrics_file); !written)
-      return tl::unexpected(output.fail_at(written.error()));
+    report::Metrics metrics;
+    report::add_document(document, metrics);
+    if (auto written = write_metrics(std::move(metrics), *how.metrics_file, output); !written)
+      return written;
   }
   if (!how.wants_page()) {
     if (how.is_json()) output.document(report::document_to_json(document));

@@ -8,6 +8,8 @@
 #include <map>
 #include <unordered_set>
 
+#include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/input.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
@@ -226,6 +228,12 @@ void warn_of_empty_file(Snapshot& snapshot, std::string_view option, const std::
   snapshot.input_warnings.push_back({"EMPTY_INPUT", std::move(text)});
 }
 
+/// A text snapshot does not have the cluster's name, but every source has its master node.
+std::string name_of_master(const Cluster& cluster) {
+  if (const Node* master = find_by(cluster.nodes, true, &Node::is_master)) return master->name;
+  return cluster.nodes.empty() ? "" : std::ranges::min(mapped(cluster.nodes, &Node::name));
+}
+
 }  // namespace
 
 OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcomers newcomers) {
@@ -236,6 +244,7 @@ OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcome
   if (!utilisation) return tl::unexpected(utilisation.error());
   auto snapshot = read_source(settings, output);
   if (!snapshot) return tl::unexpected(snapshot.error());
+  output.set_cluster(name_of_master(snapshot->cluster));
   if (const auto stored = apply_storage_file(*snapshot, settings, false, output); !stored)
     return tl::unexpected(output.fail_at(stored.error()));
   count_request_instances(*snapshot, settings, output);

@@ -157,12 +157,12 @@ void write_error_metric(const std::string& file, report::Labels cluster) {
   static_cast<void>(replace_metrics(file, MetricSet::Health, metrics));
 }
 
-report::Metrics health_metrics(const HealthReport& health) {
+report::Metrics health_metrics(const HealthReport& health, const report::Labels& cluster) {
   report::Metrics metrics;
-  const report::Labels cluster{{"namespace", health.name_space}, {"cluster", health.name}};
   add_health_metric(cluster, std::string(report::health_word(health.verdict().health())), metrics);
   add_cluster_metrics(cluster, health.document, health.verdict().needs_attention(), metrics);
   report::add_document(health.document, metrics);
+  metrics.label_all(cluster);
   return metrics;
 }
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/cli/metrics_file.hpp"
 
+#include <filesystem>
 #include <optional>
 #include <string_view>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/strings.hpp"
 #include "core/file.hpp"
@@ -35,6 +37,12 @@ std::string stored_metrics(const std::string& file, MetricSet set) {
 }
 
 }  // namespace
+
+report::Labels cluster_labels(std::string name_space, std::string name, const std::string& file) {
+  // A text with a space is only a description.
+  if (name.empty() || contains(name, ' ')) name = std::filesystem::path(file).stem().string();
+  return {{"namespace", std::move(name_space)}, {"cluster", std::move(name)}};
+}
 
 Status replace_metrics(const std::string& file, MetricSet set, const report::Metrics& metrics) {
   return write_file(file, set == MetricSet::Plan

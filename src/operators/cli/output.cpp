@@ -103,10 +103,19 @@ OwnForms forms_of(const engine::PlanDetails& details, plan::System system, bool 
 }
 
 Status write_response_metrics(const std::string& file, const engine::Response& response) {
-  if (response.health)
-    return replace_metrics(file, MetricSet::Health, health_metrics(*response.health));
+  if (const auto& health = response.health) {
+    const report::Labels cluster = cluster_labels(health->name_space, health->name, file);
+    return replace_metrics(file, MetricSet::Health, health_metrics(*health, cluster));
+  }
+
+  const plan::Plan& plan = response.plan.value();
+  const auto text_of_cluster = [&](std::string_view key) {
+    const Value* value = plan.cluster.find(key);
+    return value != nullptr && value->is_string() ? *value->get<std::string>() : "";
+  };
   report::Metrics metrics;
-  report::add_plan(response.plan.value(), metrics);
+  report::add_plan(plan, metrics);
+  metrics.label_all(cluster_labels(text_of_cluster("namespace"), text_of_cluster("name"), file));
   return replace_metrics(file, MetricSet::Plan, metrics);
 }
 

@@ -30,6 +30,7 @@
 #include "core/portable.hpp"
 #include "core/terminal_layout.hpp"
 #include "operators/cli/health.hpp"
+#include "operators/cli/metrics_file.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -151,8 +152,9 @@ class Run {
     const Answer answer = planner_.answer(word, streams_);
     if (answer) return *answer;
     if (is_health_command(word)) {
-      write_error_metric(settings_.files.metrics,
-                         {{"namespace", settings_.name_space}, {"cluster", settings_.name}});
+      write_error_metric(
+          settings_.files.metrics,
+          cluster_labels(settings_.name_space, settings_.name, settings_.files.metrics));
     }
     return report_errors(planner_.program, settings_, answer.error(), streams_);
   }

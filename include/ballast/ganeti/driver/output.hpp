@@ -66,6 +66,9 @@ class Output {
   [[nodiscard]] bool json() const { return format_ == ballast::cli::PlanFormat::Json; }
   [[nodiscard]] const std::string& role() const { return role_; }
   [[nodiscard]] const std::string& program() const { return program_; }
+  /// The name of the loaded cluster in the metrics.
+  [[nodiscard]] const std::string& cluster() const { return cluster_; }
+  void set_cluster(std::string name) { cluster_ = std::move(name); }
 
  private:
   ballast::cli::Streams& streams_;
@@ -73,6 +76,7 @@ class Output {
   std::string program_;
   ballast::cli::PlanFormat format_;
   int usage_status_;
+  std::string cluster_;
 };
 
 /// The likely reason why a file cannot be opened; empty if the system's message says it all.
