@@ -61,7 +61,7 @@ void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& p
                                      visible(plan.route->command)));
   for (const plan::Warning& warning : plan.warnings) {
     // Every format has already printed this one.
-    if (warning.code == "W-UNUSED-INPUT") continue;
+    if (warning.code == engine::kUnusedInput) continue;
     if (warning.severity == plan::Severity::Note && !is_verbose) continue;
     if (warning.severity != plan::Severity::Danger && only_dangers) continue;
     streams.err(fmt::format("{}: {}: {}: {}\n", tool, to_string(warning.severity), warning.code,

@@ -106,13 +106,12 @@ Answer with_unused_inputs(const InputSet& inputs, std::string_view usage_code, R
     }));
   }
 
-  constexpr const char* kCode = "W-UNUSED-INPUT";
   for (const std::string& text : unused_warnings(inputs)) {
     response.file_warnings.push_back(text);
     if (response.plan)
-      response.plan->warnings.push_back({kCode, plan::Severity::Warning, text, {}, {}});
+      response.plan->warnings.push_back({kUnusedInput, plan::Severity::Warning, text, {}, {}});
     if (response.health)
-      response.health->document.findings.push_back({Severity::Warning, kCode, text});
+      response.health->document.findings.push_back({Severity::Warning, kUnusedInput, text});
   }
   return response;
 }

@@ -80,6 +80,7 @@ using Question = std::variant<Edit, Goal, Undo, Drain, Roll, JoinPool, Health>;
 enum class Premise : std::uint8_t { Nothing, WhatIsDenied, WholeCluster };
 inline constexpr const char* kPremise = "A-HEALTHY";
 inline constexpr const char* kNoDryRun = "A-NO-DRY-RUN";
+inline constexpr const char* kUnusedInput = "W-UNUSED-INPUT";
 
 /// What a comparison of two revisions knows, and the inputs do not show.
 struct Comparison {

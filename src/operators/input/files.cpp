@@ -645,6 +645,9 @@ void InputReader::add_ignored_exports(const InputFiles& files, InputSet& inputs)
 }
 
 Result<InputSet> InputReader::read(const InputFiles& given) {
+  // from_arguments() gives each argument to its option, and then calls this function.
+  if (!given.arguments.empty()) return from_arguments(given);
+
   InputFiles files = given;
   std::vector<Error> unused;
   if (files.is_fdb) {
@@ -659,9 +662,8 @@ Result<InputSet> InputReader::read(const InputFiles& given) {
     }
   }
 
-  auto inputs = files.arguments.empty() ? from_options(files) : from_arguments(files);
+  auto inputs = from_options(files);
   if (!inputs) return inputs;
-  // from_arguments() calls this function again, with the same options.
   for (Error& error : unused) append_once(inputs->unused, std::move(error));
   add_ignored_edits(inputs->desired, inputs->unused);
   add_ignored_exports(files, *inputs);

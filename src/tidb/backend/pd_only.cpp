@@ -9,11 +9,13 @@
 
 #include <algorithm>
 #include <memory>
+#include <set>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "core/notations.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/load.hpp"
@@ -100,9 +102,12 @@ void assume_the_rest(Live& live) {
 tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(const operators::InputSet& inputs,
                                                                 const LoadRequest& request) {
   std::vector<std::string> outages;
+  std::set<std::string> causes;
   const auto responses = filtered(inputs.responses, [&](const operators::Source& source) {
     const std::string cause(pd_outage(source));
-    if (!cause.empty()) append_once(outages, cause);
+    // The file may be an old one in a directory, which the user has not named.
+    if (!cause.empty() && causes.insert(cause).second)
+      outages.push_back(fmt::format("{} (see {})", cause, visible(source.name())));
     return cause.empty();
   });
 
