@@ -15,6 +15,7 @@
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "cli/configuration.hpp"
@@ -207,6 +208,90 @@ Status check_syntax(const Usage& usage, const Scan& scan) {
   return {};
 }
 
+/// The format that the name of a file promises; empty if it promises none.
+std::string_view format_by_ending(std::string_view file) {
+  using Ending = std::pair<std::string_view, std::string_view>;
+  constexpr auto kEndings = std::to_array<Ending>({{".csv", "csv"},
+                                                   {".htm", "html"},
+                                                   {".html", "html"},
+                                                   {".json", "json"},
+                                                   {".markdown", "markdown"},
+                                                   {".md", "markdown"},
+                                                   {".pdf", "pdf"},
+                                                   {".sh", "shell"},
+                                                   {".txt", "text"},
+                                                   {".yaml", "yaml"},
+                                                   {".yml", "yaml"}});
+  const std::string name = lower_case(file);
+  const Ending* found =
+      find_where(kEndings, [&](const Ending& one) { return name.ends_with(one.first); });
+  return found == nullptr ? "" : found->second;
+}
+
+/// Empty unless a valid value is unlikely to do what the user meant. `has_format` says whether the
+/// format of the output was chosen.
+std::string doubt_about(const Found& found, bool has_format) {
+  const std::string& name = found.option->name;
+  const std::string value = visible(found.value.value_or(""));
+  const std::string_view promised = format_by_ending(value);
+  const std::string other_format =
+      contains(kFormatWords, promised) ? fmt::format("; for {0}, use --format {0}", promised) : "";
+
+  // In kubectl, --output takes a format.
+  if (name == "output" && (contains(kFormatWords, value) || value == "yaml"))
+    return fmt::format("--output writes a file named {}; use --format to choose a format", value);
+  if (name == "output" && !has_format && !other_format.empty() && promised != "text")
+    return fmt::format("--output writes text to {}{}", value, other_format);
+  if (name == "report" && !promised.empty() && promised != "html")
+    return fmt::format("--report writes HTML to {}{}", value, other_format);
+  if (name == "save-plan" && !promised.empty() && promised != "json")
+    return fmt::format("--save-plan writes JSON to {}{}", value, other_format);
+  if (name == "metrics" && !promised.empty() && promised != "text")
+    return fmt::format("the node exporter does not read {}; name the file NAME.prom", value);
+  if (contains(split("class condition node zone", ' '), name) && contains(value, ','))
+    return fmt::format("--{} takes one name; repeat it for each name", name);
+  if (const std::size_t plus = value.rfind("=+");
+      name == "set" && plus != std::string::npos && parse_number<int>(value.substr(plus + 2)))
+    return fmt::format("--set {} sets the value {}; it does not add to the current one", value,
+                       value.substr(plus + 2));
+  return "";
+}
+
+/// `inherited` has the options that a default has set.
+std::vector<std::string> value_warnings(const Usage& usage, const Scan& scan,
+                                        const std::vector<std::string>& inherited) {
+  const auto is_set = [&](std::string_view name) {
+    return contains(inherited, name) ||
+           contains(scan.found, name, [](const Found& found) { return found.option->name; });
+  };
+  // These commands have only one format, which is not text.
+  const bool has_format = usage.tool == "hail" || contains(scan.arguments, "after") ||
+                          contains(scan.arguments, "convert") ||
+                          std::ranges::any_of(split("format html json machine-readable markdown "
+                                                    "shell text",
+                                                    ' '),
+                                              is_set);
+  std::vector<std::string> warnings;
+  for (const Found& found : scan.found) {
+    if (const std::string doubt = doubt_about(found, has_format); !doubt.empty())
+      warnings.push_back("warning: " + doubt);
+  }
+  return warnings;
+}
+
+Error misplaced_option(const Usage& usage, const Option& option, std::string_view command) {
+  std::string advice = fmt::format("omit it, or see {} {} -h", usage.tool, command);
+  if (command == "groups" && contains(option.commands, "drain"))
+    advice = "groups lists all process groups, so filter its lines with grep";
+  if (command == "plan" && contains(option.commands, "drain"))
+    advice = fmt::format("run {} drain instead", usage.tool);
+  if (option.name == "summary") advice = fmt::format("{} needs no such option", command);
+  return {fmt::format("{}: --{} belongs to {} {}; {}\n", usage.tool, option.name, usage.tool,
+                      fmt::join(option.commands, ", "), advice),
+          {},
+          Fault::Usage};
+}
+
 Result<ParsedLine> apply_scan(const Usage& usage, const std::vector<Option>& table, Scan scan,
                               std::vector<std::string>& inherited) {
   if (Status valid = check_syntax(usage, scan); !valid) return fail(valid.error());
@@ -218,19 +303,12 @@ Result<ParsedLine> apply_scan(const Usage& usage, const std::vector<Option>& tab
     notes = misspelt_variables(table);
     append_all(notes, scan.notes);
     for (const Found& found : scan.found) {
-      // In kubectl, --output takes a format.
-      if (const std::string file = found.value.value_or("");
-          found.option->name == "output" && (contains(kFormatWords, file) || file == "yaml"))
-        notes.push_back(fmt::format(
-            "warning: --output writes a file named {}; use --format to choose a format", file));
-      if (belongs_to(*found.option, command)) continue;
-      return fail(Error{fmt::format("{}: --{} belongs to {} {}\n", usage.tool, found.option->name,
-                                    usage.tool, fmt::join(found.option->commands, " and ")),
-                        {},
-                        Fault::Usage});
+      if (!belongs_to(*found.option, command))
+        return fail(misplaced_option(usage, *found.option, command));
     }
     if (const Status applied = apply_site(usage, table, scan, command, notes, inherited); !applied)
       return fail(applied.error());
+    append_all(notes, value_warnings(usage, scan, inherited));
   }
   for (const Found& found : scan.found) {
     if (const Status applied = apply_value(usage, found); !applied) return fail(applied.error());
@@ -419,20 +497,47 @@ std::string description_lines(const Usage& usage, std::string_view command) {
   return text;
 }
 
+/// The footer without the examples of other subcommands. An example is a comment and the indented
+/// lines below it.
+std::vector<std::string> footer_lines(const Usage& usage, std::string_view command) {
+  const auto is_comment = [](const std::string& line) { return line.starts_with("  #"); };
+  const auto is_command = [&](const std::string& line) {
+    return line.starts_with(' ') && !is_comment(line);
+  };
+  const auto runs_command = [&](const std::string& line) {
+    return line.find(fmt::format("{} {}", usage.tool, command)) != std::string::npos;
+  };
+
+  std::vector<std::string> lines;
+  for (auto line = usage.footer.begin(); line != usage.footer.end();) {
+    const auto end = std::find_if_not(line + 1, usage.footer.end(), is_command);
+    if (command.empty() || !is_comment(*line) || std::any_of(line, end, runs_command))
+      lines.insert(lines.end(), line, end);
+    line = end;
+  }
+  if (!lines.empty() && lines.back() == "Examples:") lines.pop_back();
+  while (!lines.empty() && lines.back().empty()) lines.pop_back();
+  return lines;
+}
+
 /// The whole help, with `option_lines` between its head and its footer.
 std::string help_around(const std::string& option_lines, const Usage& usage,
                         std::string_view command) {
   const std::string version = version_text(usage.tool);
   std::string text = version.substr(0, version.find('\n') + 1);
-  const std::string synopsis = !command.empty()
-                                   ? fmt::format("{} {} [OPTION...]", usage.tool, command)
-                               : usage.synopsis.empty() ? usage.tool + " [OPTION...]"
-                                                        : usage.synopsis;
+  std::string synopsis = usage.synopsis.empty() ? usage.tool + " [OPTION...]" : usage.synopsis;
+  if (!command.empty()) {
+    constexpr std::string_view kPlaceholder = "SUBCOMMAND";
+    const std::size_t at = synopsis.find(kPlaceholder);
+    synopsis = fmt::format(
+        "{} {}{}", usage.tool, command,
+        at == std::string::npos ? " [OPTION...]" : synopsis.substr(at + kPlaceholder.size()));
+  }
   text += wrapped_lines("Usage: ", synopsis, 9) + description_lines(usage, command);
   text += option_lines;
   if (!usage.footer.empty()) text += '\n';
   // Indented lines are examples, which must stay on one line to be pasted.
-  for (const std::string& line : usage.footer)
+  for (const std::string& line : footer_lines(usage, command))
     text += line.starts_with(' ') ? line + "\n" : wrapped_lines("", line, 0);
   return text;
 }
@@ -457,13 +562,17 @@ std::string requested_help(const Usage& usage, const std::vector<Option>& option
   std::erase_if(table,
                 [&](const Option& one) { return !one.is_common || !is_listed(one, command); });
   if (table.empty() || contains(words, "--help")) return help_text(usage, options, command);
+  // The options of single subcommands are left to their own help.
+  const bool is_overview = command.empty() && !usage.commands.empty();
+  if (is_overview) std::erase_if(table, [](const Option& one) { return !one.commands.empty(); });
   // Headings would take a third of the lines, so only their order remains.
   std::ranges::stable_sort(table, {}, [](const Option& option) {
     return std::ranges::find(kHeadingOrder, option.group) - kHeadingOrder.begin();
   });
   std::string lines = "\nCommon options:\n";
   for (const Option& option : table) lines += option_entry(option, command);
-  lines += help_entry("    --help", "print all options");
+  lines += help_entry("    --help", is_overview ? "print all options; SUBCOMMAND -h prints its own"
+                                                : "print all options");
   return help_around(lines, usage, command);
 }
 

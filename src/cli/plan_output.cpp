@@ -131,15 +131,15 @@ std::vector<Option> plan_output_options(PlanOutput& output) {
   // clang-format off
   return subcommand_options({
       {formats.front(), "all", common(kPlanOutputHeading), InPlan::No},
-      {formats.back(), "all", kPlanOutputHeading, InPlan::No},
+      {formats.back(), "all", common(kPlanOutputHeading), InPlan::No},
       format_row("text", "show check resume undo diff (all)"),
       format_row("shell", "show resume undo (all)"),
       format_row("markdown", "show check resume undo diff (all)"),
       format_row("html", "show check resume undo diff (all)"),
-      {summary_option(output.summary), "show check resume undo (all)", kPlanOutputHeading, InPlan::No},
+      {summary_option(output.summary), "show check resume undo (all)", common(kPlanOutputHeading), InPlan::No},
       {"v,verbose", "show resume undo diff (all)", common(kPlanOutputHeading), InPlan::No, field::flag(output.verbose).as_list(ListKind::Repeated),
        "print every step with its reason and commands, or every difference"},
-      {"output", "all", common(kPlanOutputHeading), InPlan::No,
+      {"output", "all", kPlanOutputHeading, InPlan::No,
        field::custom("FILE", "file", [&output](OptionValue file) { output.file = file.value_or(""); return Status(); }),
        "write to FILE instead of standard output"},
       {"rate", "show resume undo (all)", kPlanOutputHeading, InPlan::No, rate,
@@ -148,7 +148,7 @@ std::vector<Option> plan_output_options(PlanOutput& output) {
        "in estimates, N transfers run at a time (default: as planned, or 1)"},
       {"detailed-exit-code", "all", kPlanOutputHeading, InPlan::No, field::flag(output.detailed_exit_code),
        "exit with 2 if there is something to do, 3 if the plan is blocked, and 1 on a usage error"},
-      {fail_on_option(output.fail_on), "show check resume undo", kPlanOutputHeading, InPlan::No},
+      {fail_on_option(output.fail_on), "show check resume undo", common(kPlanOutputHeading), InPlan::No},
   });
   // clang-format on
 }
@@ -190,9 +190,9 @@ OptionTable plan_file_rows(PlanFiles& files, const std::string& planning,
   return {
       TableRow{"save-plan", planning + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::text(files.plan, "FILE", "file"),
        "also save the plan as JSON in FILE"}.for_one_cluster(),
-      TableRow{"metrics", gated + " (all) kubectl", kPlanOutputHeading, InPlan::No, field::text(files.metrics, "FILE", "file"),
+      TableRow{"metrics", gated + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::text(files.metrics, "FILE", "file"),
        "write Prometheus metrics to FILE"}.for_one_cluster(),
-      {"quiet-if-nothing", gated + " (all) kubectl", kPlanOutputHeading, InPlan::No, field::flag(files.quiet_if_nothing),
+      {"quiet-if-nothing", gated + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::flag(files.quiet_if_nothing),
        "print nothing if there is nothing to do"},
   };
   // clang-format on

@@ -10,6 +10,7 @@
 #include <array>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <utility>
 
@@ -63,7 +64,7 @@ std::string option_lines(const std::vector<const Option*>& options) {
   return text;
 }
 
-/// Options that users know from kubectl, Helm, Terraform and the gnt commands.
+/// Options that users know from kubectl, Helm, Terraform, the gnt commands and the other tools.
 struct BorrowedOption {
   std::string_view spellings;
   std::string_view needs;  ///< the hint is for the tools that have all of these options
@@ -73,18 +74,47 @@ struct BorrowedOption {
 constexpr std::string_view kFileSpellings = "-f -i --file --filename --input";
 constexpr std::string_view kDryRunSpellings = "--dry-run --dryrun --noop";
 constexpr std::string_view kApplySpellings = "--apply --auto-approve --execute --yes";
+constexpr std::string_view kInputsHint =
+    "give the running cluster's files or directory as arguments, and a new manifest with -f";
 
 // The first row that applies wins.
 constexpr auto kBorrowedOptions = std::to_array<BorrowedOption>({
     {"-o", "format output", "use --format, as in --format json, or --output to write a file"},
     {"-j", "json", "use --json"},
-    {kFileSpellings, "current text-data",
-     "give the plan as an argument, a Ganeti snapshot with -t, and a database with --current"},
+    {kFileSpellings, "current text-data", "give the plan and the snapshot as arguments"},
     {kFileSpellings, "always-answer", "give the request as an argument, and a snapshot with -t"},
     {kFileSpellings, "text-data", "use -t FILE to read a snapshot"},
-    {kFileSpellings, "current", "give files with --current and --desired"},
-    {"--values", "desired", "give files with --current and --desired"},
-    {"--context --kubeconfig", "current", "use kubectl ballast to read a live cluster"},
+    {kFileSpellings, "current", kInputsHint},
+    {"-t --dir --directory --snapshot --text-data --values", "current", kInputsHint},
+    {"--current --from --snapshot", "text-data", "use -t FILE to read a snapshot"},
+    {"--current --desired --kube --pd --status", "filename",
+     "the plugin reads the cluster itself; give a new manifest with -f, or files to hfdb or htidb"},
+    {"-A --all-namespaces --context --kubeconfig", "current",
+     "use kubectl ballast to read a live cluster"},
+    {"--crash --down --failure --lose --node --simulate", "what-if",
+     "use --what-if node=NAME to simulate the loss of a node"},
+    {"--drain --evacuate --host --node --nodes", "evac-mode", "use -O NODE -E to drain a node"},
+    {"--nodes", "print-nodes", "use -p to list the nodes"},
+    {"--limit --max-migrations --max-moves --moves --steps", "max-length",
+     "use -l N to stop after N steps"},
+    {"--cpu --cpus --mem --memory --ram --size --vcpus", "standard-alloc",
+     "use --standard-alloc=DISK,MEMORY,VCPUS, as in --standard-alloc=100g,8g,2"},
+    {"-l --node --nodes --selector", "node-tags",
+     "use --node-tags=TAG or -G GROUP to select nodes"},
+    {"--max-nodes --max-unavailable", "node-tags",
+     "the groups have no size limit, but any part of a group can reboot alone"},
+    {"--batch-size --concurrency --max-unavailable", "max-nodes", "use roll --max-nodes N"},
+    {"-O --drain --host --hosts --nodes --offline", "node", "use drain --node NAME"},
+    {"-p --edit --image --patch --replicas --scale --set-json --set-string --upgrade", "set",
+     "use --set PATH=VALUE, as in --set version=VERSION, or give a patch with -f"},
+    {"--and --next", "then", "use --then to start the next stage"},
+    {"-w --follow --watch", "", "each run reads one snapshot; repeat it with watch(1)"},
+    {"--prometheus --textfile", "metrics", "use --metrics FILE"},
+    {"--html", "report", "use --report FILE.html"},
+    {"--html --markdown --md --script --shell --yaml", "format",
+     "use --format with json, shell, markdown or html"},
+    {"-q --cron --quiet --silent", "quiet-if-nothing", "use --quiet-if-nothing"},
+    {"--brief --short", "summary", "use --summary"},
     {kDryRunSpellings, "exec", "every run without -X is a dry run, so omit this option"},
     {kDryRunSpellings, "", "every run is a dry run, so omit this option"},
     {kApplySpellings, "exec", "use -X to execute the plan"},
@@ -92,21 +122,67 @@ constexpr auto kBorrowedOptions = std::to_array<BorrowedOption>({
     {"--no-color --no-colour", "", "set NO_COLOR=1 in the environment"},
 });
 
-/// `spelling` is an unknown option with its dashes and without its value.
-void suggest_for(std::string_view spelling, const std::vector<Option>& table, Scan& scan) {
-  std::vector<std::string_view> known(table.size());
-  std::ranges::transform(table, known.begin(), &Option::name);
-  const auto is_known = [&](std::string_view name) { return contains(known, name); };
-  for (const BorrowedOption& row : kBorrowedOptions) {
-    if (contains(split(row.spellings, ' '), spelling) &&
-        std::ranges::all_of(split(row.needs, ' '), is_known))
-      return append_once(scan.suggestions, fmt::format("{}{}", kHint, row.hint));
-  }
+/// A user of kubectl may type --all for "all objects".
+constexpr auto kLiftSafeguards =
+    std::to_array<std::string_view>({"allow-unsafe", "assume-healthy", "ignore-soft-errors"});
 
-  if (!spelling.starts_with("--")) return;
-  if (const auto meant = nearest(spelling.substr(2), known))
-    scan.suggestions.push_back(fmt::format("{} `--{}'?", kSuggestion, *meant));
+/// The options whose names or descriptions have the most words of an unknown long name.
+std::vector<std::string> related_options(std::string_view name, const std::vector<Option>& table) {
+  const auto score = [&](const Option& option) {
+    constexpr std::size_t kShortestWord = 3;
+    int points = 0;
+    for (std::string_view word : split(name, '-')) {
+      if (word.ends_with('s')) word.remove_suffix(1);
+      if (word.size() < kShortestWord) continue;
+      if (option.name.find(word) != std::string::npos) points += 4;
+      if (option.help.find(fmt::format(" {}", word)) != std::string::npos) points += 2;
+    }
+    return points > 0 && option.is_common ? points + 1 : points;
+  };
+  std::vector<Option> related = filtered(table, [&](const Option& option) {
+    return !option.name.empty() && !contains(kLiftSafeguards, option.name) && score(option) > 0;
+  });
+  std::ranges::stable_sort(related, std::greater(), score);
+  related.resize(std::min<std::size_t>(related.size(), 3));
+  return mapped(related, [](const Option& option) { return long_cell(option); });
 }
+
+void suggest_for(std::string_view spelling, const std::vector<Option>& table, Scan& scan) {
+  if (std::string line = option_suggestion(spelling, table); !line.empty())
+    append_once(scan.suggestions, std::move(line));
+}
+
+/// Subcommands that users know from other programs.
+struct BorrowedCommand {
+  std::string_view words;
+  std::string_view needs;    ///< the advice is for the tools that have this subcommand
+  std::string_view purpose;  ///< completes "to ..., run"
+  std::string_view command;
+};
+
+// The first row that applies wins.
+constexpr auto kBorrowedCommands = std::to_array<BorrowedCommand>({
+    {"exclude remove replace", "groups", "replace a process group",
+     "plan DIR --set 'processGroupsToRemove=[ID]'"},
+    {"list ls pods processes show", "groups", "list the process groups", "groups DIR"},
+    {"groups list ls members pods sets stores", "convert", "list the pods and stores", "show DIR"},
+    {"compare diff", "convert", "compare two manifests", "plan OLD -f NEW"},
+    {"compare diff", "groups", "compare two manifests", "plan OLD -f NEW"},
+    {"apply compare diff preview validate", "plan", "preview a manifest", "plan with -f FILE"},
+    {"change edit expand migrate patch remove replace resize scale set update upgrade", "plan",
+     "plan an edit", "plan with --set PATH=VALUE"},
+    {"analyze check describe doctor get health info list show", "status", "check the health",
+     "status"},
+    {"cordon evacuate evict maintenance", "drain", "drain a node", "drain with --node NAME"},
+    {"reboot restart rollout", "roll", "reboot all nodes in waves", "roll"},
+    {"apply exec execute run script", "resume", "write the plan's script", "show --format shell"},
+    {"status validate verify", "resume", "check a plan", "check"},
+    {"revert rollback", "resume", "revert a plan", "undo"},
+    {"continue", "resume", "list the remaining steps", "resume"},
+    {"cat convert print render view", "resume", "print a plan", "show"},
+    {"next simulate state", "resume", "get the state after a plan", "after"},
+    {"compare", "resume", "compare two plans or snapshots", "diff"},
+});
 
 class Scanner {
  public:
@@ -233,6 +309,32 @@ Option config_option() {
 
 }  // namespace
 
+std::string option_suggestion(std::string_view spelling, const std::vector<Option>& table) {
+  std::vector<std::string_view> known(table.size());
+  std::ranges::transform(table, known.begin(), &Option::name);
+  const auto is_known = [&](std::string_view name) { return contains(known, name); };
+  for (const BorrowedOption& row : kBorrowedOptions) {
+    if (contains(split(row.spellings, ' '), spelling) &&
+        std::ranges::all_of(split(row.needs, ' '), is_known))
+      return fmt::format("{}{}", kHint, row.hint);
+  }
+
+  if (!spelling.starts_with("--")) return "";
+  if (const auto meant = nearest(spelling.substr(2), known))
+    return fmt::format("{} `--{}'?", kSuggestion, *meant);
+  const std::vector<std::string> related = related_options(spelling.substr(2), table);
+  return related.empty() ? "" : fmt::format("{}see {}", kHint, fmt::join(related, " or "));
+}
+
+std::string command_advice(std::string_view word, std::span<const std::string_view> commands,
+                           std::string_view tool) {
+  for (const BorrowedCommand& row : kBorrowedCommands) {
+    if (contains(split(row.words, ' '), word) && contains(commands, row.needs))
+      return fmt::format("; to {}, run {} {}", row.purpose, tool, row.command);
+  }
+  return did_you_mean(word, commands);
+}
+
 std::vector<Option> complete_table(const std::vector<Option>& options) {
   const bool has_reference = std::ranges::any_of(options, &Option::is_reference);
   const auto generic = [&](char letter, const char* name, const char* help) {
@@ -271,10 +373,6 @@ bool belongs_to(const Option& option, std::string_view command) {
 }
 
 namespace {
-
-/// A user of kubectl may type --all for "all objects".
-constexpr auto kLiftSafeguards =
-    std::to_array<std::string_view>({"allow-unsafe", "assume-healthy", "ignore-soft-errors"});
 
 bool is_option(const std::string& word) { return word.size() > 1 && word.front() == '-'; }
 

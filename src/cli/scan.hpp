@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -41,6 +42,14 @@ struct Scan {
 };
 
 Scan scan_words(const std::vector<Option>& table, const std::vector<std::string>& words);
+
+/// What to write instead of an unknown option, as a line of Scan::suggestions; empty if nothing is
+/// near. `spelling` has its dashes, but no value.
+std::string option_suggestion(std::string_view spelling, const std::vector<Option>& table);
+
+/// "; " and what to run instead of an unknown subcommand; empty if nothing is near.
+std::string command_advice(std::string_view word, std::span<const std::string_view> commands,
+                           std::string_view tool);
 
 /// Whether the subcommand takes the option. An empty `command` takes all of them.
 bool belongs_to(const Option& option, std::string_view command);

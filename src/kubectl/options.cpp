@@ -18,6 +18,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/report/formats.hpp"
+#include "cli/scan.hpp"
 #include "core/strings.hpp"
 #include "kubectl/gate/acceptance.hpp"
 #include "operators/cli/planner.hpp"
@@ -35,27 +36,36 @@ std::string help_text(const CLI::App& app, bool lists_all);
 
 namespace {
 
-constexpr const char* kExamples = R"(Examples:
-  # What will the operator do when this file is applied?
+constexpr const char* kPlanExamples =
+    R"(  # What will the operator do when these manifests are applied?
   kubectl ballast plan -f cluster.yaml
-
-  # Try an edit without a file
-  kubectl ballast plan shop -n db --set tikv.replicas=5
-
-  # Plan every cluster of a Helm chart
   helm template shop ./chart | kubectl ballast plan -f -
-
+  # Try an edit, or two stages; [NAME] or [INDEX] selects a list item
+  kubectl ballast plan shop -n db --set 'tidb.env[GOGC].value=200'
+  kubectl ballast plan shop --set version=v8.5.6 --then --set tikv.replicas=5
+  # Check the health as it will be after a plan
+  kubectl ballast plan shop --set tikv.replicas=5 --save DIR --json > plan.json
+  hplan after DIR plan.json | htidb status -
   # Gate a pull request without cluster access
   kubectl ballast plan --offline --base origin/main --fail-on danger
+)";
 
-  # Check the health of all clusters; plan a drain, or the upgrade of all nodes
+constexpr const char* kOtherExamples =
+    R"(  # Check the health of all clusters; from cron, print only problems
   kubectl ballast status -A
+  kubectl ballast status -A --quiet-if-nothing --metrics databases.prom
+  # Plan a drain, or the upgrade of all nodes
   kubectl ballast drain --node worker-7
   kubectl ballast roll -A
+)";
 
-Arguments after -- go to hfdb or htidb unchanged. Nothing is written to the cluster.
-Exit status: 0 done, 1 error, 2 wrong usage, 3 blocked. With --detailed-exit-code, 2 means that )"
-                                  "the plan has steps.";
+std::string footer_with(std::string_view examples) {
+  return fmt::format(
+      "Examples:\n{}\nArguments after -- go to hfdb or htidb unchanged. Nothing is written to the "
+      "cluster.\nExit status: 0 done, 1 error, 2 wrong usage, 3 blocked. With "
+      "--detailed-exit-code, 2 means that the plan has steps.",
+      examples);
+}
 
 /// Calls `take` for each use of the option. A flag has no `value_name`.
 CLI::Option* on_each_use(CLI::App& app, const std::string& name, const std::string& value_name,
@@ -185,7 +195,7 @@ void add_cluster_options(CLI::App& app, Options& options) {
                  "The cluster, as NAME or KIND/NAME (default: all clusters)")
       ->type_name("");
   app.option_defaults()->group("Options");
-  app.add_option("--save", options.save, "Keep what was read, for hfdb or htidb --current DIR")
+  app.add_option("--save", options.save, "Keep what was read, as a directory for hfdb or htidb")
       ->type_name("DIR");
   app.add_flag("--no-exec", options.no_exec, "Do not run fdbcli or pd-ctl in a pod");
   app.add_flag("--no-nodes", options.no_nodes,
@@ -292,7 +302,6 @@ void add_plan_options(CLI::App& app, PlannerBindings& bindings) {
   app.add_option("--previous", options.previous,
                  "The base revision: a manifest, a directory, a kustomization or -; repeatable")
       ->type_name("FILE")
-      ->group(kCommonGroup)
       ->allow_extra_args(false);
   app.add_option("--base", options.base,
                  "Find the databases of this git checkout, and compare them with this revision")
@@ -330,7 +339,7 @@ void add_plan_options(CLI::App& app, PlannerBindings& bindings) {
 
 void declare_commands(CLI::App& app, PlannerBindings& bindings) {
   Options& options = bindings.options;
-  app.footer(kExamples);
+  app.footer(footer_with(std::string(kPlanExamples) + kOtherExamples));
   app.option_defaults()->group("Options");
   app.set_help_flag("-h,--help", "Print the common options (-h) or all options (--help)");
   app.set_version_flag("-V,--version", cli::version_text(kTool), "Print the version");
@@ -365,6 +374,7 @@ void declare_commands(CLI::App& app, PlannerBindings& bindings) {
   for (CLI::App* command : {plan, status, analyze, drain, roll}) {
     // The inherited help flag is in CLI11's default group, whose name depends on its release.
     command->get_help_ptr()->group(kCommonGroup);
+    command->footer(footer_with(command == plan ? kPlanExamples : kOtherExamples));
     add_cluster_options(*command, options);
     add_output_options(*command, bindings, command != status && command != analyze);
     add_planner_options(*command, bindings);
@@ -450,6 +460,32 @@ void record_command(const CLI::App& command, const std::vector<std::string>& wor
   if (!planners.empty()) options.repeated += " --" + planners;
 }
 
+/// "; " and what may have been meant by the first word that CLI11 did not expect. It may be empty.
+std::string advice_on_extras(const CLI::App& app) {
+  const std::vector<std::string> extras = app.remaining(true);
+  if (extras.empty()) return "";
+  const std::string& word = extras.front();
+  if (app.get_subcommands().empty()) {
+    constexpr auto kCommands =
+        std::to_array<std::string_view>({"plan", "status", "analyze", "drain", "roll"});
+    return cli::command_advice(word, kCommands, "kubectl ballast");
+  }
+  if (!word.starts_with('-'))
+    return contains(word, '=') ? "; to change a field, use --set " + visible(shell_word(word)) : "";
+
+  std::vector<cli::Option> table;
+  for (const CLI::Option* option : app.get_subcommands().front()->get_options()) {
+    for (const std::string& name : option->get_lnames()) {
+      cli::Option& row = table.emplace_back();
+      row.name = name;
+      row.help = option->get_description();
+    }
+  }
+  const std::string line = cli::option_suggestion(word.substr(0, word.find('=')), table);
+  if (line.empty()) return "";
+  return "; " + line.substr(line.starts_with(cli::kHint) ? cli::kHint.size() : 0);
+}
+
 /// Empty if --previous, --offline and --accept make sense.
 std::string comparison_problem(const Options& options) {
   if (options.is_offline && !options.compares())
@@ -533,6 +569,8 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
   } catch (const CLI::CallForVersion&) {
     streams.out(cli::version_text(kTool));
     return cli::kDone;
+  } catch (const CLI::ExtrasError& error) {
+    problem = error.what() + advice_on_extras(app);
   } catch (const CLI::ParseError& error) {
     problem = error.what();
   }

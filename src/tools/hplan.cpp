@@ -19,6 +19,8 @@
 #include "ballast/report/summary.hpp"
 #include "ballast/report/words.hpp"
 #include "cli/options.hpp"
+#include "cli/scan.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/driver/plan_check.hpp"
@@ -51,15 +53,22 @@ struct Wishes {
 const cli::Usage& usage() {
   static const cli::Usage kUsage{
       "hplan",
-      "hplan show|check|resume|undo|after|diff [OPTION...] PLAN.json [OTHER]",
+      "hplan SUBCOMMAND [FILE|DIR|-]... [OPTION...]",
       "Prints a saved plan, checks it against the current state, resumes it or undoes it.",
-      {"Examples:", "  # Check a saved plan against the local Ganeti cluster.",
-       "  hplan check -L plan.json", "  # Write the remaining steps as a script.",
-       "  hplan resume -L --shell --output rest.sh plan.json",
-       "  # Check the health of a database as it will be after a plan.",
-       "  hplan after --current DIR plan.json | htidb status -",
+      {"A plan is the output of --json or --save-plan. check, resume, undo and after also need the "
+       "cluster: a Ganeti snapshot or -L, or the files or the directory of a database. If the plan "
+       "was made with -f, give that again.",
+       "", "Examples:", "  # Check a saved plan against a database, or the local Ganeti cluster.",
+       "  hplan check DIR plan.json", "  hplan check -L plan.json",
+       "  # Write the remaining steps as a script.",
+       "  hplan resume -L --format shell plan.json > rest.sh", "  # Plan the way back.",
+       "  hplan undo DIR plan.json", "  # Give the state after a plan to the next tool.",
+       "  htidb plan DIR --set tikv.replicas=9 --json |", "    hplan after DIR - | htidb status -",
+       "  hbal -t now.data --json | hplan after now.data - | hcheck -t - --summary",
        "  # Print a plan as a pull-request comment.",
-       "  hplan show --format markdown --summary plan.json"},
+       "  hplan show --format markdown --summary plan.json",
+       "  # Compare two plans, two Ganeti snapshots, or two directories of a database.",
+       "  hplan diff OLD NEW"},
       {{"show", "print the plan in any format"},
        {"check", "check whether the plan is still valid"},
        {"resume", "print the remaining steps"},
@@ -81,7 +90,7 @@ std::vector<cli::Option> options_of(Wishes& wishes) {
        "steps 1 to N have already run"},
       {"strict", "resume", kSteps, InPlan::No, cli::field::flag(wishes.is_strict),
        "fail instead of skipping steps that are no longer valid"},
-      {"quiet-if-nothing", "diff", cli::kPlanOutputHeading, InPlan::No, cli::field::flag(wishes.quiet_if_nothing),
+      {"quiet-if-nothing", "diff", cli::common(cli::kPlanOutputHeading), InPlan::No, cli::field::flag(wishes.quiet_if_nothing),
        "print nothing if there is no difference"},
   }));
   // clang-format on
@@ -203,7 +212,10 @@ Status settle_snapshot(const plan::Plan& plan, Wishes& wishes) {
                             quoted(inputs.back())));
   }
   // Like -t, the file replaces a source that is only a default.
-  source = {.text_file = inputs.front(), .storage_file = source.storage_file};
+  source.text_file = inputs.front();
+  source.luxi_socket.reset();
+  source.allocator_file.reset();
+  source.rapi_address.clear();
   return {};
 }
 
@@ -497,7 +509,7 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
     const std::string hint =
         words[0] == "-" || std::filesystem::exists(words[0], ignored)
             ? "; to print this plan, run hplan show " + visible(shell_word(words[0]))
-            : did_you_mean(words[0], kCommands);
+            : cli::command_advice(words[0], kCommands, "hplan");
     return wrong_usage(wishes, "unknown command " + quoted(words[0]) + hint, streams);
   }
   if (!has_form(words[0], wishes.output.format)) {

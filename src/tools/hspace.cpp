@@ -55,14 +55,27 @@ void note_opening(const ganeti::Snapshot& snapshot, const HspaceSettings& settin
   }
 }
 
+/// htools reads the disk first and a plain number as MiB, which is easy to get wrong.
+void hint_at_odd_size(const std::optional<ganeti::InstanceSize>& size, Output& output) {
+  constexpr std::int64_t kLeastMemoryMib = 128;  // of Ganeti's default instance policy
+  if (!size) return;
+  const bool is_swapped = size->disk_mib > 0 && size->memory_mib > size->disk_mib;
+  if (!is_swapped && size->memory_mib >= kLeastMemoryMib) return;
+  output.hint(fmt::format(
+      "warning: each instance has {} of disk and {} of memory; the order is DISK,MEMORY,VCPUS, as "
+      "in 100g,8g,2",
+      size_text(size->disk_mib * kBytesPerMib), size_text(size->memory_mib * kBytesPerMib)));
+}
+
 std::string_view hint_at_argument(const std::vector<std::string>& words,
                                   const std::string& argument) {
   std::error_code ignored;
   if (std::filesystem::exists(argument, ignored))
     return "Read one snapshot with -t FILE. Only --forecast takes files as arguments.";
-  return words.front() == argument ? ""
-                                   : "An option takes one value, and an optional value must be "
-                                     "attached, as in -pFIELDS or --machine-readable=yes.";
+  return words.front() == argument
+             ? "It has no subcommands. -h shows the options for the common tasks."
+             : "An option takes one value, and an optional value must be "
+               "attached, as in -pFIELDS or --machine-readable=yes.";
 }
 
 }  // namespace
@@ -88,6 +101,8 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
                       : fmt::format("--format {}", ballast::cli::word_of(settings.output.format))));
   }
 
+  hint_at_odd_size(settings.tool.standard_size, output);
+  hint_at_odd_size(settings.tool.tiered_size, output);
   if (settings.tool.wanted_instances) return tell_nodes_needed(settings, output);
   auto snapshot = load_snapshot(settings, output);
   if (!snapshot) return snapshot.error();

@@ -183,8 +183,8 @@ void assign_parameter(Tree& spec, const std::string& process_class, const std::s
 }  // namespace
 
 std::string below_spec(const std::string& assignment) {
-  constexpr std::string_view kPrefix = "spec.";
-  return assignment.substr(assignment.starts_with(kPrefix) ? kPrefix.size() : 0);
+  constexpr std::string_view kSpec = "spec.";
+  return assignment.substr(assignment.starts_with(kSpec) ? kSpec.size() : 0);
 }
 
 Status assign_field(Tree& spec, const operators::Schema& schema, const std::string& assignment) {

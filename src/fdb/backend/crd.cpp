@@ -13,6 +13,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/fdb/backend/readers.hpp"
 #include "ballast/fdb/model/spec.hpp"
@@ -297,7 +298,34 @@ std::string spec_path_advice(operators::Schema schema, const Tree& spec, std::st
   Schema fault_domain = *field->schema;
   fault_domain.fields.push_back({"distribution", &distribution});
   field->schema = &fault_domain;
-  return path_advice(schema, spec, path);
+  // A headline shortens the path of a resource to one of these, which shows too little of it.
+  const bool is_shortened =
+      contains(split("limits requests resources", ' '), path.substr(0, path.find('.')));
+  if (std::string advice = is_shortened ? "" : path_advice(schema, spec, path); !advice.empty())
+    return advice;
+
+  // Other operators have these fields under simpler names. {} stands for the last key.
+  using Guess = std::pair<std::string_view, std::string_view>;
+  constexpr auto kGuesses = std::to_array<Guess>({
+      {"count pods replicas", "processCounts.storage"},
+      {"redundancy replication", "databaseConfiguration.redundancy_mode"},
+      {"engine", "databaseConfiguration.storage_engine"},
+      {"density", "storageServersPerPod"},
+      {"cpu memory",
+       "processes.general.podTemplate.spec.containers[foundationdb].resources.requests.{}"},
+      {"disk size storage storagesize volumesize",
+       "processes.general.volumeClaimTemplate.spec.resources.requests.storage"},
+      {"image tag", "version"},
+  });
+  const std::string key(path.substr(path.rfind('.') + 1));
+  const Guess* guess = find_where(
+      kGuesses, [&](const Guess& one) { return contains(split(one.first, ' '), lower_case(key)); });
+  std::string_view meant = guess != nullptr ? guess->second : "";
+  if (contains(split(path, '.'), "limits") && contains(split("cpu memory", ' '), key))
+    meant = "processes.general.podTemplate.spec.containers[foundationdb].resources.limits.{}";
+  if (key.starts_with("knob_")) meant = "processes.general.customParameters.{}";
+  if (meant.empty()) return "";
+  return fmt::format("; did you mean \"{}\"?", fmt::format(fmt::runtime(meant), visible(key)));
 }
 
 void check_types(const Tree& object, const Tree& current, const operators::Schema& schema,

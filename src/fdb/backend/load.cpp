@@ -328,8 +328,10 @@ class Loader {
       const bool has_kind = !objects.empty() && objects.front().find("kind") != nullptr;
       const Place place = objects.empty() ? Place{file, 1, 1} : objects.front().place();
       if (objects.size() == 1 && has_kind) {
+        const std::string kind = text_at(objects.front(), {"kind"});
         errors_.add("F003", "kind",
-                    quoted(text_at(objects.front(), {"kind"})) + ": expected FoundationDBCluster",
+                    quoted(kind) + ": expected FoundationDBCluster" +
+                        (kind == "TidbCluster" ? "; use htidb for it" : ""),
                     objects.front().find("kind")->place());
       } else {
         errors_.add("F002", "", "the file has no FoundationDBCluster", place);

@@ -95,7 +95,9 @@ inline std::string label(const kube::ObjectMeta& metadata, const std::string& ke
 inline std::optional<ProcessClass> read_class(const std::string& name, const MapReader& reader,
                                               std::string_view key, const doc::Tree& at) {
   const auto c = parse_process_class(name);
-  if (!c) reader.complain("F008", at, key, quoted(name) + ": expected a process class");
+  if (!c)
+    reader.complain("F008", at, key,
+                    quoted(name) + ": expected a process class, such as storage, log or stateless");
   return c;
 }
 

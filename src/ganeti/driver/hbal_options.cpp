@@ -26,7 +26,7 @@ OptionTable hbal_table(HbalSettings& s) {
        field::flag(s.tool.first_job_group), "print or execute only the first job set"},
       {"explain", "hbal", common(kTaskHeading), InPlan::No,
        any_text(s.tool.explained_instance, "NAME", "oneinstance").then([&s] { s.load.speaks_by_name = true; }),
-       "explain whether an instance can move, whether a node (or node=NAME) can be drained, or what prevents a better balance (group)"},
+       "explain whether an instance can move, a node (or node=NAME) can be drained, or what limits the balance (group)"},
       {"parallel", "hbal", kOutputHeading, InPlan::Recorded,
        field::integer(s.output.parallel, "N", {1, plan::kAllTransfers}).then([&s] { s.tool.by_dependencies = true; })
            .recorded_as([&s] { return s.tool.by_dependencies ? Value(s.output.parallel) : Value(); }),
@@ -144,7 +144,7 @@ OptionTable aim_table(SearchWish& w) {
        field::parsed(w.stop_at_percent, "PERCENT", "float", set_share), "stop at this percentage of the full gain (default 100)"},
       {"only-storage", "hbal", kTaskHeading, InPlan::Recorded,
        field::parsed(w.only_storage, "TYPE/KEY", "string", set_unit), "balance only this storage unit, regardless of the score"},
-      {"max-time", "hbal", kLimitHeading, InPlan::Recorded,
+      {"max-time", "hbal", common(kLimitHeading), InPlan::Recorded,
        field::parsed(w.max_seconds, "TIME", "string", set_time).then(limit), "limit the estimated time (2h, 90m or seconds)"},
       {"max-per-node", "hbal", kLimitHeading, InPlan::Recorded,
        field::parsed(w.max_per_node_mib, "SIZE", "string", set_size).then(limit), "limit the data that each node sends, and that it receives"},
@@ -178,7 +178,7 @@ OptionTable improvement_table(SearchWish& w) {
        "cost: give every node as much free capacity as cheap moves can; time or data: reach the greedy score in the least time, or with the least data"}
           // Each of these would trade the score for something else, or make the plan depend on the clock.
           .excluding({"search", "explain-bound", "move-price", "data-price", "never-worse", "stop-at"}),
-      {"search", "hbal", common(kTaskHeading), InPlan::Recorded,
+      {"search", "hbal", kTaskHeading, InPlan::Recorded,
        field::custom("SECONDS", "float", [&improve](MaybeText v) { return v ? set_amount(improve.seconds, v) : Status(); })
            .with_optional_value().then(search).recorded_as(seconds),
        "search for a better plan than the greedy one, for at most SECONDS (default 10)"},
@@ -195,7 +195,7 @@ OptionTable improvement_table(SearchWish& w) {
       {"max-steps", "hbal", kLimitHeading, InPlan::Recorded,
        field::parsed(improve.max_steps, "N", "integer", set_count<std::optional<std::int64_t>>).then(limit), "allow at most N steps, even if the greedy plan has fewer"},
       {"max-data", "hbal", common(kLimitHeading), InPlan::Recorded,
-       field::parsed(improve.max_data_mib, "SIZE", "string", set_size).then(limit), "copy at most SIZE in total"},
+       field::parsed(improve.max_data_mib, "SIZE", "string", set_size).then(limit), "copy at most SIZE in total (500g, 2t or MiB)"},
       {"never-worse", "hbal", kLimitHeading, InPlan::Recorded,
        field::flag(improve.never_worse).then(search), "require the score to fall at every step"},
   };

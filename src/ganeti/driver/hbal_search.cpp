@@ -4,11 +4,14 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 #include <utility>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
+#include "ballast/core/strings.hpp"
 #include "ballast/ganeti/driver/hbal.hpp"
 #include "ballast/ganeti/driver/tables.hpp"
 #include "ballast/ganeti/planning/replay.hpp"
@@ -61,6 +64,23 @@ MoveRequest request_for(MoveAim aim, const Cluster& cluster, const HbalSettings&
   MoveRequest request{std::move(aim), settings.balance, Budget(cluster, limits), wish.improve};
   request.search.stop_at_percent = wish.stop_at_percent;
   return request;
+}
+
+/// The limits with their units, because a plain number means seconds or MiB. Empty without any.
+std::string limits_text(const SearchWish& wish) {
+  const auto size = [](std::int64_t mib) {
+    return size_text(std::min(mib, std::numeric_limits<std::int64_t>::max() / kBytesPerMib) *
+                     kBytesPerMib);
+  };
+  std::vector<std::string> limits;
+  if (wish.max_seconds) limits.push_back(duration_text(*wish.max_seconds) + " (--max-time)");
+  if (wish.improve.max_data_mib)
+    limits.push_back(size(*wish.improve.max_data_mib) + " of copies (--max-data)");
+  if (wish.max_per_node_mib)
+    limits.push_back(size(*wish.max_per_node_mib) + " for each node (--max-per-node)");
+  if (wish.improve.max_steps)
+    limits.push_back(counted(*wish.improve.max_steps, "step") + " (--max-steps)");
+  return limits.empty() ? "" : "the plan is limited to " + join(limits, " and ");
 }
 
 MoveObserver observer_for(const Settings& settings, Progress& progress) {
@@ -140,6 +160,10 @@ OrExit<FoundPlan> find_plan_after(const Steps& earlier, const Snapshot& snapshot
   FoundPlan found = with_text(snapshot, part, request, std::move(*plan));
   found.is_said = is_aloud;
   if (cluster.is_recovering) describe_recovery(snapshot, part, settings.balance, found);
+  if (const std::string limits = limits_text(wish); !limits.empty()) {
+    found.notes.insert(found.notes.begin(), {"PLAN_LIMITS", limits});
+    found.remark.insert(0, fmt::format("Note: {}.\n", limits));
+  }
   if (!output.is_text()) return found;
 
   if (const auto* advice = find_by(found.notes, "TRY_MINIMIZE", &plan::CodedText::code))

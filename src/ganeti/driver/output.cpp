@@ -78,8 +78,12 @@ int Output::with_hint(int status, std::string_view text) {
   return status;
 }
 
+constexpr std::string_view kNoDirectory =
+    "Give the name of a file, not of a directory. For the directory of a FoundationDB or TiDB "
+    "cluster, use hfdb or htidb.";
+
 std::string file_hint(const std::string& path, const FileError& error) {
-  if (error.is_directory) return "Give the name of a file, not of a directory.";
+  if (error.is_directory) return std::string(kNoDirectory);
   if (error.error_number != ENOENT) return "";
   if (path.starts_with('=')) return "A short option takes its value without \"=\".";
   if (path.starts_with('~')) return "The shell did not expand \"~\" here. Use $HOME instead.";
@@ -94,31 +98,48 @@ namespace {
 struct HelpExample {
   std::string_view purpose;
   std::string_view command;
+  std::string_view last_tool{};  ///< set if the example is for the end of its pipeline
+
+  [[nodiscard]] std::string_view tool() const {
+    return last_tool.empty() ? command.substr(0, command.find(' ')) : last_tool;
+  }
 };
 
 constexpr auto kHelpExamples = std::to_array<HelpExample>({
-    {"Show the moves that would balance the local cluster, with their commands", "hbal -L -C"},
-    {"Drain a node, and show a summary of the plan", "hbal -L -O node3 -E --format brief"},
-    {"Find out why an instance cannot move", "hbal -L --explain web1"},
-    {"Write a script that waits for each step", "hbal -L --format shell --output rebalance.sh"},
+    {"Show the moves that are worth their cost, for the local cluster",
+     "hbal -L --minimize=cost --summary"},
+    {"Drain a node of a saved snapshot", "hbal -t cluster.data -O node3 -E --summary"},
+    {"Write a script that waits for each step, and save the plan",
+     "hbal -L --minimize=cost --format shell --save-plan plan.json > rebalance.sh"},
+    {"Give the state after the plan to another tool",
+     "hbal -t now.data --json | hplan after now.data - | hcheck -t - --summary"},
+    {"From cron: print only if there is something to do",
+     "hbal -L --minimize=cost --summary --quiet-if-nothing --metrics hbal.prom"},
     {"Respond to a request, and explain the choice on standard error",
      "hail --explain request.json"},
     {"Use a saved snapshot instead of the cluster in the request",
      "hail -t cluster.data request.json"},
-    {"Count how many more instances fit, and show what limits them", "hspace -L --explain"},
+    {"Count how many more instances fit, each with this disk, memory and vCPUs",
+     "hspace -L --standard-alloc=100g,8g,2 --disk-template=drbd --summary"},
+    {"Count them after a rebalance",
+     "hbal -t now.data --json | hplan after now.data - | hspace -t - --summary", "hspace"},
     {"Size a new cluster of four nodes",
      "hspace --simulate=p,4,100g,16g,8 --standard-alloc=10g,1g,1"},
     {"Estimate when the cluster will be full",
      "hspace --forecast cluster-2026-10-01.data cluster-2026-11-01.data"},
-    {"List the problems of the local cluster, with advice", "hcheck -L -q --doctor"},
+    {"Check the health of a saved snapshot", "hcheck -t cluster.data --summary"},
+    {"List the problems of the local cluster, with advice", "hcheck -L --doctor --summary"},
+    {"From cron: print only if there is a problem",
+     "hcheck -L --summary --quiet-if-nothing --metrics hcheck.prom"},
     {"Show what happens if a node fails", "hcheck -L --what-if node=node3"},
     {"Show the nodes and the score of a saved snapshot", "hinfo -t cluster.data -p"},
     {"Write metrics for Prometheus", "hinfo -L --metrics hinfo.prom"},
     {"List the nodes that can reboot together, and the moves for each group",
      "hroller -L --print-moves"},
+    {"Show a summary of the plan for a saved snapshot", "hroller -t cluster.data --summary"},
     {"Write the rolling reboot as an HTML report", "hroller -L --report reboot.html"},
     {"Show the nodes that can be powered off, with the commands", "hsqueeze -L -C"},
-    {"Show a summary of the plan for a saved snapshot", "hsqueeze -t cluster.data --format brief"},
+    {"Show a summary of the plan for a saved snapshot", "hsqueeze -t cluster.data --summary"},
     {"Save the local cluster as /tmp/LOCAL.data", "hscan -L -d /tmp"},
     {"Save a remote cluster through its remote API", "hscan -d /tmp cluster1.example.com"},
 });
@@ -126,7 +147,7 @@ constexpr auto kHelpExamples = std::to_array<HelpExample>({
 std::vector<std::string> help_examples(std::string_view tool) {
   std::vector<std::string> lines = {"Examples:"};
   for (const HelpExample& example : kHelpExamples) {
-    if (example.command.substr(0, example.command.find(' ')) != tool) continue;
+    if (example.tool() != tool) continue;
     lines.push_back(fmt::format("  # {}.", example.purpose));
     lines.push_back(fmt::format("  {}", example.command));
   }
@@ -150,8 +171,8 @@ std::string argument_hint(const std::vector<ballast::cli::Option>& options,
                        words[i - 1].starts_with("--") ? "=" : "", argument);
   }
   std::error_code ignored;
-  if (std::filesystem::exists(argument, ignored) &&
-      !std::filesystem::is_directory(argument, ignored)) {
+  if (std::filesystem::is_directory(argument, ignored)) return std::string(kNoDirectory);
+  if (argument == "-" || std::filesystem::exists(argument, ignored)) {
     const bool takes_requests = contains(options, "ialloc-src", &ballast::cli::Option::name);
     return fmt::format("To read {}, put -t before a text snapshot{}.", quoted(argument),
                        takes_requests ? ", or -I before an allocator request" : "");
@@ -162,7 +183,9 @@ std::string argument_hint(const std::vector<ballast::cli::Option>& options,
     return fmt::format("{} is not part of the option {}={}: {}.", quoted(argument),
                        "--" + option->name, option->value_name, option->help);
   }
-  return "";
+  if (const auto option = option_before(at, 1); option != options.end())
+    return fmt::format("{} takes no value: {}.", words[at - 1], option->help);
+  return "It has no subcommands. -h shows the options for the common tasks.";
 }
 
 /// A storage file in the configuration is meant for live sources. Only one on the command line

@@ -19,6 +19,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/find.hpp"
+#include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/core/version.hpp"
@@ -27,6 +28,7 @@
 #include "ballast/report/formats.hpp"
 #include "cli/option_table.hpp"
 #include "cli/options.hpp"
+#include "cli/scan.hpp"
 #include "core/portable.hpp"
 #include "core/terminal_layout.hpp"
 #include "operators/cli/health.hpp"
@@ -93,14 +95,11 @@ class Run {
     start_output(planner_.program, *parsed, settings_, streams_);
     std::vector<std::string> arguments;
     if (const auto given = cli::scan_options(planner_.usage, planner_.options, words, arguments)) {
-      settings_.command = fmt::format("{} plan", planner_.program.tool);
-      for (std::size_t i = 1; i < arguments.size(); ++i)
-        settings_.command += " " + shell_word(arguments[i]);
-      settings_.command += repeated_options(*given, planner_.options);
+      settings_.command = plan_command(*given, arguments);
     }
     if (const auto late = argument_of_later_stage(words, arguments)) {
       return wrong_usage(fmt::format(
-          "unexpected argument {} after --then: give the manifest of a stage with -f, and all "
+          "unexpected argument {} after --then: give the edit of a stage with -f or --set, and all "
           "other inputs before the first --then",
           quoted(*late)));
     }
@@ -108,6 +107,21 @@ class Run {
   }
 
  private:
+  /// The command that asks for the plan of the same inputs, spelled as in the guides. `arguments`
+  /// start with the subcommand.
+  [[nodiscard]] std::string plan_command(cli::GivenOptions given,
+                                         std::vector<std::string> arguments) const {
+    std::error_code ignored;
+    if (arguments.size() == 1 && settings_.current.size() == 1 &&
+        std::filesystem::is_directory(settings_.current.front(), ignored) &&
+        std::erase_if(given, [](const auto& option) { return option.name == "current"; }) > 0)
+      arguments.push_back(settings_.current.front());
+
+    std::string command = fmt::format("{} plan", planner_.program.tool);
+    for (std::size_t i = 1; i < arguments.size(); ++i) command += " " + shell_word(arguments[i]);
+    return command + repeated_options(given, planner_.options);
+  }
+
   /// Arguments describe the start of the first stage. Only if one of them is the whole input is its
   /// position not misleading. `arguments` start with the subcommand.
   [[nodiscard]] std::optional<std::string> argument_of_later_stage(
@@ -126,6 +140,12 @@ class Run {
     if (parsed.wish == Wish::Help)
       streams_.out(cli::requested_help(planner_.usage, planner_.options, parsed.command, words));
     if (parsed.wish == Wish::Version) streams_.out(cli::version_text(planner_.program.tool));
+    if (parsed.wish == Wish::Version && parsed.arguments.size() > 1) {
+      streams_.err(fmt::format(
+          "{}: warning: --version prints the program's version; to plan an upgrade, use --set "
+          "version=VERSION\n",
+          planner_.program.tool));
+    }
     if (parsed.wish == Wish::Completion)
       streams_.out(cli::completion_text(planner_.usage, planner_.options, "", parsed.command));
     return cli::kDone;
@@ -141,7 +161,7 @@ class Run {
     const std::string& word = arguments.front();
     if (!contains(names, word)) {
       return wrong_usage(fmt::format("unknown subcommand {}: expected {}{}", quoted(word), expected,
-                                     did_you_mean(word, names)));
+                                     cli::command_advice(word, names, planner_.program.tool)));
     }
     for (const std::string& argument : std::span(arguments).subspan(1)) {
       if (const std::string problem = argument_problem(word, argument); !problem.empty())
@@ -171,6 +191,12 @@ class Run {
       return problem + "; to change a field, use --set " + visible(shell_word(argument));
     if (subcommand == "drain" || subcommand == "roll")
       return problem + "; to name a node, use --node " + visible(shell_word(argument));
+    if (subcommand == "spread" && parse_number<int>(argument))
+      return problem + "; to give the number of fault domains, use --domains " + argument;
+    if (!std::ranges::all_of(settings_.sets, [](const auto& set) { return contains(set, '='); }))
+      return problem + "; write --set PATH=VALUE as one word";
+    if (argument.find_first_of("./") == std::string::npos)
+      return problem + "; to read a live cluster by its name, use kubectl ballast";
     return problem;
   }
 
@@ -207,7 +233,7 @@ std::string repeated_options(const cli::GivenOptions& given,
     const bool is_output = option != nullptr && option->group == cli::kPlanOutputHeading;
     if (is_output || contains(kOmitted, name) || (is_later_stage && name == "desired")) continue;
 
-    text += " --" + name;
+    text += name == "desired" ? " -f" : " --" + name;
     if (value)
       text += (option != nullptr && option->takes == cli::Takes::Value ? " " : "=") +
               shell_word(*value);

@@ -97,11 +97,11 @@ cli::Binding for_stage(const cli::Binding& binding, CommonSettings& settings,
 // clang-format off
 cli::OptionTable input_rows(CommonSettings& s, const InputHelp& help, const SubcommandRoles& roles) {
   return {
-      {"current", "all hplan", cli::common(kStateHeading), InPlan::No, input_files(s.current), help.current},
+      {"current", "all hplan", kStateHeading, InPlan::No, input_files(s.current), help.current},
       {"f,desired", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::No, for_stage(input_files(s.desired), s, s.desired, &StageOptions::desired), help.desired},
       {"set", roles.desired + " (all) hplan", cli::common(kStateHeading), InPlan::Reapplied, for_stage(assignments(s), s, s.sets, &StageOptions::sets),
        "change a field of the desired spec; repeatable"},
-      {"kube", "all hplan", cli::common(kStateHeading), InPlan::No, cli::field::texts(s.kube, "FILE", "file"),
+      {"kube", "all hplan", kStateHeading, InPlan::No, cli::field::texts(s.kube, "FILE", "file"),
        fmt::format("output of kubectl get {} -o json; repeatable", help.kube)},
       {"nodes", "all hplan", kStateHeading, InPlan::No, input_files(s.nodes), "output of kubectl get nodes -o json" + help.nodes},
       {"pvs", "all hplan", kStateHeading, InPlan::No, input_files(s.volumes), "output of kubectl get pv -o json"},
@@ -133,7 +133,7 @@ cli::OptionTable goal_rows(CommonSettings& s) {
     // A plan also records the assignments that were found, so hplan only confirms the goal.
     TableRow{"goal", "plan kubectl", cli::common(kStateHeading), InPlan::Reapplied, goals(s).as_list(cli::ListKind::Repeated),
      "find the edit for zone, hosts=N or data=FACTOR; repeatable"}.for_one_cluster(),
-    TableRow{"then", "plan hplan kubectl", kStateHeading, InPlan::No, cli::field::action([&s] { s.later_stages.emplace_back(); }),
+    TableRow{"then", "plan hplan kubectl", cli::common(kStateHeading), InPlan::No, cli::field::action([&s] { s.later_stages.emplace_back(); }),
      "start the next stage, which takes the edit that follows"}.for_one_cluster(),
   };
 }
@@ -144,7 +144,7 @@ cli::OptionTable roll_rows(CommonSettings& s) {
        "roll only the nodes with these labels, such as pool=db"},
       {"max-nodes", "roll kubectl", cli::common(kRulesHeading), InPlan::Reapplied, cli::field::integer(s.max_nodes, "N", {1, kMost}),
        "take at most N nodes down in a wave"},
-      {"node-minutes", "roll kubectl", cli::common(kRulesHeading), InPlan::Reapplied, cli::field::integer(s.node_minutes, "N", {1, 100'000}),
+      {"node-minutes", "roll kubectl", kRulesHeading, InPlan::Reapplied, cli::field::integer(s.node_minutes, "N", {1, 100'000}),
        "the minutes that each node takes"},
   };
 }
@@ -164,13 +164,13 @@ cli::OptionTable output_rows(CommonSettings& s, const SubcommandRoles& roles, st
   const std::vector<Option> formats = cli::format_options(s.format);
   return cli::joined_tables({{
       TableRow{formats.front(), "all", cli::common(kPlanOutputHeading), InPlan::No}.for_one_cluster(),
-      TableRow{formats.back(), "all", kPlanOutputHeading, InPlan::No}.for_one_cluster(),
-      {cli::summary_option(s.summary), roles.planning + " kubectl", kPlanOutputHeading, InPlan::No},
+      TableRow{formats.back(), "all", cli::common(kPlanOutputHeading), InPlan::No}.for_one_cluster(),
+      {cli::summary_option(s.summary), roles.planning + " kubectl", cli::common(kPlanOutputHeading), InPlan::No},
       {"brief-verdict", roles.planning + " kubectl", kPlanOutputHeading, InPlan::No, cli::field::flag(s.brief_verdict),
        "brief format: print the verdict and warnings even if standard error is not a terminal"},
       TableRow{"output", "all", kPlanOutputHeading, InPlan::No, cli::field::text(s.output, "FILE", "file"),
        "write to FILE instead of standard output"}.for_one_cluster(),
-      TableRow{"report", roles.planning + " kubectl", kPlanOutputHeading, InPlan::No, cli::field::text(s.report, "FILE.html", "file"),
+      TableRow{"report", roles.planning + " kubectl", cli::common(kPlanOutputHeading), InPlan::No, cli::field::text(s.report, "FILE.html", "file"),
        "also write an HTML report"}.for_one_cluster(),
   }, cli::plan_file_rows(s.files, roles.planning, gated), {
       {"color", gated + " (all) kubectl", kPlanOutputHeading, InPlan::No,
@@ -180,7 +180,7 @@ cli::OptionTable output_rows(CommonSettings& s, const SubcommandRoles& roles, st
        cli::field::action([&s] { ++s.verbosity; }).as_list(cli::ListKind::Repeated), std::move(verbose_help)},
       {"detailed-exit-code", "all kubectl", kPlanOutputHeading, InPlan::No, cli::field::flag(s.detailed_exit_code),
        "exit with 2 if there are steps and the plan is not blocked"},
-      {gate_option(s, roles), gated, kPlanOutputHeading, InPlan::No},
+      {gate_option(s, roles), gated, cli::common(kPlanOutputHeading), InPlan::No},
   }});
 }
 // clang-format on

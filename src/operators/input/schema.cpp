@@ -15,6 +15,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
+#include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/doc/manifest.hpp"
 #include "ballast/operators/input/schema.hpp"
@@ -351,6 +352,34 @@ bool starts_assignment(const Schema& root, std::string_view value, std::string_v
   });
 }
 
+/// Rejects a key below a list, and a scalar in its place.
+Status check_lists(const Schema& root, std::string_view path, std::string_view value) {
+  const std::vector<std::string_view> keys = split(path, '.');
+  const Schema* schema = &root;
+  for (std::size_t i = path.starts_with("spec.") ? 1 : 0; i < keys.size(); ++i) {
+    const std::size_t bracket = keys[i].find('[');
+    schema = schema->find(keys[i].substr(0, bracket));
+    if (schema != nullptr && bracket != std::string_view::npos) {
+      schema = schema->element;
+    } else if (schema != nullptr && schema->type == Schema::Type::List) {
+      // FoundationDB's list of parameters also takes their names as keys.
+      if (i + 1 < keys.size() && keys[i] != "customParameters") {
+        return fail(fmt::format("--set {0}: {1} is a list; select its item as in {1}[{2}]",
+                                quoted(path), visible(keys[i]), visible(keys[i + 1])));
+      }
+      const auto parsed = doc::parse_yaml(value, "");
+      const bool is_scalar = parsed && parsed->size() == 1 && parsed->front().is_scalar() &&
+                             !parsed->front().is_null();
+      if (i + 1 < keys.size() || !is_scalar) return {};
+      return fail(
+          fmt::format("--set {}: expected a list; put its items in brackets, as in '{}=[A, B]'",
+                      quoted(path), visible(keys[i])));
+    }
+    if (schema == nullptr) break;
+  }
+  return {};
+}
+
 }  // namespace
 
 Status check_assignment(const Schema& root, std::string_view assignment) {
@@ -374,6 +403,9 @@ Status check_assignment(const Schema& root, std::string_view assignment) {
                     "or put the value in quotes if the comma is part of it",
                     quoted(path)));
   }
+
+  if (Status valid = check_lists(root, path, assignment.substr(marks.front() + 1)); !valid)
+    return valid;
 
   const std::vector<std::string_view> keys = split(path, '.');
   if (keys.size() < 2 || !contains(split("limits requests", ' '), keys[keys.size() - 2])) return {};

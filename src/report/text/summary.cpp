@@ -114,8 +114,8 @@ bool is_superseded(const plan::Plan& plan, std::string_view code) {
            contains(plan.warnings, other, &plan::Warning::code) ||
            contains(plan.notes, other, &plan::CodedText::code);
   };
-  const Implied* row = find_by(kImplied, code, &Implied::code);
-  if (row != nullptr && has_code(row->by)) return true;
+  const auto applies = [&](const Implied& row) { return row.code == code && has_code(row.by); };
+  if (std::ranges::any_of(kImplied, applies)) return true;
 
   if (code == "unbounded-replacement") return plan.totals.extra.has_value();
   if (code == "A-CORDON") return !plan.start_commands.empty();

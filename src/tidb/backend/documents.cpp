@@ -68,10 +68,11 @@ class Reader {
 
   Documents take() {
     if (result_.kind == Documents::Kind::None && !result_.patch && skipped_) {
+      const std::string kind = kind_of_object(*skipped_);
       unknown(*skipped_, result_.file,
               fmt::format("found kind {}, but no TidbCluster and no Cluster or group of "
-                          "core.pingcap.com",
-                          quoted(kind_of_object(*skipped_))));
+                          "core.pingcap.com{}",
+                          quoted(kind), kind == "FoundationDBCluster" ? "; use hfdb for it" : ""));
     }
     return std::move(result_);
   }

@@ -111,7 +111,7 @@ Status set_pd_url(std::string& into, OptionValue given) {
 // clang-format off
 cli::OptionTable database_rows(Settings& s) {
   return {
-      {"pd", "all hplan", cli::common(kStateHeading), InPlan::No, cli::field::texts(s.pd, "FILE", "file"),
+      {"pd", "all hplan", kStateHeading, InPlan::No, cli::field::texts(s.pd, "FILE", "file"),
        "output of pd-ctl, such as store, store limit, member or config show; repeatable"},
       {"cluster", "all hplan", kStateHeading, InPlan::Reapplied, cli::field::text(s.load.cluster, "NAME", "none"),
        "cluster name for values files without clusterName"},
@@ -174,7 +174,7 @@ cli::OptionTable operator_rows(Settings& s) {
 cli::OptionTable file_rows(Settings& s) {
   using cli::kPlanOutputHeading;
   return {
-      TableRow{"stages", "plan kubectl", kPlanOutputHeading, InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
+      TableRow{"stages", "plan kubectl", cli::common(kPlanOutputHeading), InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
        "also write the manifests to apply, one for each stage"}.for_one_cluster(),
       {"write-state", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::text(s.write_state, "DIR", "dir"),
        "also write the state after the plan, as input files for htidb"},
@@ -195,16 +195,28 @@ cli::Usage usage() {
       "htidb",
       "htidb SUBCOMMAND [FILE|DIR|-]... [OPTION...]",
       "Predicts what TiDB Operator does when a cluster's manifests change. It only reads files.",
-      {std::string(operators::kExitStatuses), "",
-       "Examples:", "  # Check the health of a database, from PD alone.",
+      {"The arguments are files, or a directory DIR of them: the running TidbCluster, groups or "
+       "Helm values, the pods, PVCs and nodes, and pd-ctl's output. In a PATH, [NAME] or [INDEX] "
+       "selects a list item.",
+       std::string(operators::kExitStatuses),
+       "",
+       "Examples:",
+       "  # Check the health, or plan the drain of a Kubernetes node.",
        "  { pd-ctl store; pd-ctl health; pd-ctl config show; } | htidb status -",
-       "  # Plan the change to an edited manifest, before kubectl apply.",
-       "  htidb plan --current live.yaml --desired cluster.yaml", "  # Plan an upgrade.",
-       "  htidb plan --current live.yaml --set version=v8.5.2",
-       "  # Plan the drain of a Kubernetes node.",
-       "  htidb drain --current live.yaml --kube pods.json --node worker-7",
+       "  htidb drain DIR --node worker-7",
+       "  # Plan an edit, or the change to an edited manifest.",
+       "  htidb plan DIR --set tikv.limits.memory=32Gi --set tikv.config.log.level=warn",
+       "  htidb plan DIR --set 'tidb.env[GOGC].value=200'",
+       "  htidb plan old.yaml -f new.yaml --format markdown --summary --fail-on danger",
        "  # Add a second set of TiKV pods as a TidbCluster of its own.",
-       "  htidb convert --to clusters --current live.yaml --set +big.tikv.replicas=3"},
+       "  htidb plan DIR --set +big.tikv.replicas=3 --set big.tikv.requests.storage=2Ti",
+       "  # Plan two stages, and write a manifest for each.",
+       "  htidb plan DIR --set version=v8.5.6 --then --set tidb.replicas=3 --stages OUT",
+       "  # Check the health as it will be after a plan.",
+       "  htidb plan DIR --set tikv.replicas=9 --json |",
+       "    hplan after DIR - | htidb status -",
+       "  # From cron: print only if there is a problem.",
+       "  htidb status DIR --quiet-if-nothing --metrics tidb.prom"},
       {{"plan", "list the operator's steps, with their reasons and waits"},
        {"status", "show the health of the cluster, and the progress of a change"},
        {"drain", "check whether nodes or a zone can be drained, and list what to do first"},
@@ -217,8 +229,8 @@ cli::OptionTable option_rows(Settings& s) {
   const operators::SubcommandRoles roles{"plan status show convert", "plan drain roll",
                                          "status show"};
   const operators::InputHelp help{"the live objects, a values file, or a directory of inputs",
-                                  "the new manifests, or a patch (default: the same as --current)",
-                                  "statefulsets,pods,pvc", ", or the short form"};
+                                  "the new manifests, or a patch", "statefulsets,pods,pvc",
+                                  ", or the short form"};
   return cli::joined_tables(
       {operators::input_rows(s, help, roles), database_rows(s), operators::goal_rows(s),
        operators::selection_rows(s), operator_rows(s), operators::rule_rows(s, roles),
