@@ -22,6 +22,7 @@ ballast_script_test(scripts/allocator_source scripts scripts/allocator_source.py
 ballast_script_test(scripts/list_options scripts scripts/list_options.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/option_tables scripts scripts/option_tables.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/metrics scripts scripts/metrics.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(scripts/node-exporter scripts scripts/node_exporter.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/readability scripts scripts/readability.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/verdict-inputs scripts scripts/verdict_inputs.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/verdict-formats scripts scripts/verdict_formats.py --bin "${CMAKE_BINARY_DIR}/bin")

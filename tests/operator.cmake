@@ -9,7 +9,7 @@ ballast_script_test(operator/laws operator operator/laws/run.py --bin "${CMAKE_B
 ballast_script_test(operator/reported-facts operator operator/reported_facts_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-new-groups operator operator/fdb_new_groups_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-copies operator operator/fdb_copies_test.py --bin "${CMAKE_BINARY_DIR}/bin")
-foreach(name answers arguments goals hints pipelines quotas)
+foreach(name answers arguments goals hints pipelines printed_paths quotas)
   ballast_script_test(operator/${name} operator operator/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
 # Independent models of the operators' plans; longer with BALLAST_LONG=1.

@@ -154,7 +154,7 @@ class Drain(PluginTest):
     def test_saved_plan_of_a_zone_is_valid(self):
         self.label_nodes("abca")
         self.drain("--zone", "a", "--save-plan", self.saved, "--now", "0")
-        self.assertIn("steps are valid. The verdict is still safe", self.run_tool("hplan", "check", self.saved, *self.inputs, "--now", "0").stdout)
+        self.assertIn('steps are valid. The verdict is still "safe"', self.run_tool("hplan", "check", self.saved, *self.inputs, "--now", "0").stdout)
 
     def test_saved_plan_is_checked_again(self):
         self.drain("--node", "n0", "--save-plan", self.saved)
@@ -163,7 +163,7 @@ class Drain(PluginTest):
         self.drain("--node", "n0")
         done = self.run_tool("hplan", "check", self.saved, *self.inputs)
         self.assertEqual(done.returncode, 3)
-        self.assertIn("The verdict is now blocked", done.stdout)
+        self.assertIn('The verdict is now "blocked"', done.stdout)
 
 
 if __name__ == "__main__":

@@ -9,10 +9,12 @@ import subprocess
 import sys
 import tempfile
 import unittest
+import unittest.mock
 
 FDB = "hfdb plan --current data/fdb/orders"
 TIDB = "htidb plan --current data/tidb/billing"
 SPREAD = "hfdb spread --current data/fdb/orders --domains 3"
+HBAL = "hbal -t data/ganeti/office.data"
 CLAIM = "processes.general.volumeClaimTemplate.spec"
 
 # The command, its exit status, and a part of its output.
@@ -23,9 +25,38 @@ OPTIONS = [
     ("hbal --dry-run", 2, "unrecognized option `--dry-run'\nHint: every run without -X"),
     ("hbal -f cluster.data", 2, "unrecognized option `-f'\nHint: use -t FILE"),
     ("hail -f request.json", 2, "give the request as an argument"),
-    ("hplan show --file plan.json", 2, "give the plan as an argument"),
+    ("hplan show --file plan.json", 2, "give the plan and the snapshot as arguments"),
+    (f"{HBAL} --drain hv03", 2, "-O NODE -E"),
+    (f"{HBAL} --max-moves 3", 2, "-l N"),
+    (f"{HBAL} --skip-instances db1", 2, "--exclude-instances"),
+    ("hbal plan --current cluster.data", 2, "use -t FILE"),
+    ("hspace --memory 8g", 2, "--standard-alloc=DISK,MEMORY,VCPUS"),
+    ("hcheck -t data/fdb/orders", 1, "use hfdb or htidb"),
+    ("hfdb replace data/fdb/orders storage-1", 2, "processGroupsToRemove=[ID]"),
+    ("hfdb spread data/fdb/orders 3", 2, "--domains 3"),
+    ("hfdb groups data/fdb/orders --class storage", 2, "grep"),
+    ("htidb diff old.yaml new.yaml", 2, "htidb plan OLD -f NEW"),
+    ("hplan apply plan.json", 2, "show --format shell"),
+    ("hplan show data/fdb/README.md", 1, "add --json"),
+    ("kubectl-ballast diff", 2, "kubectl ballast plan with -f"),
+    ("kubectl-ballast plan --dry-run", 2, "every run is a dry run"),
+]
+VALUES = [
+    (f"{HBAL} --max-time 4 --summary", 0, "limited to 4 s"),
+    (f"{HBAL} --max-data 500 --minimize=cost", 0, "limited to 500.0 MiB"),
+    ("hspace -t data/ganeti/office.data --standard-alloc 8g,100g,2 --summary", 0, "the order is DISK,MEMORY,VCPUS"),
+    (f"{TIDB} --report /dev/null/plan.md", 1, "--report writes HTML"),
+    (f"{TIDB} --save-plan /dev/null/plan.html", 1, "--save-plan writes JSON"),
+    (f"{TIDB} --output /dev/null/plan.json", 1, "use --format json"),
+    (f"{TIDB} --set tidb.replicas=+3", 0, "does not add"),
+    (f"{FDB} --version 7.4.5", 0, "--set version="),
 ]
 ASSIGNMENTS = [
+    (f"{FDB} --set replicas=7", 1, 'did you mean "processCounts.storage"?'),
+    (f"{FDB} --set requests.storage=1Ti", 1, f'did you mean "{CLAIM}.resources.requests.storage"?'),
+    (f"{FDB} --set processCounts.logs=6", 1, "such as storage, log"),
+    (f"{FDB} --set processGroupsToRemove=storage-1", 1, "in brackets"),
+    (f"{TIDB} --set tidb.env.GOGC=200", 1, "env[GOGC]"),
     (f"{TIDB} --set tikv.replicas=7,tidb.replicas=3", 1, "repeat --set"),
     (f"{TIDB} --set version=v8.5.6,tikv.replicas=7", 1, "repeat --set"),
     (f"{FDB} --set 'logGroup=a, spec.processCounts.log=5'", 1, "repeat --set"),
@@ -80,12 +111,44 @@ class Hints(unittest.TestCase):
     def test_joined_assignments_do_not_print_the_value(self):
         self.assertNotIn("hunter2", self.call(f"{TIDB} --set tikv.annotations.password=hunter2,tikv.replicas=7").stdout)
 
-    def test_new_cluster_is_announced_first(self):
+    def test_values_that_mean_something_else(self):
+        self.assert_rows(VALUES)
+
+    def test_manifest_without_a_status_gets_the_worse_verdict(self):
         with tempfile.NamedTemporaryFile("w") as manifest:
             print("{apiVersion: apps.foundationdb.org/v1beta2, kind: FoundationDBCluster, metadata: {name: a}, spec: {version: 7.3.63}}",
                   file=manifest, flush=True)
-            text = self.call(f"hfdb plan --current {manifest.name} --set storageServersPerPod=2").stdout
-        self.assertRegex(" ".join(text.split("\n\n")[0].split()), "new cluster.*--desired")
+            for edit, status in (("storageServersPerPod=2", 0), ("version=7.1.67", 3)):
+                done = self.call(f"hfdb plan {manifest.name} --set {edit} --fail-on danger")
+                self.assertEqual(done.returncode, status, done.stdout)
+                self.assertIn("new cluster", done.stdout.splitlines()[0])
+                running = self.call(next(line for line in done.stdout.splitlines() if "hfdb plan" in line))
+                self.assertEqual((running.returncode, "new cluster" in running.stdout), (status, False))
+                self.assertEqual(self.call(f"hfdb plan -f {manifest.name} --set {edit} --fail-on danger").returncode, 0)
+
+    def test_rejected_plan_says_so_first(self):
+        self.assertRegex(self.call(f"{FDB} --set version=7.1.67").stdout, r"^\[Blocked\] ")
+        self.assertRegex(self.call("htidb plan data/tidb/ledger --set tikv.replicas=5").stdout, r"^\[Not safe\] ")
+        self.assertNotRegex(self.call(f"{TIDB} --set tidb.replicas=3").stdout, r"^\[")
+
+    def test_hplan_takes_any_spelling_of_the_snapshot(self):
+        for command, snapshot in ((f"{HBAL} -l 2", HBAL.split()[-1]), (f"{TIDB} --set tidb.replicas=3", TIDB.split()[-1])):
+            with self.subTest(snapshot), tempfile.NamedTemporaryFile() as plan:
+                self.call(f"{command} --save-plan {plan.name}")
+                spellings = (f"-t {snapshot} {plan.name}", f"--current {snapshot} {plan.name}", f"{snapshot} {plan.name}", f"{plan.name} {snapshot}")
+                results = {(done.returncode, done.stdout) for done in (self.call(f"hplan after {words}") for words in spellings)}
+                self.assertEqual([status for status, _ in results], [0])
+
+    def test_groups_from_a_status_alone(self):
+        def rows(inputs):
+            return [line.split()[:6] for line in self.call(f"hfdb groups {inputs}").stdout.splitlines() if line.startswith(("log-", "storage-"))]
+        self.assertEqual(len(rows("data/fdb/orders")), 9)
+        self.assertEqual(rows("data/fdb/orders/status.json"), rows("data/fdb/orders"))
+
+    def test_quiet_default_keeps_the_json_of_a_diff(self):
+        with unittest.mock.patch.dict(os.environ, BALLAST_QUIET_IF_NOTHING="true"):
+            self.assertEqual(self.call("hplan diff data/plans/moves.data data/plans/moves.data").stdout, "")
+            self.assertRegex(self.call("hplan diff data/plans/moves.data data/plans/moves.data --json").stdout, "^{")
 
     def test_spread_starts_with_cost_and_benefit(self):
         text = self.call(SPREAD).stdout

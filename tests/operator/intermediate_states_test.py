@@ -114,7 +114,7 @@ class States(unittest.TestCase):
         for change, _ in HARMFUL:
             next(self.states(change))
             output = self.check(DATA / change.current, "--fail-on", "danger", status=3)
-            self.assertTrue(output.startswith("The plan is still unsafe."), output)
+            self.assertTrue(output.startswith("The plan is still not safe."), output)
             self.assertNotIn("HARM_DONE", output)
 
     def test_any_order_of_the_pods(self):

@@ -184,7 +184,7 @@ class StatusAlone(Pipes):
                 self.assertNotIn("kubectl", self.shell(f"{command} --format {name}").stdout)
 
     def test_other_questions_need_the_manifest(self):
-        for command in ("plan --set version=7.4.1", "drain --node node-2", "roll", "groups", "status --set version=7.4.1"):
+        for command in ("plan --set version=7.4.1", "drain --node node-2", "roll", "status --set version=7.4.1"):
             self.assertIn("FoundationDBCluster", self.shell(f"hfdb {command} {ORDERS}/status.json", 2).stderr)
         for command in ("plan --set version=v8.5.6", "roll", "convert --to groups"):
             self.assertIn("TidbCluster", self.shell(f"htidb {command} {BILLING}/pd.json", 2).stderr)

@@ -76,7 +76,7 @@ def main():
                 plan = json.loads(subprocess.run(["bash", "-c", command + " --json"], cwd=ROOT, env=env, capture_output=True, check=False).stdout)
                 for key, value in (("score", plan["score"]["before"]), ("score_reachable", plan["score"]["after"]), ("plan_steps", len(plan["steps"])),
                                    ("plan_copy_bytes", plan["totals"]["bytes"])):
-                    told = re.search(rf"^ballast_{key} (\S+)$", text, re.M)
+                    told = re.search(rf"^ballast_{key}{{.*}} (\S+)$", text, re.M)
                     if not told or float(told[1]) != value:
                         problems.append(f"hbal: {key} is {told and told[1]}, the plan says {value}")
     print("\n".join(problems) or f"{len(COMMANDS)} files are well-formed{'' if promtool else ' (no promtool)'}")

@@ -243,14 +243,14 @@ class Grammar(WithScratch):
 
     def test_misleading_options_get_a_warning(self):
         for words, warning in ((["--all"], "--allow-unsafe"), (["--assume"], "--assume-healthy"), (["--output", "json"], "a file named json"),
-                               (["--allow-unsafe", "--verb", "--output", "plan.json"], "^$")):
+                               (["--allow-unsafe", "--verb", "--output", "plan.txt"], "^$")):
             self.assertRegex(harness.run("htidb", "plan", "--current", LEDGER, *words, cwd=self.scratch).stderr, warning)
 
     def test_a_creation_says_what_the_edit_does_to_a_running_cluster(self):
         (self.scratch / "new.yaml").write_text(json.dumps({"apiVersion": "apps.foundationdb.org/v1beta2", "kind": "FoundationDBCluster",
                                                            "metadata": {"name": "a"}, "spec": {"version": "7.3.43", "storageServersPerDisk": 1}}))
         command = ("hfdb", "plan", "--current", self.scratch, "--set", "version=7.1.67", "--fail-on", "danger")
-        self.assertIn('"blocked": the operator does not downgrade', harness.plan(*command, status=0)["assessment"])
+        self.assertIn('"blocked": the operator does not downgrade', harness.plan(*command, status=3)["blocked"][0]["text"])
         self.assertEqual(1, prose(*command).count("is read as"))
 
 

@@ -245,7 +245,7 @@ class TiDB(Case):
         self.assertEqual([report[key] for key in ("verdict", "assessment", "checks")], [resumed[key] for key in ("verdict", "assessment", "checks")])
         for name in ("text", "markdown", "html"):
             done = self.check("--format", name)
-            self.assertEqual((done.returncode, "The verdict is now unsafe" in done.stdout, "RESTART-WITH-DOWN" in done.stdout), (3, True, True), name)
+            self.assertEqual((done.returncode, 'The verdict is now "not safe"' in done.stdout, "RESTART-WITH-DOWN" in done.stdout), (3, True, True), name)
 
     def test_check_accepts_a_danger_that_was_reviewed(self):
         self.fail_store(0)
