@@ -77,7 +77,7 @@ class Configuration(Case):
             self.configure(f"[{tool}]\nmetrics = 'both.prom'")
             (self.directory / "both.prom").unlink(missing_ok=True)
             planned = self.metrics_after(tool, "plan", GROW[tool])
-            self.assertIn("\nballast_plan_steps ", planned)
+            self.assertRegex(planned, "\nballast_plan_steps[ {]")
             self.assertIn(planned, self.metrics_after(tool, health))
             failed = self.metrics_after(tool, health, "--kube=absent.json", status=1)
             self.assertIn(planned, failed)

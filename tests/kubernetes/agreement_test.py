@@ -146,7 +146,7 @@ class Planners(Questions):
             for option in ("--save-plan", "--metrics", "--report"):
                 self.plan.unlink(missing_ok=True)
                 errors = self.ask(*words, f"{option}={self.plan}").stderr
-                self.assertNotEqual(self.plan.exists(), option in errors, (words, option))
+                self.assertNotEqual(self.plan.exists(), f"{option} has no effect" in errors or f"{option} belongs to" in errors, (words, option))
         for env in self.defaults("hfdb", "save-plan", "plan.json"):
             self.assertNotIn("--save-plan", self.ask("hfdb", "status", ORDERS, env=env).stderr)
 

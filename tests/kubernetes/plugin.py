@@ -273,12 +273,22 @@ def test_errors(server, directory):
     expect_one_line(plan("shop", "--context", "missing"), "missing")
     expect_one_line(plan("tc/shpo"), "found no", "shpo")
     expect_one_line(plan("-f", EXAMPLES, "-o", "shell"), "3 clusters", "tc/shop")
-    expect_one_line(plan("tc/shop", "--set", "suspendAction.typo=true"), 'unknown field "spec.suspendAction.typo"')
+    expect_one_line(plan("tc/shop", "--set", "suspendAction.typo=true"), 'there is no field "typo"')
     (directory / "typo.yaml").write_text(GROWN + "  suspendAction: {typo: true}\n")
     expect_one_line(plan("-f", directory / "typo.yaml"), "typo.yaml", 'unknown field "spec.suspendAction.typo"')
     (directory / "elsewhere.yaml").write_text(GROWN.replace("name: shop", "name: shop\n  namespace: staging"))
     expect_one_line(plan("-f", directory / "elsewhere.yaml"), "namespace staging")
     assert not list(temporary.iterdir()), "temporary files were left behind"
+
+
+def test_set_takes_the_paths_of_a_plan(server, _directory):
+    """The API server accepts the edit, and the plan has the path that was given."""
+    memory = "spec.processes.general.podTemplate.spec.containers[foundationdb].resources.requests.memory"
+    for cluster, path, value in (("fdb/orders", memory, "16Gi"), ("fdb/orders", "spec.processes.general.customParameters.cache_memory", "3GiB"),
+                                 ("tc/shop", "spec.tidb.env[GOGC].value", "200"), ("tc/shop", "spec.tikv.config.log.level", "warn")):
+        plan = server.plan("kubectl-ballast", "plan", cluster, "-n", NAMESPACE, "--no-exec", "--set", f"{path}={value}")
+        assert any((one["path"], one["to"]) == (path, value) and one["coverage"] != "reported" for one in plan["differences"]), plan["differences"]
+        assert all(one["code"] != "A-NO-DRY-RUN" for one in plan["assumptions"]), plan["assumptions"]
 
 
 def test_messages_name_no_planner_input(server, _directory):

@@ -52,7 +52,7 @@ def problems_of(name, line, bin_folder, folder):
             yield f"{name}, {what}: files {sorted(files)}"
             continue
         steps = len(json.loads(files[".json"].read_text())["steps"])
-        if (steps > 0) != says or f"ballast_plan_steps {steps}\n" not in files[".prom"].read_text() or "</html>" not in files[".html"].read_text():
+        if (steps > 0) != says or not re.search(rf"^ballast_plan_steps{{.*}} {steps}$", files[".prom"].read_text(), re.M) or "</html>" not in files[".html"].read_text():
             yield f"{name}, {what}: the files do not tell the same ({steps} steps)"
 
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The verdict separates a change from the state of its cluster: in plans, in hplan check, and in health reports."""
 import argparse
+import html
 import json
 import os
 import pathlib
@@ -245,7 +246,8 @@ class TiDB(Case):
         self.assertEqual([report[key] for key in ("verdict", "assessment", "checks")], [resumed[key] for key in ("verdict", "assessment", "checks")])
         for name in ("text", "markdown", "html"):
             done = self.check("--format", name)
-            self.assertEqual((done.returncode, 'The verdict is now "not safe"' in done.stdout, "RESTART-WITH-DOWN" in done.stdout), (3, True, True), name)
+            text = html.unescape(done.stdout)
+            self.assertEqual((done.returncode, 'The verdict is now "not safe"' in text, "RESTART-WITH-DOWN" in done.stdout), (3, True, True), name)
 
     def test_check_accepts_a_danger_that_was_reviewed(self):
         self.fail_store(0)

@@ -142,7 +142,7 @@ def planner_problems(command, bin_folder):
             if (command.split()[0], name) != ("hbal", "text") and not all(
                     letters(sentence) in shown for sentence in without_domain(plan["assessment"], plan).split(". ")):
                 yield f"{command} --format {name}: another verdict"
-            if f'ballast_plan_verdict{{verdict="{plan["verdict"]}"}} 1' not in metrics.read_text():
+            if f'ballast_plan_verdict{{verdict="{plan["verdict"]}",' not in metrics.read_text():
                 yield f"{command} --format {name}: the metrics have another verdict"
     if len(plans) > 1:
         yield f"{command}: the plan depends on the format"
