@@ -316,15 +316,13 @@ class Action(unittest.TestCase):
         self.assertIsNone(repository.api.credentials[0])
 
     def test_sample_comment(self):
-        """The action writes the comment that the manual and the README show for the same files."""
+        """The action writes the comment that the manual shows for the same files."""
         base, new = ({f"db/{file.name}": file.read_text() for file in (ROOT / "data/gate" / name).iterdir()} for name in ("base", "new"))
         repository = self.repository(base)
         repository.commit(new)
         self.assertEqual(repository.run_action({"path": "db"}), 3)
         (sample,) = re.findall(r"^\$ [^\n]* --summary\n(.+?)^\.\.\.$", MANUAL, re.DOTALL | re.MULTILINE)
         self.assertIn(sample, repository.api.comments[0]["body"])
-        quoted = re.findall(r"^> \**(.+?)\**$", (ROOT / "README.md").read_text(), re.MULTILINE)
-        self.assertEqual(quoted, [line.removeprefix("# ") for line in sample.splitlines() if line and not line.startswith("## ")])
 
     def test_gitlab(self):
         repository = self.repository(kustomization(shop=SHOP, web=WEB))

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """Procedures of several edits, the routes to rejected edits, and the files and checks of both."""
 
+import itertools
 import json
 import pathlib
 import shlex
@@ -192,6 +193,21 @@ class Tidb(Stages):
         for size, is_route in (("400Gi", True), ("600Gi", False)):
             done = harness.run("htidb", "plan", "--current", BILLING, f"--set=tikv.requests.storage={size}", "--stages", self.new_directory(), status=(0, 3))
             self.assertEqual("follow the route" in done.stderr, is_route, done.stderr)
+            self.assertEqual("--then --set 'tikv.replicas=0' --save-plan" in done.stderr, is_route, done.stderr)
+
+    def test_a_budget_with_a_minimum_gets_a_second_one(self):
+        cluster, directory = build(Shape("tidb", domain="zone")), self.new_directory()
+        cluster.add_data_budget(cluster.labels("tikv"))
+        inputs = self.write(cluster)
+        self.ask(inputs, "plan", "--set=tikv.requests.storage=400Gi", "--stages", directory)
+        budget = list(yaml.safe_load_all((directory / "01-stage.yaml").read_text()))[-1]
+        self.assertEqual((budget["metadata"]["name"], budget["spec"]["maxUnavailable"]), ("shop-tikv-set-2-tikv", 1))
+        self.expect(self.ask(inputs, "plan", "-f", directory / "01-stage.yaml"), "safe")
+
+    def test_the_stages_of_a_route_start_with_its_missing_nodes(self):
+        directory = self.new_directory()
+        self.ask(self.write(domain="zone", has_host_rule=True, spares=0), "plan", "--set=tikv.requests.storage=400Gi", "--stages", directory)
+        self.assertRegex((directory / "01-stage.yaml").read_text(), r"^# Before you apply this file, add 6 nodes .*2 in zone-a")
 
     def test_a_set_is_emptied_before_its_deletion(self):
         inputs = self.state(self.write(domain="zone"), "--set=+big.tikv.replicas=3")
@@ -283,6 +299,25 @@ class Fdb(Stages):
             words += ["--then", *peers, *(word.replace("--peer-set", "--set") for word in peers)]
         done = fdb_sites.run(program, fdb_sites.database_files(program, manual.BEFORE_REGIONS), "plan", *words[1:], "--json")
         self.assertNotIn("unchanged", verdicts(self.accepted(json.loads(done.stdout), 3)))
+
+    def test_a_route_is_in_every_format(self):
+        blocked, for_review = "--set=storageServersPerPod=2", "--set=processes.general.podTemplate.spec.terminationGracePeriodSeconds=90"
+        formats = [[], ["-v"], *([f"--format={name}"] for name in ("brief", "shell", "html", "markdown")), ["--format=markdown", "--summary"]]
+        for edit, earlier, options in itertools.product((blocked, for_review), ([], ["--set=processCounts.stateless=6", "--then"]), formats):
+            with self.subTest(edit=edit, earlier=earlier, options=options):
+                done = harness.run("hfdb", "plan", ORDERS, *earlier, edit, "--set=version=7.4.5", *options, "--brief-verdict", status=(0, 3))
+                self.assertIn("use 2 stages", done.stdout + done.stderr)
+
+    def test_a_fix_grows_until_it_is_accepted(self):
+        size = "processes.general.volumeClaimTemplate.spec.resources.requests.storage"
+        (fix,) = (fix for fix in self.ask(ORDERS, "plan", f"--set={size}=10Gi")["blocked"][0]["remedies"] if size in fix["set"][0])
+        self.assertNotIn(self.ask(ORDERS, "plan", f"--set={fix['set'][0]}")["verdict"], REJECTED)
+
+    def test_a_comment_has_no_command_for_a_manifest_without_a_status(self):
+        manifest = yaml.safe_load((ORDERS / "cluster.yaml").read_text())
+        del manifest["status"]
+        secret = "--set=processes.general.podTemplate.spec.containers[foundationdb].env[PASSWORD].value=hunter"
+        self.assertNotIn("hunter", harness.run("hfdb", "plan", self.save(manifest), secret, "--format=markdown", "--summary").stdout)
 
     def test_an_upgrade_goes_alone(self):
         route = self.route(ORDERS, "--set=version=7.4.5", "--set=storageServersPerPod=2")

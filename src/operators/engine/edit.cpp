@@ -6,6 +6,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/doc/access.hpp"
+#include "doc/edit.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <set>
@@ -35,12 +36,16 @@ void add_field_changes(const std::string& path, const doc::Tree& before, const d
   if (before.is_map() && after.is_map())
     return append_all(changes, field_changes(path + ".", before, after));
 
-  // An assignment cannot add an item to a list, so such a change repeats the whole list.
+  // The order of the items can matter, so an added or removed one repeats the whole list.
   const std::vector<std::string> names = item_names(after);
   if (names.empty() || names != item_names(before)) return changes.push_back({path, before, after});
-  for (std::size_t i = 0; i < names.size(); ++i)
-    add_field_changes(fmt::format("{}[name={}]", path, escaped_key(names[i])), before.items()[i],
-                      after.items()[i], changes);
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    // A number alone would be an index.
+    const bool is_number = names[i].find_first_not_of("0123456789") == std::string::npos;
+    add_field_changes(
+        fmt::format("{}[{}{}]", path, is_number ? "name=" : "", escaped_key(names[i])),
+        before.items()[i], after.items()[i], changes);
+  }
 }
 
 /// The path with the prefix of its object, cut at the first list, and with a final dot.
@@ -142,14 +147,7 @@ std::string assignment_of(const std::string& path, const doc::Tree& value) {
 }
 
 std::string assigned_path(std::string_view assignment) {
-  std::size_t end = 0;
-  for (bool is_in_brackets = false; end < assignment.size(); ++end) {
-    const char c = assignment[end];
-    if (c == '=' && !is_in_brackets) break;
-    if (c == '[' || c == ']') is_in_brackets = c == '[';
-    if (c == '\\') ++end;
-  }
-  return std::string(assignment.substr(0, end));
+  return std::string(doc::path_of_assignment(assignment));
 }
 
 bool overlap(std::string_view first, std::string_view second, const EditFacts& facts) {

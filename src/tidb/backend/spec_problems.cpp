@@ -2,6 +2,7 @@
 // What the operator rejects or does not know in a spec.
 #include <arpa/inet.h>
 #include <fmt/format.h>
+#include <set>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
@@ -290,6 +291,8 @@ std::string running_operator(const KubeData& kube, const Documents& desired, std
       return object_name_of(object) == pod.instance && (own.empty() || own == pod.ns);
     });
   };
+  // Several operators can run, so their own pods count only if the discovery pod is missing.
+  std::set<std::string> releases;
   for (const KubePod& pod : kube.pods) {
     for (const Tree& container : items_of(pod.spec.find("containers"))) {
       const std::string image = text_at(container, {"image"});
@@ -299,9 +302,12 @@ std::string running_operator(const KubeData& kube, const Documents& desired, std
                                            pod.component == "discovery" &&
                                            (desired.objects.empty() || is_ours(pod));
       if (is_operator) return std::string(split_image_name(image).tag.value_or(""));
+      if (!is_v2 && pod.component == "controller-manager" &&
+          image.find("tidb-operator:v1.") != std::string::npos)
+        releases.emplace(split_image_name(image).tag.value_or(""));
     }
   }
-  return "";
+  return releases.size() == 1 ? *releases.begin() : "";
 }
 
 std::vector<Edit> drop_newer_fields(std::string_view version, Documents& current,

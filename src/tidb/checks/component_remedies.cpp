@@ -285,8 +285,8 @@ void repair_template(Candidates& into, const BlockedSet& at) {
   }
   if (at.live == nullptr || !at.live->spec.group) return;
   if (at.live->spec.group->volume_bytes != at.spec->group->volume_bytes) {
-    into.add("keep the sizes of the volumes; for smaller ones, add a group and scale this one to 0",
-             {}, {}, {}, at.edit([was = at.live->spec](SetSpec& set) {
+    into.add("keep the sizes of the volumes", {Loss::Wish, ""}, {}, {},
+             at.edit([was = at.live->spec](SetSpec& set) {
                set.group->volume_bytes = was.group->volume_bytes;
                set.storage_bytes = was.storage_bytes;
              }));

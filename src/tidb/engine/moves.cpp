@@ -26,12 +26,9 @@
 namespace ballast::tidb {
 namespace {
 
-bool keeps_volumes(std::string_view code) {
-  constexpr auto kIgnored =
-      std::to_array<std::string_view>({"W-CLASS-IGNORED", "W-STORAGE-IGNORED", "W-STORAGE-SHRINK",
-                                       "W-TOPOLOGY-IGNORED", "B-INSTANCE-SYNC"});
-  return contains(kIgnored, code);
-}
+/// The codes with which the operator ignores an edit of the volumes or the topologies.
+constexpr auto kIgnoredMoves = std::to_array<std::string_view>(
+    {"W-CLASS-IGNORED", "W-STORAGE-IGNORED", "W-STORAGE-SHRINK", "W-TOPOLOGY-IGNORED"});
 
 struct Move {
   const SetSpec* set;
@@ -46,9 +43,11 @@ std::optional<Move> move_of(const SetSpec& set, const Input& input, const Planne
   const bool stops_here =
       line != nullptr && line->component == set.component && line->set == set.name;
   const bool lacks_nodes = line != nullptr && line->code == "U-CAPACITY";
-  const bool is_ignored = std::ranges::any_of(planned.plan.blocked, [&](const auto& block) {
-    return keeps_volumes(block.code) && (stops_here || block.subject.name == set.statefulset);
-  });
+  const auto is_about_set = [&](const auto& finding) {
+    return contains(kIgnoredMoves, finding.code) && finding.subject.name == set.statefulset;
+  };
+  const bool is_ignored = std::ranges::any_of(planned.plan.blocked, is_about_set) ||
+                          std::ranges::any_of(planned.plan.warnings, is_about_set);
   // The simulation stops at the first pod without a node, so it does not reach the later sets.
   const bool cannot_follow =
       live->spec.storage_class != set.storage_class || set.storage_bytes < live->spec.storage_bytes;

@@ -389,10 +389,7 @@ void GroupUpdater::expand() {
   if (after < before) {
     return journal_.warn(
         "W-STORAGE-SHRINK", group_.spec().statefulset,
-        fmt::format(
-            "volumes cannot shrink, so the change {} is never applied. Instead, add a group "
-            "with the desired storage and scale the old one to 0",
-            change));
+        fmt::format("volumes cannot shrink, so the change {} is never applied", change));
   }
   const std::string storage_class = running_class(input_.live, *group_.live, "data");
   if (const auto obstacle = expansion_obstacle(input_.live, storage_class); !obstacle.empty()) {
