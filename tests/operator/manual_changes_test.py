@@ -223,10 +223,10 @@ class Tidb(Changes):
         for spares, missing in ((0, 6), (4, 2)):
             cluster = self.cluster(spares=spares)
             route = self.edit(self.write(cluster), {"tikv.storageClassName": "fast"})[0]["route"]
-            self.assertEqual((route["missing_nodes"], route["stages"][0]["verdict"]), (missing, "unchecked"))
+            self.assertEqual([stage["verdict"] for stage in route["stages"]], ["unchecked"] * 2)
             self.assertIn(f"add {missing} nodes", route["text"])
             cluster.grow("tikv", missing)
-            self.assertNotIn("missing_nodes", self.edit(self.write(cluster), {"tikv.storageClassName": "fast"})[0]["route"])
+            self.assertEqual(len(self.route(self.write(cluster), {"tikv.storageClassName": "fast"})), 2)
 
     def test_ebs_volumes_are_modified_in_place(self):
         """The release notes of v1.4.0: VolumeModifying"""

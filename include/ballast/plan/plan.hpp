@@ -344,13 +344,12 @@ struct RouteStage {
   friend bool operator==(const RouteStage&, const RouteStage&) = default;
 };
 
-/// A procedure that gets a better verdict than the edit that it reaches.
+/// A procedure that is accepted, for an edit that is not.
 struct Route {
   std::string text;
   std::vector<RouteStage> stages{};
-  std::string command{};           ///< the shell line that plans it
-  bool end_differs = false;        ///< from the desired state; `text` says how
-  std::int64_t missing_nodes = 0;  ///< that must be added first; `text` describes them
+  std::string command{};     ///< the shell line that plans it
+  bool end_differs = false;  ///< from the desired state; `text` says how
   friend bool operator==(const Route&, const Route&) = default;
 };
 

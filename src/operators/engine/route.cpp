@@ -355,11 +355,12 @@ std::vector<PlannedStage> add_route(const Query& query, const Planner& planner, 
   const auto options_of = [](const RouteLeg& leg) { return stage_options(leg.edit); };
   const std::string options = joined(found->legs, " --then ", options_of);
   route.command = trimmed(fmt::format("{} {}", query.request.command, trimmed(options)));
+  bool lacks_nodes = false;
   for (const RouteLeg& leg : found->legs) {
     // No input shows the nodes that this stage and the later ones rely on.
-    route.missing_nodes += leg.stage->prerequisite.new_nodes.count;
+    lacks_nodes = lacks_nodes || leg.stage->prerequisite.new_nodes.count > 0;
     const report::Level level =
-        route.missing_nodes > 0 ? std::max(leg.level, report::Level::Unchecked) : leg.level;
+        lacks_nodes ? std::max(leg.level, report::Level::Unchecked) : leg.level;
     route.stages.push_back(
         {leg.edit.sets, leg.edit.peer_sets, std::string(report::verdict_word(level))});
   }

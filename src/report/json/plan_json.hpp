@@ -322,7 +322,6 @@ void describe(Archive& a, Field<Archive, plan::Route> route) {
   a.required("stages", route.stages);
   a.required("command", route.command);
   a.required("end_differs", route.end_differs);
-  a.optional("missing_nodes", route.missing_nodes);
 }
 
 /// All of the document but kind, format, version, seal, verdict, assessment and checks.

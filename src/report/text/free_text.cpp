@@ -10,6 +10,7 @@
 #include "ballast/plan/changes.hpp"
 #include "core/strings.hpp"
 #include "core/value_types.hpp"
+#include "report/text/text.hpp"
 
 namespace ballast::report {
 namespace {
@@ -168,6 +169,7 @@ plan::Plan FreeText::for_comment(plan::Plan plan) const {
   // The command of a route also repeats the user's options and earlier stages, whose values cannot
   // be told apart any more.
   if (plan.route) plan.route->command.clear();
+  std::erase_if(plan.notes, [](const auto& note) { return note.code == kCommandIfRunning; });
   for (const char* key : {"name", "namespace"}) {
     if (const Value* name = plan.cluster.find(key)) all.add("metadata.name", *name);
   }

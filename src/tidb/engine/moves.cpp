@@ -30,12 +30,12 @@ namespace {
 constexpr auto kIgnoredMoves = std::to_array<std::string_view>(
     {"W-CLASS-IGNORED", "W-STORAGE-IGNORED", "W-STORAGE-SHRINK", "W-TOPOLOGY-IGNORED"});
 
-struct Move {
+struct SetMove {
   const SetSpec* set;
   bool changes_volumes;
 };
 
-std::optional<Move> move_of(const SetSpec& set, const Input& input, const Planned& planned) {
+std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Planned& planned) {
   const LiveSet* live = input.live.find(set.component, set.name);
   if (live == nullptr || live->replicas == 0 || set.replicas == 0) return std::nullopt;
 
@@ -51,11 +51,11 @@ std::optional<Move> move_of(const SetSpec& set, const Input& input, const Planne
   // The simulation stops at the first pod without a node, so it does not reach the later sets.
   const bool cannot_follow =
       live->spec.storage_class != set.storage_class || set.storage_bytes < live->spec.storage_bytes;
-  if (is_ignored || (lacks_nodes && cannot_follow)) return Move{&set, true};
+  if (is_ignored || (lacks_nodes && cannot_follow)) return SetMove{&set, true};
 
   const bool is_tied = lacks_nodes && stops_here && !set.claim_templates.empty();
   if (!is_tied || restart_fields(live->spec, set).empty()) return std::nullopt;
-  return Move{&set, live->spec.storage_bytes != set.storage_bytes};
+  return SetMove{&set, live->spec.storage_bytes != set.storage_bytes};
 }
 
 engine::Proposal modification() {
@@ -67,7 +67,7 @@ engine::Proposal modification() {
 }
 
 engine::Proposal replacement(const Loaded& loaded, const Input& input,
-                             const std::vector<Move>& moves) {
+                             const std::vector<SetMove>& moves) {
   engine::Proposal proposal{
       .fix = {.text = "let the operator replace the volumes, an alpha feature that needs review",
               .loss = Loss::Effort,
@@ -196,13 +196,13 @@ engine::Assignments new_item(const engine::EditedObject& object, const ClusterSp
 }
 
 /// Adds a set with the desired spec for each one that moves, and then scales the old ones to 0.
-engine::Proposal new_sets(const Loaded& loaded, const std::vector<Move>& moves,
+engine::Proposal new_sets(const Loaded& loaded, const std::vector<SetMove>& moves,
                           const engine::EditedObject& first_object) {
   const ClusterSpec& cluster = loaded.desired;
   const bool is_object = cluster.form == Form::Groups || adds_tidb_cluster(cluster);
   engine::Proposal proposal{.before = {{}}, .drops_changes = true};
   std::vector<std::string> ends;
-  for (const Move& move : moves) {
+  for (const SetMove& move : moves) {
     const SetSpec& set = *move.set;
     const std::string name = name_beside(cluster, set.component, set.name);
     const doc::Tree* owner = owner_of(loaded.desired_documents, cluster, set);
@@ -264,24 +264,24 @@ engine::Proposal clone(const Loaded& loaded, const SetSpec& pd) {
 std::vector<engine::Proposal> moves_for(const Loaded& loaded, const Input& input,
                                         const Planned& planned,
                                         std::span<const engine::EditedObject> objects) {
-  std::vector<Move> moves;
+  std::vector<SetMove> moves;
   for (const SetSpec& set : all_sets(loaded.desired)) {
     if (const auto move = move_of(set, input, planned)) moves.push_back(*move);
   }
   if (moves.empty()) return {};
 
   std::vector<engine::Proposal> proposals;
-  const bool changes_volumes = std::ranges::any_of(moves, &Move::changes_volumes);
+  const bool changes_volumes = std::ranges::any_of(moves, &SetMove::changes_volumes);
   if (changes_volumes && adds_tidb_cluster(loaded.desired)) {
-    const auto is_modifiable = [&](const Move& move) {
+    const auto is_modifiable = [&](const SetMove& move) {
       return can_modify_in_place(input, *move.set);
     };
     if (std::ranges::all_of(moves, is_modifiable)) proposals.push_back(modification());
     proposals.push_back(replacement(loaded, input, moves));
   }
 
-  const Move* pd =
-      find_by(moves, Component::Pd, [](const Move& move) { return move.set->component; });
+  const SetMove* pd =
+      find_by(moves, Component::Pd, [](const SetMove& move) { return move.set->component; });
   const bool needs_clone = pd != nullptr && adds_tidb_cluster(loaded.desired);
   engine::Proposal route =
       needs_clone ? clone(loaded, *pd->set) : new_sets(loaded, moves, objects.front());
