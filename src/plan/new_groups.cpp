@@ -14,7 +14,7 @@ namespace {
 
 constexpr const char* kProcessGroup = "process_group";
 
-bool is_number(std::string_view text) {
+bool is_ordinal(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
 }
 
@@ -29,7 +29,7 @@ std::string class_in_address(const Value& address) {
   if (text == nullptr) return "";
   const std::string pod = text->substr(0, text->find('.'));
   const std::size_t dash = pod.rfind('-');
-  return dash != std::string::npos && is_number(pod.substr(dash + 1)) ? pod.substr(0, dash) : "";
+  return dash != std::string::npos && is_ordinal(pod.substr(dash + 1)) ? pod.substr(0, dash) : "";
 }
 
 /// The name of a pod ends with the class and the number of its group, and a dot follows it in a DNS

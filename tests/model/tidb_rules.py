@@ -290,7 +290,7 @@ class Model:
 
 
 ACTIONS = {"restart-pod", "scale-in", "update-template", "create-service", "create-statefulset", "create-configmap", "scale-out", "create-discovery",
-           "delete-statefulset", "delete-configmap", "failover-clear", "failover-mark", "wait", "failover-replace", "mark-instance", "expand-volume",
+           "delete-statefulset", "delete-configmap", "failover-clear", "failover-mark", "wait", "failover-replace", "mark-instance", "expand-volume", "modify-volume",
            "label-pods", "delete-service", "update-configmap", "update-service", "stop-pods"}
 
 

@@ -105,7 +105,7 @@ class States(unittest.TestCase):
                 has_run = has_run or step["action"] == action
                 with self.subTest(change=change, step=step["n"]):
                     output = self.check(state, "--fail-on", "danger", status=3)
-                    self.assertRegex(output.splitlines()[0], "unsafe|blocked")
+                    self.assertRegex(output.splitlines()[0], "not safe|blocked")
                     if has_run:
                         self.assertIn("HARM_DONE", self.check(state, status=3))
             self.assertTrue(has_run)

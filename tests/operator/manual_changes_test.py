@@ -149,7 +149,7 @@ class Fdb(Changes):
     def test_halls_come_before_the_mode(self):
         """fault_domains.md: Three-Data-Hall Replication"""
         first, last = self.route(self.cluster(replicas=3), {"databaseConfiguration.redundancy_mode": "three_data_hall"})
-        self.assertIn("dataHall", fields(first))
+        self.assertIn("locality_data_hall=$NODE_LABEL_TOPOLOGY_KUBERNETES_IO_ZONE", first[0])
         self.assertEqual(last, ["databaseConfiguration.redundancy_mode=three_data_hall"])
 
     def test_the_data_center_comes_before_the_region(self):
@@ -254,6 +254,12 @@ class Tidb(Changes):
         for values in ({"version": "v8.5.6"}, {"version": "v8.5.6", "shop-tikv-set-2.version": "v8.5.6"}, {"shop-tikv-set-2.version": "v8.5.6"}):
             stages = self.route(inputs, values)
             self.assertEqual([stage[0] for stage in stages], ["pd.version=v8.5.6", "shop-tikv-set-2.version=v8.5.6", "version=v8.5.6"])
+
+        saved, words = self.new_directory() / "plan.json", [[f"--set={one}" for one in stage] for stage in stages]
+        self.ask(inputs, "plan", *words[0], "--then", *words[1], "--then", *words[2], "--save-plan", saved)
+        for stage in words[:2]:
+            inputs = self.state(inputs, *stage)
+            self.assertTrue(harness.plan("hplan", "check", saved, inputs)["stage"]["next_may_start"])
 
     def test_volumes_grow_before_stores_leave(self):
         """scale-a-tidb-cluster.md, and configure-storage-class.md"""

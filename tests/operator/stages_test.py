@@ -229,6 +229,14 @@ class Tidb(Stages):
     def test_progress(self):
         self.check_progress(BILLING, "--set=tikv.replicas=9", "--set=version=v8.5.6")
 
+    def test_progress_of_a_manifest_and_a_later_set(self):
+        inputs, manifest = self.write(domain="zone", spares=6), self.manifest()
+        manifest["spec"]["version"] = "v8.5.6"
+        first = ["-f", self.save(manifest)]
+        words = [*first, "--then", "--set=+big.tikv.replicas=6"]
+        saved = self.saved(inputs, *words, "--then", "--set=tikv.replicas=0")
+        self.assertEqual(self.progress(saved, self.state(inputs, *words), *first), (2, "finished", True))
+
     def test_a_stage_runs_until_its_last_pod_has_started(self):
         inputs, first = self.half_full(), "--set=tidb.replicas=3"
         saved, state = self.saved(inputs, first, "--then", "--set=tikv.replicas=9"), self.state(inputs, first)
@@ -325,9 +333,31 @@ class Fdb(Stages):
 
     def test_localities_come_first(self):
         inputs = self.write(hosts=12, data_pods=9, voters=9, is_unified=True, has_zone_rule=True)
-        for edit, field in (("redundancy_mode=three_data_hall", "dataHall"), ("regions=[{datacenters: [{id: dc1, priority: 1}]}]", "customParameters")):
+        for edit, field in (("redundancy_mode=three_data_hall", "customParameters"), ("regions=[{datacenters: [{id: dc1, priority: 1}]}]", "customParameters")):
             route = self.route(inputs, f"--set=databaseConfiguration.{edit}")
             self.assertEqual((assignments(route)[0][0].split("=")[0].split(".")[-1], route["end_differs"]), (field, True))
+
+    def test_the_unified_image_replaces_no_variable_in_the_field_data_hall(self):
+        inputs = self.write(hosts=12, data_pods=9, voters=9, is_unified=True, has_zone_rule=True)
+        mode = "--set=databaseConfiguration.redundancy_mode=three_data_hall"
+        _, *watch = assignments(self.route(inputs, mode))[0]
+        words = ["--set=dataHall=$NODE_LABEL_TOPOLOGY_KUBERNETES_IO_ZONE", *(f"--set={one}" for one in watch), "--then", mode]
+        self.assertIn(self.ask(inputs, "plan", *words)["verdict"], REJECTED)
+
+    def test_a_later_stage_keeps_the_prerequisite(self):
+        inputs, directory = self.write(hosts=12, spares=12, data_pods=9, voters=9, is_unified=True, has_zone_rule=True), self.new_directory()
+        self.ask(inputs, "plan", "--set=databaseConfiguration.redundancy_mode=three_data_hall", "--set=processes.general.customParameters=[knob_max_trace_lines=2000000]",
+                 "--set=processes.storage.podTemplate.spec.containers[foundationdb].env=[{name: MINE, value: x}]", "--stages", directory)
+        processes = yaml.safe_load(max(directory.iterdir()).read_text())["spec"]["processes"]
+        self.assertEqual([item["name"] for item in processes["storage"]["podTemplate"]["spec"]["containers"][0]["env"]], ["MINE", "ENABLE_NODE_WATCH"])
+        self.assertEqual(len(processes["general"]["customParameters"]), 2)
+
+    def test_a_danger_on_a_running_cluster_counts_without_a_status(self):
+        manifest = yaml.safe_load((ORDERS / "cluster.yaml").read_text())
+        del manifest["status"]
+        manifest["spec"] |= manual.TLS
+        plan = harness.plan("hfdb", "plan", self.save(manifest), "--set=trustedCAs=[second]")
+        self.assertIn(("fails-if-running", "danger"), [(warning["code"], warning["severity"]) for warning in plan["warnings"]])
 
     def test_fewer_replacements_fit_on_the_spare_nodes(self):
         inputs = self.write(has_host_rule=True, spares=3)

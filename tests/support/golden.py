@@ -72,8 +72,8 @@ def execute(case, bin_folder):
         done = subprocess.run(["bash", str(case / "cmd")], cwd=work, env=dict(environment(bin_folder), BASH_ENV=str(recorder)), stdin=subprocess.DEVNULL,
                               capture_output=True, timeout=TIMEOUT, check=False)
         # The command of a route repeats the paths of its inputs.
-        stdout = done.stdout.replace(bytes(ROOT / "data"), b"$BALLAST_DATA")
-        got = {"stdout": stdout, "stderr": done.stderr, "exit": f"{done.returncode}\n".encode()}
+        stdout, stderr = (text.replace(bytes(ROOT / "data"), b"$BALLAST_DATA") for text in (done.stdout, done.stderr))
+        got = {"stdout": stdout, "stderr": stderr, "exit": f"{done.returncode}\n".encode()}
         got["statuses"] = hidden_statuses(log, done.returncode)
         want = case / "want"
         for name in sorted(p.name for p in want.iterdir()) if want.is_dir() else []:

@@ -19,27 +19,26 @@ namespace {
 using Proposals = std::vector<engine::Proposal>;
 using Effect = std::function<void(Trial&)>;
 
-engine::Proposal proposal_of(const RemedyEdit& edit, int number, bool is_undo) {
+engine::Proposal proposal_of(const RemedyEdit& edit, int number) {
   engine::Proposal proposal{.fix = numbered(edit, number)};
   if (!edit.is_alternative) proposal.yields_to = plan::Loss::Data;
-  if (edit.apply && (edit.set.empty() || is_undo))
+  if (edit.apply && edit.set.empty())
     proposal.effect = Effect([apply = edit.apply, number](Trial& trial) { apply(trial, number); });
   return proposal;
 }
 
 void propose_fixes(const LoadedCluster& cluster, const RemedyContext& context,
                    Proposals& proposals) {
-  const bool is_undo = cluster.request.asks<engine::Undo>();
   for (const RemedyEdit& edit : remedy_edits(context)) {
     // After a stage of a route, the process groups can have IDs that the operator will never draw.
     const bool names_groups =
         !edit.set.empty() && edit.set.back().starts_with("processGroupsToRemove");
     if (names_groups && cluster.inputs.is_predicted && cluster.request.is_trial) continue;
 
-    engine::Proposal& proposal = proposals.emplace_back(proposal_of(edit, edit.from + 1, is_undo));
+    engine::Proposal& proposal = proposals.emplace_back(proposal_of(edit, edit.from + 1));
     proposal.block = context.dead_end.gate;
     for (int number = edit.from + 2; number <= edit.most; ++number)
-      proposal.stronger.push_back(proposal_of(edit, number, is_undo));
+      proposal.stronger.push_back(proposal_of(edit, number));
   }
 }
 
@@ -68,6 +67,28 @@ void add_node_watch(const doc::Tree& spec, std::string_view owner, engine::Assig
   sets.push_back(fmt::format("{}[name=foundationdb].env=[{}]", path, join(items, ", ")));
 }
 
+struct ParameterList {
+  std::string path;
+  doc::Tree desired;
+  doc::Tree extended;
+};
+
+/// Each list of customParameters with one more. A class with its own list ignores the general one.
+std::vector<ParameterList> with_parameter(const Loaded& loaded, const std::string& parameter) {
+  std::set<std::string> owners{"general"};
+  for (const auto& [owner, settings] : entries_of(loaded.desired_spec.find("processes"))) {
+    if (settings.find("customParameters") != nullptr) owners.insert(owner);
+  }
+  return mapped(owners, [&](const std::string& owner) {
+    const doc::Tree& desired =
+        value_at(loaded.desired_spec, {"processes", owner, "customParameters"});
+    ParameterList list{fmt::format("processes.{}.customParameters", owner), desired,
+                       doc::Tree::list(desired.items())};
+    list.extended.items().push_back(doc::Tree::string(parameter));
+    return list;
+  });
+}
+
 /// The processes must report their data halls before the redundancy mode relies on them.
 void propose_halls(const Loaded& loaded, Proposals& proposals) {
   const ClusterSpec& spec = loaded.desired;
@@ -75,9 +96,13 @@ void propose_halls(const Loaded& loaded, Proposals& proposals) {
       !spec.parameter(ProcessClass::Storage, "locality_data_hall", spec.data_hall).empty())
     return;
 
-  engine::Assignments halls{fmt::format("dataHall={}", kZoneVariable)};
+  // The field dataHall would not do, because the unified image replaces no variable in it.
+  engine::Assignments halls = mapped(
+      with_parameter(loaded, fmt::format("locality_data_hall={}", kZoneVariable)),
+      [](const ParameterList& list) { return engine::assignment_of(list.path, list.extended); });
   append_all(halls, node_label_access(loaded));
   std::string end = "each process takes the availability zone of its node as its data hall";
+  if (spec.image_type == ImageType::Split) end += ", which needs the unified image";
 
   // The operator spreads only the pods of one class, and each hall needs three hosts for
   // coordinators.
@@ -106,20 +131,11 @@ void propose_data_center(const Loaded& loaded, Proposals& proposals) {
   proposal.fix.set = {engine::assignment_of("dataCenter", doc::Tree::string(id))};
   if (is_implied) proposal.end = "dataCenter is that of the first region";
 
-  std::set<std::string> owners{"general"};
-  for (const auto& [owner, settings] : entries_of(loaded.desired_spec.find("processes"))) {
-    if (settings.find("customParameters") != nullptr) owners.insert(owner);
-  }
   engine::Assignments& first = proposal.before.emplace_back();
-  for (const std::string& owner : owners) {
-    const std::string& path =
-        proposal.paths.emplace_back(fmt::format("processes.{}.customParameters", owner));
-    const doc::Tree& desired =
-        value_at(loaded.desired_spec, {"processes", owner, "customParameters"});
-    doc::Tree extended = doc::Tree::list(desired.items());
-    extended.items().push_back(doc::Tree::string("locality_dcid=" + id));
-    first.push_back(engine::assignment_of(path, extended));
-    proposal.fix.set.push_back(engine::assignment_of(path, desired));
+  for (const ParameterList& list : with_parameter(loaded, "locality_dcid=" + id)) {
+    proposal.paths.push_back(list.path);
+    first.push_back(engine::assignment_of(list.path, list.extended));
+    proposal.fix.set.push_back(engine::assignment_of(list.path, list.desired));
   }
   proposals.push_back(std::move(proposal));
 }

@@ -278,10 +278,16 @@ Localities localities_of(const ClusterSpec& spec, const PodEnvironment& environm
     const std::string name = variable_in(text);
     return name.empty() ? literal_value(text) : environment.substitute(name);
   };
+  // For the unified image, the operator writes these fields as literal arguments, in which the
+  // monitor replaces no variable (internal/monitor_conf.go). The sidecar replaces any.
+  const auto field = [&](std::string_view key, const std::string& value) {
+    const bool is_literal = spec.image_type == ImageType::Unified &&
+                            spec.parameter(environment.process_class(), key, "").empty();
+    return is_literal ? literal_value(value) : locality(key, value);
+  };
   return {locality("locality_zoneid", "$" + zone_variable(spec)),
           locality("locality_machineid", "$FDB_MACHINE_ID"),
-          locality("locality_data_hall", spec.data_hall),
-          locality("locality_dcid", spec.data_center)};
+          field("locality_data_hall", spec.data_hall), field("locality_dcid", spec.data_center)};
 }
 
 const std::string* label_behind(const std::map<std::string, std::string>& labels,

@@ -56,9 +56,13 @@ void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& p
       streams.err_verbatim(line + "\n");  // It can hold commands.
     }
   }
-  if (plan.route && plan.blocked.empty())
-    streams.err_verbatim(fmt::format("{}: remedy: {} ({})\n", tool, visible(plan.route->text),
-                                     visible(plan.route->command)));
+  const auto tell_route = [&](const plan::Plan& stage) {
+    if (!stage.route) return;
+    streams.err_verbatim(fmt::format("{}: remedy: {} ({})\n", tool, visible(stage.route->text),
+                                     visible(stage.route->command)));
+  };
+  if (plan.blocked.empty()) tell_route(plan);
+  std::ranges::for_each(plan.stages, tell_route);
   for (const plan::Warning& warning : plan.warnings) {
     // Every format has already printed this one.
     if (warning.code == engine::kUnusedInput) continue;

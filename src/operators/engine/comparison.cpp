@@ -6,6 +6,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/words.hpp"
+#include "operators/engine/fixes.hpp"
 #include <algorithm>
 #include <array>
 #include <fmt/format.h>
@@ -140,10 +141,12 @@ void look_past_blocks(const InputSet& inputs, Request request, const Simulator& 
   request.allow_unsafe = true;
   request.wants_state = false;
 
+  const Planner planner = [&](const Query& query) { return simulate(query.inputs, query.request); };
   constexpr int kMostBlocks = 5;
   for (int passed = 0; passed < kMostBlocks; ++passed) {
-    const Answer continued = simulate(inputs, request);
+    Answer continued = simulate(inputs, request);
     if (!continued || !continued->plan) break;
+    add_fixes({inputs, request}, planner, *continued);
     add_later_dangers(*continued->plan, plan);
     if (passed == 0) add_later_blocks(*continued->plan, plan);
 

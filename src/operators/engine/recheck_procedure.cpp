@@ -254,6 +254,14 @@ class ProcedureCheck {
     today.options = stage.options;
     // A fix would change the procedure, which needs a new plan.
     for (plan::Blocked& block : today.blocked) block.remedies.clear();
+    // The next stage starts from the same cluster, so its plan judges the problems that exist. Some
+    // are meant to exist between two stages, such as components with different releases.
+    if (is_applied && index + 1 < edits_.size() && !has_work_left(today)) {
+      std::erase_if(today.warnings, [](const plan::Warning& warning) {
+        return warning.severity != plan::Severity::Danger &&
+               report::has_effect(warning.code, report::Effect::Existing);
+      });
+    }
 
     const report::PlanCheck own = answer->check.value_or(report::PlanCheck());
     const int offset = plan::steps_before(saved_, index);

@@ -91,8 +91,19 @@ std::string typed_value_in(const EditPart& part, const std::string& path) {
   return is_typed_value("spec." + path, value) ? value : "";
 }
 
+/// A short path that still names its object.
+std::string field_text(const std::string& path, const EditFacts& facts) {
+  std::string prefix;
+  for (const EditedObject& object : facts.objects) {
+    if (path.starts_with(object.prefix) && !object.prefix.empty()) prefix = object.prefix;
+  }
+  const std::string own = path.substr(prefix.size());
+  return prefix + plan::short_path(own.starts_with("spec.") ? own : "spec." + own);
+}
+
 /// It has no free text of the manifest, so a pull request's comment can show it.
-std::string stage_text(const Division& division, PartSet stage, const Proposal& prerequisite) {
+std::string stage_text(const Division& division, PartSet stage, const Proposal& prerequisite,
+                       const EditFacts& facts) {
   std::vector<EditPart> parts;
   for (std::size_t i = 0; i < division.parts.size(); ++i) {
     if ((stage >> i & 1U) != 0) parts.push_back(division.parts[i]);
@@ -115,7 +126,7 @@ std::string stage_text(const Division& division, PartSet stage, const Proposal& 
         continue;
       }
 
-      const std::string field = plan::short_path(path.starts_with("spec.") ? path : "spec." + path);
+      const std::string field = field_text(path, facts);
       if (const std::string value = typed_value_in(part, path); !value.empty()) {
         append_once(assignments, fmt::format("{}={}", field, value));
       } else {
@@ -212,7 +223,7 @@ class RouteSearch {
     }
     StageEdit edit = division.stage(node.done, next);
     append_all(edit.sets, stage.proposal.fix.set);
-    std::string text = stage_text(division, next, stage.proposal);
+    std::string text = stage_text(division, next, stage.proposal, response.edit);
     child.legs.push_back(
         {std::move(edit), std::move(text), review.level,
          std::make_shared<const PlannedStage>(PlannedStage{

@@ -11,6 +11,7 @@
 #include <cassert>
 #include <fmt/format.h>
 #include <limits>
+#include <utility>
 
 namespace ballast::engine {
 namespace {
@@ -56,11 +57,11 @@ std::string scope_of(const std::string& assignment) {
 
 /// Merges the parts of one kind that have the same key.
 template <class KeyOf>
-void merge_parts(std::vector<EditPart>& parts, PartKind kind, KeyOf key_of) {
+void merge_parts(std::vector<EditPart>& parts, PartKind kind, KeyOf merge_key) {
   for (const EditPart& sample :
        filtered(parts, [&](const auto& part) { return part.kind == kind; })) {
     EditPart merged = take_parts(parts, [&](const EditPart& part) {
-      return part.kind == kind && key_of(part) == key_of(sample);
+      return part.kind == kind && merge_key(part) == merge_key(sample);
     });
     parts.push_back(std::move(merged));
   }
@@ -113,16 +114,25 @@ class Divider {
   [[nodiscard]] Division with(const std::vector<Proposal>& proposals) const {
     Division division = division_;
     const auto concerned = mapped(proposals, [&](const Proposal& proposal) {
-      return take_parts(division.parts, [&](const EditPart& part) {
-        if (proposal.paths.empty())
-          return part.kind != PartKind::Upgrade || division_.parts.size() == 1;
-        return touches(part, proposal.paths);
-      });
+      return take_parts(division.parts,
+                        [&](const EditPart& part) { return is_concerned(part, proposal); });
     });
+    // A prerequisite repeats the whole list to which it adds an item, so a later change of that
+    // list would remove the item again.
+    std::vector<EditPart> repeated(proposals.size());
+    for (std::size_t i = 0; i < proposals.size(); ++i) {
+      const Proposal& proposal = proposals[i];
+      if (concerned[i].paths.empty() || proposal.before.empty()) continue;
+      const std::vector<std::string> paths = mapped(proposal.before.front(), scope_of);
+      repeated[i] = take_parts(division.parts, [&](const EditPart& part) {
+        return !proposal.drops_changes && touches(part, paths);
+      });
+    }
     limit_parts(division.parts);
 
     for (std::size_t i = 0; i < proposals.size(); ++i) {
-      if (!concerned[i].paths.empty()) add_proposal(proposals[i], concerned[i], division);
+      if (!concerned[i].paths.empty())
+        add_proposal(proposals[i], concerned[i], repeated[i], division);
     }
     assert(std::ssize(division.parts) < std::numeric_limits<PartSet>::digits);
     return division;
@@ -134,6 +144,14 @@ class Divider {
       return overlap(own, other, facts_);
     };
     return std::ranges::find_first_of(part.paths, paths, is_same_field) != part.paths.end();
+  }
+
+  /// An upgrade keeps its own stage, unless the proposal is about it or it is the whole edit.
+  [[nodiscard]] bool is_concerned(const EditPart& part, const Proposal& proposal) const {
+    if (proposal.paths.empty())
+      return part.kind != PartKind::Upgrade || division_.parts.size() == 1;
+    return touches(part, proposal.paths) &&
+           (part.kind != PartKind::Upgrade || is_version(proposal.paths.front()));
   }
 
   /// Assignments to one field depend on their order, so they stay together.
@@ -174,7 +192,9 @@ class Divider {
         fmt::format("{} has no pods, and you can delete it", trimmed(object.prefix, ".")));
   }
 
-  static void add_proposal(const Proposal& proposal, EditPart changes, Division& division) {
+  /// `repeated` has the user's changes that join the first stage of the proposal.
+  static void add_proposal(const Proposal& proposal, EditPart changes, EditPart repeated,
+                           Division& division) {
     PartSet earlier = 0;
     const auto chain = [&](EditPart part) {
       part.follows = earlier;
@@ -186,7 +206,12 @@ class Divider {
     const bool is_upgrade = changes.kind == PartKind::Upgrade;
     PartKind kind_before = proposal.drops_changes ? PartKind::Growth : PartKind::Prerequisite;
     if (is_upgrade) kind_before = PartKind::Upgrade;
-    for (const Assignments& sets : proposal.before) chain(inserted_part(sets, kind_before));
+    for (const Assignments& sets : proposal.before) {
+      EditPart part = std::exchange(repeated, {});
+      absorb(inserted_part(sets, kind_before), part);
+      part.kind = kind_before;
+      chain(std::move(part));
+    }
 
     if (proposal.drops_changes)
       changes = {.kind = is_upgrade ? PartKind::Upgrade : PartKind::Reduction,

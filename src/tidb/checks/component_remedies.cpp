@@ -338,7 +338,11 @@ void fewer_copies(Candidates& into, const Input& input) {
   if (!input.live.placement_rules.empty() && (rule == nullptr || rule->count != input.max_replicas))
     return;
   for (std::int64_t copies = input.max_replicas - 1; copies >= 2; --copies) {
-    const auto apply = [copies](Input& tried) { tried.max_replicas = copies; };
+    const auto apply = [copies](Input& tried) {
+      tried.max_replicas = copies;
+      if (auto* own = find_by(tried.live.placement_rules, "pd/default", &PlacementRule::name))
+        own->count = copies;
+    };
     if (!block_after(input, apply).empty()) continue;
     const std::int64_t lost = (copies - 1) / 2;
     into.add(fmt::format("lower max-replicas to {}", copies),

@@ -470,7 +470,10 @@ std::vector<Machine> missing_nodes(const Input& input, const SetSpec& spec) {
   for (std::size_t i = std::min(nodes.size(), kMostTrials); i-- > 0 && nodes.size() > 1;) {
     std::vector<Machine> fewer = nodes;
     fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
-    if (dead_end_of(outcome_with(fewer)) == dead_end_of(outcome)) nodes = std::move(fewer);
+    const Outcome with_fewer = outcome_with(fewer);
+    if (dead_end_of(with_fewer) == dead_end_of(outcome) &&
+        with_fewer.warnings.size() <= outcome.warnings.size())
+      nodes = std::move(fewer);
   }
   return nodes;
 }

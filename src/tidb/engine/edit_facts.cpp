@@ -120,7 +120,8 @@ std::string path_prefix(const doc::Tree& object, const ClusterSpec& cluster) {
   return name == cluster.name ? "" : name + ".";
 }
 
-const doc::Tree* owner_of(const Documents& side, const ClusterSpec& cluster, const SetSpec& set) {
+const doc::Tree* object_of_set(const Documents& side, const ClusterSpec& cluster,
+                               const SetSpec& set) {
   if (cluster.form == Form::Groups)
     return find_object(side, row_of(set.component).group_kind, set.name);
   return find_object(side, "TidbCluster", set.name == kDefaultSet ? cluster.name : set.name);

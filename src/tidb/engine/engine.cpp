@@ -76,7 +76,10 @@ void edit_added_objects(const engine::InputSet& inputs, LoadRequest& request) {
   unedited.sets.clear();
   const auto loaded = load_inputs(inputs, unedited);
   if (!loaded) return;
-  for (const doc::Tree& object : loaded->desired_documents.objects) {
+  // The manifests of an earlier stage omit an object that a later one has added.
+  std::vector<doc::Tree> objects = loaded->desired_documents.objects;
+  append_all(objects, loaded->current_documents.objects);
+  for (const doc::Tree& object : objects) {
     const std::string name = object_name_of(object) + ".";
     for (std::string& assignment : request.sets) {
       if (assignment.starts_with("+" + name) ||

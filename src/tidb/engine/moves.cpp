@@ -14,6 +14,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
+#include "ballast/tidb/simulation/scheduling.hpp"
 #include "kube/new_nodes.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/engine/questions.hpp"
@@ -35,6 +36,22 @@ struct SetMove {
   bool changes_volumes;
 };
 
+/// Whether the edit itself can keep the pods off their nodes. A broken node is no reason to move.
+bool asks_for_other_nodes(const Live& live, const LiveSet& running, const SetSpec& set) {
+  const Placement& before = running.spec.placement;
+  const Placement& after = set.placement;
+  const auto loses_node = [&](const LivePod& pod) {
+    const Machine* node = find_by(live.nodes, pod.node, &Machine::name);
+    return node != nullptr && node_refusal(*node, before).empty() &&
+           !node_refusal(*node, after).empty();
+  };
+  return after.cpu_milli + after.extra_cpu_milli > before.cpu_milli + before.extra_cpu_milli ||
+         after.memory_bytes + after.extra_memory_bytes >
+             before.memory_bytes + before.extra_memory_bytes ||
+         after.anti_affinity.size() > before.anti_affinity.size() ||
+         std::ranges::any_of(running.pods, loses_node);
+}
+
 std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Planned& planned) {
   const LiveSet* live = input.live.find(set.component, set.name);
   if (live == nullptr || live->replicas == 0 || set.replicas == 0) return std::nullopt;
@@ -54,7 +71,7 @@ std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Pla
   if (is_ignored || (lacks_nodes && cannot_follow)) return SetMove{&set, true};
 
   const bool is_tied = lacks_nodes && stops_here && !set.claim_templates.empty();
-  if (!is_tied || restart_fields(live->spec, set).empty()) return std::nullopt;
+  if (!is_tied || !asks_for_other_nodes(input.live, *live, set)) return std::nullopt;
   return SetMove{&set, live->spec.storage_bytes != set.storage_bytes};
 }
 
@@ -71,8 +88,7 @@ engine::Proposal replacement(const Loaded& loaded, const Input& input,
   engine::Proposal proposal{
       .fix = {.text = "let the operator replace the volumes, an alpha feature that needs review",
               .loss = Loss::Effort,
-              .cost = "all their data is copied, and the spare pods need volumes of the old kind"},
-      .yields_to = Loss::None};
+              .cost = "all their data is copied, and the spare pods need volumes of the old kind"}};
 
   std::set<std::string> zones;
   for (const LivePod& pod : all_pods(input.live, Component::Tikv)) {
@@ -80,7 +96,7 @@ engine::Proposal replacement(const Loaded& loaded, const Input& input,
       zones.insert(kube::availability_zone(node->labels));
   }
   for (const auto& [set, changes_volumes] : moves) {
-    const doc::Tree* owner = owner_of(loaded.desired_documents, loaded.desired, *set);
+    const doc::Tree* owner = object_of_set(loaded.desired_documents, loaded.desired, *set);
     if (owner == nullptr || !changes_volumes) continue;
     append_once(proposal.fix.set, path_prefix(*owner, loaded.desired) + "enablePVCReplace=true");
     // The replicas of a store stay in its zone, so each zone needs a spare store.
@@ -205,7 +221,7 @@ engine::Proposal new_sets(const Loaded& loaded, const std::vector<SetMove>& move
   for (const SetMove& move : moves) {
     const SetSpec& set = *move.set;
     const std::string name = name_beside(cluster, set.component, set.name);
-    const doc::Tree* owner = owner_of(loaded.desired_documents, cluster, set);
+    const doc::Tree* owner = object_of_set(loaded.desired_documents, cluster, set);
     if (is_object && owner == nullptr) return {};
     const engine::Assignments addition = is_object ? new_object(loaded, *owner, {&set}, name)
                                                    : new_item(first_object, cluster, set, name);
@@ -233,7 +249,7 @@ engine::Proposal new_sets(const Loaded& loaded, const std::vector<SetMove>& move
 /// Adds a copy of the TidbCluster that has PD, and empties the original one component at a time.
 engine::Proposal clone(const Loaded& loaded, const SetSpec& pd) {
   const ClusterSpec& cluster = loaded.desired;
-  const doc::Tree* owner = owner_of(loaded.desired_documents, cluster, pd);
+  const doc::Tree* owner = object_of_set(loaded.desired_documents, cluster, pd);
   if (owner == nullptr) return {};
   std::vector<const SetSpec*> sets;
   for (const SetSpec& set : all_sets(cluster)) {
@@ -250,13 +266,15 @@ engine::Proposal clone(const Loaded& loaded, const SetSpec& pd) {
   const auto stages = mapped(sets, [&](const SetSpec* set) {
     return engine::Assignments{set_key(cluster, set->component, set->name, "replicas=0")};
   });
-  return {.fix = {.text = "", .set = stages.front()},
-          .before = {addition},
-          .after = {stages.begin() + 1, stages.end()},
-          .drops_changes = true,
-          .end = fmt::format("all pods of {} move to the new TidbCluster {}, so the clients must "
-                             "switch to its Service after the first stage",
-                             object_name_of(*owner), name)};
+  return {
+      .fix = {.text = "", .set = stages.front()},
+      .before = {addition},
+      .after = {stages.begin() + 1, stages.end()},
+      .drops_changes = true,
+      .end = fmt::format(
+          "all pods of {0} move to the new TidbCluster {1}, so the clients must switch to its "
+          "Service after the first stage. At the end, remove spec.cluster from {1}, and delete {0}",
+          object_name_of(*owner), name)};
 }
 
 }  // namespace
@@ -276,8 +294,9 @@ std::vector<engine::Proposal> moves_for(const Loaded& loaded, const Input& input
     const auto is_modifiable = [&](const SetMove& move) {
       return can_modify_in_place(input, *move.set);
     };
-    if (std::ranges::all_of(moves, is_modifiable)) proposals.push_back(modification());
-    proposals.push_back(replacement(loaded, input, moves));
+    proposals.push_back(std::ranges::all_of(moves, is_modifiable)
+                            ? modification()
+                            : replacement(loaded, input, moves));
   }
 
   const SetMove* pd =

@@ -70,9 +70,9 @@ engine::NewNodes added_nodes(const Live& before, const Live& after) {
   return added;
 }
 
-engine::Proposal proposal_of(const Candidate& candidate, const Input& input, bool is_undo) {
+engine::Proposal proposal_of(const Candidate& candidate, const Input& input) {
   engine::Proposal proposal{.fix = candidate.remedy};
-  if (!candidate.remedy.set.empty() && !is_undo) return proposal;
+  if (!candidate.remedy.set.empty()) return proposal;
 
   Input changed = input;
   candidate.apply(changed);
@@ -96,7 +96,7 @@ std::vector<UpgradeTurn> upgrade_turns(const Loaded& loaded, const ClusterSpec& 
     // TiProxy has its own version numbers, and the microservices have no block of their own.
     if (row.component == Component::Tiproxy || row.is_microservice()) continue;
     for (const SetSpec& set : current.of(row.component)) {
-      const doc::Tree* object = owner_of(loaded.desired_documents, loaded.desired, set);
+      const doc::Tree* object = object_of_set(loaded.desired_documents, loaded.desired, set);
       if (set.replicas == 0 || set.version == version || object == nullptr) continue;
       const auto* owner =
           find_by(objects, path_prefix(*object, loaded.desired), &engine::EditedObject::prefix);
@@ -185,14 +185,13 @@ std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster, const 
                                             const Planned& planned,
                                             std::span<const engine::EditedObject> objects) {
   std::vector<engine::Proposal> proposals;
-  const bool is_undo = cluster.request.asks<engine::Undo>();
   // A block that the review has added comes with its own fix.
   if (const Line* block = planned.outcome.first_block();
       block != nullptr && planned.outcome.remedies.empty()) {
     for (const Candidate& candidate : candidates_for(input, *block))
-      proposals.push_back(proposal_of(candidate, input, is_undo));
+      proposals.push_back(proposal_of(candidate, input));
   }
-  if (is_undo) return proposals;
+  if (cluster.request.asks<engine::Undo>()) return proposals;
 
   append_all(proposals, moves_for(cluster.loaded, input, planned, objects));
   engine::Proposal upgrade = ordered_upgrade(cluster.loaded, objects);

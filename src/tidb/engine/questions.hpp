@@ -54,7 +54,8 @@ std::vector<engine::Proposal> moves_for(const Loaded& loaded, const Input& input
 std::string path_prefix(const doc::Tree& object, const ClusterSpec& cluster);
 
 /// The TidbCluster or group that has the set, or null.
-const doc::Tree* owner_of(const Documents& side, const ClusterSpec& cluster, const SetSpec& set);
+const doc::Tree* object_of_set(const Documents& side, const ClusterSpec& cluster,
+                               const SetSpec& set);
 
 /// Whether the plan creates the cluster.
 bool is_creation(const plan::Plan& plan);

@@ -222,7 +222,8 @@ TEST_CASE_FIXTURE(Site, "a file that cannot be read is named") {
 TEST_CASE_FIXTURE(Site, "what does not go together, and what is missing") {
   CHECK(error({"plan", "--json", "--format=text"}) == "hfdb: --json excludes --format\n");
   CHECK(error({"plan", "--parallel=2"}) == "hfdb: --parallel requires --rate\n");
-  CHECK(error({"plan", "--node=n"}) == "hfdb: --node belongs to hfdb drain\n");
+  CHECK(error({"plan", "--node=n"}) ==
+        "hfdb: --node belongs to hfdb drain; run hfdb drain instead\n");
 }
 
 TEST_CASE_FIXTURE(Site, "a subcommand has a help and a completion of its own") {

@@ -70,7 +70,7 @@ Lowest margin after step 1: node1 has 4.0 GiB of memory free beyond its N+1 rese
 
 TEST_CASE("the text tells what blocks, and remedies") {
   CHECK(plan_to_text(test::blocked_plan()) ==
-        R"(Reconcile sample (namespace default) with its spec.
+        R"([Blocked] Reconcile sample (namespace default) with its spec.
 Blocked: the new pods fit on no node. Do not go ahead until that is resolved.
 hfdb 0.1.0, name sample, namespace default, generation 7, --profile v2.1, snapshot ab12cd34
 

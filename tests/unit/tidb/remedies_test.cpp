@@ -189,7 +189,8 @@ TEST_CASE("no room: nodes, and what asks for less with what is given up") {
   request.nodes = {{"nodes.yaml", "nodes: [{name: a, allocatable: {cpu: 4, memory: 8Gi}}]\n"}};
   const Outcome fewer = plan_cluster(input_from(request));
   CHECK(way_out(fewer) ==
-        "U-CAPACITY: add 1 node with 2 cpu, 2Gi memory; use 2 replicas of demo-tikv, which fit");
+        "U-CAPACITY: add 1 node with 2 cpu, 2Gi memory for demo-tikv; use 2 replicas of demo-tikv, "
+        "which fit");
   CHECK(fewer.remedies.back().set == std::vector<std::string>{"tikv.replicas=2"});
 
   request = request_for(values(1), values(1, "  resources: {requests: {cpu: 6, memory: 2Gi}}\n"));
@@ -200,7 +201,8 @@ TEST_CASE("no room: nodes, and what asks for less with what is given up") {
                    "[{type: Ready, status: \"True\"}]}\n"}};
   const Outcome bigger = plan_cluster(input_from(request));
   CHECK(way_out(bigger) ==
-        "U-CAPACITY: add 1 node with 6 cpu, 2Gi memory; lower the requests to fit the smallest "
+        "U-CAPACITY: add 1 node with 6 cpu, 2Gi memory for demo-tikv; lower the requests to fit "
+        "the smallest "
         "node, a");
   CHECK(bigger.remedies.back().set.front() == "tikv.resources.requests.cpu=4");
 }
