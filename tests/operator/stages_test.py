@@ -292,6 +292,10 @@ class Tidb(Stages):
 class Fdb(Stages):
     db = "fdb"
 
+    def committed_manifest(self):
+        stored = yaml.safe_load((ORDERS / "cluster.yaml").read_text())
+        return {key: stored[key] for key in ("apiVersion", "kind", "spec")} | {"metadata": {"name": "orders"}}
+
     def test_two_upgrades(self):
         self.assertEqual(verdicts(self.ask(ORDERS, "plan", "--set=version=7.3.79", "--then", "--set=version=7.4.5")), ["safe", "safe"])
 
@@ -322,8 +326,7 @@ class Fdb(Stages):
         self.assertNotIn(self.ask(ORDERS, "plan", f"--set={fix['set'][0]}")["verdict"], REJECTED)
 
     def test_a_comment_has_no_command_for_a_manifest_without_a_status(self):
-        manifest = yaml.safe_load((ORDERS / "cluster.yaml").read_text())
-        del manifest["status"]
+        manifest = self.committed_manifest()
         secret = "--set=processes.general.podTemplate.spec.containers[foundationdb].env[PASSWORD].value=hunter"
         self.assertNotIn("hunter", harness.run("hfdb", "plan", self.save(manifest), secret, "--format=markdown", "--summary").stdout)
 
@@ -346,15 +349,15 @@ class Fdb(Stages):
 
     def test_a_later_stage_keeps_the_prerequisite(self):
         inputs, directory = self.write(hosts=12, spares=12, data_pods=9, voters=9, is_unified=True, has_zone_rule=True), self.new_directory()
-        self.ask(inputs, "plan", "--set=databaseConfiguration.redundancy_mode=three_data_hall", "--set=processes.general.customParameters=[knob_max_trace_lines=2000000]",
+        self.ask(inputs, "plan", "--set=databaseConfiguration.redundancy_mode=three_data_hall",
+                 "--set=processes.general.customParameters=[knob_max_trace_lines=2000000]",
                  "--set=processes.storage.podTemplate.spec.containers[foundationdb].env=[{name: MINE, value: x}]", "--stages", directory)
         processes = yaml.safe_load(max(directory.iterdir()).read_text())["spec"]["processes"]
         self.assertEqual([item["name"] for item in processes["storage"]["podTemplate"]["spec"]["containers"][0]["env"]], ["MINE", "ENABLE_NODE_WATCH"])
         self.assertEqual(len(processes["general"]["customParameters"]), 2)
 
     def test_a_danger_on_a_running_cluster_counts_without_a_status(self):
-        manifest = yaml.safe_load((ORDERS / "cluster.yaml").read_text())
-        del manifest["status"]
+        manifest = self.committed_manifest()
         manifest["spec"] |= manual.TLS
         plan = harness.plan("hfdb", "plan", self.save(manifest), "--set=trustedCAs=[second]")
         self.assertIn(("fails-if-running", "danger"), [(warning["code"], warning["severity"]) for warning in plan["warnings"]])

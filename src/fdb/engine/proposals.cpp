@@ -42,8 +42,8 @@ void propose_fixes(const LoadedCluster& cluster, const RemedyContext& context,
   }
 }
 
-/// Lets the monitor of one pod template read the labels of its node. --set cannot append to a list,
-/// so the assignment repeats the items that the list has.
+/// Lets the monitor of one pod template read the labels of its node. The assignment repeats the
+/// items that the list has.
 void add_node_watch(const doc::Tree& spec, std::string_view owner, engine::Assignments& sets) {
   const auto named = [](const auto& items, std::string_view name) {
     return find_where(items, [&](const doc::Tree& one) { return text_at(one, {"name"}) == name; });
@@ -64,7 +64,7 @@ void add_node_watch(const doc::Tree& spec, std::string_view owner, engine::Assig
   auto items = filtered(
       variables, [&](const doc::Tree& one) { return &one != old; }, doc::flow_text);
   items.push_back(variable);
-  sets.push_back(fmt::format("{}[name=foundationdb].env=[{}]", path, join(items, ", ")));
+  sets.push_back(fmt::format("{}[foundationdb].env=[{}]", path, join(items, ", ")));
 }
 
 struct ParameterList {

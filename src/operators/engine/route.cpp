@@ -203,8 +203,11 @@ class RouteSearch {
     // One stage with a fix is no route. The plan lists it among its fixes.
     if (!blocked || budget_ <= 0 || *blocked == division.all() || !may_use_fixes(division))
       return std::nullopt;
-    auto fix = prerequisite_of(query_of(division, node, *blocked), counted_planner(),
-                               [&](const Proposal& proposal) { return is_harmless(proposal); });
+    // With more nodes, the edit itself would fit. Only a proposed stage can need them.
+    const auto admits = [&](const Proposal& proposal) {
+      return is_harmless(proposal) && (proposal.new_nodes.count == 0 || division.has_proposals);
+    };
+    auto fix = prerequisite_of(query_of(division, node, *blocked), counted_planner(), admits);
     return fix ? search_after(division, node, *blocked, std::move(*fix)) : std::nullopt;
   }
 

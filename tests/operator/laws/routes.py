@@ -8,6 +8,7 @@ files of --stages. Half of the combinations are given as a manifest.
 import argparse
 import itertools
 import json
+import re
 import shlex
 import sys
 import tempfile
@@ -17,6 +18,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "support"))
 import harness
+from laws.laws import with_nodes
 from laws.trials import STOP, Case, Question, plan
 
 ANCHORS = {"fdb": "minor-upgrade", "tidb": "larger-disks"}
@@ -58,7 +60,20 @@ def question_for(case, edits, as_manifest):
     return Question(plan(*edits).name, ["plan", "--desired", case.save("desired.json", json.dumps(resource))])
 
 
+def fault_with_nodes(case, question, route):
+    """The route starts with nodes to add. With these, it must need no others."""
+    counts = {zone: int(count) for count, zone in re.findall(r"(\d+) in (zone-.)", route["text"])}
+    answer = case.ask(question, with_nodes(case, counts))
+    again = answer.document.get("route")
+    if answer.level == STOP and (not again or again["text"].startswith("add ")):
+        return f"with its nodes, the edit gives {answer} and the route {again}"
+    return None
+
+
 def fault_of_route(case, question, route, directory):
+    if route["text"].startswith("add "):
+        return fault_with_nodes(case, question, route)
+
     pasted = case.run(*shlex.split(route["command"]), "--json")
     verdicts = [stage["verdict"] for stage in pasted.document.get("stages", [])]
     if verdicts != [stage["verdict"] for stage in route["stages"]] or pasted.level == STOP:
