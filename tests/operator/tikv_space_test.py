@@ -22,6 +22,7 @@ def cluster(gib=100, free=60, used=None, reserve=None, limit=None, release="8.5.
     """Six equal stores, two in each zone. The stores 0 and 3 share a zone."""
     one = Tidb(harness.ROOT / "data", 1, int(time.time()))
     one.resource["spec"]["configUpdateStrategy"] = "RollingUpdate"
+    del one.budget["spec"]["selector"]["matchLabels"]["app.kubernetes.io/instance"]  # It also covers a new set.
     tikv = one.resource["spec"]["tikv"]
     tikv["requests"]["storage"] = f"{gib}Gi"
     if reserve is not None:

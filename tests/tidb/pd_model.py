@@ -183,6 +183,7 @@ class Rules(unittest.TestCase):
         for count in (2, 3):
             remedies = str(plan("tikv.replicas=2", zoned("abc"), [rule(count=count)])["blocked"][0]["remedies"])
             self.assertEqual("config set max-replicas" in remedies, count == 3)
+            self.assertNotIn("blocked_by", remedies)
 
 
 class Time(unittest.TestCase):

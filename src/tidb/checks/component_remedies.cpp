@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <memory>
 
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
@@ -331,6 +332,20 @@ void more_stores(Candidates& into, const BlockedSet& at) {
   }
 }
 
+/// PD gives its default rule the same count.
+void set_max_replicas(std::int64_t copies, Input& input) {
+  const auto follow = [&](auto& rules) {
+    if (auto* rule = find_by(rules, "pd/default", &PlacementRule::name)) rule->count = copies;
+  };
+  input.max_replicas = copies;
+  follow(input.live.placement_rules);
+  if (!input.live.pd_scheduling) return;
+
+  auto scheduling = std::make_shared<PdScheduling>(*input.live.pd_scheduling);
+  follow(scheduling->rules);
+  input.live.pd_scheduling = std::move(scheduling);
+}
+
 /// The most copies that let the plan through; fewer are only worse, and one is none.
 void fewer_copies(Candidates& into, const Input& input) {
   // PD rejects a new max-replicas unless its default rule still has the old one.
@@ -338,11 +353,7 @@ void fewer_copies(Candidates& into, const Input& input) {
   if (!input.live.placement_rules.empty() && (rule == nullptr || rule->count != input.max_replicas))
     return;
   for (std::int64_t copies = input.max_replicas - 1; copies >= 2; --copies) {
-    const auto apply = [copies](Input& tried) {
-      tried.max_replicas = copies;
-      if (auto* own = find_by(tried.live.placement_rules, "pd/default", &PlacementRule::name))
-        own->count = copies;
-    };
+    const auto apply = [copies](Input& tried) { set_max_replicas(copies, tried); };
     if (!block_after(input, apply).empty()) continue;
     const std::int64_t lost = (copies - 1) / 2;
     into.add(fmt::format("lower max-replicas to {}", copies),

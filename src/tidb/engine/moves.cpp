@@ -66,13 +66,14 @@ std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Pla
   const bool is_ignored = std::ranges::any_of(planned.plan.blocked, is_about_set) ||
                           std::ranges::any_of(planned.plan.warnings, is_about_set);
   // The simulation stops at the first pod without a node, so it does not reach the later sets.
-  const bool cannot_follow =
-      live->spec.storage_class != set.storage_class || set.storage_bytes < live->spec.storage_bytes;
+  const SetSpec* current = input.current ? input.current->find(set.component, set.name) : nullptr;
+  const bool cannot_follow = current != nullptr && (current->storage_class != set.storage_class ||
+                                                    set.storage_bytes < current->storage_bytes);
   if (is_ignored || (lacks_nodes && cannot_follow)) return SetMove{&set, true};
 
   const bool is_tied = lacks_nodes && stops_here && !set.claim_templates.empty();
   if (!is_tied || !asks_for_other_nodes(input.live, *live, set)) return std::nullopt;
-  return SetMove{&set, live->spec.storage_bytes != set.storage_bytes};
+  return SetMove{&set, current != nullptr && current->storage_bytes != set.storage_bytes};
 }
 
 engine::Proposal modification() {
