@@ -27,7 +27,7 @@ ballast_library(operators_input operators/input ballast_kube nlohmann_json::nloh
 ballast_library(operators_plan operators/plan ballast_plan)
 ballast_library(operators_rules operators/rules ballast_operators_input ballast_operators_plan ballast_report)
 ballast_library(operators_judge operators/judge ballast_operators_input ballast_operators_plan ballast_report)
-ballast_library(operators_state operators/state ballast_operators_input)
+ballast_library(operators_state operators/state ballast_operators_input ballast_report)
 ballast_library(operators_engine operators/engine ballast_operators_state ballast_operators_judge ballast_operators_rules)
 ballast_library(operators_cli operators/cli ballast_operators_engine ballast_cli)
 

@@ -153,10 +153,9 @@ std::string closing_verdict(const Options& options, const std::vector<Row>& rows
 
 plan::Plan without_start(plan::Plan plan) {
   plan.start_commands.clear();
-  constexpr auto kInstructions =
-      std::to_array<std::string_view>({"drain-start", "drain-end", "N-DRAIN", "N-AFTER-DRAIN"});
-  std::erase_if(plan.notes,
-                [&](const plan::CodedText& note) { return contains(kInstructions, note.code); });
+  std::erase_if(plan.notes, [](const plan::CodedText& note) {
+    return report::has_trait(note.code, report::Trait::Instruction);
+  });
   for (plan::Step& step : plan.steps) step.commands.clear();
   return plan;
 }

@@ -522,10 +522,9 @@ Recheck::Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Pl
            (warning.severity == plan::Severity::Warning &&
             !contains(saved.warnings, warning.code, &plan::Warning::code));
   });
-  // No check stands for these two, so the verdict does not mention them.
-  for (const char* code : {"A-SKIPPED-FILES", "A-INPUT-TIME"}) {
-    if (const auto* assumed = find_by(rest.assumptions, code, &plan::CodedText::code))
-      warnings_.push_back({assumed->code, plan::Severity::Note, assumed->text, {}, {}});
+  for (const plan::CodedText& assumed : rest.assumptions) {
+    if (has_trait(assumed.code, Trait::Rechecked))
+      warnings_.push_back({assumed.code, plan::Severity::Note, assumed.text, {}, {}});
   }
 }
 

@@ -176,8 +176,10 @@ Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& se
     // A broken rule with a penalty has a warning too, but is not worth a mail.
     if (how.quiet_if_nothing && !meets_goals(snapshot.cluster, snapshot.state, part))
       unfixed = unmet_goals(*plan, output);
-    if (const auto* postponed = find_by(plan->warnings, "EVENING_POSTPONED", &plan::Warning::code))
-      unfixed += fmt::format("{}: warning: {}\n", output.role(), postponed->text);
+    for (const plan::Warning& warning : plan->warnings) {
+      if (report::has_trait(warning.code, report::Trait::Mailed))
+        unfixed += fmt::format("{}: warning: {}\n", output.role(), warning.text);
+    }
     if (const auto written = write_files(*plan, how, output); !written) return written.error();
     const ballast::cli::PlanStyle style{.verbose = how.verbosity > 1, .summary = how.summary};
     if (!output.is_text()) output.document(ballast::cli::display_plan(*plan, how.format, style));

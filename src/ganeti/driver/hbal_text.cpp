@@ -12,13 +12,10 @@
 #include "ganeti/engine/findings.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/repair.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
-
-/// The text has these notes in another form, or on standard error.
-constexpr auto kNotesWithoutLine =
-    std::to_array<std::string_view>({"BOUND", "GROW_COMMAND", "TRY_MINIMIZE"});
 
 std::string weakest_text(const Cluster& cluster, const WeakestMoment& weakest) {
   if (weakest.node.is_none()) return "";
@@ -183,7 +180,7 @@ FoundPlan with_text(const Snapshot& snapshot, const Part& part, const MoveReques
   AimLines lines = std::visit(AimWording{snapshot, part, request, plan}, request.aim);
   std::string remark = std::move(lines.before_notes);
   for (const plan::CodedText& note : plan.notes) {
-    if (!contains(kNotesWithoutLine, note.code)) remark += note.text + "\n";
+    if (!report::has_trait(note.code, report::Trait::NoLine)) remark += note.text + "\n";
   }
   for (const plan::Warning& warning : plan.warnings)
     remark += fmt::format("Warning: {}.\n", warning.text);

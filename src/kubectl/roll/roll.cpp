@@ -17,6 +17,7 @@
 #include "operators/cli/planner.hpp"
 #include "operators/cli/saved_pool.hpp"
 #include "operators/rules/checked_field.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -75,10 +76,7 @@ void take_pool_assumptions(Capture& capture, operators::Pool& pool) {
       append_once(pool.assumptions,
                   {"A-NO-BUDGETS",
                    "the pods of other namespaces can be evicted (listing them was denied)"});
-    return contains(
-        std::to_array<std::string_view>({"A-NO-BUDGETS", "A-NO-OTHER-PODS", "A-NO-VOLUMES",
-                                         "A-NO-STORAGE-CLASSES", "A-CONTEXT"}),
-        one.code);
+    return report::has_trait(one.code, report::Trait::NotInRoll);
   });
 }
 

@@ -7,6 +7,7 @@
 #include "ballast/plan/changes.hpp"
 #include "ballast/report/words.hpp"
 #include "operators/engine/fixes.hpp"
+#include "report/verdict/system_table.hpp"
 #include <algorithm>
 #include <array>
 #include <fmt/format.h>
@@ -100,10 +101,7 @@ void add_premise(Premise premise, InputSet& inputs) {
          "capacity and disk space (no cluster was read)"});
   }
 
-  static constexpr auto kUnread =
-      std::to_array<std::string_view>({"A-NO-DATABASE-STATUS", "A-NO-NODES", "A-NO-OTHER-PODS",
-                                       "A-NO-PODS", "A-NO-STATEFULSETS", "A-NO-VOLUMES"});
-  const auto is_denied = [](const Remark& remark) { return contains(kUnread, remark.code); };
+  const auto is_denied = [](const Remark& remark) { return report::has_trait(remark.code, report::Trait::Unread); };
   if (premise != Premise::WhatIsDenied || std::ranges::none_of(inputs.assumptions, is_denied))
     return;
 

@@ -7,6 +7,7 @@
 #include "ballast/core/contains.hpp"
 #include "ballast/doc/access.hpp"
 #include "operators/state/writer.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::operators {
 namespace patching {
@@ -101,37 +102,9 @@ void keep_identity(const doc::Tree& given, doc::Tree& resource) {
 }
 
 std::vector<Remark> lasting_assumptions(const std::vector<Remark>& assumptions) {
-  constexpr auto kGaps = std::to_array<std::string_view>({"A-GOAL-SETTINGS",
-                                                          "A-MEMBER-HEALTH",
-                                                          "A-NO-BUDGETS",
-                                                          "A-NO-CLAIMS",
-                                                          "A-NO-DATABASE-STATUS",
-                                                          "A-NO-DEPLOYMENTS",
-                                                          "A-NO-NODES",
-                                                          "A-NO-OPERATOR",
-                                                          "A-NO-OTHER-PODS",
-                                                          "A-NO-PLACEMENT-RULES",
-                                                          "A-NO-PODS",
-                                                          "A-NO-SERVICES",
-                                                          "A-NO-STATEFULSETS",
-                                                          "A-NO-STORAGE-CLASSES",
-                                                          "A-NO-TIDB-SERVICES",
-                                                          "A-NO-VOLUMES",
-                                                          "A-PARTIAL-DATABASE-STATUS",
-                                                          "A-PODS",
-                                                          "A-PODS-NOT-LISTED",
-                                                          "A-QUERY-FAILED",
-                                                          "A-UNSAFE-STATE",
-                                                          "database-assumed",
-                                                          "foreign-assumed",
-                                                          "pods-assumed",
-                                                          "processes-assumed",
-                                                          "seed-assumed",
-                                                          "volumes-assumed"});
-
   std::vector<Remark> lasting;
   for (const Remark& assumption : assumptions) {
-    if (contains(kGaps, assumption.code)) append_once(lasting, assumption);
+    if (report::has_trait(assumption.code, report::Trait::Lasting)) append_once(lasting, assumption);
   }
   return lasting;
 }

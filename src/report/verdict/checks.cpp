@@ -192,7 +192,7 @@ void apply_premise(const Mention& premise, const CheckRow& row, Findings& found)
   const bool is_covered = contains(split(premise.row.checks, ' '), row.code);
   for (Judged& one : found.results) {
     if (one.result != CheckResult::NotChecked) continue;
-    one.is_premised = is_covered && (one.is_denied || one.text == row.subject);
+    one.is_premised = is_covered && (one.is_denied || one.is_whole);
     one.inputs.clear();
   }
 }
@@ -226,6 +226,8 @@ void settle(std::vector<Judged> results, std::vector<Judged>& checks) {
     // A failure is inherited only if all its causes are, but one cure makes a pass a cure.
     same->is_preexisting = has_passed(result) ? same->is_preexisting || result.is_preexisting
                                               : same->is_preexisting && result.is_preexisting;
+    // Equal wording must not let a premise cover a result that it does not stand for.
+    same->is_premised = same->is_premised && result.is_premised;
     same->lacks_input = same->lacks_input || result.lacks_input;
     merge_inputs(same->inputs, result.inputs);
     same->needs = joined(same->inputs, " and ");

@@ -26,6 +26,11 @@ constexpr auto kEffectWords = std::to_array<std::string_view>(
      "cures", "doubts", "lacks", "premise", "fails-if-danger", "outage", "qualifies", "unmet",
      "unseen"});
 
+/// In the order of Trait.
+constexpr auto kTraitWords = std::to_array<std::string_view>(
+    {"lasting", "unread", "not-in-roll", "rechecked", "instruction", "mailed", "no-line",
+     "ignored-move", "store-survival", "passable", "one-group"});
+
 /// In the order of plan::System.
 const std::array<SystemTable, 5>& system_tables() {
   static const std::array tables{ganeti_table(), fdb_table(), tidb_table(), kubernetes_table(),
@@ -38,13 +43,18 @@ CodeRow read_code_row(const std::vector<std::string_view>& cells) {
   assert(word != kEffectWords.end());
   CodeRow row{static_cast<Effect>(word - kEffectWords.begin()), cells.at(2), cells.at(3),
               cells.at(4)};
+  for (const std::string_view trait : split(cells.at(5), ' ')) {
+    const auto* known = std::ranges::find(kTraitWords, trait);
+    assert(known != kTraitWords.end());
+    row.traits.push_back(static_cast<Trait>(known - kTraitWords.begin()));
+  }
 
   // The last column is for the manual. Only the tables of the operators have two more before it.
-  if (cells.size() == 6) return row;
+  if (cells.size() == 7) return row;
   for (const plan::Severity severity : {plan::Severity::Note, plan::Severity::Danger}) {
-    if (cells.at(5) == to_string(severity)) row.severity = severity;
+    if (cells.at(6) == to_string(severity)) row.severity = severity;
   }
-  row.block = cells.at(6);
+  row.block = cells.at(7);
   return row;
 }
 
@@ -118,6 +128,11 @@ bool is_routine(std::string_view code) {
 bool has_effect(std::string_view code, Effect effect) {
   const CodeRow* row = code_row(code);
   return row != nullptr && row->effect == effect;
+}
+
+bool has_trait(std::string_view code, Trait trait) {
+  const CodeRow* row = code_row(code);
+  return row != nullptr && contains(row->traits, trait);
 }
 
 bool fails_completion(std::string_view code) {

@@ -92,7 +92,7 @@ const ActionRow* action_row(std::string_view action);
 bool is_kind(std::string_view action, ActionKind kind);
 bool may_stop_pod(const plan::Step& step);
 
-/// What a code means for its checks. README.md in this directory explains each.
+/// What a code means for its checks. systems/README.md explains each.
 enum class Effect : std::uint8_t {
   None,
   Routine,
@@ -125,6 +125,21 @@ inline bool leaves_open(Effect effect) {
          effect == Effect::Lacks;
 }
 
+/// How a part of the program treats a code, beyond the verdict. systems/README.md explains each.
+enum class Trait : std::uint8_t {
+  Lasting,
+  Unread,
+  NotInRoll,
+  Rechecked,
+  Instruction,
+  Mailed,
+  NoLine,
+  IgnoredMove,
+  StoreSurvival,
+  Passable,
+  OneGroup
+};
+
 struct CodeRow {
   Effect effect = Effect::None;
   std::string_view checks;  ///< separated by spaces; for Assumes, Denied and Lacks, evidence
@@ -133,6 +148,7 @@ struct CodeRow {
   plan::Severity severity =
       plan::Severity::Warning;  ///< of a warning, unless its rule overrides it
   std::string_view block{};     ///< the clause of the verdict if the code blocks a plan
+  std::vector<Trait> traits{};
 };
 
 /// Null for a code that no table has.
@@ -144,6 +160,7 @@ bool affects(const CodeRow& row, plan::System system, std::string_view check);
 /// Whether a summary leaves this code out.
 bool is_routine(std::string_view code);
 bool has_effect(std::string_view code, Effect effect);
+bool has_trait(std::string_view code, Trait trait);
 /// Whether a warning with this code says that the change never finishes.
 bool fails_completion(std::string_view code);
 
@@ -157,6 +174,7 @@ struct Judged : Check {
   bool is_worsened = false;  ///< the cluster already has the problem, and the change adds to it
   std::string_view cure{};   ///< of an existing problem that the plan ends: the clause that says so
   bool is_denied = false;    ///< not made, because the kubectl plugin could not read its evidence
+  bool is_whole = false;  ///< not made at all, as opposed to one particular doubt
   bool is_premised = false;  ///< not made, and a premise of the plan says what is assumed instead
   std::string_view cause{};  ///< the code behind it, in the plan; empty if the steps show it
   std::string_view rule{};   ///< the rule that emitted this code, if any
@@ -216,6 +234,7 @@ class Findings {
   /// Without `what`, the whole check was not made.
   void unknown(std::string_view needs, std::string_view what = "") {
     Judged& check = add(CheckResult::NotChecked, std::string(what.empty() ? row_.subject : what));
+    check.is_whole = what.empty();
     if (!needs.empty()) check.inputs = {needs};
   }
 

@@ -4,6 +4,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/checks/remedies.hpp"
 #include "kube/new_nodes.hpp"
+#include "report/verdict/system_table.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/rules.hpp"
 #include "tidb/model/spec.hpp"
@@ -98,15 +99,14 @@ operators::Survival survival_of(const Input& before, const Input& after) {
 
 void add_survival(const Input& before, const Input& after, plan::Plan& plan) {
   operators::Survival survival = survival_of(before, after);
-  const auto has_warning = [&](const char* code) {
-    return contains(plan.warnings, code, &plan::Warning::code);
+  const auto is_of_stores = [](const plan::Warning& warning) {
+    return report::has_trait(warning.code, report::Trait::StoreSurvival);
   };
-  // These say the same in more detail.
-  constexpr std::array kOfStores{"W-ISOLATION-LEVEL", "W-ISOLATION-LOST", "W-ZONE-EMPTIED"};
+  // These warnings say the same in more detail.
   for (operators::SurvivalChange& change : survival.changes) {
-    if (change.component == "pd" && has_warning("W-PD-SMALL"))
+    if (change.component == "pd" && contains(plan.warnings, "W-PD-SMALL", &plan::Warning::code))
       change.after.hosts = change.before.hosts;
-    if (change.component == "tikv" && std::ranges::any_of(kOfStores, has_warning)) change = {};
+    if (change.component == "tikv" && std::ranges::any_of(plan.warnings, is_of_stores)) change = {};
   }
   judge_survival(survival, plan);
 

@@ -16,6 +16,7 @@
 #include "ballast/tidb/checks/remedies.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
 #include "kube/new_nodes.hpp"
+#include "report/verdict/system_table.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/spec.hpp"
@@ -26,10 +27,6 @@
 
 namespace ballast::tidb {
 namespace {
-
-/// The codes with which the operator ignores an edit of the volumes or the topologies.
-constexpr auto kIgnoredMoves = std::to_array<std::string_view>(
-    {"W-CLASS-IGNORED", "W-STORAGE-IGNORED", "W-STORAGE-SHRINK", "W-TOPOLOGY-IGNORED"});
 
 struct SetMove {
   const SetSpec* set;
@@ -61,7 +58,7 @@ std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Pla
       line != nullptr && line->component == set.component && line->set == set.name;
   const bool lacks_nodes = line != nullptr && line->code == "U-CAPACITY";
   const auto is_about_set = [&](const auto& finding) {
-    return contains(kIgnoredMoves, finding.code) && finding.subject.name == set.statefulset;
+    return report::has_trait(finding.code, report::Trait::IgnoredMove) && finding.subject.name == set.statefulset;
   };
   const bool is_ignored = std::ranges::any_of(planned.plan.blocked, is_about_set) ||
                           std::ranges::any_of(planned.plan.warnings, is_about_set);

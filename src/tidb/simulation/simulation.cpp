@@ -11,6 +11,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "operators/plan/volume_gaps.hpp"
+#include "report/verdict/system_table.hpp"
 #include "tidb/model/volumes.hpp"
 
 namespace ballast::tidb {
@@ -249,10 +250,8 @@ bool Journal::has_steps(Component component) const {
 }
 
 const Line* Journal::fatal_block() const {
-  static constexpr auto kPassed = std::to_array<std::string_view>(
-      {"B-GATE", "B-NO-SPARE", "B-PD-IN-USE", "B-REPLACEMENT-WAITS"});
   return find_where(steps, [](const Line& line) {
-    return line.action == Action::Blocked && !contains(kPassed, line.code);
+    return line.action == Action::Blocked && !report::has_trait(line.code, report::Trait::Passable);
   });
 }
 

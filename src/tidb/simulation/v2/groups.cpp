@@ -18,6 +18,7 @@
 #include "ballast/tidb/simulation/input.hpp"
 #include "ballast/tidb/simulation/review.hpp"
 #include "ballast/tidb/simulation/scheduling.hpp"
+#include "report/verdict/system_table.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/spec.hpp"
 
@@ -27,10 +28,6 @@ namespace ballast::tidb {
 // version changes.
 
 namespace {
-
-/// After these blocks, the operator continues with the other groups.
-constexpr auto kBlocksOfOneGroup =
-    std::to_array<std::string_view>({"B-DELETE-WITH-STORES", "B-GATE", "B-INSTANCE-SYNC"});
 
 class GroupPlanner {
  public:
@@ -123,7 +120,7 @@ class GroupPlanner {
     for (const std::string& name : rules.removed_sets())
       groups.emplace_back(simulation_, rules, nullptr, rules.initial(name));
     const Line* block = find_where(journal_.steps, [&](const Line& line) {
-      return line.action == Action::Blocked && !contains(kBlocksOfOneGroup, line.code) &&
+      return line.action == Action::Blocked && !report::has_trait(line.code, report::Trait::OneGroup) &&
              rules.row().group_upgrades_after.contains(*line.component);
     });
     journal_.pass = 1;
