@@ -6,6 +6,7 @@
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
+#include "core/strings.hpp"
 
 namespace ballast {
 
@@ -35,6 +36,12 @@ std::optional<double> go_duration_ns(std::string_view text) {
     sum += *number * scale->second;
   } while (!text.empty());
   return sum < 0x1p63 ? std::optional(sign * sum) : std::nullopt;
+}
+
+std::optional<bool> go_bool(std::string_view text) {
+  if (is_listed("1 t T true True TRUE", text)) return true;
+  if (is_listed("0 f F false False FALSE", text)) return false;
+  return std::nullopt;
 }
 
 std::optional<VersionParts> split_version(std::string_view text) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Parsers for Go durations, versions, hosts and the names of container images.
+// Parsers for Go's durations and booleans, versions, hosts and the names of container images.
 #pragma once
 
 #include <array>
@@ -10,6 +10,9 @@ namespace ballast {
 
 /// Accepts what Go's time.ParseDuration accepts, such as "1h30m", "-1.5s" and "0".
 std::optional<double> go_duration_ns(std::string_view text);
+
+/// Accepts what Go's strconv.ParseBool accepts.
+std::optional<bool> go_bool(std::string_view text);
 
 /// A version such as "v1.7.0-alpha.1". Each product has its own rules for the optional parts.
 struct VersionParts {

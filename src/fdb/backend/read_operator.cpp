@@ -36,7 +36,7 @@ operators::WatchedCluster watched(const LoadRequest& request, const doc::Tree& o
 }
 
 OperatorProcess process_of(const OperatorPod& pod) {
-  OperatorProcess process{.arguments = operators::command_line(*pod.container), .binaries = {}};
+  OperatorProcess process{.arguments = pod.arguments(), .binaries = {}};
   for (const doc::Tree& init : items_of(pod.spec->find("initContainers"))) {
     const std::string tag = image_tag(init);
     const std::size_t dot = tag.find('.');

@@ -8,6 +8,7 @@
 #include <cctype>
 
 #include "ballast/core/contains.hpp"
+#include "core/notations.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -99,7 +100,7 @@ bool PodEnvironment::watches_node() const {
   const std::string variable = fmt::format("{}.env[ENABLE_NODE_WATCH].", kMonitorPath);
   const std::string* value = leaf(variable + "value");
   if (value == nullptr) return has_leaves(variable + "valueFrom");
-  return contains(std::array{"1", "t", "T", "true", "True", "TRUE"}, *value);
+  return go_bool(*value) == true;
 }
 
 /// `path` is a field of the downward API.

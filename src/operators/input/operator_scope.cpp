@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Which clusters an operator reconciles.
 #include "operators/input/operator_scope.hpp"
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <optional>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/objects.hpp"
+#include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "kube/evictions.hpp"
 
@@ -26,6 +28,55 @@ bool runs_operator(const doc::Tree& container, OperatorProduct product) {
   });
   if (is_v1 || has("tidb-operator:v2.")) return is_v1 == (product == OperatorProduct::TidbV1);
   return text_at(container, {"name"}) == "tidb-operator";
+}
+
+using Variables = std::map<std::string, std::string>;
+
+/// A reference to an unknown variable stays as it is. So does one that would make the text huge.
+std::string expanded(std::string_view text, const Variables& variables) {
+  constexpr std::size_t kLongest = 4096;
+  std::string result;
+  while (!text.empty() && result.size() < kLongest) {
+    const std::size_t end =
+        text.starts_with("$(") ? text.substr(0, kLongest).find(')') : std::string_view::npos;
+    if (end == std::string_view::npos) {
+      result += text.front();
+      text.remove_prefix(text.starts_with("$$") ? 2 : 1);
+      continue;
+    }
+    result += lookup(variables, std::string(text.substr(2, end - 2)),
+                     std::string(text.substr(0, end + 1)));
+    text.remove_prefix(end + 1);
+  }
+  return result.append(text);
+}
+
+/// Those whose values the manifest shows. A variable can refer to earlier ones.
+Variables variables_of(const doc::Tree& container, const std::string& own_namespace) {
+  Variables variables;
+  for (const doc::Tree& entry : items_of(container.find("env"))) {
+    const std::string name = text_at(entry, {"name"});
+    const bool is_namespace =
+        text_at(entry, {"valueFrom", "fieldRef", "fieldPath"}) == "metadata.namespace";
+    if (const doc::Tree* value = entry.find("value")) {
+      variables.insert_or_assign(name, expanded(value->text(), variables));
+    } else if (is_namespace && !own_namespace.empty()) {
+      variables.insert_or_assign(name, own_namespace);
+    } else {
+      variables.erase(name);
+    }
+  }
+  return variables;
+}
+
+std::vector<std::string> expanded_command(const doc::Tree& container, const Variables& variables) {
+  return mapped(command_line(container),
+                [&](const std::string& word) { return expanded(word, variables); });
+}
+
+/// Empty if only the running pod knows a part of the value.
+std::string known_value(const std::string& value) {
+  return value.find("$(") == std::string::npos ? value : "";
 }
 
 }  // namespace
@@ -48,17 +99,8 @@ std::vector<std::string> command_line(const doc::Tree& container) {
 }
 
 OperatorScope read_operator_scope(const doc::Tree& container, const std::string& own_namespace) {
-  const auto variable = [&](std::string_view name) {
-    std::string value;
-    for (const doc::Tree& entry : doc::items_of(container.find("env"))) {
-      if (doc::text_at(entry, {"name"}) != name) continue;
-      value = doc::text_at(entry, {"valueFrom", "fieldRef", "fieldPath"}) == "metadata.namespace"
-                  ? own_namespace
-                  : doc::text_at(entry, {"value"});
-    }
-    return value;
-  };
-  const std::vector<std::string> words = command_line(container);
+  const Variables variables = variables_of(container, own_namespace);
+  const std::vector<std::string> words = expanded_command(container, variables);
   const auto flag = [&](const std::string& name) {
     std::optional<std::string> value;
     for (std::size_t i = 0; i < words.size(); ++i) {
@@ -66,14 +108,18 @@ OperatorScope read_operator_scope(const doc::Tree& container, const std::string&
       if (word.starts_with(name + "=")) value = word.substr(name.size() + 1);
       if (word == name && i + 1 < words.size()) value = words[i + 1];
     }
-    // Kubernetes replaces $(NAME) with a variable of the container.
-    if (value && value->find("$(") != std::string::npos) value = variable(trimmed(*value, "$()"));
     return value;
   };
-  return {flag("cluster-scoped") == "false"
-              ? own_namespace
-              : flag("watch-namespace").value_or(variable("WATCH_NAMESPACE")),
-          flag("label-selector").value_or(flag("selector").value_or(""))};
+
+  const bool is_namespaced = go_bool(flag("cluster-scoped").value_or("")) == false;
+  const std::string watched = flag("watch-namespace").value_or(lookup(variables, "WATCH_NAMESPACE"));
+  return {is_namespaced ? own_namespace : known_value(watched),
+          known_value(flag("label-selector").value_or(flag("selector").value_or("")))};
+}
+
+std::vector<std::string> OperatorPod::arguments() const {
+  return expanded_command(*container,
+                          variables_of(*container, text_at(*object, {"metadata", "namespace"})));
 }
 
 bool OperatorPod::is_deployment() const { return text_at(*object, {"kind"}) == "Deployment"; }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Which clusters an operator reconciles.
+// How an operator was started, and which clusters it therefore reconciles.
 #pragma once
 
 #include <cstdint>
@@ -42,6 +42,9 @@ struct OperatorPod {
   const doc::Tree* spec;
   const doc::Tree* container;
 
+  /// Its command line, in which Kubernetes has replaced each $(NAME) with a variable of the
+  /// container. A variable whose value the manifest does not show stays in that form.
+  [[nodiscard]] std::vector<std::string> arguments() const;
   [[nodiscard]] bool is_deployment() const;
   [[nodiscard]] bool is_stopped() const;
   /// Why it does not reconcile the cluster; empty if it may.

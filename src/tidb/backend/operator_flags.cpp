@@ -15,6 +15,7 @@
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/tidb/backend/canonical.hpp"
+#include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "tidb/backend/fields.hpp"
 
@@ -53,57 +54,18 @@ std::optional<FlagKind> kind_of_flag(std::string_view name) {
   return row == nullptr ? std::nullopt : std::optional(row->first);
 }
 
-std::optional<bool> go_bool(std::string_view text) {
-  if (is_listed("1 t T true True TRUE", text)) return true;
-  if (is_listed("0 f F false False FALSE", text)) return false;
-  return std::nullopt;
-}
-
-/// A reference to an unknown variable stays as it is. So does one that would make the text huge.
-std::string expanded(std::string_view text, const std::map<std::string, std::string>& variables) {
-  constexpr std::size_t kLongest = 4096;
-  std::string result;
-  while (!text.empty() && result.size() < kLongest) {
-    const std::size_t end =
-        text.starts_with("$(") ? text.substr(0, kLongest).find(')') : std::string_view::npos;
-    if (end == std::string_view::npos) {
-      result += text.front();
-      text.remove_prefix(text.starts_with("$$") ? 2 : 1);
-      continue;
-    }
-    result += lookup(variables, std::string(text.substr(2, end - 2)),
-                     std::string(text.substr(0, end + 1)));
-    text.remove_prefix(end + 1);
-  }
-  return result.append(text);
-}
-
-std::vector<std::string> expanded_command(const doc::Tree& container) {
-  std::map<std::string, std::string> variables;
-  for (const doc::Tree& entry : items_of(container.find("env"))) {
-    const std::string name = text_at(entry, {"name"});
-    if (const doc::Tree* value = entry.find("value")) {
-      variables.insert_or_assign(name, expanded(value->text(), variables));
-    } else {
-      variables.erase(name);
-    }
-  }
-  return mapped(operators::command_line(container),
-                [&](const std::string& word) { return expanded(word, variables); });
-}
-
 class FlagReader {
  public:
   explicit FlagReader(const LoadRequest& request) : request_(request) {}
 
-  OperatorFlags read(const doc::Tree& container) {
+  OperatorFlags read(const operators::OperatorPod& pod) {
     flags_.is_given = true;
-    const std::vector<std::string> words = expanded_command(container);
+    const std::vector<std::string> words = pod.arguments();
     const auto program = std::ranges::find_if(
         words, [](const std::string& word) { return word.ends_with("tidb-controller-manager"); });
     if (program != words.end()) {
       parse({program + 1, words.end()});
-    } else if (items_of(container.find("command")).empty()) {
+    } else if (items_of(pod.container->find("command")).empty()) {
       parse(words);
     } else {
       doubt(fmt::format("{} starts the operator with its default flags", quoted(words.front())));
@@ -197,7 +159,7 @@ OperatorFlags read_operator_flags(const std::vector<doc::Tree>& objects,
   prefer_pods(pods, &OperatorPod::is_deployment);
 
   const auto all = mapped(pods, [&](const OperatorPod& pod) {
-    return flag_reading::FlagReader(request).read(*pod.container);
+    return flag_reading::FlagReader(request).read(pod);
   });
   OperatorFlags flags = all.empty() ? OperatorFlags() : all.front();
   if (std::ranges::count(all, flags) < std::ssize(all)) {

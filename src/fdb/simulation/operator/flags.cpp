@@ -93,13 +93,6 @@ std::optional<std::int64_t> flag_seconds(std::string_view text) {
   return static_cast<std::int64_t>(std::ceil(*ns / 1e9));
 }
 
-/// The spellings are those of Go's strconv.ParseBool.
-std::optional<bool> flag_switch(std::string_view text) {
-  if (contains(std::array{"1", "t", "T", "true", "True", "TRUE"}, text)) return true;
-  if (contains(std::array{"0", "f", "F", "false", "False", "FALSE"}, text)) return false;
-  return std::nullopt;
-}
-
 /// The known flags among the arguments, as NAME=VALUE. Only a switch may go without a value.
 std::vector<std::string> assignments_in(const std::vector<std::string>& arguments) {
   std::vector<std::string> found;
@@ -132,7 +125,7 @@ std::string violation_of(const FlagRow& row, const std::vector<std::string_view>
   if (const auto* permission = std::get_if<Permission>(&row.target)) {
     const bool is_on =
         lookup(pod.fields, permission->field, permission->is_default ? "true" : "") == "true";
-    if (is_on && flag_switch(values.back()) == false)
+    if (is_on && go_bool(values.back()) == false)
       return fmt::format("--{}=false forbids {}", row.name, permission->field);
   } else if (const auto* list = std::get_if<AllowList>(&row.target)) {
     for (const auto& [path, value] : pod.fields) {
@@ -153,13 +146,13 @@ Status set_operator_flag(OperatorFlags& flags, std::string_view assignment) {
   const FlagRow* row = find_by(kFlagRows, flag_name(assignment), &FlagRow::name);
   if (row == nullptr) return expected("NAME=VALUE with an operator flag that affects the plan");
   const std::string_view value = flag_value(assignment);
-  if (row->is_switch() && !flag_switch(value)) return expected("true or false");
+  if (row->is_switch() && !go_bool(value)) return expected("true or false");
   if (const auto* seconds = std::get_if<SecondsFlag>(&row->target)) {
     const auto parsed = flag_seconds(value);
     if (!parsed) return expected("seconds");
     flags.** seconds = *parsed;
   } else if (const auto* is_on = std::get_if<SwitchFlag>(&row->target)) {
-    flags.** is_on = flag_switch(value) == true;
+    flags.** is_on = go_bool(value) == true;
   } else if (const auto* share = std::get_if<ShareFlag>(&row->target)) {
     const auto parsed = parse_number<double>(value);
     if (!parsed || !std::isfinite(*parsed) || *parsed <= 0)
@@ -178,7 +171,7 @@ OperatorFlags effective_flags(const Cluster& cluster, OperatorFlags flags,
     return is_overridden(flags, *find_by(kFlagRows, flag_name(one), &FlagRow::name));
   });
   for (const std::string& one : assignments) {
-    // Kubernetes replaces $(NAME) with a variable of the container.
+    // Only the running pod knows the value of a variable that is left.
     const bool is_read = one.find("$(") == std::string::npos && set_operator_flag(flags, one);
     if (!is_read && unread != nullptr) unread->push_back("--" + one);
   }
