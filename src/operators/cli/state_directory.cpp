@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/cli/state_directory.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
-#include <cerrno>
-#include <cstdlib>
-#include <cstring>
 #include <filesystem>
 
 #include <fmt/format.h>
@@ -18,8 +13,8 @@
 #include "ballast/core/sha256.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/report/formats.hpp"
+#include "core/directory_writer.hpp"
 #include "core/file.hpp"
-#include "core/portable.hpp"
 #include "operators/input/files.hpp"
 #include "operators/input/state_record.hpp"
 
@@ -27,59 +22,6 @@ namespace ballast::operators {
 namespace {
 
 namespace fs = std::filesystem;
-
-/// Writes every file to `staging`, and reports an error under the file's final name.
-Status stage_files(const fs::path& folder, const fs::path& staging, const Files& files) {
-  for (const auto& [name, content] : files) {
-    const std::string target = (folder / name).string();
-    if (Status allowed = check_writable(target); !allowed) return allowed;
-    if (const Status written = write_file((staging / name).string(), content); !written)
-      return fail(written.error().message, {target, 0, 0});
-    std::error_code absent;
-    const fs::file_status old = fs::status(target, absent);
-    if (!absent) fs::permissions(staging / name, old.permissions() & fs::perms::all, absent);
-  }
-  return {};
-}
-
-/// Moves the staged files into place. If one fails, the earlier ones are moved back.
-Status commit_files(const fs::path& folder, const fs::path& staging, const Files& files) {
-  const auto backup = [&](const std::string& name) { return staging / (name + ".old"); };
-  for (std::size_t i = 0; i < files.size(); ++i) {
-    const std::string& name = files[i].first;
-    std::error_code error;
-    fs::rename(folder / name, backup(name), error);
-    if (!error || error == std::errc::no_such_file_or_directory)
-      fs::rename(staging / name, folder / name, error);
-    if (!error) continue;
-    std::error_code ignored;
-    for (std::size_t done = 0; done <= i; ++done) {
-      if (done < i) fs::remove(folder / files[done].first, ignored);
-      fs::rename(backup(files[done].first), folder / files[done].first, ignored);
-    }
-    return fail(error.message(), {(folder / name).string(), 0, 0});
-  }
-  return {};
-}
-
-}  // namespace
-
-Status write_folder(const std::string& folder, const Files& files) {
-  // A signal between two renames would leave a mix of two states.
-  const BlockedSignals blocked;
-  std::error_code error;
-  const bool is_new = fs::create_directory(folder, error);
-  if (error) return fail("cannot create the directory: " + error.message(), {folder, 0, 0});
-  std::string staging = (fs::path(folder) / ".staging-XXXXXX").string();
-  if (::mkdtemp(staging.data()) == nullptr) return fail(std::strerror(errno), {folder, 0, 0});
-  Status result = stage_files(folder, staging, files);
-  if (result) result = commit_files(folder, staging, files);
-  fs::remove_all(staging, error);
-  if (!result && is_new) fs::remove(folder, error);
-  return result;
-}
-
-namespace {
 
 using Checksums = std::map<std::string, std::string>;
 
@@ -183,27 +125,26 @@ Replacement plan_replacement(const fs::path& directory, const Files& files,
   return result;
 }
 
-/// If anything fails, the renamed files get their names back.
-Status rename_and_write(const fs::path& directory, const Replacement& replacement,
-                        const Files& files) {
-  Status result;
-  std::error_code error;
-  for (const auto& [name, backup] : replacement.backups) {
-    result = check_writable((directory / name).string());
-    if (result) fs::rename(directory / name, directory / backup, error);
-    if (error) result = fail(error.message(), Place{(directory / name).string()});
-    if (!result) break;
-  }
-  if (result) result = write_folder(directory.string(), files);
+/// No input of this run, no directory and no read-only file may be replaced, renamed or removed.
+Result<DirectoryChange> checked_change(const fs::path& directory, DirectoryChange change) {
+  std::vector<std::string> names =
+      mapped(change.files, [](const auto& file) { return file.first; });
+  append_all(names, change.removed);
+  for (const auto& renamed : change.renamed) names.push_back(renamed.first);
 
-  if (!result) {
-    for (const auto& [name, backup] : replacement.backups)
-      fs::rename(directory / backup, directory / name, error);
+  for (const std::string& name : names) {
+    if (const Status allowed = check_writable(directory / name); !allowed)
+      return fail(allowed.error());
   }
-  return result;
+  return change;
 }
 
 }  // namespace
+
+Status write_folder(const std::string& folder, const Files& files) {
+  return change_directory(folder, Readers::Default,
+                          [&] { return checked_change(folder, {.files = files}); });
+}
 
 Result<std::vector<std::string>> replace_state(const std::string& directory, const NextState& state,
                                                const std::vector<std::string>& inputs) {
@@ -213,26 +154,14 @@ Result<std::vector<std::string>> replace_state(const std::string& directory, con
         Place{directory});
   }
 
-  const BlockedSignals blocked;
-  const Replacement replacement = plan_replacement(directory, state.files, inputs);
-  for (const std::string& name : replacement.obsolete) {
-    if (const Status allowed = check_writable(fs::path(directory) / name); !allowed)
-      return fail(allowed.error());
-  }
-
-  Files files = state.files;
-  files.emplace_back(kStateListing, state_listing_text(replacement.listing));
-  if (const Status written = rename_and_write(directory, replacement, files); !written)
-    return fail(written.error());
-
-  for (const std::string& name : replacement.obsolete) {
-    const fs::path path = fs::path(directory) / name;
-    std::error_code error;
-    fs::remove(path, error);
-    if (error)
-      return fail("cannot remove this file of the older state: " + error.message(),
-                  Place{path.string()});
-  }
+  Replacement replacement;
+  const Status written = change_directory(directory, Readers::Default, [&] {
+    replacement = plan_replacement(directory, state.files, inputs);
+    Files files{{std::string(kStateListing), state_listing_text(replacement.listing)}};
+    append_all(files, state.files);
+    return checked_change(directory, {std::move(files), replacement.obsolete, replacement.backups});
+  });
+  if (!written) return fail(written.error());
   return ranges::views::concat(state.warnings, replacement.warnings) | ranges::to<std::vector>();
 }
 
