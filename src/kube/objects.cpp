@@ -261,22 +261,6 @@ std::vector<Tree>* listed_objects(Tree& document) {
   return &items->items();
 }
 
-/// metadata.name and metadata.namespace of the object, and of the items where it is a list.
-Status check_object_names(const Tree& document) {
-  for (const std::string_view key : {"name", "namespace"}) {
-    const Tree* name = document.at({"metadata", key});
-    if (name == nullptr || !name->is_scalar() || name->is_null() || name->text().empty()) continue;
-    if (is_object_name(name->text())) continue;
-    return fail(fmt::format(R"(metadata.{}: {}: expected lower case letters, digits, "-" and ".")",
-                            key, quoted(name->text())),
-                name->place());
-  }
-  for (const Tree& item : items_of(document.is_list() ? &document : document.find("items"))) {
-    if (Status status = check_object_names(item); !status) return status;
-  }
-  return {};
-}
-
 /// A saved response often includes what its program wrote to standard error.
 Result<std::vector<Tree>> parse_response(std::string_view text, const std::string& file,
                                          std::vector<Remark>* repeats) {
@@ -342,6 +326,21 @@ std::optional<Error> stray_line(std::string_view whole, const std::string& file)
 }
 
 }  // namespace
+
+Status check_object_names(const Tree& document) {
+  for (const std::string_view key : {"name", "namespace"}) {
+    const Tree* name = document.at({"metadata", key});
+    if (name == nullptr || !name->is_scalar() || name->is_null() || name->text().empty()) continue;
+    if (is_object_name(name->text())) continue;
+    return fail(fmt::format(R"(metadata.{}: {}: expected lower case letters, digits, "-" and ".")",
+                            key, quoted(name->text())),
+                name->place());
+  }
+  for (const Tree& item : items_of(document.is_list() ? &document : document.find("items"))) {
+    if (Status status = check_object_names(item); !status) return status;
+  }
+  return {};
+}
 
 Result<std::vector<Tree>> parse_documents(std::string_view text, const std::string& file) {
   return parse_documents(text, file, nullptr);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "ballast/core/error.hpp"
+#include "ballast/doc/tree.hpp"
 
 namespace ballast::kube {
 
@@ -15,6 +16,9 @@ namespace ballast::kube {
 inline constexpr std::string_view kFailedQuery = "failed-query";
 
 inline constexpr std::string_view kRulesAreOff = "placement rules feature is disabled";
+
+/// Checks metadata.name and metadata.namespace of the object, and of the items if it is a list.
+Status check_object_names(const doc::Tree& document);
 
 /// Whether pd-ctl says that the placement rules are off, or that a scheduler does not run.
 bool is_feature_off(std::string_view text);

@@ -1,28 +1,25 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What the plugin has read, and how it is saved.
 #include "kubectl/capture.hpp"
 
 #include <fcntl.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <csignal>
-#include <cstdio>
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
 #include <optional>
 #include <tuple>
 
+#include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/file.hpp"
 #include "ballast/core/sha256.hpp"
 #include "ballast/doc/access.hpp"
 #include "ballast/kube/object.hpp"
+#include "core/directory_writer.hpp"
 #include "core/portable.hpp"
 
 namespace ballast::kubectl {
@@ -60,6 +57,10 @@ std::string ListText::text() const {
   return R"({"apiVersion":"v1","kind":"List","items":[)" + items_ + "\n]}\n";
 }
 
+void Capture::add_objects(const std::string& file, operators::FileList role, Objects objects) {
+  if (!objects.empty()) add_input(file, {role, kube::list_of(std::move(objects))});
+}
+
 TemporaryDirectory::TemporaryDirectory() {
   std::error_code error;
   path_ = (std::filesystem::temp_directory_path(error) / "kubectl-ballast-XXXXXX").string();
@@ -90,7 +91,6 @@ constexpr std::array kCaptureFiles{"index.json",          "current.json",       
                                    "pd-rule-groups.json", "crds.json",          "operator.json"};
 
 constexpr std::string_view kChecksums = "sha256";
-constexpr std::string_view kStagingPrefix = ".ballast-save-";
 
 /// Describes the link itself if `path` is a symbolic link.
 std::optional<struct stat> entry_status(const Path& path) {
@@ -106,21 +106,17 @@ std::optional<std::string> regular_file_text(const Path& path) {
   return text ? std::optional(std::move(*text)) : std::nullopt;
 }
 
-Error system_error_at(const std::string& what, const Path& path) {
-  return {what + ": " + std::strerror(errno), {path.string()}};
-}
-
 Error not_replaceable(const Path& path, const std::string& reason) {
   return {reason + "; move it away, or save to another directory", {path.string()}};
 }
 
 /// The checksum of the index covers the index without the checksums.
-std::string index_with_checksums(const Capture& capture) {
-  doc::Tree index = doc::parse_json(saved_index(capture.index), "")->front();
+std::string index_with_checksums(const operators::SavedInput& saved,
+                                 const operators::StateFiles& files) {
+  doc::Tree index = doc::parse_json(saved_index(saved), "")->front();
   doc::Tree checksums = doc::Tree::map();
   checksums.set(kSavedIndex, doc::Tree::string(sha256_hex(doc::emit_json(index))));
-  for (const auto& [name, text] : capture.files)
-    checksums.set(name, doc::Tree::string(sha256_hex(text)));
+  for (const auto& [name, text] : files) checksums.set(name, doc::Tree::string(sha256_hex(text)));
   index.set(kChecksums, std::move(checksums));
   return doc::emit_json(index) + "\n";
 }
@@ -172,7 +168,7 @@ Result<Words> earlier_files(const Path& directory) {
     std::error_code error;
     // A save that was killed can leave its staging directory behind.
     for (const auto& entry : std::filesystem::directory_iterator(directory, error)) {
-      if (!entry.path().filename().string().starts_with(kStagingPrefix))
+      if (!entry.path().filename().string().starts_with(kWriterPrefix))
         return fail("expected an empty directory, or one that --save has written",
                     {directory.string()});
     }
@@ -191,96 +187,41 @@ Result<Words> earlier_files(const Path& directory) {
   return names;
 }
 
-/// While it exists, new files are private, signals wait, and so do other saves to the directory.
-class SaveGuard {
- public:
-  explicit SaveGuard(const Path& directory)
-      : descriptor_(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)),
-        mask_(::umask(S_IRWXG | S_IRWXO)) {
-    ::flock(descriptor_, LOCK_EX);
-    // Signals are blocked only now, so that the user can interrupt the wait for the lock.
-    blocked_.emplace();
-  }
-  ~SaveGuard() {
-    ::umask(mask_);
-    ::close(descriptor_);
-  }
-  SaveGuard(const SaveGuard&) = delete;
-  SaveGuard(SaveGuard&&) = delete;
-  SaveGuard& operator=(const SaveGuard&) = delete;
-  SaveGuard& operator=(SaveGuard&&) = delete;
+std::string saved_text(const CapturedInput& input) {
+  if (!input.response.empty()) return input.response;
+  if (text_at(input.document, {"kind"}) != "List") return doc::emit_json(input.document);
 
- private:
-  int descriptor_;
-  mode_t mask_;
-  std::optional<BlockedSignals> blocked_;
-};
-
-Status stage_files(const Capture& capture, const Path& staging) {
-  const auto write = [&](std::string_view name, std::string_view text) -> Status {
-    const auto written = write_file_raw((staging / name).string(), text);
-    if (written) return {};
-    return fail(describe_file_error((staging.parent_path() / name).string(), written.error()));
-  };
-  for (const auto& [name, text] : capture.files) {
-    if (Status written = write(name, text); !written) return written;
-  }
-  return write(kSavedIndex, index_with_checksums(capture));
+  ListText list;
+  for (const doc::Tree& object : doc::items_of(input.document.find("items"))) list.add(object);
+  return list.text();
 }
 
-/// In this order, the index always describes the files that are present. After a crash, a planner
-/// reports a missing file instead of mixing two captures, and the next save succeeds.
-Status publish_files(const Capture& capture, const Path& staging, const Words& earlier) {
-  const Path directory = staging.parent_path();
-  for (const std::string& name : earlier) {
-    if (name != kSavedIndex && ::unlink((directory / name).c_str()) != 0)
-      return fail(system_error_at("cannot remove the earlier file", directory / name));
-  }
-  const auto move = [&](std::string_view name) -> Status {
-    if (std::rename((staging / name).c_str(), (directory / name).c_str()) == 0) return {};
-    return fail(system_error_at("cannot create the file", directory / name));
-  };
-  Status moved = move(kSavedIndex);
-  for (const auto& file : capture.files) {
-    if (moved) moved = move(file.first);
-  }
-  return moved;
-}
-
-Status replace_files(const Capture& capture, const Path& staging) {
-  if (Status staged = stage_files(capture, staging); !staged) return staged;
-  const Path directory = staging.parent_path();
-  const auto earlier = earlier_files(directory);
+/// The index comes first. After a crash, a planner then reports a missing file instead of using a
+/// part of the capture.
+Result<DirectoryChange> change_for(const Capture& capture, const Path& directory) {
+  auto earlier = earlier_files(directory);
   if (!earlier) return fail(earlier.error());
-  for (const auto& file : capture.files) {
-    if (!contains(*earlier, file.first) && entry_status(directory / file.first))
-      return fail(not_replaceable(directory / file.first, "--save did not write this file"));
+
+  DirectoryChange change;
+  for (const auto& [name, input] : capture.inputs) {
+    if (!contains(*earlier, name) && entry_status(directory / name))
+      return fail(not_replaceable(directory / name, "--save did not write this file"));
+    change.files.emplace_back(name, saved_text(input));
   }
-  return publish_files(capture, staging, *earlier);
+  change.files.emplace(change.files.begin(), kSavedIndex,
+                       index_with_checksums(capture.index, change.files));
+
+  change.removed = filtered(*earlier, [&](const std::string& name) {
+    return name != kSavedIndex && !capture.inputs.contains(name);
+  });
+  return change;
 }
 
 }  // namespace
 
 Status write_capture(const Capture& capture, const std::string& directory) {
-  const bool is_new = ::mkdir(directory.c_str(), S_IRWXU) == 0;
-  if (!is_new && errno != EEXIST)
-    return fail(system_error_at("cannot create the directory", directory));
-  const SaveGuard guard(directory);
-  std::string staging = (Path(directory) / kStagingPrefix).string() + "XXXXXX";
-  if (::mkdtemp(staging.data()) == nullptr)
-    return fail(system_error_at("cannot write to the directory", directory));
-  Status replaced = replace_files(capture, staging);
-  std::error_code ignored;
-  std::filesystem::remove_all(staging, ignored);
-  if (!replaced && is_new) ::rmdir(directory.c_str());
-  return replaced;
-}
-
-Result<operators::InputSet> planner_inputs(Capture capture, const operators::InputFiles& given,
-                                           const std::string& saved_in) {
-  return operators::InputReader().read_capture(given, std::move(capture.index),
-                                               std::move(capture.files),
-                                               saved_in.empty() ? "(captured)" : saved_in);
+  return change_directory(directory, Readers::Owner,
+                          [&] { return change_for(capture, directory); });
 }
 
 }  // namespace ballast::kubectl

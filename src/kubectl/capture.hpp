@@ -18,11 +18,12 @@
 #include "kubectl/client.hpp"
 #include "kubectl/cluster_kinds.hpp"
 #include "kubectl/read/fdbcli_choice.hpp"
+#include "kubectl/row_verdict.hpp"
 #include "operators/input/files.hpp"
 
 namespace ballast::kubectl {
 
-/// Builds the text of a List, one item per line.
+/// Builds the text of a List for --save, one item per line.
 class ListText {
  public:
   void add(const doc::Tree& object) { add_json(doc::emit_json(object)); }
@@ -45,30 +46,21 @@ inline ClusterId cluster_of(const doc::Tree& object, const std::string& name_spa
   return {cluster_kind(object), name_space, cluster_name(object, name_space)};
 }
 
-/// The verdict of a row. The worst comes first.
-enum class Rank : std::uint8_t {
-  Error,
-  Deleted,
-  MayBeDeleted,
-  Blocked,
-  Unsafe,
-  NotRead,
-  Unhealthy,
-  Caution,
-  Unchecked,
-  ExistingProblem,
-  Drift,
-  NoDanger,
-  Safe,
-  Unchanged,
-  Healthy
-};
-
 /// The result for a cluster that no planner can judge.
 struct Unplanned {
-  Rank rank = Rank::Unchecked;
+  RowVerdict verdict{report::Level::Unchecked};
   std::string summary;
 };
+
+/// One input of a planner.
+struct CapturedInput {
+  operators::FileList role;
+  doc::Tree document;
+  std::string response{};  ///< as the database's own program printed it; empty for objects
+};
+/// By the name of the file in which --save stores each.
+using CapturedInputs = std::map<std::string, CapturedInput>;
+inline constexpr const char* kCrdFile = "crds.json";
 
 /// With --offline, the manifests of the base revision stand for the live objects.
 struct LiveObject {
@@ -97,7 +89,7 @@ struct Capture {
   std::vector<ReadyPod> ready_pods;
   std::vector<Omitted> omitted;
   operators::SavedInput index;
-  std::map<std::string, std::string> files;  ///< by name
+  CapturedInputs inputs;
   std::vector<Manifest> manifests;
   std::optional<Error> error;  ///< why the cluster cannot be planned
   std::optional<Unplanned> unplanned;
@@ -126,11 +118,12 @@ struct Capture {
   void assume(std::string code, std::string text) {
     index.assumptions.push_back({std::move(code), std::move(text)});
   }
-  /// `role` is the list of `index` that names the file.
-  void add_file(std::vector<std::string>& role, const std::string& name, std::string text) {
-    role.push_back(name);
-    files[name] = std::move(text);
+  void add_input(const std::string& file, CapturedInput input) {
+    (index.*input.role).push_back(file);
+    inputs.insert_or_assign(file, std::move(input));
   }
+  /// Adds a List, unless there are no objects.
+  void add_objects(const std::string& file, operators::FileList role, Objects objects);
 };
 
 /// The value of --accept for a finding of the row with this namespace and KIND/NAME.
@@ -163,10 +156,5 @@ class TemporaryDirectory {
 /// empty, or hold an earlier capture. Only unchanged files of that capture are replaced or removed,
 /// and only after all new files have been written.
 Status write_capture(const Capture& capture, const std::string& directory);
-
-/// The capture as the input of a planner, together with the files that the user has named.
-/// `saved_in` is its directory, or empty.
-Result<operators::InputSet> planner_inputs(Capture capture, const operators::InputFiles& given,
-                                           const std::string& saved_in);
 
 }  // namespace ballast::kubectl

@@ -36,11 +36,21 @@ engine::Comparison comparison_of(const Options& options, const Capture& capture)
 }
 
 void conceal_secrets(Capture& capture) {
-  capture.secrets.conceal_files(capture.files);
+  capture.secrets.conceal_inputs(capture.inputs);
   for (Remark& assumption : capture.index.assumptions)
     assumption.text = capture.secrets.concealed(assumption.text);
   for (plan::Warning& finding : capture.findings)
     finding.text = capture.secrets.concealed(finding.text);
+}
+
+void replace_value(doc::Tree& node, const std::string& from, const std::string& to) {
+  if (node.is_map()) {
+    for (auto& entry : node.entries()) replace_value(entry.second, from, to);
+  } else if (node.is_list()) {
+    for (doc::Tree& item : node.items()) replace_value(item, from, to);
+  } else if (node.text() == from) {
+    node = doc::Tree::string(to);
+  }
 }
 
 /// A planner rejects a name with a variable. The rows and the comparison keep the written name.
@@ -50,8 +60,7 @@ void fill_unknown_names(Capture& capture) {
          {object_name(manifest.object), object_namespace(manifest.object)}) {
       const std::string valid = repo::with_valid_names(name);
       if (valid == name) continue;
-      for (auto& file : capture.files)
-        file.second = repo::replaced_all(file.second, "\"" + name + "\"", "\"" + valid + "\"");
+      for (auto& [file, input] : capture.inputs) replace_value(input.document, name, valid);
       append_once(
           capture.index.assumptions,
           {"A-NOT-RENDERED", visible(fmt::format("the plan holds regardless of the value of {}",
@@ -89,56 +98,66 @@ std::vector<Diagnostic> errors_on(const Planners::Call& call, const operators::I
   return answer ? std::vector<Diagnostic>() : answer.error();
 }
 
+std::string error_key(const Diagnostic& error) { return error.path + error.message; }
+
 /// Whether each error is about an unknown value, or is also one of the base revision.
-bool are_errors_inherited(const Planners::Call& call, const Capture& capture,
-                          const std::vector<Diagnostic>& errors) {
+bool are_errors_inherited(const Options& options, const Planners::Call& call,
+                          const Capture& capture, const std::vector<Diagnostic>& errors) {
   const auto errors_of = [&](const std::vector<Manifest>& manifests) {
     Capture alone;
     alone.kind = capture.kind;
     alone.index.kind = capture.index.kind;
     alone.index.name = capture.index.name;
     alone.desired = mapped(manifests, [](const Manifest& one) { return as_written(one.object); });
-    add_cluster_files(alone);
-    const auto inputs = planner_inputs(std::move(alone), call.frontend->files(), "");
+    add_cluster_inputs(alone);
+    const auto inputs = Origins().planner_inputs(options, std::move(alone), call.frontend->files());
     return inputs && !manifests.empty() ? errors_on(call, *inputs) : std::vector<Diagnostic>();
   };
 
   // A planner can stop at the errors of the base revision, before it reads the new one.
   std::vector<Diagnostic> found = errors_of(capture.manifests);
   append_all(found, errors);
-  const auto key_of = [](const Diagnostic& error) { return error.path + error.message; };
-  const Words earlier = mapped(errors_of(capture.base), key_of);
+  const Words earlier = mapped(errors_of(capture.base), error_key);
   return std::ranges::all_of(found, [&](const Diagnostic& error) {
     return !error.place.file.empty() &&
-           (repo::has_placeholder(error.message) || contains(earlier, key_of(error)));
+           (repo::has_placeholder(error.message) || contains(earlier, error_key(error)));
   });
 }
 
-/// Gives the errors the user's places. Returns the row's result if the change is not to blame.
-std::optional<Unplanned> trace_errors(const Options& options, const Capture& capture,
-                                      const Planners::Call& call, operators::InputSet inputs,
-                                      std::vector<Diagnostic>& errors) {
-  const bool are_in_current = std::ranges::all_of(errors, [&](const Diagnostic& error) {
-    return contains(inputs.current, error.place.file, &operators::Source::name);
-  });
-  for (Diagnostic& error : errors) {
-    error.message = with_user_places(options, capture, inputs, std::move(error.message));
-    error.place = user_place(options, capture, inputs, error.place).value_or(error.place);
-  }
+/// Whether the base revision has all of these errors without the change, and the new revision is
+/// valid as a new cluster.
+bool repairs_base(const Planners::Call& call, const operators::InputSet& inputs,
+                  const std::vector<Diagnostic>& errors) {
+  operators::InputSet unchanged = inputs;
+  unchanged.desired.clear();
+  const Words of_base = mapped(errors_on(call, unchanged), error_key);
+  const auto is_of_base = [&](const Diagnostic& error) {
+    return !error.place.file.empty() && contains(of_base, error_key(error));
+  };
+
+  operators::InputSet created = inputs;
+  created.current.clear();
+  return std::ranges::all_of(errors, is_of_base) && errors_on(call, created).empty();
+}
+
+/// The row's result if the change is not to blame for the errors.
+std::optional<Unplanned> excuse_errors(const Options& options, const Capture& capture,
+                                       const Planners::Call& call,
+                                       const operators::InputSet& inputs,
+                                       const std::vector<Diagnostic>& errors) {
   if (!options.compares() || !capture.is_touched) return std::nullopt;
 
-  // The change that repairs an invalid manifest must be able to pass, if it is valid as a new
-  // cluster.
-  inputs.current.clear();
-  if (options.is_offline && are_in_current && errors_on(call, inputs).empty()) {
-    return Unplanned{Rank::Unchecked, "Not compared: the base revision is invalid at " +
-                                          join(operators::error_lines(errors), " ")};
+  // The change that repairs an invalid manifest must be able to pass.
+  if (options.is_offline && repairs_base(call, inputs, errors)) {
+    return Unplanned{{report::Level::Unchecked},
+                     "Not compared: the base revision is invalid at " +
+                         join(operators::error_lines(errors), " ")};
   }
 
-  if (!are_errors_inherited(call, capture, errors)) return std::nullopt;
+  if (!are_errors_inherited(options, call, capture, errors)) return std::nullopt;
   const Words edits = edited_fields(capture);
   return Unplanned{
-      Rank::Unchecked,
+      {report::Level::Unchecked},
       fmt::format("Not planned, because a value is not known or is also invalid in the base "
                   "revision: {}{}",
                   to_string(errors.back()),
@@ -149,10 +168,11 @@ std::optional<Unplanned> trace_errors(const Options& options, const Capture& cap
 
 Result<ClusterResult> ask_planner(const Options& options, const Capture& capture,
                                   const operators::ClusterOptions& cluster,
-                                  const Surroundings& surroundings, Surroundings::Extent extent) {
+                                  const Surroundings& surroundings, Surroundings::Extent extent,
+                                  Origins& origins) {
   // The surroundings are large, so they are added only to a copy that is not kept.
   Capture whole = capture;
-  surroundings.add_files(whole, extent);
+  surroundings.add_inputs(whole, extent);
   conceal_secrets(whole);
   // A live cluster cannot be found without its name.
   if (options.is_offline && options.compares()) fill_unknown_names(whole);
@@ -171,40 +191,34 @@ Result<ClusterResult> ask_planner(const Options& options, const Capture& capture
                     name_space.empty() ? "" : " -n " + shell_word(name_space), options.repeated);
     request.command_omits_capture = !options.has_manifests();
   }
-  const auto inputs = planner_inputs(std::move(whole), call->frontend->files(), options.save);
+  const auto inputs = origins.planner_inputs(options, std::move(whole), call->frontend->files());
   if (!inputs) return fail(inputs.error());
 
   ClusterResult result{call->frontend->answer(call->frontend->with_later_stages(*inputs), request)};
   if (extent == Surroundings::Extent::Sample && may_lack_nodes(result.answer))
-    return ask_planner(options, capture, cluster, surroundings, Surroundings::Extent::Merged);
+    return ask_planner(options, capture, cluster, surroundings, Surroundings::Extent::Merged,
+                       origins);
 
-  if (!result.answer) {
-    result.unplanned = trace_errors(options, capture, *call, *inputs, result.answer.error());
-  } else if (result.answer->plan) {
-    for (plan::Warning& warning : result.answer->plan->warnings)
-      warning.text = with_user_places(options, capture, *inputs, std::move(warning.text));
-  }
+  if (!result.answer)
+    result.unplanned = excuse_errors(options, capture, *call, *inputs, result.answer.error());
   result.call = std::move(*call);
   return result;
 }
 
-void add_cluster_files(Capture& capture) {
-  const auto add = [&](const Objects& objects, Words& role, const char* name) {
-    ListText list;
-    for (doc::Tree object : objects) {
-      doc::map_at(object, "metadata").erase("managedFields");
-      list.add(object);
-    }
-    if (!list.empty()) capture.add_file(role, name, list.text());
+void add_cluster_inputs(Capture& capture) {
+  using operators::SavedInput;
+  const auto add = [&](Objects objects, operators::FileList role, const char* file) {
+    for (doc::Tree& object : objects) doc::map_at(object, "metadata").erase("managedFields");
+    capture.add_objects(file, role, std::move(objects));
   };
-  add(capture.current, capture.index.current, "current.json");
+  add(capture.current, &SavedInput::current, "current.json");
   // The change may raise a quota or extend a budget together with the cluster that needs it.
   Objects desired = capture.desired;
   if (!desired.empty()) {
     append_all(desired, capture.quotas);
     append_all(desired, capture.budgets);
   }
-  add(desired, capture.index.desired, "desired.json");
+  add(std::move(desired), &SavedInput::desired, "desired.json");
   // A TidbCluster may join a cluster that is not in this namespace.
   const Objects& objects = capture.desired.empty() ? capture.current : capture.desired;
   if (capture.kind->owner == Operator::TidbV1 && objects.size() == 1)

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Asks the planner about one captured cluster, and traces its errors to what the user wrote.
+// Asks the planner about one captured cluster, and finds out whether the change is to blame for its
+// errors.
 #pragma once
 
 #include "kubectl/capture.hpp"
 #include "kubectl/options.hpp"
+#include "kubectl/origins.hpp"
 #include "kubectl/read/surroundings.hpp"
 #include <optional>
 #include <vector>
@@ -20,9 +22,10 @@ struct ClusterResult {
 /// result that could be better on all nodes than on a sample is made again.
 Result<ClusterResult> ask_planner(const Options& options, const Capture& capture,
                                   const operators::ClusterOptions& cluster,
-                                  const Surroundings& surroundings, Surroundings::Extent extent);
+                                  const Surroundings& surroundings, Surroundings::Extent extent,
+                                  Origins& origins);
 
-/// Adds the files of the cluster's own objects.
-void add_cluster_files(Capture& capture);
+/// Adds the cluster's custom resources to its inputs.
+void add_cluster_inputs(Capture& capture);
 
 }  // namespace ballast::kubectl

@@ -4,11 +4,14 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <charconv>
+#include <optional>
+#include <range/v3/view/zip.hpp>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "ballast/core/collect.hpp"
+#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/strings.hpp"
 #include "ballast/doc/access.hpp"
@@ -21,36 +24,42 @@ namespace {
 
 using Paths = std::set<std::string>;
 
-constexpr auto kFileContents = std::to_array<std::pair<std::string_view, std::string_view>>({
-    {"current.json", "the live object"},
-    {"desired.json", "the desired object"},
-    {"kube.json", "the cluster's resources"},
-    {"nodes.json", "the nodes"},
-    {"pvs.json", "the volumes"},
-    {"status.json", "the output of fdbcli"},
-    {"pd-", "the output of pd-ctl"},
+using operators::InputSet;
+using operators::SavedInput;
+
+struct CapturedRole {
+  operators::FileList role;
+  operators::Sources InputSet::*sources;
+  const char* description;
+};
+
+constexpr auto kCapturedRoles = std::to_array<CapturedRole>({
+    {&SavedInput::current, &InputSet::current, "the live object"},
+    {&SavedInput::desired, &InputSet::desired, "the desired object"},
+    {&SavedInput::kube, &InputSet::kube, "the cluster's resources"},
+    {&SavedInput::nodes, &InputSet::nodes, "the nodes"},
+    {&SavedInput::volumes, &InputSet::volumes, "the volumes"},
+    {&SavedInput::status, &InputSet::responses, "the output of fdbcli"},
+    {&SavedInput::pd, &InputSet::responses, "the output of pd-ctl"},
 });
 
 struct FoundField {
   std::string key;  ///< of the field, or of the list or mapping that it is in
-  const doc::Tree* value;
-  const doc::Tree* twin;  ///< the value at the same path in another tree; may be null
+  std::string value;
   bool is_at_key;
 };
 
 /// The innermost field that starts at `place`.
-std::optional<FoundField> field_at(const doc::Tree& node, const doc::Tree* twin,
-                                   const std::string& key, const Place& place) {
+std::optional<FoundField> field_at(const doc::Tree& node, const std::string& key,
+                                   const Place& place) {
   for (const auto& [name, value] : node.entries()) {
-    if (auto found = field_at(value, doc::or_null(twin).find(name), name, place)) return found;
+    if (auto found = field_at(value, name, place)) return found;
   }
-  const auto& twins = doc::items_of(twin);
-  for (std::size_t i = 0; i < node.items().size(); ++i) {
-    if (auto found = field_at(node.items()[i], i < twins.size() ? &twins[i] : nullptr, key, place))
-      return found;
+  for (const doc::Tree& item : node.items()) {
+    if (auto found = field_at(item, key, place)) return found;
   }
   if (node.place() != place && node.key_place() != place) return std::nullopt;
-  return FoundField{key, &node, twin, node.place() != place};
+  return FoundField{key, node.text(), node.place() != place};
 }
 
 void add_kustomization_files(repo::Checkout& checkout, const std::string& file, Paths& files) {
@@ -73,11 +82,21 @@ Paths source_files(repo::Checkout& checkout, const std::string& source) {
   return files;
 }
 
+bool is_in_token(char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || c == '-'; }
+
+std::vector<std::string_view> tokens_of(std::string_view text) {
+  std::vector<std::string_view> tokens;
+  while (!text.empty()) {
+    const auto size =
+        static_cast<std::size_t>(std::ranges::find_if_not(text, is_in_token) - text.begin());
+    if (size > 0) tokens.push_back(text.substr(0, size));
+    text.remove_prefix(std::max<std::size_t>(size, 1));
+  }
+  return tokens;
+}
+
 bool has_word(std::string_view line, std::string_view word) {
-  const auto is_inside = [&](std::size_t at) {
-    return at < line.size() &&
-           (std::isalnum(static_cast<unsigned char>(line[at])) != 0 || line[at] == '-');
-  };
+  const auto is_inside = [&](std::size_t at) { return at < line.size() && is_in_token(line[at]); };
   for (std::size_t at = line.find(word); !word.empty() && at != std::string_view::npos;
        at = line.find(word, at + 1)) {
     if (!is_inside(at - 1) && !is_inside(at + word.size())) return true;
@@ -85,99 +104,196 @@ bool has_word(std::string_view line, std::string_view word) {
   return false;
 }
 
-/// The only line that has all the words. Among several, only those of files with `name` count.
-std::optional<Place> only_line_with(repo::Checkout& checkout, const Paths& files,
-                                    const Words& words, const std::string& name) {
-  std::vector<Place> all;
-  std::vector<Place> named;
-  for (const auto& file : files) {
-    const std::string& text = checkout.text(file);
-    std::size_t number = 0;
-    for (std::string_view line : split(text, '\n')) {
-      ++number;
-      line = line.substr(0, line.find('#'));
-      if (!std::ranges::all_of(words,
-                               [&](const std::string& word) { return has_word(line, word); }))
-        continue;
-      all.push_back({checkout.shown(file), number});
-      if (has_word(text, name)) named.push_back(all.back());
-    }
+void describe_values(doc::Tree& node, const doc::FileName& description) {
+  node.set_origin(description, {});
+  if (node.is_map()) {
+    for (auto& entry : node.entries()) describe_values(entry.second, description);
+  } else if (node.is_list()) {
+    for (doc::Tree& item : node.items()) describe_values(item, description);
   }
-  if (all.size() == 1) return all.front();
-  return named.size() == 1 ? std::optional(named.front()) : std::nullopt;
-}
-
-std::optional<Place> manifest_place(const std::vector<Manifest>& manifests,
-                                    const operators::Sources& sources, const Place& place) {
-  const operators::Source* source = find_by(sources, place.file, &operators::Source::name);
-  if (source == nullptr) return std::nullopt;
-  for (const doc::Tree& object : kube::flatten_lists(source->documents().value_or(Objects()))) {
-    const Manifest* manifest = find_where(manifests, [&](const Manifest& one) {
-      return qualified_name(one.object) == qualified_name(object);
-    });
-    if (manifest == nullptr) continue;
-    const auto field = field_at(object, &manifest->object, "", place);
-    // Another value than the manifest's comes from the live object or from --set.
-    if (!field || field->twin == nullptr || field->twin->text() != field->value->text()) continue;
-    return source_place(*manifest,
-                        field->is_at_key ? field->twin->key_place() : field->twin->place());
-  }
-  return std::nullopt;
 }
 
 }  // namespace
 
-Place source_place(const repo::Document& document, const Place& place) {
-  if (document.source.empty() || document.checkout == nullptr) return place;
-  const auto field = field_at(document.object, nullptr, "", place);
-  if (!field) return place;
-  // Templates and patches are not manifests, so their text is searched.
-  const Paths files = source_files(*document.checkout, document.source);
-  const std::string& value = field->value->text();
-  for (const Words& words :
-       {Words{field->key, value}, Words{field->is_at_key || value.empty() ? field->key : value}}) {
-    if (auto found = only_line_with(*document.checkout, files, words, object_name(document.object)))
-      return *found;
-  }
-  return place;
-}
+/// The text of the files behind a rendering. Templates and patches are not manifests, so they can
+/// only be searched for the words of a field.
+class SourceLines {
+ public:
+  using FileSet = std::set<std::size_t>;
 
-std::optional<Place> user_place(const Options& options, const Capture& capture,
-                                const operators::InputSet& inputs, const Place& place) {
-  const std::filesystem::path file(place.file);
-  const std::string name = file.filename().string();
-  const auto* content =
-      find_where(kFileContents, [&](const auto& one) { return name.starts_with(one.first); });
-  // Only the errors of reading have a line. A file that cannot be written is the user's own.
-  if (content == nullptr || place.line == 0 ||
-      file != std::filesystem::path(inputs.directory) / name)
-    return std::nullopt;
-  const bool is_base = name == "current.json" && options.is_offline;
-  if (is_base || name == "desired.json") {
-    std::vector<Manifest> written = is_base ? capture.base : capture.manifests;
-    for (const doc::Tree& quota : capture.quotas) written.push_back({{quota}});
-    if (auto found = manifest_place(written, is_base ? inputs.current : inputs.desired, place))
-      return found;
-  }
-  return Place{std::string(is_base ? "the base revision" : content->second)};
-}
-
-std::string with_user_places(const Options& options, const Capture& capture,
-                             const operators::InputSet& inputs, std::string text) {
-  const std::string& directory = inputs.directory;
-  for (std::size_t at = text.find(directory); at != std::string::npos;
-       at = text.find(directory, at + 1)) {
-    std::size_t end = std::min(text.find(':', at + directory.size()), text.size());
-    Place place{text.substr(at, end - at)};
-    for (std::size_t* number : {&place.line, &place.column}) {
-      if (end == text.size() || text[end] != ':') break;
-      const auto read = std::from_chars(text.data() + end + 1, text.data() + text.size(), *number);
-      if (read.ec == std::errc()) end = static_cast<std::size_t>(read.ptr - text.data());
+  SourceLines(repo::Checkout& checkout, const Paths& files) {
+    for (const std::string& file : files) {
+      std::size_t number = 0;
+      for (const std::string_view line : split(checkout.text(file), '\n')) {
+        const std::string_view code = line.substr(0, line.find('#'));
+        for (const std::string_view token : tokens_of(code)) {
+          std::vector<std::size_t>& lines = lines_by_token_[std::string(token)];
+          if (lines.empty() || lines.back() != lines_.size()) lines.push_back(lines_.size());
+        }
+        lines_.push_back({std::string(code), files_.size(), ++number});
+      }
+      files_.push_back(checkout.shown(file));
     }
-    if (const auto own = user_place(options, capture, inputs, place))
-      text.replace(at, end - at, to_string(*own));
   }
-  return text;
+
+  [[nodiscard]] FileSet files_with(const std::string& word) const {
+    FileSet files;
+    for (const std::size_t line : candidates({word})) {
+      if (has_word(lines_[line].text, word)) files.insert(lines_[line].file);
+    }
+    return files;
+  }
+
+  /// If several lines fit, only those of the `preferred` files count.
+  [[nodiscard]] std::optional<Place> place_of(const FoundField& field,
+                                              const FileSet& preferred) const {
+    const std::string& alone = field.is_at_key || field.value.empty() ? field.key : field.value;
+    for (const Words& words : {Words{field.key, field.value}, Words{alone}}) {
+      for (const FileSet* files : {static_cast<const FileSet*>(nullptr), &preferred}) {
+        if (const Line* line = only_line_with(words, files))
+          return Place{files_[line->file], line->number};
+      }
+    }
+    return std::nullopt;
+  }
+
+ private:
+  struct Line {
+    std::string text;  ///< without its comment
+    std::size_t file;
+    std::size_t number;
+  };
+
+  /// The lines with the rarest token of the words.
+  [[nodiscard]] std::span<const std::size_t> candidates(const Words& words) const {
+    std::optional<std::span<const std::size_t>> fewest;
+    for (const std::string& word : words) {
+      for (const std::string_view token : tokens_of(word)) {
+        const auto found = lines_by_token_.find(token);
+        if (found == lines_by_token_.end()) return {};
+        if (!fewest || found->second.size() < fewest->size()) fewest = found->second;
+      }
+    }
+    return fewest.value_or(std::span<const std::size_t>());
+  }
+
+  /// Without `files`, all files count.
+  [[nodiscard]] const Line* only_line_with(const Words& words, const FileSet* files) const {
+    if (contains(words, "")) return nullptr;
+    const Line* only = nullptr;
+    for (const std::size_t index : candidates(words)) {
+      const Line& line = lines_[index];
+      const auto is_in_line = [&](const std::string& word) { return has_word(line.text, word); };
+      if ((files != nullptr && !files->contains(line.file)) ||
+          !std::ranges::all_of(words, is_in_line))
+        continue;
+      if (only != nullptr) return nullptr;
+      only = &line;
+    }
+    return only;
+  }
+
+  Words files_;
+  std::vector<Line> lines_;
+  std::map<std::string, std::vector<std::size_t>, std::less<>> lines_by_token_;
+};
+
+namespace {
+
+/// Finds the user's places for the values of one manifest.
+class ManifestTracer {
+ public:
+  ManifestTracer(const SourceLines* lines, const doc::Tree& manifest)
+      : lines_(lines),
+        named_files_(lines == nullptr ? SourceLines::FileSet()
+                                      : lines->files_with(object_name(manifest))) {}
+
+  /// For a place within `written`, which is the value of `key`.
+  [[nodiscard]] Place traced(const doc::Tree& written, const std::string& key,
+                             const Place& place) const {
+    const auto field = lines_ == nullptr ? std::nullopt : field_at(written, key, place);
+    return field ? lines_->place_of(*field, named_files_).value_or(place) : place;
+  }
+
+  /// Gives `node` and its parts the places of the same values in the manifest.
+  void trace(doc::Tree& node, const doc::Tree& written, const std::string& key) const {
+    // Another value than the manifest's comes from the live object or from --set.
+    if (node.text() == written.text() && written.place().line != 0) {
+      const Place value = traced(written, key, written.place());
+      const Place name = traced(written, key, written.key_place());
+      node.set_origin(std::make_shared<const std::string>(value.file), position_at(value),
+                      name.file == value.file ? position_at(name) : doc::Position());
+    }
+
+    if (node.is_map()) {
+      for (auto& [name, value] : node.entries()) {
+        if (const doc::Tree* twin = written.find(name)) trace(value, *twin, name);
+      }
+    } else if (node.is_list()) {
+      for (auto&& [item, twin] : ranges::views::zip(node.items(), written.items()))
+        trace(item, twin, key);
+    }
+  }
+
+ private:
+  static doc::Position position_at(const Place& place) {
+    return {static_cast<std::uint32_t>(place.line), static_cast<std::uint32_t>(place.column)};
+  }
+
+  const SourceLines* lines_;
+  SourceLines::FileSet named_files_;  ///< those that have the name of the object
+};
+
+}  // namespace
+
+const SourceLines* Origins::lines_of(const repo::Document& document) {
+  if (document.source.empty() || document.checkout == nullptr) return nullptr;
+
+  std::shared_ptr<SourceLines>& lines = sources_[{document.checkout, document.source}];
+  if (lines == nullptr) {
+    lines = std::make_shared<SourceLines>(*document.checkout,
+                                          source_files(*document.checkout, document.source));
+  }
+  return lines.get();
+}
+
+Place Origins::source_place(const repo::Document& document, const Place& place) {
+  return ManifestTracer(lines_of(document), document.object).traced(document.object, "", place);
+}
+
+void Origins::trace_objects(const std::vector<Manifest>& manifests, Objects& objects) {
+  for (doc::Tree& object : objects) {
+    const Manifest* manifest = find_where(manifests, [&](const Manifest& one) {
+      return qualified_name(one.object) == qualified_name(object);
+    });
+    if (manifest != nullptr)
+      ManifestTracer(lines_of(*manifest), manifest->object).trace(object, manifest->object, "");
+  }
+}
+
+Result<InputSet> Origins::planner_inputs(const Options& options, Capture capture,
+                                         const operators::InputFiles& given) {
+  InputSet captured;
+  for (const auto& [role, sources, description] : kCapturedRoles) {
+    const bool is_base = role == &SavedInput::current && options.is_offline;
+    const auto name =
+        std::make_shared<const std::string>(is_base ? "the base revision" : description);
+    std::vector<Manifest> written = is_base ? capture.base : std::vector<Manifest>();
+    if (role == &SavedInput::desired) {
+      written = capture.manifests;
+      for (const doc::Tree& quota : capture.quotas) written.push_back({{quota}});
+    }
+
+    for (const std::string& file : capture.index.*role) {
+      doc::Tree& document = capture.inputs.at(file).document;
+      describe_values(document, name);
+      if (doc::Tree* objects = document.find("items"); objects != nullptr && !written.empty())
+        trace_objects(written, objects->items());
+      (captured.*sources).push_back(operators::Source::of_document(*name, std::move(document)));
+    }
+  }
+  return operators::InputReader().read_capture(given, std::move(capture.index),
+                                               std::move(captured));
 }
 
 }  // namespace ballast::kubectl

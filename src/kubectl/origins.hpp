@@ -1,25 +1,40 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// From a position in a rendered or a captured file to the line that the user wrote.
+// Gives each captured value the place that a message about it shows.
+//
+// The user has written neither the output of kubectl nor a rendered chart. So, before a planner
+// runs, a value that a manifest supplies gets the line of the user's own file. Any other value gets
+// a description without a line, such as "the live object". No message needs rewriting afterwards.
 #pragma once
 
-#include <optional>
+#include <map>
+#include <memory>
 #include <string>
+#include <utility>
 
 #include "kubectl/capture.hpp"
 
 namespace ballast::kubectl {
 
-/// The line of a kustomization's or a chart's files that has the field at `place`.
-/// Returns `place` if no single line does. It reads only files of the document's checkout.
-Place source_place(const repo::Document& document, const Place& place);
+class SourceLines;
 
-/// For a position in a file of the captured inputs: the same field in the manifests, or else
-/// what the file holds, because the user has never seen it. None for other files.
-std::optional<Place> user_place(const Options& options, const Capture& capture,
-                                const operators::InputSet& inputs, const Place& place);
+/// It indexes the files of each kustomization or chart once, however many clusters they describe.
+/// It reads only files of a document's checkout.
+class Origins {
+ public:
+  /// The line of a kustomization's or a chart's files that has the field at `place`.
+  /// Returns `place` if no single line does.
+  Place source_place(const repo::Document& document, const Place& place);
 
-/// Replaces each FILE:LINE:COLUMN of the capture in a planner's text.
-std::string with_user_places(const Options& options, const Capture& capture,
-                             const operators::InputSet& inputs, std::string text);
+  /// The capture as the input of a planner, together with the files that the user has named.
+  Result<operators::InputSet> planner_inputs(const Options& options, Capture capture,
+                                             const operators::InputFiles& given);
+
+ private:
+  /// Null if nothing has rendered the document.
+  const SourceLines* lines_of(const repo::Document& document);
+  void trace_objects(const std::vector<Manifest>& manifests, Objects& objects);
+
+  std::map<std::pair<const repo::Checkout*, std::string>, std::shared_ptr<SourceLines>> sources_;
+};
 
 }  // namespace ballast::kubectl

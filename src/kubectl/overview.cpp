@@ -6,7 +6,7 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
+#include <functional>
 #include <tuple>
 
 #include "ballast/core/collect.hpp"
@@ -27,51 +27,54 @@ namespace {
 
 using cli::PlanFormat;
 
+using report::Level;
+
 constexpr const char* kNoChanges = "No changes.";
 
-Rank rank_named(std::string_view word) {
-  const auto* found = std::ranges::find(kRankWords, word, &RankWords::word);
-  assert(found != kRankWords.end());
-  return static_cast<Rank>(found - kRankWords.begin());
+/// The assumption that a deployment keeps live values that differ from the manifests, if any.
+const plan::CodedText* kept_values(const plan::Plan& plan) {
+  return find_by(plan.assumptions, "A-CHART-DRIFT", &plan::CodedText::code);
+}
+
+void replace_result(Row& row, RowVerdict verdict, std::string summary, Lead lead = Lead::None) {
+  row.verdict = verdict;
+  row.summary = std::move(summary);
+  row.lead = lead;
 }
 
 /// What the change does not touch is reported, and cannot fail it.
-void excuse(const Options& options, Row& row) {
-  const bool has_steps = row.plan && !row.plan->steps.empty();
-  const auto* kept =
-      row.plan ? find_by(row.plan->assumptions, "A-CHART-DRIFT", &plan::CodedText::code) : nullptr;
-  if (row.rank == Rank::Error) {
-    row.rank = Rank::Unchecked;
-  } else if (row.rank <= Rank::Caution || row.rank == Rank::ExistingProblem) {
-    row.rank = Rank::ExistingProblem;
-  } else if (has_steps || (row.plan && row.plan->result == plan::Outcome::Changes)) {
-    row.rank = Rank::Drift;
-  } else if (kept != nullptr) {
-    row.rank = Rank::Drift;
-    row.summary = kept->text + ".";
+void excuse(Row& row) {
+  const Level level = row.verdict.level;
+  if (row.verdict == kErrorRow) {
+    row.verdict = {Level::Unchecked};
+  } else if (level >= Level::Caution || level == Level::ExistingProblem) {
+    row.verdict = {Level::ExistingProblem};
+  } else if (!row.plan) {
+    return;
+  } else if (!row.plan->steps.empty() || row.plan->result == plan::Outcome::Changes) {
+    row.verdict = kDrift;
+  } else if (kept_values(*row.plan) != nullptr) {
+    replace_result(row, kDrift, "", Lead::KeptValues);
     row.needs_attention = true;
-  } else if (row.plan) {
+  } else {
     // Only a query that failed could hide drift. The other doubts concern an edit, and there is
     // none.
     row.needs_attention = contains(row.plan->assumptions, "A-QUERY-FAILED", &plan::CodedText::code);
-    if (!row.needs_attention)
-      std::tie(row.rank, row.summary) = std::pair(Rank::Unchanged, kNoChanges);
+    if (!row.needs_attention) replace_result(row, {Level::Unchanged}, kNoChanges);
   }
-  if (row.rank != Rank::Unchanged && options.compares())
-    row.summary.insert(0, "Not part of this change. ");
 }
 
 /// Sorts the findings of a row into the accepted ones and the rest. Returns whether it has
 /// findings, and all that matter are accepted.
 bool apply_acceptances(const Options& options, Row& row) {
-  using report::Level;
   std::vector<NamedFinding> findings;
   if (row.plan) findings = named_findings(*row.plan);
   if (findings.empty()) {
-    if (row.rank > Rank::Unchecked || row.rank == Rank::Unhealthy) return false;
-    findings.push_back({Level::Blocked, {word_of(row.rank)}});
+    const bool is_unhealthy = row.verdict == RowVerdict{Level::Unsafe, Cause::Health};
+    if (row.verdict.level < Level::Unchecked || is_unhealthy) return false;
+    findings.push_back({Level::Blocked, {row.verdict.word()}});
     // The same acceptance must work with and without cluster access.
-    if (row.rank == Rank::MayBeDeleted) findings.back().names.push_back(word_of(Rank::Deleted));
+    if (row.verdict == kMayBeDeleted) findings.back().names.push_back(kDeleted.word());
   }
   const Level failing = options.planners.policy(row.kind).threshold();
   const auto is_accepted = [&](const std::string& name) {
@@ -89,11 +92,11 @@ bool apply_acceptances(const Options& options, Row& row) {
 
 cli::Standing standing_of(const Options& options, const Row& row, bool is_accepted) {
   if (!row.is_touched) return {};
-  if (row.rank == Rank::Error) return {.is_error = true};
+  if (row.verdict == kErrorRow) return {.is_error = true};
   if (is_accepted) return {.has_work = true};
 
-  const report::Level level = kRankWords.at(static_cast<std::size_t>(row.rank)).level;
-  cli::Standing standing{.level = level, .has_work = level >= report::Level::Caution};
+  const Level level = row.verdict.level;
+  cli::Standing standing{.level = level, .has_work = level >= Level::Caution};
   if (row.plan) standing = cli::standing_of(*row.plan);
   // In a comparison, a change that concerns a database counts even without steps.
   if (options.compares() && row.needs_attention && row.is_change) standing.has_work = true;
@@ -108,7 +111,7 @@ Status write_metrics(const Options& options, const std::string& file,
     const report::Labels cluster{{"namespace", row.name_space},
                                  {"cluster", row.cluster.substr(row.cluster.find('/') + 1)},
                                  {"kind", row.cluster.substr(0, row.cluster.find('/'))}};
-    operators::add_health_metric(cluster, word_of(row.rank), metrics);
+    operators::add_health_metric(cluster, row.verdict.word(), metrics);
     if (row.report)
       operators::add_cluster_metrics(cluster, *row.report, row.needs_attention, metrics);
   }
@@ -134,38 +137,39 @@ report::FreeText free_text_of(const Capture& capture) {
 
 Row error_row(const Capture& capture, std::string message) {
   std::ranges::replace(message, '\n', ' ');
-  return {capture.index.name_space, capture.label(), Rank::Error, std::move(message)};
+  return {capture.index.name_space, capture.label(), kErrorRow, std::move(message)};
 }
 
 Row unplanned_row(const Capture& capture, const Unplanned& result) {
-  Row row{capture.index.name_space, capture.label(), result.rank, result.summary};
+  Row row{capture.index.name_space, capture.label(), result.verdict, result.summary};
   for (const plan::Warning& one : capture.findings) {
-    if (result.rank == Rank::Deleted) break;
+    if (result.verdict == kDeleted) break;
     row.summary += " " + one.text;
-    if (one.severity == plan::Severity::Danger) row.rank = std::min(row.rank, Rank::Unsafe);
+    if (one.severity == plan::Severity::Danger)
+      row.verdict.level = std::max(row.verdict.level, Level::Unsafe);
   }
   return row;
 }
 
 Row input_row(std::string message) {
-  Row row{"", "-", Rank::Error, std::move(message)};
+  Row row{"", "-", kErrorRow, std::move(message)};
   row.is_cluster = false;
   return row;
 }
 
 std::vector<Row> input_rows(const Options& options, const Input& input) {
   std::vector<Row> rows;
-  const auto add = [&](std::string name_space, std::string name, Rank rank,
+  const auto add = [&](std::string name_space, std::string name, RowVerdict verdict,
                        std::string summary) -> Row& {
     Row& row = rows.emplace_back(input_row(std::move(summary)));
     row.name_space = std::move(name_space);
     if (!name.empty()) row.cluster = std::move(name);
-    row.rank = rank;
+    row.verdict = verdict;
     return row;
   };
   const auto added = new_unreadable(input.head, input.base);
   for (const Unreadable& one : input.head.unreadable) {
-    Row& row = add(one.name_space, one.name, Rank::Error, to_string(one.error));
+    Row& row = add(one.name_space, one.name, kErrorRow, to_string(one.error));
     row.is_touched = contains(added, &one);
     // The error of a document that has a name is about its kind.
     if (one.name.empty()) row.free_text.add("", one.text);
@@ -186,7 +190,7 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
                            [](const Manifest& old) { return qualified_name(old.object); });
         });
     if (is_cluster && !is_repaired) {
-      add("", "", Rank::MayBeDeleted,
+      add("", "", kMayBeDeleted,
           "The change removes a document that may describe a running cluster. Repair it first, in "
           "a "
           "change of its own: " +
@@ -194,17 +198,18 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
           .free_text.add("", one->text);
       continue;
     }
-    add("", "", Rank::Unchecked,
+    add("", "", {Level::Unchecked},
         "Not compared: the base revision cannot be read at " + to_string(one->error))
         .free_text.add("", one->text);
   }
 
   using Weight = repo::Gap::Weight;
   for (const repo::Gap& gap : input.reading->gaps) {
-    constexpr std::array kRanks{Rank::Error, Rank::MayBeDeleted, Rank::NotRead, Rank::Unchecked};
+    constexpr std::array kVerdicts{kErrorRow, kMayBeDeleted, kNotRead,
+                                   RowVerdict{Level::Unchecked}};
     Row& row =
         add(gap.name_space, gap.name,
-            kRanks.at(static_cast<std::size_t>(std::min(gap.weight, Weight::Review))), gap.text);
+            kVerdicts.at(static_cast<std::size_t>(std::min(gap.weight, Weight::Review))), gap.text);
     row.is_change = row.needs_attention = gap.weight < Weight::Unrelated;
     row.is_touched = gap.weight != Weight::Untouched;
   }
@@ -218,7 +223,7 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
       options.format != PlanFormat::Json &&
       std::ranges::none_of(input.reading->changes, is_of_database)) {
     const Words omitted = mapped(incomplete.front().origin.omissions, &repo::Omission::what);
-    Row& row = add("", "input/omitted", Rank::Unchecked,
+    Row& row = add("", "input/omitted", {Level::Unchecked},
                    fmt::format("A database was rendered without {}.", listed(omitted)));
     row.is_change = row.needs_attention = row.is_touched = false;
   }
@@ -235,24 +240,19 @@ Row no_database_row(const Options& options, const repo::Reading& reading) {
   const bool is_explained =
       reading.has_unrendered_database ||
       (!options.is_offline && std::ranges::any_of(reading.head.documents, is_deployer));
-  row.rank = options.names_inputs() && !is_explained ? Rank::NotRead : Rank::Unchecked;
+  row.verdict = options.names_inputs() && !is_explained ? kNotRead : RowVerdict{Level::Unchecked};
   row.is_change = false;
   return row;
 }
 
 Row plan_row(const Options& options, const Capture& capture, plan::Plan plan) {
-  Row row{capture.index.name_space, capture.label(), Rank::Unchanged, kNoChanges};
-  if (prints_comment(options)) plan = free_text_of(capture).for_comment(std::move(plan));
+  Row row{capture.index.name_space, capture.label(), {Level::Unchanged}, kNoChanges};
   const report::Review review = report::review_of(plan);
 
   row.needs_attention = operators::is_news(plan, review, options.planners.policy(capture.kind));
   if (row.needs_attention) {
-    const report::Verdict verdict = report::lone_verdict(plan, review);
-    row.rank = rank_named(report::verdict_word(review.level));
-    row.lacks_only_inputs = report::shown_level(review) == report::Level::NoDanger;
-    row.summary = verdict.goal;
-    // The overview states the premise once for all rows.
-    if (review.level > report::Level::NoDanger) row.summary += " " + verdict.assessment;
+    replace_result(row, {review.level}, "", Lead::Verdict);
+    row.lacks_only_inputs = report::shown_level(review) == Level::NoDanger;
   }
 
   for (const plan::Warning& finding : capture.findings) row.summary += " " + finding.text;
@@ -261,33 +261,42 @@ Row plan_row(const Options& options, const Capture& capture, plan::Plan plan) {
 }
 
 Row analysis_row(const Capture& capture, const operators::HealthReport& health) {
-  const report::Document& document = health.document;
-  Row row{capture.index.name_space, capture.label(),
-          rank_named(report::health_word(health.verdict().health())), short_report(health)};
+  const Level level = cli::standing_of(health.verdict().health()).level;
+  Row row{capture.index.name_space, capture.label(), {level, Cause::Health}, short_report(health)};
   row.needs_attention = health.verdict().needs_attention();
-  if (const auto* progress = find_by(document.tables, "progress", &report::DataTable::name)) {
-    for (const char* part : {"change", "done", "now"}) {
-      const auto* cells = find_where(
-          progress->rows, [&](const ValueList& one) { return one.front() == Value(part); });
-      if (cells != nullptr)
-        row.summary += fmt::format("{} {}", row.summary.ends_with('.') ? "" : ";",
-                                   report::value_text(cells->back()));
-    }
+
+  const operators::Progress& progress = health.progress;
+  for (const Words* part : {&progress.change, &progress.done, &progress.now}) {
+    if (!part->empty()) row.summary += (row.summary.ends_with('.') ? " " : "; ") + part->front();
   }
-  row.report = document;
+  row.report = health.document;
   return row;
+}
+
+std::string summary_of(const Options& options, const Row& row) {
+  const bool is_excused =
+      !row.is_touched && options.compares() && row.verdict.level != Level::Unchanged;
+  std::string text = is_excused ? "Not part of this change. " : "";
+
+  if (row.lead == Lead::KeptValues) text += kept_values(row.plan.value())->text + ".";
+  if (row.lead == Lead::Verdict) {
+    const report::Review review = report::review_of(row.plan.value());
+    const report::Verdict verdict = report::lone_verdict(*row.plan, review);
+    text += verdict.goal;
+    // The overview states the premise once for all rows.
+    if (review.level > Level::NoDanger) text += " " + verdict.assessment;
+  }
+  return text + row.summary;
 }
 
 int decide_rows(const Options& options, std::vector<Row>& rows) {
   for (Row& row : rows) {
     // Invalid defaults may have been meant to fail this row.
     const std::string error = options.planners.defaults_error(row.kind);
-    if (!error.empty() && row.is_touched && row.rank != Rank::Error) {
-      row.rank = Rank::Error;
-      row.summary = error;
-    }
+    if (!error.empty() && row.is_touched && row.verdict != kErrorRow)
+      replace_result(row, kErrorRow, error);
 
-    if (!row.is_touched) excuse(options, row);
+    if (!row.is_touched) excuse(row);
     const bool is_accepted = row.is_touched && apply_acceptances(options, row);
     row.status =
         cli::exit_status(standing_of(options, row, is_accepted), options.planners.policy(row.kind));
@@ -296,10 +305,12 @@ int decide_rows(const Options& options, std::vector<Row>& rows) {
 }
 
 Status present_overview(const Options& options, std::vector<Row> rows, cli::Streams& streams) {
-  std::ranges::stable_sort(
-      rows, {}, [](const Row& row) { return std::tie(row.rank, row.name_space, row.cluster); });
+  std::ranges::stable_sort(rows, {}, [](const Row& row) {
+    return std::make_tuple(row.verdict.position(), std::cref(row.name_space),
+                           std::cref(row.cluster));
+  });
   for (const Row& row : rows) {
-    if (row.rank != Rank::Error) continue;
+    if (row.verdict != kErrorRow) continue;
     const std::string subject = row.is_cluster
                                     ? fmt::format("{}{}{}: ", row.name_space,
                                                   row.name_space.empty() ? "" : " ", row.cluster)
@@ -308,7 +319,12 @@ Status present_overview(const Options& options, std::vector<Row> rows, cli::Stre
   }
   // Standard error has the whole message, because a CI system masks its secrets in the log.
   for (Row& row : rows) {
-    if (prints_comment(options) && !row.plan) row.summary = row.free_text.withheld(row.summary);
+    if (!prints_comment(options)) break;
+    if (row.plan) {
+      row.plan = row.free_text.for_comment(std::move(*row.plan));
+    } else {
+      row.summary = row.free_text.withheld(row.summary);
+    }
   }
   if (const std::string note = unused_note(options, rows);
       !note.empty() && options.format == PlanFormat::Json)

@@ -14,41 +14,16 @@
 
 namespace ballast::kubectl {
 
-struct RankWords {
-  std::string_view word;   ///< for programs, and for health reports
-  std::string_view label;  ///< the verdict for people, perhaps with a reason
-  report::Level level;     ///< for the exit policy, unless the row has a plan
-};
-
-/// In the order of Rank.
-inline constexpr auto kRankWords = std::to_array<RankWords>({
-    {"error", "error", report::Level::Unsafe},
-    {"deleted", "not safe: deleted", report::Level::Unsafe},
-    {"may-be-deleted", "not safe: may be deleted", report::Level::Unsafe},
-    {"blocked", "blocked", report::Level::Blocked},
-    {"unsafe", "not safe", report::Level::Unsafe},
-    {"not-read", "not safe: not read", report::Level::Unsafe},
-    {"unhealthy", "unhealthy", report::Level::Unsafe},
-    {"caution", "needs review: a check failed", report::Level::Caution},
-    {"unchecked", "needs review: open check", report::Level::Unchecked},
-    {"existing-problem", "needs review: existing problem", report::Level::ExistingProblem},
-    {"drift", "needs review: drift", report::Level::ExistingProblem},
-    {"no-danger", "no danger found", report::Level::NoDanger},
-    {"safe", "safe", report::Level::Safe},
-    {"unchanged", "no changes", report::Level::Unchanged},
-    {"healthy", "healthy", report::Level::Safe},
-});
-static_assert(kRankWords.size() == static_cast<std::size_t>(Rank::Healthy) + 1);
-
-inline std::string word_of(Rank rank) {
-  return std::string(kRankWords.at(static_cast<std::size_t>(rank)).word);
-}
+/// What the summary of a row starts with. A sentence of a plan is made only for the output, because
+/// a comment withholds some of its values.
+enum class Lead : std::uint8_t { None, Verdict, KeptValues };
 
 struct Row {
   std::string name_space;
   std::string cluster;  ///< KIND/NAME
-  Rank rank = Rank::Error;
-  std::string summary{};
+  RowVerdict verdict = kErrorRow;
+  std::string summary{};  ///< without its lead; see summary_of()
+  Lead lead = Lead::None;
   const ClusterKind* kind = nullptr;  ///< chooses the exit policy; null if it is not known
   int status = cli::kFailed;          ///< from decide_rows(), as if the cluster were the only one
   std::optional<plan::Plan> plan{};
@@ -87,6 +62,7 @@ Row analysis_row(const Capture& capture, const operators::HealthReport& health);
 /// Applies --previous and --accept to the rows, and gives each its exit status. Returns the worst.
 int decide_rows(const Options& options, std::vector<Row>& rows);
 
+std::string summary_of(const Options& options, const Row& row);
 /// Names the entries of --accept that match nothing. Empty if there are none.
 std::string unused_note(const Options& options, const std::vector<Row>& rows);
 std::string overview_text(const Options& options, const std::vector<Row>& all);

@@ -33,18 +33,18 @@ bool is_for_people(const Options& options) {
   return options.format != PlanFormat::Json && options.format != PlanFormat::Brief;
 }
 
-/// The rank that people read.
-Rank shown_rank(const Row& row) {
-  return row.rank == Rank::Unchecked && row.lacks_only_inputs ? Rank::NoDanger : row.rank;
+/// People are not asked to review a plan that only lacks inputs.
+RowVerdict shown_verdict(const Options& options, const Row& row) {
+  const bool is_softened = is_for_people(options) &&
+                           row.verdict.level == report::Level::Unchecked && row.lacks_only_inputs;
+  return is_softened ? RowVerdict{report::Level::NoDanger} : row.verdict;
 }
 
 std::string row_verdict(const Options& options, const Row& row, bool has_reason = true) {
-  const RankWords& words =
-      kRankWords.at(static_cast<std::size_t>(is_for_people(options) ? shown_rank(row) : row.rank));
-  const std::string_view label = !is_for_people(options) || options.command == "analyze"
-                                     ? words.word
-                                 : has_reason ? words.label
-                                              : words.label.substr(0, words.label.find(':'));
+  const RowVerdict verdict = shown_verdict(options, row);
+  std::string label(verdict.label());
+  if (!has_reason) label = label.substr(0, label.find(':'));
+  if (!is_for_people(options) || options.command == "analyze") label = verdict.word();
   return fmt::format("{}{}", label,
                      row.accepted.empty()                    ? ""
                      : row.accepted.back() == kSchemaFinding ? " (schema accepted)"
@@ -55,7 +55,8 @@ std::string row_verdict(const Options& options, const Row& row, bool has_reason 
 /// A comparison has rows only for what needs a reader, unless a program reads it.
 bool is_shown(const Options& options, const Row& row) {
   if (!is_for_people(options) || !options.compares() || options.style.verbose) return true;
-  return row.is_cluster ? row.rank != Rank::Unchanged : row.is_touched && row.is_change;
+  return row.is_cluster ? row.verdict.level != report::Level::Unchanged
+                        : row.is_touched && row.is_change;
 }
 
 /// What the reader must know besides the rows.
@@ -71,7 +72,7 @@ Words notes_on(const Options& options, const std::vector<Row>& rows, bool has_ta
     if (premise != nullptr) append_once(notes, fmt::format("Assumed: {}.", premise->text));
     if (!row.is_cluster && !is_shown(options, row))
       append_once(row.cluster == "-" ? notes : unread,
-                  row.cluster == "-" ? row.summary : row.cluster);
+                  row.cluster == "-" ? summary_of(options, row) : row.cluster);
     if (!has_table && !row.accepted.empty())
       notes.push_back(fmt::format("Accepted: {}.", listed(row.accepted, kMostEntries)));
     if ((!options.compares() && options.accepted.empty()) || row.status != cli::kBlocked ||
@@ -104,15 +105,14 @@ std::string headline_of(const Options& options, const std::vector<Row>& rows,
         options.reads_all_namespaces() ? "" : "of the namespace " + options.name_space + " ",
         nodes);
   }
-  std::set<std::pair<Rank, std::string>> ranked;
+  std::set<std::pair<std::size_t, std::string>> ranked;
   std::map<std::string, int> counts;
   for (const Row& row : rows)
     ++counts[ranked
-                 .emplace(is_for_people(options) ? shown_rank(row) : row.rank,
-                          row_verdict(options, row, false))
+                 .emplace(shown_verdict(options, row).position(), row_verdict(options, row, false))
                  .first->second];
   Words parts;
-  for (const auto& [rank, label] : ranked) {
+  for (const auto& [position, label] : ranked) {
     const bool is_plural = counts[label] > 1 && label.starts_with("needs");
     append_once(parts, fmt::format("{} {}", counts[label],
                                    is_plural ? "need" + label.substr(label.find(' ')) : label));
@@ -122,9 +122,9 @@ std::string headline_of(const Options& options, const std::vector<Row>& rows,
                      nodes.empty() ? "" : " on " + nodes, join(parts, ", "));
 }
 
-/// Whether nothing may start yet. An error can hide a block.
+/// Whether nothing may start yet.
 bool holds_back_all(const Row& row) {
-  return row.is_touched && row.rank <= Rank::NotRead &&
+  return row.is_touched && row.verdict.forbids_start() &&
          (row.accepted.empty() || !row.unaccepted.empty());
 }
 
@@ -137,8 +137,9 @@ std::string closing_advice(const Options& options, const Row& worst) {
 
 /// The worst verdict, for the last line. The rows above it may have left the screen.
 std::string closing_verdict(const Options& options, const std::vector<Row>& rows) {
-  const Row& worst = *std::ranges::min_element(
-      rows, {}, [](const Row& row) { return std::pair(!holds_back_all(row), shown_rank(row)); });
+  const Row& worst = *std::ranges::min_element(rows, {}, [&](const Row& row) {
+    return std::pair(!holds_back_all(row), shown_verdict(options, row).position());
+  });
   const std::string label = row_verdict(options, worst, false);
   const auto has_label = [&](const Row& row) { return row_verdict(options, row, false) == label; };
   const Words names = filtered(rows, has_label, [](const Row& row) {
@@ -165,9 +166,9 @@ report::Document overview_document(const Options& options, const std::vector<Row
   report::DataTable table{"clusters", {"namespace", "cluster", "verdict", "summary"}, {}};
   if (is_json) append_all(table.columns, Words{"exit_status", "document", "touched", "accepted"});
   for (const Row& row : rows) {
-    ValueList& cells = table.rows.emplace_back(
-        ValueList{row.name_space, row.cluster,
-                  is_json ? word_of(row.rank) : row_verdict(options, row), row.summary});
+    ValueList& cells = table.rows.emplace_back(ValueList{
+        row.name_space, row.cluster, is_json ? row.verdict.word() : row_verdict(options, row),
+        summary_of(options, row)});
     if (!is_json) continue;
     cells.emplace_back(row.status);
     cells.push_back(row.plan     ? parsed(report::plan_to_json(*row.plan)).to_value()
@@ -180,8 +181,9 @@ report::Document overview_document(const Options& options, const std::vector<Row
   document.tool = kTool;
   document.options.set("subcommand", options.shows_progress ? "status" : options.command);
   document.summary = is_json ? Value::map().set("clusters", rows.size()) : Value();
+  const auto position = [](const Row& row) { return row.verdict.position(); };
   if (is_json && !rows.empty())
-    document.summary.set("verdict", word_of(std::ranges::min_element(rows, {}, &Row::rank)->rank));
+    document.summary.set("verdict", std::ranges::min_element(rows, {}, position)->verdict.word());
   if (is_json || !rows.empty()) document.tables.push_back(std::move(table));
   return document;
 }
@@ -191,7 +193,7 @@ std::string table_text(const Options& options, const std::vector<Row>& rows) {
   std::vector<Words> lines{{"NAMESPACE", "CLUSTER", "VERDICT", "SUMMARY"}};
   for (const Row& row : rows) {
     lines.push_back({row.name_space.empty() ? "-" : visible(row.name_space), visible(row.cluster),
-                     row_verdict(options, row), visible(row.summary)});
+                     row_verdict(options, row), visible(summary_of(options, row))});
   }
   return "\n" + (is_for_people(options) ? fitted_columns(lines) : aligned_columns(lines));
 }
@@ -228,8 +230,9 @@ std::string single_text(const Options& options, const Row& row, const Words& not
   if (!row.plan) {
     const std::string verdict = report::capitalized(row_verdict(options, row)) + ".";
     return is_markdown ? fmt::format("### {}\n\n**{}**\n{}{}", report::escaped(name), verdict,
-                                     paragraph(row.summary), ending)
-                       : paragraph(name + ": " + row.summary) + "\n" + paragraph(verdict) + ending;
+                                     paragraph(summary_of(options, row)), ending)
+                       : paragraph(name + ": " + summary_of(options, row)) + "\n" +
+                             paragraph(verdict) + ending;
   }
   plan::Plan plan = *row.plan;
   if (const std::size_t at = name.find('@'); at != std::string::npos)

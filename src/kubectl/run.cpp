@@ -139,7 +139,8 @@ class PluginRun {
       return report_errors(captures_.front(), results.front());
     // A script has no table, and must not look like one without steps.
     if (options_.format == cli::PlanFormat::Shell)
-      return fail(rows_.empty() ? "neither revision has a cluster" : rows_.front().summary);
+      return fail(rows_.empty() ? "neither revision has a cluster"
+                                : summary_of(options_, rows_.front()));
     warn_of_unwritten_files();
     return report_rows(options_, std::move(rows_), status, streams_);
   }
@@ -194,7 +195,7 @@ class PluginRun {
       if (!unreadable.empty() && prints_comment(options_)) return {};
       if (!unreadable.empty()) return fail(unreadable.front()->error);
       for (const Row& row : std::exchange(rows_, {})) {
-        if (row.rank <= Rank::NotRead && row.cluster != "-" && row.is_touched)
+        if (row.verdict.forbids_start() && row.cluster != "-" && row.is_touched)
           return fail(row.summary);
         streams_.err(visible(fmt::format("{}: warning: {}: {}", kTool, row.cluster, row.summary)) +
                      "\n");
@@ -266,12 +267,13 @@ class PluginRun {
 
     const auto loss = kube::control_plane_loss(surroundings_.control_plane, drained);
     if (!loss || std::ranges::any_of(captures_, judges_all)) return;
-    rows_.push_back({.name_space = "-",
-                     .cluster = "control plane",
-                     .rank = options_.shared.allow_unsafe ? Rank::Unsafe : Rank::Blocked,
-                     .summary = fmt::format("{} cannot go down: {}; {}.", options_.drained_text(),
-                                            loss->text, loss->fix),
-                     .is_cluster = false});
+    rows_.push_back(
+        {.name_space = "-",
+         .cluster = "control plane",
+         .verdict = {options_.shared.allow_unsafe ? report::Level::Unsafe : report::Level::Blocked},
+         .summary = fmt::format("{} cannot go down: {}; {}.", options_.drained_text(), loss->text,
+                                loss->fix),
+         .is_cluster = false});
   }
 
   /// A cluster whose pods are unknown may be on the nodes, so it stays.
@@ -302,7 +304,7 @@ class PluginRun {
       read_database_status(options_, client_, capture);
       assume_same_context(options_, capture);
     }
-    add_cluster_files(capture);
+    add_cluster_inputs(capture);
     capture.index.now = operators::system_clock();
     return {};
   }
@@ -332,9 +334,9 @@ class PluginRun {
   Result<ClusterResult> result_of(Capture& capture) {
     if (capture.unplanned) return ClusterResult{.unplanned = capture.unplanned};
     if (Status ready = complete(capture); !ready) return fail(ready.error());
-    auto result =
-        ask_planner(options_, capture, options_of(capture), surroundings_, extent_for(capture));
-    capture.files.clear();
+    auto result = ask_planner(options_, capture, options_of(capture), surroundings_,
+                              extent_for(capture), origins_);
+    capture.inputs.clear();
     return result;
   }
 
@@ -449,6 +451,7 @@ class PluginRun {
   std::vector<Row> warned_rows_;  ///< they count, although the output has room for only one cluster
   std::map<std::string, int> writes_;  ///< by file
   Surroundings surroundings_;
+  Origins origins_;
   std::set<std::string> known_zones_;  ///< empty if the user has named the cluster
 };
 

@@ -604,7 +604,8 @@ class Loader {
     for (const auto& one : violations(result_.desired_spec, schema(), "spec")) {
       const bool is_in_template =
           one.path.find("Template.") != std::string::npos || is_within(one.path, "spec.configMap");
-      if (!is_in_template || one.place.line != 0 || one.kind == operators::Violation::Kind::Missing)
+      if (!is_in_template || one.place != Place() ||
+          one.kind == operators::Violation::Kind::Missing)
         continue;
       const Diagnostic error{"F018", one.path,
                              message_with_advice(one, schema(), result_.desired_spec)};
@@ -612,9 +613,9 @@ class Loader {
     }
   }
 
-  /// A value without a line comes from --set.
+  /// A value without a place comes from --set.
   bool accept_stored(const Diagnostic& error) {
-    const std::string* assignment = error.place.line == 0 ? set_behind(error.path) : nullptr;
+    const std::string* assignment = error.place == Place() ? set_behind(error.path) : nullptr;
     return stored_.accept(error, assignment == nullptr ? "" : *assignment);
   }
 

@@ -479,24 +479,19 @@ void LiveSecrets::conceal(Tree& node, const std::string& field) const {
   }
 }
 
-void LiveSecrets::conceal_files(std::map<std::string, std::string>& files) {
+void LiveSecrets::conceal_inputs(CapturedInputs& inputs) {
   if (secrets_.empty()) return;
-  std::map<std::string, Objects> documents;
-  for (const auto& [name, json] : files) {
-    documents[name] = doc::parse_json(json, "").value_or(Objects());
-    for (const Tree& document : documents[name]) {
-      each_text(document, "", [&](const std::string& field, const std::string& text) {
-        if (fields_.contains(field)) add_value(field, text);
-      });
-    }
+  for (const auto& [file, input] : inputs) {
+    each_text(input.document, "", [&](const std::string& field, const std::string& text) {
+      if (fields_.contains(field)) add_value(field, text);
+    });
   }
 
-  for (auto& [name, json] : files) {
+  for (auto& [file, input] : inputs) {
     // A CRD has no value of the cluster, and its words must stay.
-    if (name == "crds.json") continue;
-    for (Tree& document : documents[name]) conceal(document);
-    json =
-        documents[name].empty() ? concealed(json) : joined(documents[name], "\n", doc::emit_json);
+    if (file == kCrdFile) continue;
+    conceal(input.document);
+    input.response.clear();
   }
 }
 

@@ -26,6 +26,7 @@
 namespace ballast::kubectl {
 
 struct Capture;
+struct CapturedInput;
 
 /// The texts of one live cluster that may be secrets, with their stand-ins.
 class LiveSecrets {
@@ -39,8 +40,8 @@ class LiveSecrets {
   /// These leave a stand-in as it is, so they can be repeated.
   void conceal(doc::Tree& node, const std::string& field = {}) const;
   [[nodiscard]] std::string concealed(const std::string& text, const std::string& field = {}) const;
-  /// For JSON texts by their names. It also finds the earlier values that outdated pods have.
-  void conceal_files(std::map<std::string, std::string>& files);
+  /// It also finds the earlier values that outdated pods have.
+  void conceal_inputs(std::map<std::string, CapturedInput>& inputs);
 
  private:
   struct Secret {

@@ -204,7 +204,7 @@ void Comparison::complete(Capture& capture) const {
       one.previous = old->object;
       if (const std::string from = cluster_of(old->object, old->name_space).name;
           from != capture.index.name && !takes_over(one, from)) {
-        capture.unplanned = {Rank::Unsafe,
+        capture.unplanned = {{report::Level::Unsafe},
                              fmt::format("The change moves {} from the cluster {} to {}. Its pods "
                                          "cannot take their data or membership along.",
                                          qualified_name(one.object), from, capture.index.name)};
@@ -223,7 +223,7 @@ void Comparison::complete(Capture& capture) const {
           repeated_definition(capture.base, capture.base.size() > capture.manifests.size());
       earlier && !capture.error)
     capture.unplanned = {
-        Rank::MayBeDeleted,
+        kMayBeDeleted,
         "The change removes one of two clusters with this name. In the base revision, " +
             to_string(*earlier)};
 }
@@ -236,16 +236,16 @@ std::optional<Comparison::Deployed> Comparison::deployed_result(const LiveObject
   const std::string name = qualified_name(found->first->object);
   if (found->second == Change::Removed) {
     return Deployed{
-        {Rank::MayBeDeleted,
+        {kMayBeDeleted,
          fmt::format(
              "The change removes {}, which deploys this cluster and may delete it with all pods.",
              name)}};
   }
-  return Deployed{
-      {Rank::Unchecked, fmt::format("Not planned: the input has {}, but not the manifests that it "
-                                    "deploys. Render them, and add them with -f.",
-                                    name)},
-      found->second != Change::None};
+  return Deployed{{{report::Level::Unchecked},
+                   fmt::format("Not planned: the input has {}, but not the manifests that it "
+                               "deploys. Render them, and add them with -f.",
+                               name)},
+                  found->second != Change::None};
 }
 
 namespace {
@@ -272,29 +272,28 @@ bool holds(const doc::Tree& holder, const LiveObject& one) {
 /// What happens to objects that their tool no longer finds in its input.
 Unplanned pruning_of(const Options& options, const Omitted& omitted, std::string_view them) {
   if (omitted.deletion == repo::Deletion::Automatic)
-    return {Rank::Deleted, fmt::format("The deployment deletes {} with all pods.", them)};
+    return {kDeleted, fmt::format("The deployment deletes {} with all pods.", them)};
   if (omitted.deletion == repo::Deletion::OnRequest)
-    return {Rank::MayBeDeleted, fmt::format("A sync with pruning deletes {} with all pods.", them)};
+    return {kMayBeDeleted, fmt::format("A sync with pruning deletes {} with all pods.", them)};
   if (omitted.deletion == repo::Deletion::Never)
-    return {Rank::Caution,
+    return {{report::Level::Caution},
             fmt::format("The deployment keeps {}, but no manifest describes the running cluster.",
                         them)};
   const std::string_view tool = title_of(omitted.tool);
   if (omitted.is_kept) {
-    return {Rank::Caution,
+    return {{report::Level::Caution},
             fmt::format(
                 "An annotation makes {} keep {}, but no manifest describes the running cluster.",
                 tool, them)};
   }
   if (is_helm(omitted.tool)) {
-    return {Rank::Deleted,
-            fmt::format("{} deletes {} with all pods{}.", tool, them,
-                        omitted.is_removed ? "" : " if the input is the whole release")};
+    return {kDeleted, fmt::format("{} deletes {} with all pods{}.", tool, them,
+                                  omitted.is_removed ? "" : " if the input is the whole release")};
   }
   if (options.is_offline && options.applied_by.empty())
-    return {Rank::Deleted,
+    return {kDeleted,
             fmt::format("Helm, and any tool that prunes, deletes {} with all pods.", them)};
-  return {Rank::MayBeDeleted,
+  return {kMayBeDeleted,
           fmt::format("{} deletes {} with all pods if pruning is enabled.", tool, them)};
 }
 
@@ -412,8 +411,8 @@ std::optional<Unplanned> retirement_of(const Capture& capture,
     return std::nullopt;
   const std::string removal = "The change removes " + listed(mapped(own, qualified_name));
   if (std::ranges::all_of(own, [](const doc::Tree& one) { return one.find("status") != nullptr; }))
-    return Unplanned{Rank::NoDanger, removal + ", whose pods are gone."};
-  return Unplanned{Rank::Unchecked,
+    return Unplanned{{report::Level::NoDanger}, removal + ", whose pods are gone."};
+  return Unplanned{{report::Level::Unchecked},
                    removal +
                        ", which was scaled to 0. Not checked: whether that has finished. "
                        "Remaining pods would be deleted before their data has moved."};

@@ -358,7 +358,7 @@ class DependencyCheck {
   bool tell_planner(const Installation& old, const Installation& now) {
     if (options_.is_offline && now.is_for_fdb &&
         text_at(now.document->object, {"kind"}) == "Deployment")
-      capture_.add_file(capture_.index.kube, "operator.json", doc::emit_json(now.document->object));
+      capture_.add_input("operator.json", {&operators::SavedInput::kube, now.document->object});
     if (!tidb::parse_release(old.version) || !tidb::parse_release(now.version) ||
         !options_.operator_release.empty())
       return false;

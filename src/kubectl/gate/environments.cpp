@@ -113,7 +113,7 @@ std::vector<Manifest> sort_documents(const repo::Documents& documents, UserCrds*
     if (one.error) {
       rendering.unreadable.push_back({*one.error, one.text});
     } else if (auto error = identity_error(object)) {
-      error->place = source_place(one, error->place);
+      error->place = Origins().source_place(one, error->place);
       rendering.unreadable.push_back({std::move(*error), doc::emit_json(object),
                                       object_namespace(object),
                                       object_name(object).empty() ? "" : qualified_name(object)});

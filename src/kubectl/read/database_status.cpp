@@ -146,11 +146,11 @@ class StatusReader {
                                   "(fdbcli status json reports {})",
                                   fmt::join(gaps, ", ")));
     }
-    capture_.add_file(capture_.index.status, std::string(kFdbQuery.file), std::move(best->text));
+    add_response(std::string(kFdbQuery.file), &operators::SavedInput::status, std::move(*best));
   }
 
   void read_pd() {
-    std::map<std::string, std::string> files;
+    std::map<std::string, Response> files;
     std::vector<Remark> unchecked;
     std::string first_failure;
     for (const Query& query : kPdQueries) {
@@ -158,7 +158,7 @@ class StatusReader {
       if (auto response = ask_any_pod(query)) {
         are_rules_off_ =
             text_at(response->document, {"replication", "enable-placement-rules"}) == "false";
-        files[std::string(query.file)] = std::move(response->text);
+        files[std::string(query.file)] = std::move(*response);
       } else if (!are_rules_off_) {
         unchecked.push_back(
             {query.code, fmt::format("{} (not checked: {})", query.assumed, failure_)});
@@ -169,10 +169,10 @@ class StatusReader {
     if (files.empty()) return assume_no_status(capture_, first_failure);
     for (const SchedulingQuery& query : kSchedulingQueries) {
       const auto needed = files.find(query.needed_file);
-      if (needed == files.end() || needed->second.find(query.needed_text) == std::string::npos)
+      if (needed == files.end() || needed->second.text.find(query.needed_text) == std::string::npos)
         continue;
       if (auto response = ask_any_pod({query.file, query.words, "", "", ""})) {
-        files[std::string(query.file)] = std::move(response->text);
+        files[std::string(query.file)] = std::move(*response);
       } else if (query.words.starts_with("scheduler") && first_failure.empty()) {
         // Only the schedulers tell a roll's own evictions from those of somebody else.
         first_failure = failure_;
@@ -181,8 +181,13 @@ class StatusReader {
     capture_.status_failure = first_failure;
     // The planner would take the members that PD merely lists for healthy ones.
     if (!files.contains("pd-health.json")) files.erase("pd-member.json");
-    for (auto& [name, text] : files) capture_.add_file(capture_.index.pd, name, std::move(text));
+    for (auto& [name, response] : files)
+      add_response(name, &operators::SavedInput::pd, std::move(response));
     for (const Remark& one : unchecked) capture_.assume(one.code, one.text);
+  }
+
+  void add_response(const std::string& file, operators::FileList role, Response response) {
+    capture_.add_input(file, {role, std::move(response.document), std::move(response.text)});
   }
 
   static void assume_no_status(Capture& capture, std::string_view reason) {

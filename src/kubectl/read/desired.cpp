@@ -72,7 +72,7 @@ class DesiredReader {
       Edit edit{manifest, live, choose_applier(options_, doc::or_null(live), manifest.sync_options),
                 &manifest};
       if (live != nullptr && edit.applier.recreates) {
-        capture_.unplanned = {Rank::Deleted,
+        capture_.unplanned = {kDeleted,
                               fmt::format("With the sync options Force=true and Replace=true, Argo "
                                           "CD deletes {} with all pods, and creates it again.",
                                           qualified_name(*live))};
@@ -80,7 +80,7 @@ class DesiredReader {
       }
       if (live != nullptr && options_.compares() && capture_.is_touched &&
           repo::hook_of(manifest) == repo::Hook::Recreated) {
-        capture_.unplanned = {Rank::Deleted,
+        capture_.unplanned = {kDeleted,
                               fmt::format("{} is a hook, so every upgrade or sync deletes it with "
                                           "all pods, and creates it again.",
                                           qualified_name(*live))};
@@ -249,7 +249,8 @@ class DesiredReader {
       const Manifest& manifest = *edit.written;
       for (const operators::Violation& one :
            new_violations(capture_.crds->schemas.of(manifest.object), {}, manifest.object)) {
-        if (message.find(one.path) != std::string::npos) return source_place(manifest, one.place);
+        if (message.find(one.path) != std::string::npos)
+          return Origins().source_place(manifest, one.place);
       }
     }
     return std::nullopt;
@@ -286,7 +287,7 @@ class DesiredReader {
     return fail(visible(fmt::format(
                     "{}: {} ({}if your CRD is newer, accept {})", first.path, first.message,
                     found.size() > 1 ? fmt::format("1 of {} errors; ", found.size()) : "", waiver)),
-                source_place(manifest, first.place));
+                Origins().source_place(manifest, first.place));
   }
 
   /// Adds what the tool does beyond the dry run. `stored` is null if there was none.
@@ -419,12 +420,12 @@ void follow_pause(const Options& options, Capture& capture) {
         "A-RESUMED",
         "spec.skip is cleared later; until then, the operator makes none of these steps");
   } else if (will_pause && !was_paused) {
-    capture.unplanned = {Rank::Caution,
+    capture.unplanned = {{report::Level::Caution},
                          fmt::format("The change sets spec.{}, so the operator neither applies "
                                      "edits nor replaces failed pods.",
                                      key)};
   } else if (was_paused && !will_pause && options.is_offline) {
-    capture.unplanned = {Rank::Unchecked,
+    capture.unplanned = {{report::Level::Unchecked},
                          fmt::format("Not planned: the change clears spec.{}, so the operator "
                                      "applies all edits that were made meanwhile.",
                                      key)};
@@ -453,11 +454,11 @@ void use_own_config_maps(Capture& capture) {
 }
 
 /// CRDs are large, so the planner gets them only if it may meet a field that it does not know.
-Status add_crd_file(const Options& options, Client& client, Capture& capture) {
+Status add_crds(const Options& options, Client& client, Capture& capture) {
   Objects objects = capture.current;
   for (const Manifest& manifest : capture.manifests) objects.push_back(manifest.object);
   std::set<std::string> kinds;
-  ListText list;
+  Objects crds;
   for (doc::Tree& object : objects) {
     const std::string kind = text_at(object, {"kind"});
     const bool is_known =
@@ -467,9 +468,9 @@ Status add_crd_file(const Options& options, Client& client, Capture& capture) {
     if (!options.is_offline) {
       if (Status read = capture.crds->fetch(object, client); !read) return read;
     }
-    if (const std::string& text = capture.crds->texts[kind]; !text.empty()) list.add_json(text);
+    if (const doc::Tree& crd = capture.crds->by_kind[kind]; !crd.is_null()) crds.push_back(crd);
   }
-  if (!list.empty()) capture.add_file(capture.index.kube, "crds.json", list.text());
+  capture.add_objects(kCrdFile, &operators::SavedInput::kube, std::move(crds));
   return {};
 }
 
@@ -479,7 +480,7 @@ Status read_desired(const Options& options, const std::string& scratch_file, Cli
                     Capture& capture) {
   const std::vector<Manifest>& manifests = capture.manifests;
   client.set_namespace(capture.index.name_space);
-  if (Status added = add_crd_file(options, client, capture); !added) return added;
+  if (Status added = add_crds(options, client, capture); !added) return added;
   if (manifests.empty() && options.sets.empty()) return {};
   resolve_unknown_values(options, capture);
   capture.desired = capture.current;

@@ -268,7 +268,9 @@ class ClusterFinder {
       const auto found = comparison.deployed_result(live);
       if (!found || (known != nullptr && known->unplanned)) continue;
       // The manifests say more than their deployer, unless that is removed.
-      if (found->result.rank == Rank::Unchecked && described.contains(live.cluster)) continue;
+      if (found->result.verdict.level == report::Level::Unchecked &&
+          described.contains(live.cluster))
+        continue;
       Capture& capture = capture_for(live.cluster);
       capture.unplanned = found->result;
       capture.is_touched = found->is_touched;
@@ -283,7 +285,7 @@ class ClusterFinder {
         continue;
       Capture& capture = capture_for(live.cluster);
       capture.is_touched = false;
-      capture.unplanned = {Rank::Unchecked,
+      capture.unplanned = {{report::Level::Unchecked},
                            fmt::format("{} deploys this cluster, but the input lacks it. Give "
                                        "--base to see whether the change removes it.",
                                        title_of(tool))};
@@ -433,7 +435,7 @@ class ClusterFinder {
       const Omitted* removed = find_by(capture.omitted, true, &Omitted::is_removed);
       if (has_new_gap && removed != nullptr) {
         capture.unplanned = {
-            Rank::Unchecked,
+            {report::Level::Unchecked},
             fmt::format("Not planned: the readable part of the input lacks {}.", removed->name)};
       } else if (is_dropped(capture)) {
         capture.unplanned =

@@ -3,6 +3,8 @@
 #include "kubectl/read/surroundings.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cassert>
 
 #include "ballast/core/collect.hpp"
 #include "ballast/core/contains.hpp"
@@ -59,14 +61,44 @@ struct Reach {
   }
 };
 
+/// Whether a key or a value contains the text, which may be a part of an embedded document.
+bool holds_text(const doc::Tree& node, std::string_view text) {
+  const auto is_in_entry = [&](const doc::Tree::Entry& entry) {
+    return entry.first.find(text) != std::string::npos || holds_text(entry.second, text);
+  };
+  return node.text().find(text) != std::string::npos ||
+         std::ranges::any_of(node.entries(), is_in_entry) ||
+         std::ranges::any_of(node.items(),
+                             [&](const auto& item) { return holds_text(item, text); });
+}
+
+bool holds_key(const doc::Tree& node, std::string_view key) {
+  const auto is_in_entry = [&](const doc::Tree::Entry& entry) {
+    return entry.first == key || holds_key(entry.second, key);
+  };
+  return std::ranges::any_of(node.entries(), is_in_entry) ||
+         std::ranges::any_of(node.items(), [&](const auto& item) { return holds_key(item, key); });
+}
+
 /// Whether an affinity rule of the cluster may look at the labels of pods in other namespaces.
 bool may_select_other_namespaces(const Capture& capture) {
-  const auto has_key = [](const auto& entry) {
-    return entry.second.find("\"namespaces\"") != std::string::npos ||
-           entry.second.find("\"namespaceSelector\"") != std::string::npos;
-  };
-  return std::ranges::any_of(capture.files, has_key) ||
-         std::ranges::any_of(capture.own_objects, has_key);
+  return std::ranges::any_of(std::array{"namespaces", "namespaceSelector"}, [&](const char* key) {
+    const std::string in_json = fmt::format("\"{}\"", key);
+    const auto is_in_input = [&](const auto& input) {
+      return holds_key(input.second.document, key);
+    };
+    const auto is_in_object = [&](const auto& object) {
+      return object.second.find(in_json) != std::string::npos;
+    };
+    return std::ranges::any_of(capture.inputs, is_in_input) ||
+           std::ranges::any_of(capture.own_objects, is_in_object);
+  });
+}
+
+doc::Tree unpacked(const std::string& json) {
+  auto documents = doc::parse_json(json, "");
+  assert(documents && documents->size() == 1);
+  return std::move(documents.value().front());
 }
 
 doc::Tree merged_pod(const std::string& node, const Load& load) {
@@ -264,11 +296,9 @@ Surroundings::Selection Surroundings::sample_for(const Capture& capture) const {
   if (reach.counts_other_nodes) insert_listed(nodes_by_namespace_, name_space, nodes);
   // Volumes and StorageClasses select nodes by zone, even if the cluster does not.
   const Words keys = filtered(label_keys_, [&](const std::string& key) {
-    const auto has_key = [&](const auto& file) {
-      return file.second.find(key) != std::string::npos;
-    };
+    const auto is_used = [&](const auto& input) { return holds_text(input.second.document, key); };
     return key != kHostKey &&
-           (key.ends_with("zone") || std::ranges::any_of(capture.files, has_key));
+           (key.ends_with("zone") || std::ranges::any_of(capture.inputs, is_used));
   });
   const std::vector<Indexes>& types = node_types(keys);
   for (const Indexes& type : types) {
@@ -301,7 +331,7 @@ Surroundings::Selection Surroundings::own_of(const Capture& capture) const {
   return own;
 }
 
-void Surroundings::add_files(Capture& capture, Extent extent) const {
+void Surroundings::add_inputs(Capture& capture, Extent extent) const {
   const Selection selected = extent == Extent::Sample ? sample_for(capture)
                              : extent == Extent::Own  ? own_of(capture)
                                                       : everything();
@@ -309,39 +339,41 @@ void Surroundings::add_files(Capture& capture, Extent extent) const {
   const bool needs_pods = capture.has_pod_list && !nodes_.empty();
   const bool merges =
       extent != Extent::Whole && needs_pods && !may_select_other_namespaces(capture);
-  ListText kube;
+  Objects kube;
   std::map<std::string, Load> loads;
   for (const std::size_t i : selected.objects) {
     const Object& object = objects_[i];
     const bool is_near = object.name_space == capture.index.name_space;
     if (const auto own = capture.own_objects.find(i); own != capture.own_objects.end()) {
-      kube.add_json(own->second);
+      kube.push_back(unpacked(own->second));
     } else if (merges && object.is_load && !is_near) {
       Load& load = loads[object.node];
       load.name_space = object.name_space;
       ++load.pods;
       for (const auto& [name, amount] : object.requests) load.requests[name] += amount;
     } else if (contains(operators_, i)) {
-      if (!object.is_pod || capture.has_pod_list) kube.add_json(object.json);
+      if (!object.is_pod || capture.has_pod_list) kube.push_back(unpacked(object.json));
     } else if (!object.json.empty() &&
                (is_near || (object.is_pod ? needs_pods : object.name_space.empty()))) {
-      kube.add_json(object.json);
+      kube.push_back(unpacked(object.json));
     }
   }
-  ListText nodes;
+  Objects nodes;
   for (const std::size_t i : selected.nodes) {
     doc::Tree node = nodes_[i];
     if (const auto load = loads.find(object_name(node)); load != loads.end()) {
-      kube.add(merged_pod(load->first, load->second));
+      kube.push_back(merged_pod(load->first, load->second));
       lower_pod_limit(node, load->second.pods - 1);
     }
-    nodes.add(node);
+    nodes.push_back(std::move(node));
   }
-  ListText volumes;
-  for (const std::size_t i : selected.volumes) volumes.add_json(volumes_[i]);
-  if (!kube.empty()) capture.add_file(capture.index.kube, "kube.json", kube.text());
-  if (!nodes.empty()) capture.add_file(capture.index.nodes, "nodes.json", nodes.text());
-  if (!volumes.empty()) capture.add_file(capture.index.volumes, "pvs.json", volumes.text());
+
+  using operators::SavedInput;
+  capture.add_objects("kube.json", &SavedInput::kube, std::move(kube));
+  capture.add_objects("nodes.json", &SavedInput::nodes, std::move(nodes));
+  capture.add_objects(
+      "pvs.json", &SavedInput::volumes,
+      mapped(selected.volumes, [&](std::size_t i) { return unpacked(volumes_[i]); }));
 }
 
 namespace {

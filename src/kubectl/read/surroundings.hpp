@@ -47,8 +47,8 @@ class Surroundings {
   [[nodiscard]] bool has_nodes() const { return !nodes_.empty(); }
   /// False if the cluster has a rule that looks at all nodes.
   [[nodiscard]] bool can_sample(const Capture& capture) const;
-  /// Adds kube.json, nodes.json and pvs.json.
-  void add_files(Capture& capture, Extent extent) const;
+  /// Adds the objects, the nodes and the volumes.
+  void add_inputs(Capture& capture, Extent extent) const;
 
   std::set<std::string> node_names;                            ///< from the nodes and the pods
   std::map<std::string, std::set<std::string>> nodes_by_zone;  ///< by their topology label
@@ -61,6 +61,8 @@ class Surroundings {
   using Indexes = std::vector<std::size_t>;
   using Names = std::set<std::string>;
 
+  /// A large cluster has so many objects that they wait as JSON, which is several times smaller
+  /// than a tree.
   struct Object {
     std::string name_space;  ///< empty for a cluster-scoped object
     std::string name;

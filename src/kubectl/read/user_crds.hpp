@@ -12,8 +12,8 @@ namespace ballast::kubectl {
 
 struct UserCrds {
   operators::Crds schemas;
-  /// The JSON for the planners, by the kind that the CRD defines. Empty if it could not be read.
-  std::map<std::string, std::string> texts;
+  /// For the planners, by the kind that the CRD defines. Null if it could not be read.
+  std::map<std::string, doc::Tree> by_kind;
 
   /// Ignores an object that is not the CRD of a cluster or a group.
   Status add(doc::Tree crd) {
@@ -22,7 +22,8 @@ struct UserCrds {
     // The last-applied annotation repeats the whole CRD.
     crd.set("metadata", doc::Tree::map({{"name", doc::Tree::string(object_name(crd))}}));
     crd.erase("status");
-    texts[text_at(crd, {"spec", "names", "kind"})] = doc::emit_json(crd);
+    const std::string kind = text_at(crd, {"spec", "names", "kind"});
+    by_kind[kind] = std::move(crd);
     return {};
   }
 
@@ -30,11 +31,11 @@ struct UserCrds {
   /// applies.
   Status fetch(const doc::Tree& object, Client& client) {
     const std::string kind = text_at(object, {"kind"});
-    if (texts.contains(kind)) return {};
+    if (by_kind.contains(kind)) return {};
     auto found = client.get("customresourcedefinitions.apiextensions.k8s.io",
                             resource_of(*cluster_kind(object), object));
     if (!found && found.error().kind != Failure::Kind::Denied) return fail(found.error().message);
-    texts.try_emplace(kind);
+    by_kind.try_emplace(kind);
     return found && !found->empty() ? add(std::move(found->front())) : Status();
   }
 };

@@ -24,17 +24,15 @@ namespace {
 
 constexpr operators::Program kRollProgram{kTool, "E020", "E015"};
 
-Result<operators::Pool> pool_of_capture(const Options& options, const Capture& capture,
-                                        const std::string& saved_in) {
+Result<operators::Pool> pool_of_capture(const Options& options, const Capture& capture) {
   const auto call = options.planners.call(capture.kind->owner);
   if (!call) return fail(join(operators::error_lines(call.error()), " "));
-  const auto inputs = planner_inputs(capture, call->frontend->files(), saved_in);
+  const auto inputs = Origins().planner_inputs(options, capture, call->frontend->files());
   if (!inputs) return fail(inputs.error());
 
   engine::Answer answer = call->frontend->answer(*inputs, call->request);
   if (answer) return std::move(answer->pool).value();
-  return fail(with_user_places(options, capture, *inputs,
-                               join(operators::error_lines(answer.error()), " ")));
+  return fail(join(operators::error_lines(answer.error()), " "));
 }
 
 /// A roll is one plan for both databases, so the stricter of their defaults applies. No default can
@@ -146,12 +144,12 @@ Result<operators::Pool> read_pool(const Options& options, std::vector<Capture>& 
     }
     take_pool_assumptions(capture, pool);
     // A wave counts its pods as down until the nodes are back, so the other nodes do not matter.
-    surroundings.add_files(capture, Surroundings::Extent::Own);
+    surroundings.add_inputs(capture, Surroundings::Extent::Own);
     const std::string directory =
         saves ? options.save + "/" + operators::saved_name(unread.label) : "";
     if (Status written = saves ? write_capture(capture, directory) : Status(); !written)
       return fail(written.error());
-    if (auto one = pool_of_capture(options, capture, directory)) {
+    if (auto one = pool_of_capture(options, capture)) {
       pool.databases.push_back(std::move(one->databases.front()));
     } else {
       const bool lacks_status =

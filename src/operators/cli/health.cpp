@@ -48,6 +48,7 @@ std::string report_text(const HealthReport& health, bool is_verbose) {
       "{}{}{} at {}: {}\n{}", visible(health.name_space), health.name_space.empty() ? "" : "/",
       visible(health.name), kube::format_time(health.now), verdict_text(verdict), health.facts);
   text += resilience_lines(health.resilience);
+  const std::string progress = progress_lines(health.progress);
   std::vector<std::string> assumed;
   std::map<judge::Kind, std::size_t> counts;
   std::string_view last_label;
@@ -58,7 +59,7 @@ std::string report_text(const HealthReport& health, bool is_verbose) {
         one.kind == judge::Kind::ChangeUnfinished || one.kind == judge::Kind::RolloutRunning;
     if (grade != Grade::Note && grade < Grade::Progress) {
       assumed.push_back(one.text);
-    } else if ((!is_work || health.progress.empty()) && ++counts[one.kind] <= kMostOfKind) {
+    } else if ((!is_work || progress.empty()) && ++counts[one.kind] <= kMostOfKind) {
       std::string_view label = grade == Grade::Note ? "note" : "problem";
       if (grade == Grade::Progress) label = "in progress";
       if (one.kind == judge::Kind::DangerAhead) label = "danger";
@@ -74,7 +75,7 @@ std::string report_text(const HealthReport& health, bool is_verbose) {
       text += status_line("", fmt::format("and {} more of the kind {} (--json has all)",
                                           count - kMostOfKind, name_of(kind)));
   }
-  text += health.progress;
+  text += progress;
   if (is_verbose || !health.has_progress) text += health.tables();
   for (const Finding& finding : health.document.findings) {
     if (is_about_directory(finding.code)) text += "Assumed: " + visible(finding.text) + "\n";

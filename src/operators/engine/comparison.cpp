@@ -101,7 +101,9 @@ void add_premise(Premise premise, InputSet& inputs) {
          "capacity and disk space (no cluster was read)"});
   }
 
-  const auto is_denied = [](const Remark& remark) { return report::has_trait(remark.code, report::Trait::Unread); };
+  const auto is_denied = [](const Remark& remark) {
+    return report::has_trait(remark.code, report::Trait::Unread);
+  };
   if (premise != Premise::WhatIsDenied || std::ranges::none_of(inputs.assumptions, is_denied))
     return;
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "ballast/report/document.hpp"
+#include "operators/engine/progress.hpp"
 #include "operators/judge/judge.hpp"
 #include "operators/judge/resilience.hpp"
 #include <functional>
@@ -18,7 +19,7 @@ struct HealthReport {
   judge::Conditions conditions;
   report::Document document;  ///< its findings are notes, which follow those of the conditions
   std::string facts{};        ///< lines of status_line()
-  std::string progress{};     ///< likewise
+  Progress progress{};
   std::function<std::string()> tables{};  ///< lays them out for the terminal
   Resilience resilience{};
   bool has_progress = false;  ///< it was asked for, even if no change is running

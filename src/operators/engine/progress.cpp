@@ -9,9 +9,22 @@
 #include "ballast/report/summary.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
+#include <array>
 
 namespace ballast::operators {
 namespace {
+
+struct ProgressPart {
+  std::string_view name;
+  std::vector<std::string> Progress::*texts;
+};
+
+constexpr auto kProgressParts = std::to_array<ProgressPart>({{"change", &Progress::change},
+                                                             {"done", &Progress::done},
+                                                             {"now", &Progress::now},
+                                                             {"waiting", &Progress::waiting},
+                                                             {"to do", &Progress::to_do},
+                                                             {"left", &Progress::left}});
 
 struct GroupProgress {
   std::string name;
@@ -64,20 +77,11 @@ std::string current_wait(const plan::Plan& rest, const Activity& activity) {
 
 }  // namespace
 
-std::string add_progress(const plan::Plan& rest, const Activity& activity,
-                         report::Document& document) {
-  report::DataTable table{"progress", {"part", "text"}, {}};
-  std::string lines;
-  const auto add = [&](std::string_view part, const std::vector<std::string>& texts) {
-    std::string_view label = part;
-    for (const std::string& text : texts) {
-      if (text.empty()) continue;
-      table.rows.push_back({part, text});
-      lines += status_line(std::exchange(label, ""), text);
-    }
-  };
+Progress add_progress(const plan::Plan& rest, const Activity& activity,
+                      report::Document& document) {
+  Progress progress;
   const bool has_work = !rest.steps.empty() || !rest.blocked.empty();
-  if (has_work) add("change", {activity.change.empty() ? rest.headline : activity.change});
+  if (has_work) progress.change = {activity.change.empty() ? rest.headline : activity.change};
   std::int64_t left = 0;
   if (has_work) {
     const auto groups = progress_by_group(rest, activity);
@@ -97,18 +101,34 @@ std::string add_progress(const plan::Plan& rest, const Activity& activity,
       clauses.front() += fmt::format("; {} {}", counted(std::int64_t{old}, "old pod"),
                                      of_count(old, "remains", "remain"));
     append_all(clauses, activity.done);
-    add("done", clauses);
+    progress.done = std::move(clauses);
   }
-  add("now", activity.running);
-  add("waiting", {current_wait(rest, activity)});
-  add("to do", mapped(report::outline_of(rest).items, &report::OutlineItem::text));
+
+  progress.now = activity.running;
+  progress.waiting = {current_wait(rest, activity)};
+  progress.to_do = mapped(report::outline_of(rest).items, &report::OutlineItem::text);
   const bool is_stuck = !rest.blocked.empty() && left > 0;
-  add("left",
-      {is_stuck ? fmt::format("{} not up to date, and the change is blocked.",
-                              counted(left, "pod") + std::string(of_count(left, " is", " are")))
-                : report::verdict_of(rest).effort});
+  progress.left = {
+      is_stuck ? fmt::format("{} not up to date, and the change is blocked.",
+                             counted(left, "pod") + std::string(of_count(left, " is", " are")))
+               : report::verdict_of(rest).effort};
+
+  report::DataTable table{"progress", {"part", "text"}, {}};
+  for (const auto& [name, part] : kProgressParts) {
+    std::erase(progress.*part, "");
+    for (const std::string& text : progress.*part) table.rows.push_back({name, text});
+  }
   document.summary.set("steps_left", rest.steps.size()).set("pods_left", left);
   document.tables.push_back(std::move(table));
+  return progress;
+}
+
+std::string progress_lines(const Progress& progress) {
+  std::string lines;
+  for (auto [label, part] : kProgressParts) {
+    for (const std::string& text : progress.*part)
+      lines += status_line(std::exchange(label, ""), text);
+  }
   return lines.empty() ? "" : "\n" + lines;
 }
 

@@ -23,9 +23,21 @@ struct Activity {
   std::map<std::string, std::int64_t> desired;  ///< the number of pods, by their group in the plan
 };
 
-/// Adds the table `progress` and its numbers to the report, and returns its lines.
-std::string add_progress(const plan::Plan& rest, const Activity& activity,
-                         report::Document& document);
+/// Each part is a list of sentences or clauses. All are empty if nothing is running.
+struct Progress {
+  std::vector<std::string> change{};
+  std::vector<std::string> done{};
+  std::vector<std::string> now{};
+  std::vector<std::string> waiting{};
+  std::vector<std::string> to_do{};
+  std::vector<std::string> left{};
+};
+
+/// Also adds the table `progress` and its numbers to the report.
+Progress add_progress(const plan::Plan& rest, const Activity& activity, report::Document& document);
+
+/// For a health report.
+std::string progress_lines(const Progress& progress);
 
 /// One line of a health report.
 std::string status_line(std::string_view label, std::string_view text);

@@ -255,14 +255,15 @@ struct InputRole {
   std::vector<std::string> InputFiles::*given;
   FileList found;
   Sources InputSet::*read;
+  bool is_additive = false;  ///< the option adds to a capture instead of replacing its files
 };
 
 std::array<InputRole, 6> input_roles(const InputFiles& files) {
   return {{{&InputFiles::current, &SavedInput::current, &InputSet::current},
            {&InputFiles::desired, &SavedInput::desired, &InputSet::desired},
-           {&InputFiles::kube, &SavedInput::kube, &InputSet::kube},
-           {&InputFiles::nodes, &SavedInput::nodes, &InputSet::nodes},
-           {&InputFiles::volumes, &SavedInput::volumes, &InputSet::volumes},
+           {&InputFiles::kube, &SavedInput::kube, &InputSet::kube, files.is_fdb},
+           {&InputFiles::nodes, &SavedInput::nodes, &InputSet::nodes, files.is_fdb},
+           {&InputFiles::volumes, &SavedInput::volumes, &InputSet::volumes, files.is_fdb},
            {&InputFiles::responses, files.is_fdb ? &SavedInput::status : &SavedInput::pd,
             &InputSet::responses}}};
 }
@@ -451,28 +452,40 @@ InputSet InputReader::from_files(const InputFiles& files) {
   return inputs;
 }
 
-InputSet InputReader::from_capture(InputFiles files, SavedInput index,
-                                   const std::string& directory) {
-  const bool is_one_capture =
-      files.kube.empty() && files.nodes.empty() && files.volumes.empty() && files.responses.empty();
-  const bool has_own_edit = files.desired.empty();
-  if (!has_own_edit) index.sets = index.applied_sets = {};
-
-  files.current.clear();
-  if (files.is_fdb) {
-    files.kube.insert(files.kube.begin(), index.kube.begin(), index.kube.end());
-    append_all(files.nodes, index.nodes);
-    append_all(files.volumes, index.volumes);
+InputSet InputReader::from_index(const InputFiles& files, const SavedInput& index,
+                                 const std::string& directory) {
+  // A file that an option replaces is not read, so that an output may overwrite it.
+  InputFiles listed{.is_fdb = files.is_fdb};
+  for (const InputRole& role : input_roles(files)) {
+    if ((files.*role.given).empty() || role.is_additive) listed.*role.given = index.*role.found;
   }
-  fill_absent_options(index, files);
 
-  InputSet inputs = from_files(files);
-  inputs.assumptions = index.assumptions;
-  inputs.capture = std::move(index);
-  inputs.directory = directory;
-  inputs.is_one_capture = is_one_capture;
-  inputs.is_accepted = has_own_edit;
-  return inputs;
+  InputSet captured = from_files(listed);
+  captured.directory = directory;
+  append_all(listed.kube, files.kube);
+  captured.written_at = time_of_exports(listed);
+  return with_options(std::move(captured), index, files);
+}
+
+InputSet InputReader::with_options(InputSet captured, SavedInput index, InputFiles files) {
+  files.current.clear();
+  const InputSet named = from_files(files);
+  for (const InputRole& role : input_roles(files)) {
+    const Sources& added = named.*role.read;
+    Sources& sources = captured.*role.read;
+    if (!added.empty() && !role.is_additive) sources.clear();
+    sources.insert(role.read == &InputSet::kube ? sources.end() : sources.begin(), added.begin(),
+                   added.end());
+  }
+
+  captured.clock = named.clock;
+  captured.is_one_capture =
+      files.kube.empty() && files.nodes.empty() && files.volumes.empty() && files.responses.empty();
+  captured.is_accepted = files.desired.empty();
+  if (!captured.is_accepted) index.sets = index.applied_sets = {};
+  captured.assumptions = index.assumptions;
+  captured.capture = std::move(index);
+  return captured;
 }
 
 Result<InputSet> InputReader::from_directory(InputFiles files) {
@@ -491,7 +504,7 @@ Result<InputSet> InputReader::from_directory(InputFiles files) {
   const bool supplies_desired =
       !is_capture && files.desired.empty() && !found->desired.empty() && files.takes_desired;
   if (!is_capture) fill_absent_options(*found, files);
-  InputSet inputs = is_capture ? from_capture(files, *found, directory) : from_files(files);
+  InputSet inputs = is_capture ? from_index(files, *found, directory) : from_files(files);
   split_mixed_files(inputs);
 
   std::vector<std::string> used;
@@ -671,17 +684,8 @@ Result<InputSet> InputReader::read(const InputFiles& given) {
 }
 
 Result<InputSet> InputReader::read_capture(const InputFiles& given, SavedInput index,
-                                           std::map<std::string, std::string> texts,
-                                           const std::string& directory) {
-  for (const InputRole& role : input_roles(given)) {
-    for (std::string& name : index.*role.found) {
-      std::string& text = texts.at(name);
-      name = (std::filesystem::path(directory) / name).string();
-      sources_.try_emplace(name, name, std::move(text));
-    }
-  }
-
-  InputSet inputs = from_capture(given, std::move(index), directory);
+                                           InputSet captured) {
+  InputSet inputs = with_options(std::move(captured), std::move(index), given);
   inputs.is_live = true;
   return with_peers(std::move(inputs), given);
 }

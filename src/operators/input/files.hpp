@@ -48,11 +48,8 @@ class InputReader {
   /// is not recognized is an error, because a plan without it could be wrong.
   Result<InputSet> read(const InputFiles& given);
 
-  /// For a capture that is still in memory. `texts` has its files by name, and `directory` precedes
-  /// these names in messages.
-  Result<InputSet> read_capture(const InputFiles& given, SavedInput index,
-                                std::map<std::string, std::string> texts,
-                                const std::string& directory);
+  /// For a capture that is still in memory. `captured` has the sources that the index lists.
+  Result<InputSet> read_capture(const InputFiles& given, SavedInput index, InputSet captured);
 
   /// The paths of a directory's inputs, except for those in `skipped`.
   Result<SavedInput> list(const std::string& directory, const std::vector<std::string>& skipped,
@@ -70,7 +67,9 @@ class InputReader {
   void add_ignored_exports(const InputFiles& files, InputSet& inputs);
   Result<InputSet> from_options(const InputFiles& files);
   InputSet from_files(const InputFiles& files);
-  InputSet from_capture(InputFiles files, SavedInput index, const std::string& directory);
+  InputSet from_index(const InputFiles& files, const SavedInput& index,
+                      const std::string& directory);
+  InputSet with_options(InputSet captured, SavedInput index, InputFiles files);
   Result<InputSet> from_directory(InputFiles files);
   Result<InputSet> from_stream(InputFiles files);
   Result<InputSet> from_arguments(InputFiles files);

@@ -112,7 +112,8 @@ OperatorScope read_operator_scope(const doc::Tree& container, const std::string&
   };
 
   const bool is_namespaced = go_bool(flag("cluster-scoped").value_or("")) == false;
-  const std::string watched = flag("watch-namespace").value_or(lookup(variables, "WATCH_NAMESPACE"));
+  const std::string watched =
+      flag("watch-namespace").value_or(lookup(variables, "WATCH_NAMESPACE"));
   return {is_namespaced ? own_namespace : known_value(watched),
           known_value(flag("label-selector").value_or(flag("selector").value_or("")))};
 }

@@ -25,6 +25,17 @@ struct Source::Content {
 Source::Source(std::string name, Result<std::string> text)
     : content_(std::make_shared<Content>(Content{std::move(name), std::move(text)})) {}
 
+Source Source::of_document(std::string name, doc::Tree document) {
+  Source source(std::move(name), std::string());
+  // The names reach printed commands, so they get the check that parsing makes.
+  if (const Status valid = kube::check_object_names(document); !valid) {
+    source.content_->manifests = fail(valid.error());
+  } else {
+    source.content_->manifests.emplace()->push_back(std::move(document));
+  }
+  return source;
+}
+
 const std::string& Source::name() const { return content_->name; }
 
 const Result<std::string>& Source::text() const { return content_->text; }

@@ -39,6 +39,8 @@ class Source {
 
   /// A text that could not be read is reported together with the errors of the other inputs.
   Source(std::string name, Result<std::string> text);
+  /// For a document that has been parsed already. Its text is empty.
+  static Source of_document(std::string name, doc::Tree document);
 
   [[nodiscard]] const std::string& name() const;
   [[nodiscard]] const Result<std::string>& text() const;

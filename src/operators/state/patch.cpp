@@ -104,7 +104,8 @@ void keep_identity(const doc::Tree& given, doc::Tree& resource) {
 std::vector<Remark> lasting_assumptions(const std::vector<Remark>& assumptions) {
   std::vector<Remark> lasting;
   for (const Remark& assumption : assumptions) {
-    if (report::has_trait(assumption.code, report::Trait::Lasting)) append_once(lasting, assumption);
+    if (report::has_trait(assumption.code, report::Trait::Lasting))
+      append_once(lasting, assumption);
   }
   return lasting;
 }

@@ -174,7 +174,7 @@ struct Judged : Check {
   bool is_worsened = false;  ///< the cluster already has the problem, and the change adds to it
   std::string_view cure{};   ///< of an existing problem that the plan ends: the clause that says so
   bool is_denied = false;    ///< not made, because the kubectl plugin could not read its evidence
-  bool is_whole = false;  ///< not made at all, as opposed to one particular doubt
+  bool is_whole = false;     ///< not made at all, as opposed to one particular doubt
   bool is_premised = false;  ///< not made, and a premise of the plan says what is assumed instead
   std::string_view cause{};  ///< the code behind it, in the plan; empty if the steps show it
   std::string_view rule{};   ///< the rule that emitted this code, if any

@@ -422,7 +422,7 @@ class Loader {
     operators::StoredInputs stored(inputs_, result_.desired_documents.file);
     Diagnostics rejected;
     for (const Diagnostic& error : found.sorted()) {
-      const bool is_from_set = error.place.line == 0 && !request_.sets.empty();
+      const bool is_from_set = error.place == Place() && !request_.sets.empty();
       if (!stored.accept(error, is_from_set ? assignment_behind(error, unset, check) : ""))
         rejected.add(error.code, error.path, error.message, error.place);
     }

@@ -262,7 +262,7 @@ void check_types(const Documents& side, const Documents& current, Diagnostics& e
       if (one.kind == operators::Violation::Kind::Unquoted && contains(stored, one)) continue;
       if (one.is_wrong_type()) {
         errors.add("E015", one.path, one.message, one.place);
-      } else if (one.place.line == 0 && one.kind != operators::Violation::Kind::Missing) {
+      } else if (one.place == Place() && one.kind != operators::Violation::Kind::Missing) {
         errors.add("E019", one.path, message_with_advice(one, schema, value_at(object, {"spec"})));
       }
     }

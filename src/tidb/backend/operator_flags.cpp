@@ -158,9 +158,8 @@ OperatorFlags read_operator_flags(const std::vector<doc::Tree>& objects,
   prefer_pods(pods, std::not_fn(&OperatorPod::is_stopped));
   prefer_pods(pods, &OperatorPod::is_deployment);
 
-  const auto all = mapped(pods, [&](const OperatorPod& pod) {
-    return flag_reading::FlagReader(request).read(pod);
-  });
+  const auto all = mapped(
+      pods, [&](const OperatorPod& pod) { return flag_reading::FlagReader(request).read(pod); });
   OperatorFlags flags = all.empty() ? OperatorFlags() : all.front();
   if (std::ranges::count(all, flags) < std::ssize(all)) {
     flags.doubts.push_back(

@@ -326,9 +326,9 @@ void compare_pods(const LiveSet& set, const SetStatus& status, const LiveSources
                   InputEvidence& evidence) {
   if (evidence.are_simultaneous() || from.kube.pods.empty()) return;
   const auto report = [&](std::string_view what, std::int64_t in_status, std::int64_t in_list) {
-    evidence.contradict(fmt::format("{} has {} {} in {}:{}, but {} in {}", set.statefulset,
-                                    in_status, what, status.place.file, status.place.line, in_list,
-                                    from.kube.pods.front().file));
+    evidence.contradict(fmt::format("{} has {} {} in {}, but {} in {}", set.statefulset, in_status,
+                                    what, to_string(Place{status.place.file, status.place.line}),
+                                    in_list, from.kube.pods.front().file));
   };
   const std::int64_t ready = std::ranges::count(set.pods, true, &LivePod::ready);
   // A list with fewer Ready pods is the worse source, and shows which pods have failed.

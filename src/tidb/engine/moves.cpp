@@ -58,7 +58,8 @@ std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Pla
       line != nullptr && line->component == set.component && line->set == set.name;
   const bool lacks_nodes = line != nullptr && line->code == "U-CAPACITY";
   const auto is_about_set = [&](const auto& finding) {
-    return report::has_trait(finding.code, report::Trait::IgnoredMove) && finding.subject.name == set.statefulset;
+    return report::has_trait(finding.code, report::Trait::IgnoredMove) &&
+           finding.subject.name == set.statefulset;
   };
   const bool is_ignored = std::ranges::any_of(planned.plan.blocked, is_about_set) ||
                           std::ranges::any_of(planned.plan.warnings, is_about_set);

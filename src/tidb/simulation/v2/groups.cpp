@@ -120,7 +120,8 @@ class GroupPlanner {
     for (const std::string& name : rules.removed_sets())
       groups.emplace_back(simulation_, rules, nullptr, rules.initial(name));
     const Line* block = find_where(journal_.steps, [&](const Line& line) {
-      return line.action == Action::Blocked && !report::has_trait(line.code, report::Trait::OneGroup) &&
+      return line.action == Action::Blocked &&
+             !report::has_trait(line.code, report::Trait::OneGroup) &&
              rules.row().group_upgrades_after.contains(*line.component);
     });
     journal_.pass = 1;
