@@ -320,11 +320,6 @@ Option positive_option(std::string name, std::string value_name, std::string hel
                       });
 }
 
-Option only_for(std::vector<std::string> commands, Option option) {
-  option.commands = std::move(commands);
-  return option;
-}
-
 Option needing(std::string other, Option option) {
   option.needs.push_back(std::move(other));
   return option;
@@ -337,17 +332,6 @@ Option excluding(std::string other, Option option) {
 
 void append(std::vector<Option>& table, std::vector<Option> more) {
   std::ranges::move(more, std::back_inserter(table));
-}
-
-std::vector<Option> option_groups(std::vector<OptionGroup> groups) {
-  std::vector<Option> table;
-  for (OptionGroup& group : groups) {
-    for (Option& option : group.options) {
-      option.group = group.heading;
-      table.push_back(std::move(option));
-    }
-  }
-  return table;
 }
 
 Result<std::int64_t> parse_integer(std::string_view text, std::int64_t least, std::int64_t most) {

@@ -85,20 +85,10 @@ Option summary_option(bool& into) {
       [&into] { into = true; });
 }
 
-Result<FailOn> parse_fail_on(std::string_view word) {
-  if (word == "danger") return FailOn::Danger;
-  if (word == "unchecked") return FailOn::Unchecked;
-  return fail(fmt::format("{}: expected one of danger|unchecked", quoted(word)));
-}
-
 Option fail_on_option(FailOn& into) {
   return choice_option(
       "fail-on", {"danger", "unchecked"}, std::string(kFailOnHelp),
       [&into](std::size_t i) { into = i == 0 ? FailOn::Danger : FailOn::Unchecked; });
-}
-
-bool fails(const plan::Plan& plan, FailOn level) {
-  return level != FailOn::Nothing && ExitPolicy{level}.rejects(report::review_of(plan).level);
 }
 
 std::string render_document(const report::Document& document, const report::DocumentPage& page,
@@ -198,18 +188,6 @@ OptionTable plan_file_rows(PlanFiles& files, const std::string& planning,
   // clang-format on
 }
 
-std::vector<Option> plan_file_options(PlanFiles& files) {
-  return subcommand_options(plan_file_rows(files, "all", "all"));
-}
-
-Status write_plan_files(const plan::Plan& plan, const PlanFiles& files) {
-  if (!files.plan.empty()) {
-    if (auto written = write_file(files.plan, report::plan_to_json(plan)); !written) return written;
-  }
-  if (files.metrics.empty()) return {};
-  return report::write_plan_metrics(plan, files.metrics);
-}
-
 bool is_nothing(const plan::Plan& plan) {
   return plan.result == plan::Outcome::NoChange && plan.steps.empty() && plan.blocked.empty();
 }
@@ -234,10 +212,6 @@ void add_option(GivenOptions& options, std::string name, const Value& value) {
   options.push_back({name, is_flag ? std::nullopt : std::optional(text_of(value))});
 }
 
-bool says_the_wish(const std::string& word) {
-  return word.starts_with("--set=") || word.starts_with("--desired=");
-}
-
 }  // namespace
 
 GivenOptions options_in_plan(const plan::Plan& plan, bool has_other_edit) {
@@ -249,18 +223,6 @@ GivenOptions options_in_plan(const plan::Plan& plan, bool has_other_edit) {
     }
   }
   return options;
-}
-
-std::vector<std::string> planner_words(const plan::Plan& plan,
-                                       const std::vector<std::string>& given) {
-  std::vector<std::string> words;
-  for (const auto& [name, value] :
-       options_in_plan(plan, std::ranges::any_of(given, says_the_wish))) {
-    // The assignments hold the edit that was found, and a new search could add to it.
-    if (name != "goal") words.push_back("--" + name + (value ? "=" + *value : ""));
-  }
-  words.insert(words.end(), given.begin(), given.end());
-  return words;
 }
 
 }  // namespace ballast::cli

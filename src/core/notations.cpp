@@ -3,10 +3,10 @@
 
 #include <utility>
 
+#include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
 #include "ballast/core/numbers.hpp"
 #include "ballast/core/strings.hpp"
-#include "core/strings.hpp"
 
 namespace ballast {
 
@@ -39,8 +39,8 @@ std::optional<double> go_duration_ns(std::string_view text) {
 }
 
 std::optional<bool> go_bool(std::string_view text) {
-  if (is_listed("1 t T true True TRUE", text)) return true;
-  if (is_listed("0 f F false False FALSE", text)) return false;
+  if (contains(std::array{"1", "t", "T", "true", "True", "TRUE"}, text)) return true;
+  if (contains(std::array{"0", "f", "F", "false", "False", "FALSE"}, text)) return false;
   return std::nullopt;
 }
 

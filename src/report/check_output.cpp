@@ -178,10 +178,6 @@ PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today) {
   return check;
 }
 
-std::string check_to_text(const plan::Plan& plan, const PlanCheck& check) {
-  return check_summary(plan, check) + "\n" + check_details(plan, check);
-}
-
 std::string check_details(const plan::Plan& plan, const PlanCheck& check) {
   std::string text;
   if (!check.sync_unknown.empty())
@@ -236,10 +232,6 @@ Document check_document(const plan::Plan& plan, const PlanCheck& check) {
     moments.rows.push_back({weakest_text(weakest)});
   document.tables.push_back(std::move(moments));
   return document;
-}
-
-std::string check_to_json(const plan::Plan& plan, const PlanCheck& check) {
-  return value_to_json(check_value(plan, check));
 }
 
 Value check_value(const plan::Plan& plan, const PlanCheck& check) {

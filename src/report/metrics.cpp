@@ -250,16 +250,4 @@ void add_document(const Document& document, Metrics& metrics) {
   }
 }
 
-Status write_plan_metrics(const plan::Plan& plan, const std::string& file) {
-  Metrics metrics;
-  add_plan(plan, metrics);
-  return write_file(file, metrics.text());
-}
-
-Status write_document_metrics(const Document& document, const std::string& file) {
-  Metrics metrics;
-  add_document(document, metrics);
-  return write_file(file, metrics.text());
-}
-
 }  // namespace ballast::report

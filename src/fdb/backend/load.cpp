@@ -817,26 +817,6 @@ LoadResult load_inputs(InputSet inputs, const LoadRequest& request) {
   return Loader(inputs, request, is_new).run();
 }
 
-LoadResult load(const LoadRequest& request) {
-  operators::InputFiles files{.current = {request.current}, .is_fdb = true};
-  if (request.desired) files.desired = {*request.desired};
-  if (request.status) files.responses = {*request.status};
-  for (const std::string& file : request.kube)
-    (files.kube.size() < request.pod_files.value_or(SIZE_MAX) ? files.kube : files.nodes)
-        .push_back(file);
-
-  auto inputs = operators::InputReader().read(files);
-  if (!inputs) {
-    return tl::unexpected(
-        std::vector<Diagnostic>{{"F001", "", inputs.error().message, inputs.error().place}});
-  }
-  inputs->clock = request.clock;
-  inputs->is_accepted = inputs->is_accepted || request.is_accepted;
-  inputs->assumptions.insert(inputs->assumptions.begin(), request.assumptions.begin(),
-                             request.assumptions.end());
-  return load_inputs(std::move(*inputs), request);
-}
-
 std::optional<ClusterSpec> assign_fields(const Loaded& loaded, bool is_seed,
                                          const std::vector<std::string>& sets, Tree& spec) {
   if (sets.empty()) return loaded.desired;

@@ -277,11 +277,6 @@ void refuse_clashes(const std::vector<Loaded>& objects, Diagnostics& errors) {
 
 }  // namespace
 
-tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> load_together(
-    const std::vector<LoadRequest>& requests) {
-  return join_objects(mapped(requests, load), mapped(requests, &LoadRequest::current));
-}
-
 tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
     std::vector<LoadResult> loaded, const std::vector<std::string>& manifests) {
   std::vector<Loaded> objects;

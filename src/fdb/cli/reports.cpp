@@ -21,10 +21,6 @@
 
 namespace ballast::fdb {
 
-std::string drain_to_text(const Drain& drain) { return drained_groups_table(drain); }
-
-std::vector<plan::CodedText> drain_notes(const Drain& drain) { return tolerance_notes(drain); }
-
 namespace {
 
 constexpr std::size_t kCommandsTold = 4;  ///< commands of a step; the form shell has all

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The program hfdb and the library, which both ask fdb/engine.
+// The program hfdb, which asks fdb/engine.
 #include "ballast/fdb/cli/run.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/find.hpp"
-#include "ballast/fdb.hpp"
 #include "fdb/cli/present.hpp"
 #include "fdb/cli/settings.hpp"
-#include "report/verdict/consequences.hpp"
 
 namespace ballast::fdb {
 namespace {
@@ -145,19 +143,6 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
     return answer_to(command, frontend, to);
   };
   return operators::run_program(frontend, subcommand, invocation, streams);
-}
-
-operators::OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words,
-                                               bool is_way_back) {
-  return operators::library_plan(*make_frontend(), words, {}, is_way_back);
-}
-
-std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
-  return report::undo_notes(plan);
-}
-
-Result<plan::Plan> plan_change(const ChangeRequest& request) {
-  return operators::plan_change_with(*make_frontend(), request);
 }
 
 }  // namespace ballast::fdb

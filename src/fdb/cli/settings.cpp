@@ -165,29 +165,6 @@ Status set_operator_version(LoadRequest& load, std::string_view given) {
                           release_name(since::kNewest)));
 }
 
-void settle(Settings& s) {
-  if (!s.current.empty()) s.load.current = s.current.back();
-  if (!s.desired.empty()) s.load.desired = s.desired.back();
-  s.load.sets = s.sets;
-  s.load.kube = s.kube;
-  s.load.pod_files = s.kube.size();
-  for (const auto* more : {&s.nodes, &s.volumes}) {
-    for (const std::string& file : *more) append_once(s.load.kube, file);
-  }
-  s.load.name = s.name;
-  s.load.name_space = s.name_space;
-  s.load.now = s.now;
-  s.load.clock = operators::system_clock();
-  s.plan.assume_healthy = s.assume_healthy;
-  s.plan.allow_unsafe = s.allow_unsafe;
-  s.plan.drained_nodes = s.drain.nodes;
-  s.plan.drained_zones = s.drain.zones;
-  s.plan.drained_node_labels = s.drain.node_labels;
-  s.plan.spreads_by_class = s.by_class;
-  s.plan.rate_mib = s.rate_mib;
-  s.plan.parallel = static_cast<int>(s.parallel);
-}
-
 cli::Usage usage() {
   return {
       "hfdb",
@@ -237,10 +214,6 @@ cli::OptionTable option_rows(Settings& s) {
                              operator_rows(s, simulating), times, placement_rows(s, simulating),
                              operators::rule_rows(s, roles), operators::roll_rows(s),
                              subcommand_rows(s), operators::output_rows(s, roles)});
-}
-
-std::vector<cli::Option> option_table(Settings& settings) {
-  return cli::subcommand_options(option_rows(settings));
 }
 
 }  // namespace ballast::fdb

@@ -62,14 +62,6 @@ OptionTable hail_file_table(PlanWish& wish) {
 }
 // clang-format on
 
-std::vector<ballast::cli::Option> plan_options(PlanWish& wish) {
-  return tool_options("hail", hail_file_table(wish));
-}
-
-std::span<const OptionRow<HailSettings>> HailSettings::own_rows() {
-  return released_rows<HailSettings, hail_table>();
-}
-
 namespace {
 
 bool is_wanted(const PlanWish& wish, const HailSettings& settings) {

@@ -200,14 +200,6 @@ OptionTable hscan_table(HscanSettings& s) {
 }
 // clang-format on
 
-std::span<const OptionRow<HcheckSettings>> HcheckSettings::own_rows() {
-  return released_rows<HcheckSettings, hcheck_table>();
-}
-
-std::span<const OptionRow<HscanSettings>> HscanSettings::own_rows() {
-  return released_rows<HscanSettings, hscan_table>();
-}
-
 BadNodes bad_nodes(const Cluster& cluster, const State& state, std::span<const NodeId> nodes) {
   BadNodes bad;
   std::set<InstanceId> instances;

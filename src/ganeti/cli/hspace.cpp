@@ -668,10 +668,6 @@ OptionTable hspace_table(HspaceSettings& s) {
 }
 // clang-format on
 
-std::span<const OptionRow<HspaceSettings>> HspaceSettings::own_rows() {
-  return released_rows<HspaceSettings, hspace_table>();
-}
-
 namespace {
 
 Result<std::int64_t> read_size(std::string_view kind, std::string_view what,

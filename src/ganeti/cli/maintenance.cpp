@@ -127,14 +127,6 @@ OptionTable hsqueeze_table(HsqueezeSettings& s) {
 }
 // clang-format on
 
-std::span<const OptionRow<HrollerSettings>> HrollerSettings::own_rows() {
-  return released_rows<HrollerSettings, hroller_table>();
-}
-
-std::span<const OptionRow<HsqueezeSettings>> HsqueezeSettings::own_rows() {
-  return released_rows<HsqueezeSettings, hsqueeze_table>();
-}
-
 Value shaping_options(const HrollerSettings& settings) {
   return with_recorded(shaping_options(static_cast<const Settings&>(settings)), hroller_table,
                        settings);

@@ -64,6 +64,10 @@ OrExit<FoundPlan> find_plan_after(const Steps& earlier, const Snapshot& snapshot
                                   const HbalSettings& settings, const SearchWish& wish,
                                   Output& output);
 
+/// The plan for an aim, with its text. The search is silent.
+FoundPlan plan_for(MoveAim aim, const Snapshot& snapshot, const Part& part,
+                   const HbalSettings& settings);
+
 /// Adds the heading and the closing lines of the default text.
 FoundPlan with_text(const Snapshot& snapshot, const Part& part, const MoveRequest& request,
                     MovePlan plan);

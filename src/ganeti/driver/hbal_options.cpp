@@ -35,10 +35,6 @@ OptionTable hbal_table(HbalSettings& s) {
 }
 // clang-format on
 
-std::span<const OptionRow<HbalSettings>> HbalSettings::own_rows() {
-  return released_rows<HbalSettings, hbal_table>();
-}
-
 // The options of hbal that shape what the plan is searched for.
 
 namespace {
@@ -206,10 +202,6 @@ OptionTable improvement_table(SearchWish& w) {
 
 OptionTable hbal_search_table(SearchWish& wish) {
   return ballast::cli::joined_tables({aim_table(wish), improvement_table(wish)});
-}
-
-std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
-  return tool_options("hbal", hbal_search_table(wish));
 }
 
 Value shaping_options(const SearchWish& wish) {

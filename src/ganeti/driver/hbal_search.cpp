@@ -113,14 +113,14 @@ Result<MovePlan> plan_aloud(const Snapshot& snapshot, const Part& part, MoveRequ
   return fail("internal error: the plan stops here, because " + is_valid.error().message);
 }
 
+}  // namespace
+
 /// For the released functions that cannot return an error. Their aims have none.
 FoundPlan plan_for(MoveAim aim, const Snapshot& snapshot, const Part& part,
                    const HbalSettings& settings) {
   const MoveRequest request = request_for(std::move(aim), snapshot.cluster, settings, {});
   return with_text(snapshot, part, request, plan_moves(snapshot, part, request).value());
 }
-
-}  // namespace
 
 OrExit<FoundPlan> find_plan_after(const Steps& earlier, const Snapshot& snapshot, const Part& part,
                                   const HbalSettings& settings, const SearchWish& wish,
@@ -187,29 +187,6 @@ void measure_copy_rates(Snapshot& snapshot, const Settings& settings) {
 Window window_of(const HbalSettings& settings, const SearchWish& wish) {
   return {wish.max_seconds, settings.output.rate_mib, settings.output.parallel,
           wish.max_per_node_mib, settings.tool.by_dependencies};
-}
-
-// Released functions.
-
-OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
-                            const HbalSettings& settings, const SearchWish& wish, Output& output) {
-  return find_plan_after({}, snapshot, part, settings, wish, output);
-}
-
-FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings) {
-  return plan_for(aim::Repair{}, snapshot, part, settings);
-}
-
-FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                      const Thresholds& thresholds) {
-  return plan_for(aim::Relief{thresholds}, snapshot, part, settings);
-}
-
-BalanceResult mended_rules(const Snapshot& snapshot, const Part& part,
-                           const HbalSettings& settings) {
-  const Cluster& cluster = snapshot.cluster;
-  return rule_fixes(
-      {cluster, snapshot.state, part, settings.balance, budget_of(cluster, settings.balance)});
 }
 
 }  // namespace ballast::ganeti::cli

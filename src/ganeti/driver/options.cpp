@@ -77,19 +77,6 @@ Binding yes_or_no(bool& into) {
   return field::parsed(into, "CHOICE", "choices=yes,no", set_choice).with_optional_value();
 }
 
-std::span<const CatalogueRow> input_rows() { return released_rows<Settings, input_table>(); }
-std::span<const CatalogueRow> output_rows() { return released_rows<Settings, output_table>(); }
-std::span<const CatalogueRow> search_rows() { return released_rows<Settings, search_table>(); }
-
-const CatalogueRow* find_row(std::string_view name) {
-  for (const auto rows : {input_rows(), output_rows(), search_rows()}) {
-    for (const CatalogueRow& row : rows) {
-      if (row.name == name) return &row;
-    }
-  }
-  return nullptr;
-}
-
 std::vector<ballast::cli::Option> options_of(std::span<const std::string_view> names,
                                              Settings& settings,
                                              std::vector<ballast::cli::Option> own) {

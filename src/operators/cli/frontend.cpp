@@ -137,30 +137,4 @@ Answer run_command(Frontend& frontend, std::string_view command, cli::Streams& s
       });
 }
 
-OrLines<plan::Plan> library_plan(Frontend& frontend, const std::vector<std::string>& words,
-                                 const cli::GivenOptions& values, bool is_undo) {
-  const std::string_view tool = frontend.program().tool;
-  const auto reject = [&](const std::string& message) {
-    return tl::unexpected(std::vector{fmt::format("{}: {}", tool, message)});
-  };
-
-  std::vector<std::string> arguments;
-  auto given = cli::scan_options(frontend.usage(), cli::subcommand_options(frontend.rows()), words,
-                                 arguments);
-  if (!given) return reject(cli::complaint_of(given.error().message, tool));
-  append_all(*given, values);
-  if (const auto applied = frontend.configure(arguments.empty() ? "" : arguments.front(), *given);
-      !applied)
-    return reject(applied.error().front().message);
-
-  engine::Answer answer = frontend.ask(frontend.repeated_request(is_undo));
-  if (!answer) return tl::unexpected(error_lines(answer.error()));
-  return std::move(answer->plan).value();
-}
-
-void add_values(const std::string& name, const std::vector<std::string>& values,
-                cli::GivenOptions& options) {
-  for (const std::string& value : values) options.push_back({name, value});
-}
-
 }  // namespace ballast::operators

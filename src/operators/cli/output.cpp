@@ -288,16 +288,4 @@ Answer Output::deliver(const engine::Response& response,
   return cli::exit_status(standing, policy_of(settings_));
 }
 
-Answer present(const Program& program, const CommonSettings& settings, const plan::Plan& plan,
-               const OwnForms& own, cli::Streams& streams) {
-  const Output output(program, settings, streams);
-  if (const auto written = output.write_files({.plan = plan}); !written)
-    return tl::unexpected(written.error());
-  output.print_plan(plan, own);
-
-  cli::Standing standing = cli::standing_of(plan);
-  if (own.is_blocked) standing.level = report::Level::Blocked;
-  return cli::exit_status(standing, policy_of(settings));
-}
-
 }  // namespace ballast::operators

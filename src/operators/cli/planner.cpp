@@ -271,27 +271,6 @@ int run(const Planner& planner, const cli::Invocation& invocation, cli::Streams&
   return Run(planner, invocation.program == kPluginProgram, streams).run(invocation.words);
 }
 
-tl::expected<void, std::vector<std::string>> read_words(const Planner& planner,
-                                                        const std::vector<std::string>& words) {
-  const auto parsed = cli::parse_command_line(planner.usage, planner.options, words);
-  if (parsed) return {};
-  const std::string tool(planner.program.tool);
-  return tl::unexpected(
-      std::vector<std::string>{tool + ": " + cli::complaint_of(parsed.error().message, tool)});
-}
-
-Answer replay_and_present(const Program& program, const CommonSettings& settings, plan::Plan plan,
-                          plan::ReplayState& state, cli::Streams& streams) {
-  plan::ReplayReport report = plan::replay(plan, state);
-  const std::vector<std::string> problems = plan::lines_of(report);
-  if (!problems.empty()) return refuse_broken(program, settings, problems, streams);
-  plan.weakest = plan::weakest_moments(plan, std::move(report.weakest));
-  plan.tool = program.tool;
-  plan.tool_version = kVersion;
-  if (settings.rate_mib) plan::estimate_time(plan, {settings.rate_mib, settings.parallel});
-  return present(program, settings, plan, {}, streams);
-}
-
 std::vector<std::string> broken_lines(std::vector<std::string> problems) {
   for (std::string& problem : problems)
     problem = "internal error: the plan breaks a rule; please report this: " + problem;

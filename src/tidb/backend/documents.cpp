@@ -205,26 +205,6 @@ Documents read_side(const operators::Sources& sources, bool is_desired, Diagnost
   return reader.take();
 }
 
-operators::Sources sources_of(const std::vector<SourceText>& texts) {
-  return mapped(texts,
-                [](const SourceText& text) { return operators::Source(text.file, text.text); });
-}
-
-std::optional<std::vector<Tree>> parse_source(const SourceText& source, std::string_view expected,
-                                              Diagnostics& errors) {
-  const operators::Sources sources = sources_of({source});
-  const auto* documents = documents_in(sources.front(), expected, errors);
-  return documents != nullptr ? std::optional(*documents) : std::nullopt;
-}
-
-Documents read_documents(const std::vector<SourceText>& sources, Diagnostics& errors) {
-  return read_side(sources_of(sources), false, errors);
-}
-
-Documents read_desired_documents(const std::vector<SourceText>& sources, Diagnostics& errors) {
-  return read_side(sources_of(sources), true, errors);
-}
-
 Documents with_patch(const Documents& current, const Documents& desired, Diagnostics& errors) {
   if (desired.kind != Documents::Kind::None && !desired.patch) return desired;
   Documents result = desired.kind == Documents::Kind::None ? current : desired;

@@ -14,8 +14,6 @@ namespace ballast::tidb {
 /// v1 silently drops every key of a mapping that its older Go types lack.
 Status set_through_config(doc::Tree& spec, std::string_view assignment);
 
-operators::Sources sources_of(const std::vector<SourceText>& texts);
-
 /// Like parse_source(). Null after an error. With `repeated_keys`, the last of two equal keys wins.
 const std::vector<doc::Tree>* documents_in(const operators::Source& source,
                                            std::string_view expected, Diagnostics& errors,

@@ -695,20 +695,6 @@ class Loader {
   Documents desired_;
 };
 
-operators::InputSet inputs_in(const LoadRequest& request) {
-  operators::InputSet inputs{.current = sources_of(request.current),
-                             .desired = sources_of(request.desired),
-                             .kube = sources_of(request.kube),
-                             .nodes = sources_of(request.nodes),
-                             .volumes = sources_of(request.volumes),
-                             .responses = sources_of(request.pd)};
-  for (operators::Sources* manifests : {&inputs.current, &inputs.desired}) {
-    for (operators::Source& manifest : *manifests)
-      manifest.provenance = operators::provenance_of(manifest.name());
-  }
-  return inputs;
-}
-
 }  // namespace
 
 SpecOptions selection_of(const LoadRequest& request) {
@@ -731,14 +717,6 @@ tl::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSe
   auto loaded = Loader(inputs, request, false).load_on(base);
   // Only a whole load lets the desired spec correct an invalid current one.
   return loaded ? std::move(loaded) : load_inputs(inputs, request);
-}
-
-tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
-  return load_inputs(inputs_in(request), request);
-}
-
-tl::expected<Loaded, std::vector<Diagnostic>> load_way_back(const LoadRequest& request) {
-  return load_inputs(inputs_in(request), request, true);
 }
 
 }  // namespace ballast::tidb

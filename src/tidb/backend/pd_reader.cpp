@@ -396,14 +396,6 @@ PdOutput read_pd_output(const operators::Sources& sources, operators::InputEvide
   return reader.take();
 }
 
-PdData read_pd(const std::vector<SourceText>& sources, Diagnostics& errors) {
-  operators::InputEvidence evidence("", false);
-  const PdOutput output = read_pd_output(sources_of(sources), evidence, errors);
-  // This interface has no other way to report that two outputs disagree.
-  for (const ballast::Remark& doubt : evidence.doubts()) errors.add("E015", "-", doubt.text);
-  return static_cast<const PdData&>(output);
-}
-
 // Reads what pd-ctl prints about PD's scheduling: rules, store limits, schedulers and settings.
 
 namespace {

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The program htidb and the library, which both ask tidb/engine.
+// The program htidb, which asks tidb/engine.
 #include "ballast/tidb/cli/run.hpp"
 #include "ballast/core/contains.hpp"
 #include "ballast/core/terminal_text.hpp"
 #include "ballast/kube/object.hpp"
 #include "ballast/report/document.hpp"
-#include "ballast/tidb.hpp"
 #include "ballast/tidb/backend/readers.hpp"
 #include "ballast/tidb/backend/writers.hpp"
-#include "report/verdict/consequences.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/cli/settings.hpp"
 #include "tidb/engine/questions.hpp"
@@ -160,29 +158,5 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   };
   return operators::run_program(frontend, subcommand, invocation, streams);
 }
-
-operators::OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words,
-                                               bool is_way_back) {
-  return operators::library_plan(*make_frontend(), words, {}, is_way_back);
-}
-
-std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
-  return report::undo_notes(plan);
-}
-
-Result<plan::Plan> plan_change(const ChangeRequest& request) {
-  cli::GivenOptions responses;
-  operators::add_values("pd", request.pd, responses);
-  return operators::plan_change_with(*make_frontend(), request, std::move(responses));
-}
-
-bool makes_cluster(const plan::Plan& plan) { return is_creation(plan); }
-
-plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan::Weakest> weakest,
-                   Value options) {
-  return plan_of(input, outcome, std::move(weakest), std::move(options));
-}
-
-std::string fingerprint(const Input& input) { return fingerprint_of(input); }
 
 }  // namespace ballast::tidb

@@ -240,8 +240,4 @@ cli::OptionTable option_rows(Settings& s) {
        file_rows(s)});
 }
 
-std::vector<cli::Option> option_table(Settings& settings) {
-  return cli::subcommand_options(option_rows(settings));
-}
-
 }  // namespace ballast::tidb

@@ -184,13 +184,6 @@ plan::Warning danger_of(const Line& block, std::size_t index) {
           {"", block.object, ""}};
 }
 
-void Outcome::wave_through(const std::string& code, const std::string& object,
-                           const std::string& required, const std::string& observed) {
-  Line line;
-  line.object = object;
-  warnings.push_back(danger_of(blocked(std::move(line), code, required, observed), steps.size()));
-}
-
 std::vector<std::reference_wrapper<const Line>> Outcome::made() const {
   std::vector<std::reference_wrapper<const Line>> made;
   std::ranges::copy_if(steps, std::back_inserter(made), is_step);

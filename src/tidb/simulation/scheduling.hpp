@@ -19,4 +19,7 @@ kube::Labels pod_labels(const Input& input, const SetSpec& set);
 /// The pods that have a node, by name, as the templates of the running sets would recreate them.
 std::map<std::string, kube::RecreatedPod> recreated_pods(const Input& input);
 
+/// A pod of the set with its claims, but without the operator's labels.
+kube::PodRules pod_rules(const SetSpec& set, const std::string& name_space, const std::string& pod);
+
 }  // namespace ballast::tidb

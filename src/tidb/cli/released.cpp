@@ -1,11 +1,43 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The released functions that write a state, as adapters for tidb/state.
+// Released functions that no program calls.
 #include "ballast/doc/access.hpp"
+#include "ballast/tidb.hpp"
 #include "ballast/tidb/backend/writers.hpp"
 #include "ballast/tidb/cli/run.hpp"
+#include "report/verdict/consequences.hpp"
+#include "tidb/cli/settings.hpp"
+#include "tidb/engine/questions.hpp"
 #include "tidb/state/transition.hpp"
 
 namespace ballast::tidb {
+
+operators::OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& words,
+                                               bool is_way_back) {
+  return operators::library_plan(*make_frontend(), words, {}, is_way_back);
+}
+
+std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
+  return report::undo_notes(plan);
+}
+
+Result<plan::Plan> plan_change(const ChangeRequest& request) {
+  cli::GivenOptions responses;
+  operators::add_values("pd", request.pd, responses);
+  return operators::plan_change_with(*make_frontend(), request, std::move(responses));
+}
+
+bool makes_cluster(const plan::Plan& plan) { return is_creation(plan); }
+
+plan::Plan to_plan(const Input& input, const Outcome& outcome, std::vector<plan::Weakest> weakest,
+                   Value options) {
+  return plan_of(input, outcome, std::move(weakest), std::move(options));
+}
+
+std::string fingerprint(const Input& input) { return fingerprint_of(input); }
+
+std::vector<cli::Option> option_table(Settings& settings) {
+  return cli::subcommand_options(option_rows(settings));
+}
 
 tl::expected<StateFiles, std::vector<Diagnostic>> state_files(const Input& input,
                                                               const Documents& current,

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Released functions that no program calls.
+#include <algorithm>
+#include <fmt/format.h>
+
+#include "ballast/cli/option_table.hpp"
+#include "ballast/cli/plan_output.hpp"
+#include "ballast/core/file.hpp"
+#include "ballast/report/formats.hpp"
+#include "cli/exit_policy.hpp"
+#include "cli/option_table.hpp"
+#include "cli/options.hpp"
+
+namespace ballast::cli {
+namespace {
+
+bool says_the_wish(const std::string& word) {
+  return word.starts_with("--set=") || word.starts_with("--desired=");
+}
+
+}  // namespace
+
+Option only_for(std::vector<std::string> commands, Option option) {
+  option.commands = std::move(commands);
+  return option;
+}
+
+std::vector<Option> option_groups(std::vector<OptionGroup> groups) {
+  std::vector<Option> table;
+  for (OptionGroup& group : groups) {
+    for (Option& option : group.options) {
+      option.group = group.heading;
+      table.push_back(std::move(option));
+    }
+  }
+  return table;
+}
+
+Result<FailOn> parse_fail_on(std::string_view word) {
+  if (word == "danger") return FailOn::Danger;
+  if (word == "unchecked") return FailOn::Unchecked;
+  return fail(fmt::format("{}: expected one of danger|unchecked", quoted(word)));
+}
+
+bool fails(const plan::Plan& plan, FailOn level) {
+  return level != FailOn::Nothing && ExitPolicy{level}.rejects(report::review_of(plan).level);
+}
+
+std::vector<Option> plan_file_options(PlanFiles& files) {
+  return subcommand_options(plan_file_rows(files, "all", "all"));
+}
+
+Status write_plan_files(const plan::Plan& plan, const PlanFiles& files) {
+  if (!files.plan.empty()) {
+    if (auto written = write_file(files.plan, report::plan_to_json(plan)); !written) return written;
+  }
+  if (files.metrics.empty()) return {};
+  return report::write_plan_metrics(plan, files.metrics);
+}
+
+std::vector<std::string> planner_words(const plan::Plan& plan,
+                                       const std::vector<std::string>& given) {
+  std::vector<std::string> words;
+  for (const auto& [name, value] :
+       options_in_plan(plan, std::ranges::any_of(given, says_the_wish))) {
+    // The assignments hold the edit that was found, and a new search could add to it.
+    if (name != "goal") words.push_back("--" + name + (value ? "=" + *value : ""));
+  }
+  words.insert(words.end(), given.begin(), given.end());
+  return words;
+}
+
+}  // namespace ballast::cli

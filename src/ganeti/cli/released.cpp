@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Released functions that no program calls.
+#include "ballast/ganeti/cli/hail.hpp"
+#include "ballast/ganeti/cli/hcheck.hpp"
+#include "ballast/ganeti/cli/hspace.hpp"
+#include "ballast/ganeti/cli/maintenance.hpp"
+#include "ganeti/driver/options.hpp"
+
+namespace ballast::ganeti::cli {
+
+std::vector<ballast::cli::Option> plan_options(PlanWish& wish) {
+  return tool_options("hail", hail_file_table(wish));
+}
+
+std::span<const OptionRow<HailSettings>> HailSettings::own_rows() {
+  return released_rows<HailSettings, hail_table>();
+}
+
+std::span<const OptionRow<HcheckSettings>> HcheckSettings::own_rows() {
+  return released_rows<HcheckSettings, hcheck_table>();
+}
+
+std::span<const OptionRow<HscanSettings>> HscanSettings::own_rows() {
+  return released_rows<HscanSettings, hscan_table>();
+}
+
+std::span<const OptionRow<HspaceSettings>> HspaceSettings::own_rows() {
+  return released_rows<HspaceSettings, hspace_table>();
+}
+
+std::span<const OptionRow<HrollerSettings>> HrollerSettings::own_rows() {
+  return released_rows<HrollerSettings, hroller_table>();
+}
+
+std::span<const OptionRow<HsqueezeSettings>> HsqueezeSettings::own_rows() {
+  return released_rows<HsqueezeSettings, hsqueeze_table>();
+}
+
+}  // namespace ballast::ganeti::cli

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Released functions that no program calls.
+#include "ballast/ganeti/driver/hbal.hpp"
+#include "ganeti/driver/hbal.hpp"
+#include "ganeti/driver/options.hpp"
+#include "ganeti/optimizer/rebalance.hpp"
+
+namespace ballast::ganeti::cli {
+
+std::span<const CatalogueRow> input_rows() { return released_rows<Settings, input_table>(); }
+
+std::span<const CatalogueRow> output_rows() { return released_rows<Settings, output_table>(); }
+
+std::span<const CatalogueRow> search_rows() { return released_rows<Settings, search_table>(); }
+
+const CatalogueRow* find_row(std::string_view name) {
+  for (const auto rows : {input_rows(), output_rows(), search_rows()}) {
+    for (const CatalogueRow& row : rows) {
+      if (row.name == name) return &row;
+    }
+  }
+  return nullptr;
+}
+
+std::span<const OptionRow<HbalSettings>> HbalSettings::own_rows() {
+  return released_rows<HbalSettings, hbal_table>();
+}
+
+std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
+  return tool_options("hbal", hbal_search_table(wish));
+}
+
+OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
+                            const HbalSettings& settings, const SearchWish& wish, Output& output) {
+  return find_plan_after({}, snapshot, part, settings, wish, output);
+}
+
+FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings) {
+  return plan_for(aim::Repair{}, snapshot, part, settings);
+}
+
+FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                      const Thresholds& thresholds) {
+  return plan_for(aim::Relief{thresholds}, snapshot, part, settings);
+}
+
+BalanceResult mended_rules(const Snapshot& snapshot, const Part& part,
+                           const HbalSettings& settings) {
+  const Cluster& cluster = snapshot.cluster;
+  return rule_fixes(
+      {cluster, snapshot.state, part, settings.balance, budget_of(cluster, settings.balance)});
+}
+
+}  // namespace ballast::ganeti::cli
