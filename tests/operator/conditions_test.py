@@ -477,7 +477,7 @@ class Kinds(unittest.TestCase):
     def test_every_kind_has_an_example_and_a_row_in_the_manual(self):
         self.assertGreater(len(TABLE), 40)
         self.assertEqual(set(EXAMPLES), set(TABLE))
-        rows = dict(re.findall(r"^\| `([\w-]+)` \| (healthy|unchecked|caution|unhealthy) \|", (harness.ROOT / "docs/health.md").read_text(), re.MULTILINE))
+        rows = dict(re.findall(r"^\| `([\w-]+)` \| (healthy|unchecked|caution|unhealthy) \|", (harness.ROOT / "docs/checks.md").read_text(), re.MULTILINE))
         self.assertEqual(rows, {kind: HEALTH_OF.get(grade, "caution") for kind, (_, grade, _) in TABLE.items()})
 
     def test_fdb(self):
