@@ -153,6 +153,8 @@ std::string groups_to_text(const GroupTable& table, const Cluster& cluster) {
                            : ", rebuilt from pods, volumes, services and database";
   text += "\n";
   text += table.rows.empty() ? "no process groups\n" : table_text(table);
+  if (!table.rows.empty() && !cluster.given.database)
+    text += "PROCESSES is assumed, because the inputs lack the output of status json.\n";
   if (!table.disagreements.empty()) text += "\nstatus-disagrees\n";
   for (const Remark& remark : table.disagreements) text += "  " + remark.text + "\n";
   if (!table.not_recoverable.empty()) text += "\nInformation that cannot be recovered:\n";
