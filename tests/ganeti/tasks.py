@@ -104,6 +104,16 @@ class Nightly(Task):
             self.assertIn("90 % full on a", self.check(*words, "--min-disk=0.15"))
         self.assertNotIn("No problems", self.check("--doctor", "--summary", "--min-disk=0.15"))
 
+    def test_summary_has_the_advice(self):
+        office = ["hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--doctor"]
+        advice = "    -> hcheck --what-if node=hv01 shows all of its instances\n"
+        self.assertIn(advice, run(*office, "--summary").stdout)
+        self.assertNotIn("->", run(*office, "--format=brief").stdout)
+
+    def test_summary_names_the_nodes_that_must_not_fail(self):
+        done = run("hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--what-if=each", "--summary")
+        self.assertIn("but not hv01, hv02, hv05, hv06, hv07.", done.stdout)
+
     def test_min_disk_is_repaired(self):
         plan = harness.plan("hbal", "-t", "-", "--repair", "--min-disk=0.15", input=snapshot(
             [("db", 400, "a", "b"), ("mail", 400, "c", "a"), ("web", 100, "a", "b")]))

@@ -81,7 +81,7 @@ EachGone what_if_each(report::Document& document, const Cluster& cluster, const 
       "each_node_gone",
       {"name", "affected", "down", "without_mirror", "over_committed_nodes", "why"},
       {}};
-  std::size_t harmless = 0;
+  std::vector<std::string> harmful;
   for (const OneGone& one : all) {
     const std::string why = down_text(cluster, state, one);
     const std::size_t lone = count_without_mirror(one.answer);
@@ -90,12 +90,16 @@ EachGone what_if_each(report::Document& document, const Cluster& cluster, const 
                           std::to_string(one.strained()), why});
     rows.rows.push_back({cluster[one.node].name, one.answer.affected.size(), one.down(), lone,
                          one.strained(), why});
-    if (one.down() == 0) ++harmless;
+    if (one.down() > 0) harmful.push_back(cluster[one.node].alias);
   }
-  result.is_anything_down = harmless < all.size();
+
+  const std::size_t harmless = all.size() - harmful.size();
+  const std::string others =
+      harmful.empty() || harmless == 0 ? "" : fmt::format(", but not {}", listed(harmful, 5));
+  result.is_anything_down = !harmful.empty();
   result.text = fmt::format(
-      "Single node failures: {} of {} can fail while every instance keeps running.\n{}", harmless,
-      counted(all.size(), "node"), without_trailing_blanks(fitted_table(table, "  ")));
+      "Single node failures: {} of {} can fail while every instance keeps running{}.\n{}", harmless,
+      counted(all.size(), "node"), others, without_trailing_blanks(fitted_table(table, "  ")));
   Value summary = Value::map();
   summary.set("nodes", all.size()).set("harmless", harmless);
   document.summary.set("what_if_each", std::move(summary));

@@ -25,6 +25,7 @@
 #include "ganeti/model/ganeti_release.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
 
 namespace ballast::ganeti::cli {
@@ -210,7 +211,9 @@ OrExit<void> deliver_document(const report::Document& document,
     const std::string html = report::document_to_html(document, told);
     if (const auto written = write_html(html, *how.report_file, output); !written) return written;
   }
-  const std::string text = ballast::cli::render_document(document, told, how.format);
+  const bool is_summary = how.summary && how.format == ballast::cli::PlanFormat::Brief;
+  const std::string text = is_summary ? report::short_document(document, told, true)
+                                      : ballast::cli::render_document(document, told, how.format);
   const bool is_comment = how.summary && how.format == ballast::cli::PlanFormat::Markdown;
   output.document(is_comment ? report::fit_to_comment(text) : text);
   return {};

@@ -530,13 +530,18 @@ std::string plan_to_summary(const plan::Plan& plan, bool colour) {
   return summary_with(plan, colour, "");
 }
 
-std::string document_to_brief(const Document& document, const DocumentPage& page) {
+std::string short_document(const Document& document, const DocumentPage& page, bool has_advice) {
   std::string text = one_line(page.headline) + "\n";
   for (const Finding& finding : document.findings) {
     text += fmt::format("{}: {} [{}]\n", severity_word(finding.severity), one_line(finding.text),
                         finding.code);
+    if (has_advice && !finding.action.empty()) text += "    -> " + one_line(finding.action) + "\n";
   }
   return fitted(text);
+}
+
+std::string document_to_brief(const Document& document, const DocumentPage& page) {
+  return short_document(document, page, false);
 }
 
 }  // namespace ballast::report
