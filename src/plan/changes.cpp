@@ -139,12 +139,15 @@ std::string changes_in_short(std::span<const Change> changes) {
   constexpr std::size_t kMostNamed = 2;
   std::vector<std::string> parts;
   std::size_t rest = 0;
+  // The key of an added or removed list entry is already in its path: "env[LEVEL].name".
+  const auto is_key = [](const Change& change) {
+    return change.path.ends_with("].name") && (change.from.is_null() || change.to.is_null());
+  };
+  const bool has_only_keys = std::ranges::all_of(changes, is_key);
+
   for (const Change& change : changes) {
     std::string text = change_in_short(change);
-    // The key of an added or removed list entry is already in its path: "env[LEVEL].name".
-    const bool is_key =
-        change.path.ends_with("].name") && (change.from.is_null() || change.to.is_null());
-    if (contains(parts, text) || (is_key && changes.size() > 1)) continue;
+    if (contains(parts, text) || (is_key(change) && !has_only_keys)) continue;
     if (parts.size() == kMostNamed) {
       ++rest;
     } else {

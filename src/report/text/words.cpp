@@ -360,9 +360,9 @@ std::string origin_text(const plan::Plan& plan) {
     };
     append_part(text, value_text(Value(filtered(*cluster, is_shown))));
   }
-  // The default profile of hfdb would read like a date.
+  // The default profile of hfdb would read like a date, and plans record the other by its old name.
   if (!plan.profile.empty() && plan.profile != "today")
-    append_part(text, "--profile " + plan.profile);
+    append_part(text, "--profile " + (plan.profile == "seed" ? "original-design" : plan.profile));
   if (!plan.now.empty()) append_part(text, plan.now);
   if (!plan.fingerprint.empty()) append_part(text, "snapshot " + plan.fingerprint.substr(0, 12));
   return text;
