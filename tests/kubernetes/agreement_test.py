@@ -174,6 +174,40 @@ class Plugin(Questions):
                 self.assertEqual(verdict_in(self.plan.read_text()), verdict)
                 self.assertEqual(self.verdict("hplan", "check", "--current=saved", self.plan), verdict)
 
+    def test_withheld_text_changes_no_status(self):
+        """A comment withholds the free text of a manifest. Here that text is every sentence of the plan, so no finding keeps its wording."""
+        comment = ["--format=markdown", "--summary"]
+        for tool, edit in [
+            ("htidb", lambda spec: spec["tikv"].update(replicas=2)),
+            ("htidb", lambda spec: spec["pd"].update(replicas=1)),
+            ("htidb", lambda spec: spec["tikv"].update(storageClassName="other")),
+            ("htidb", lambda spec: spec.update(version="v7.1.0")),
+            ("hfdb", lambda spec: spec.update(storageServersPerPod=2)),
+            ("hfdb", lambda spec: spec.update(version="7.1.0")),
+        ]:
+            base = self.serve(tool)
+            head = copy.deepcopy(base)
+            edit(head[0]["spec"])
+            for access in (["--offline"], ["-n", "db"]):
+                plan = json.loads(self.ask(*self.comparison(base, head), *access, "--json").stdout)
+                if "tables" in plan:
+                    plan = plan["tables"]["clusters"][0]["document"]
+                findings = [one for key in ("blocked", "warnings", "assumptions", "checks") for one in plan.get(key, [])]
+                notes = {f"example.com/note-{i}": one["text"] for i, one in enumerate(findings)}
+                noted = copy.deepcopy([base, head])
+                for cluster, _ in noted:
+                    cluster["metadata"]["annotations"] = notes
+
+                words = [*self.comparison(*noted), *access]
+                with self.subTest(tool=tool, access=access, headline=plan["headline"]):
+                    self.assertIn("(not shown)", self.ask(*words, *comment).stdout.replace("\\", ""))
+                    for policy in (DANGER, UNCHECKED):
+                        self.assertEqual(self.assert_agreement(tool, words, [*TABLE_FORMATS, comment], policy), plan["verdict"])
+                    for name in sorted({one["code"] for one in plan.get("blocked", []) + plan["warnings"]} | {plan["verdict"]}):
+                        accept = f"--accept=db/{'fdb' if tool == 'hfdb' else 'tc'}/{head[0]['metadata']['name']}={name}"
+                        status = self.ask(*words, accept, flag_of(UNCHECKED), "--json").returncode
+                        self.ask(*words, accept, flag_of(UNCHECKED), *comment, status=status)
+
     def test_deletion(self):
         for tool in ("hfdb", "htidb"):
             words = [*self.comparison(self.serve(tool), []), "--offline"]
@@ -232,7 +266,7 @@ class Plugin(Questions):
 
 
 class FrozenExceptions(Questions):
-    """docs/automation.md has the same list."""
+    """COMPATIBILITY in ballast-options(7) has the same list."""
 
     def test_hplan_passes_a_known_block(self):
         self.ask("htidb", "plan", BILLING, "--set=tikv.replicas=2", f"--save-plan={self.plan}", status=3)

@@ -178,13 +178,18 @@ class PlanWriter {
     if (contains(kStopsOfOthers, ruling.effect)) text += ". The plan stops other pods meanwhile";
     // A block has the fix already, and the summary omits a warning that only repeats it.
     if (contains(plan_.blocked, one.text, &plan::Blocked::text)) text = one.text;
-    // A simulation may have found the same, with more detail.
     const auto covers = [&](const plan::Warning& other) {
       if (other.severity < severity) return false;
-      // A danger ahead can repeat a condition.
-      if (kind_named(other.rule))
-        return other.code == code && other.text == text && other.subject.name == one.subject;
-      return other.text == text || (other.code == code && code != one.codes.plan);
+      const bool has_subject = other.subject.name == one.subject;
+      // Several conditions can share a code, so only a duplicate is dropped.
+      const bool is_duplicate = other.code == code && other.text == text;
+      if (kind_named(other.rule)) return is_duplicate && has_subject;
+
+      // A simulation knows the same harm in more detail.
+      if (code != one.codes.plan) return other.code == code;
+      // The health report took this condition from the simulation, whose code it kept.
+      const bool is_source = other.code != code && other.code == one.codes.report;
+      return is_duplicate || (is_source && (has_subject || one.subject.empty()));
     };
     if (std::ranges::any_of(plan_.warnings, covers)) return;
     std::ranges::sort(ruling.steps);

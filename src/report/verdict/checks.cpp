@@ -69,18 +69,20 @@ std::vector<Mention> mentions_in(const plan::Plan& plan) {
   std::vector<Mention> mentions;
   std::set<std::tuple<std::string_view, plan::Severity, bool, std::string_view>> seen;
   const auto add = [&](std::string_view code, std::string_view text, plan::Severity severity,
-                       bool has_steps = false, std::string_view rule = "") {
-    const auto is_same = [&](const plan::Blocked& block) {
-      return block.code == code && block.text == text;
-    };
+                       bool is_block = false, bool has_steps = false, std::string_view rule = "") {
     if (!seen.emplace(code, severity, has_steps, rule).second) return;
     mentions.push_back({code, text.empty() ? code : text, code_row_of(code, severity, plan),
-                        severity == plan::Severity::Danger,
-                        std::ranges::any_of(plan.blocked, is_same), has_steps, rule});
+                        severity == plan::Severity::Danger, is_block, has_steps, rule});
   };
-  for (const plan::Warning& warning : plan.warnings)
-    add(warning.code, warning.text, warning.severity, !warning.steps.empty(), warning.rule);
-  for (const plan::Blocked& block : plan.blocked) add(block.code, block.text, plan::Severity::Note);
+
+  for (const plan::Warning& warning : plan.warnings) {
+    const bool is_block = contains(plan.blocked, warning.code, &plan::Blocked::code) &&
+                          !has_trait(warning.code, Trait::OwnHarm);
+    add(warning.code, warning.text, warning.severity, is_block, !warning.steps.empty(),
+        warning.rule);
+  }
+  for (const plan::Blocked& block : plan.blocked)
+    add(block.code, block.text, plan::Severity::Note, true);
   for (const plan::CodedText& text : plan.assumptions)
     add(text.code, text.text, plan::Severity::Note);
   for (const plan::CodedText& note : plan.notes) {

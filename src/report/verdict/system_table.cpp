@@ -29,7 +29,7 @@ constexpr auto kEffectWords = std::to_array<std::string_view>(
 /// In the order of Trait.
 constexpr auto kTraitWords = std::to_array<std::string_view>(
     {"lasting", "unread", "not-in-roll", "rechecked", "instruction", "mailed", "no-line",
-     "ignored-move", "store-survival", "passable", "one-group"});
+     "ignored-move", "store-survival", "passable", "one-group", "own-harm"});
 
 /// In the order of plan::System.
 const std::array<SystemTable, 5>& system_tables() {

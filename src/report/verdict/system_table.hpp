@@ -137,7 +137,8 @@ enum class Trait : std::uint8_t {
   IgnoredMove,
   StoreSurvival,
   Passable,
-  OneGroup
+  OneGroup,
+  OwnHarm
 };
 
 struct CodeRow {
