@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Predicts whether kube-scheduler finds a node for each pod of a plan. docs/kubernetes.md lists the
+// Predicts whether kube-scheduler finds a node for each pod of a plan. kubectl-ballast(1) lists the
 // rules that are covered.
 #pragma once
 

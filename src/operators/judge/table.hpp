@@ -12,7 +12,7 @@
 
 namespace ballast::judge {
 
-/// docs/health.md explains each kind. A health report lists them in this order.
+/// docs/checks.md explains each kind. A health report lists them in this order.
 enum class Kind : std::uint8_t {
   ClusterDeleted,
   OperatorDown,

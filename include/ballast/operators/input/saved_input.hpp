@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The directory that `kubectl ballast --save DIR` writes. docs/kubernetes.md describes its files.
+// The directory that `kubectl ballast --save DIR` writes. kubectl-ballast(1) describes its files.
 #pragma once
 
 #include <cstdint>
