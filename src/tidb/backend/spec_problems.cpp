@@ -116,13 +116,15 @@ void validate_settings(const Tree& block, const Requirer& require) {
             "a log path has no directory");
 }
 
-bool has_storage(const Tree& block) {
+/// The operator makes TiFlash's volumes only from storageClaims, and ignores its requests.storage.
+bool has_storage(Component component, const Tree& block) {
+  if (component != Component::Tiflash) return block.at({"requests", "storage"}) != nullptr;
+
   const std::vector<Tree>& claims = items_of(block.find("storageClaims"));
   const auto has_size = [](const Tree& claim) {
     return claim.at({"resources", "requests", "storage"}) != nullptr;
   };
-  return claims.empty() ? block.at({"requests", "storage"}) != nullptr
-                        : std::ranges::all_of(claims, has_size);
+  return !claims.empty() && std::ranges::all_of(claims, has_size);
 }
 
 /// The first line of TOML text with a key like a.b, which the operator's parser predates.
@@ -199,8 +201,11 @@ std::vector<Edit> invalid_fields(const Documents& current, const Documents& desi
       validate_settings(block, inner);
       // A component cannot have started without a size, so such a current spec is an excerpt.
       const Tree* old = find_block(before, row.component);
-      if (!row.data_volume.empty() && (old == nullptr || has_storage(*old)))
-        require(has_storage(block), std::string(row.name), "a storage request is missing");
+      if (row.data_volume.empty() || (old != nullptr && !has_storage(row.component, *old)))
+        continue;
+      require(has_storage(row.component, block), std::string(row.name),
+              row.component == Component::Tiflash ? "storageClaims needs a storage request"
+                                                  : "a storage request is missing");
     }
   }
   return edits.take();
