@@ -337,6 +337,8 @@ void check_types(const Tree& object, const Tree& current, const operators::Schem
     const bool is_stored = one.kind == Violation::Kind::Unquoted && contains(stored, one);
     if (one.is_wrong_type() && !is_stored) errors.add("F004", one.path, one.message, one.place);
   }
+  for (const Violation& one : fields_left_out(object, current, schema))
+    errors.add("F004", one.path, one.message, one.place);
 }
 
 void check_crd_limits(const doc::Tree& spec, const doc::Tree* stored, const ReadContext& context) {

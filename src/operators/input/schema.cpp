@@ -438,6 +438,20 @@ std::string message_with_advice(const Violation& violation, const Schema& root,
   return advice.empty() ? violation.message : std::string(kNoSuchField) + advice;
 }
 
+std::vector<Violation> fields_left_out(const doc::Tree& object, const doc::Tree& current,
+                                       const Schema& spec) {
+  if (current.is_null() || &object == &current) return {};
+  std::vector<Violation> added = object_violations(object, spec);
+  const std::vector<Violation> earlier = object_violations(current, spec);
+  std::erase_if(added, [&](const Violation& one) { return contains(earlier, one); });
+
+  // A misspelled key is also a missing one, and the error about its spelling is the useful one.
+  if (contains(added, Violation::Kind::Unknown, &Violation::kind)) return {};
+  return filtered(added, [](const Violation& one) {
+    return one.kind == Violation::Kind::Missing && one.path.find('[') != std::string::npos;
+  });
+}
+
 namespace {
 
 /// A mapping of the manifest, or one that the schema allows.

@@ -44,6 +44,12 @@ std::string path_advice(const Schema& root, const doc::Tree& spec, std::string_v
 std::string message_with_advice(const Violation& violation, const Schema& root,
                                 const doc::Tree& spec);
 
+/// The required fields that list items lack in `object`, but not in `current`, its earlier state.
+/// kubectl replaces a list as a whole, so the API server rejects such an edit. Any other missing
+/// field may come from the live object, or from the part of a manifest that an excerpt leaves out.
+std::vector<Violation> fields_left_out(const doc::Tree& object, const doc::Tree& current,
+                                       const Schema& spec);
+
 /// Applies the corrections of `desired` to the values of `current` at which `errors` are, so that
 /// the edit that repairs a manifest can be planned. Returns an assumption for each.
 std::vector<Remark> take_corrections(doc::Tree& current, const doc::Tree& desired,

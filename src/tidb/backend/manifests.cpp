@@ -266,6 +266,8 @@ void check_types(const Documents& side, const Documents& current, Diagnostics& e
         errors.add("E019", one.path, message_with_advice(one, schema, value_at(object, {"spec"})));
       }
     }
+    for (const auto& one : fields_left_out(object, or_null(counterpart(current, object)), schema))
+      errors.add("E015", one.path, one.message, one.place);
   }
 }
 
