@@ -107,11 +107,13 @@ class Nightly(Task):
     def test_summary_has_the_advice(self):
         office = ["hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--doctor"]
         advice = "    -> hcheck --what-if node=hv01 shows all of its instances\n"
-        self.assertIn(advice, run(*office, "--summary").stdout)
-        self.assertNotIn("->", run(*office, "--format=brief").stdout)
+        summary = run(*office, "--summary", status=1).stdout
+        self.assertIn(advice, summary)
+        self.assertLess(summary.rindex("error: "), summary.index("warning: "))
+        self.assertNotIn("->", run(*office, "--format=brief", status=1).stdout)
 
     def test_summary_names_the_nodes_that_must_not_fail(self):
-        done = run("hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--what-if=each", "--summary")
+        done = run("hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--what-if=each", "--summary", status=1)
         self.assertIn("but not hv01, hv02, hv05, hv06, hv07.", done.stdout)
 
     def test_min_disk_is_repaired(self):

@@ -530,12 +530,15 @@ std::string plan_to_summary(const plan::Plan& plan, bool colour) {
   return summary_with(plan, colour, "");
 }
 
-std::string short_document(const Document& document, const DocumentPage& page, bool has_advice) {
+std::string short_document(const Document& document, const DocumentPage& page, bool is_summary) {
+  std::vector<Finding> findings = document.findings;
+  if (is_summary) std::ranges::stable_sort(findings, std::greater(), &Finding::severity);
+
   std::string text = one_line(page.headline) + "\n";
-  for (const Finding& finding : document.findings) {
+  for (const Finding& finding : findings) {
     text += fmt::format("{}: {} [{}]\n", severity_word(finding.severity), one_line(finding.text),
                         finding.code);
-    if (has_advice && !finding.action.empty()) text += "    -> " + one_line(finding.action) + "\n";
+    if (is_summary && !finding.action.empty()) text += "    -> " + one_line(finding.action) + "\n";
   }
   return fitted(text);
 }

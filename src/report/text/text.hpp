@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "ballast/report/document_page.hpp"
+#include "ballast/report/formats.hpp"
 #include "ballast/report/summary.hpp"
 
 namespace ballast::report {
@@ -34,7 +35,8 @@ inline constexpr std::string_view kCommandIfRunning = "command-if-running";
 inline constexpr std::string_view kAssumedLabel = "Assumed";
 inline constexpr std::string_view kNoteLabel = "Note";
 
-/// The headline, and a line for each finding. With `has_advice`, a second line says what to do.
-std::string short_document(const Document& document, const DocumentPage& page, bool has_advice);
+/// The headline, and a line for each finding. A summary starts with the errors, and adds a line
+/// that says what to do.
+std::string short_document(const Document& document, const DocumentPage& page, bool is_summary);
 
 }  // namespace ballast::report
