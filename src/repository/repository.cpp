@@ -74,7 +74,7 @@ Status read_revisions(const Request& options, const Kustomizer& kustomize, Readi
   if (Status within = budget.status(); !within) return within;
   for (const std::string& path : reading.head.read) {
     if (File* file = reading.both.head.find(path); file != nullptr && file->is_bulk())
-      return fail("this file is too large for an input of a rendering",
+      return fail("a chart or a kustomization needs this file, but it is larger than 64 MiB",
                   Place{reading.both.head.shown(path)});
   }
   reading.has_database = std::ranges::any_of(reading.base.documents, is_database) ||

@@ -148,8 +148,10 @@ std::optional<std::string> obstacle_of(const Input& input, const SetSpec& spec,
                          own->provisioner, release_name(*own->first_v1_release));
     provider = own;
   }
-  if (from == nullptr || to == nullptr || from->provisioner.empty() || to->provisioner.empty())
-    return std::nullopt;
+  const auto is_known = [](const VolumeClass* one) {
+    return one != nullptr && !one->provisioner.empty();
+  };
+  if (provider == nullptr || !is_known(from) || !is_known(to)) return std::nullopt;
 
   const std::vector<std::string> ignored = ignored_parameters(*provider, *from, *to);
   if (ignored.empty()) return "";

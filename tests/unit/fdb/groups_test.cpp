@@ -71,7 +71,8 @@ TEST_CASE("group table: conditions stand with the oldest first, flags say what m
       "storage-2  storage  host-2  10.1.0.2   1/1        3.0 GiB  2026-03-01T11:53:20Z  skipped   "
       "MissingProcesses since "
       "2026-03-01T11:36:40Z, MissingPod since 2026-03-01T11:53:20Z  "
-      "coordinator,skipped,pending-resources\n");
+      "coordinator,skipped,pending-resources\n"
+      "PROCESSES is assumed, because the inputs lack the output of status json.\n");
 }
 
 TEST_CASE("group table: a rebuilt one says what is lost") {

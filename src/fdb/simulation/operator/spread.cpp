@@ -455,9 +455,9 @@ void warn_of_places(Spread& spread, const Cluster& cluster) {
   if (cluster.given.nodes && nodes > 0 && nodes < needed && spread.topology_key == kHostname) {
     spread.warnings.push_back(
         {"zone-shortage", spread.options.is_required,
-         fmt::format("the anti-affinity needs {} hosts ({}), but there are only {} nodes", needed,
+         fmt::format("the anti-affinity needs {} hosts ({}), but the cluster has only {}", needed,
                      spread.options.by_class ? "for the largest class" : "for all classes together",
-                     nodes)});
+                     counted(std::int64_t{nodes}, "node"))});
   }
   if (spread.options.by_class && spread.classes.size() > 1) {
     spread.warnings.push_back({"domain-shares-host", false,
