@@ -43,6 +43,7 @@ WRITERS = [
     f"htidb plan {TIDB_PLAIN} --set tikv.replicas=5 --stop-after 1 --write-state stored/tidb-state",
     f"htidb plan {POOL_TIDB} --set tidb.replicas=3 --write-state stored/tidb-next",
     f"hplan after {FDB} stored/fdb-grow.json > stored/fdb-stream.json",
+    *(f"{PLANS[f'{system}-procedure'][0]} --stages stored/{system}-stages" for system in ("fdb", "tidb")),
 ]
 
 # The whole standard output is an interface, because it equals that of htools or is a stored format.
@@ -124,6 +125,8 @@ STRUCTURED = [
     "hfdb status - --json < fdb/status.json",
     f"hplan after {FDB} stored/fdb-grow.json | jq 'del(.files)'",
     f"hplan check {FDB} stored/fdb-procedure.json --json",
+    *(f"{planner} -f stored/{system}-stages/01-stage.yaml --then -f stored/{system}-stages/02-stage.yaml --format brief"
+      for system, planner in (("fdb", f"hfdb plan {FDB}"), ("tidb", f"htidb plan {POOL_TIDB}"))),
     f"htidb plan {POOL_TIDB} --set tikv.requests.storage=1Gi --json",
     "hplan diff office.data office.data --quiet-if-nothing",
     "hcheck -t two-tiers.data --doctor --fail-on unchecked >/dev/null",
