@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""The duration of the README's plan of hbal --minimize=time, and the CPU time of its search, for the default seed and for others."""
+"""The duration of the plan of hbal --minimize=time for office.data, and the CPU time of its search, for the default seed and for others."""
 import json
 import pathlib
 
