@@ -55,9 +55,9 @@ const cli::Usage& usage() {
       "hplan",
       "hplan SUBCOMMAND [FILE|DIR|-]... [OPTION...]",
       "Prints a saved plan, checks it against the current state, resumes it or undoes it.",
-      {"A plan is the output of --json or --save-plan. check, resume, undo and after also need the "
-       "cluster: a Ganeti snapshot or -L, or the files or the directory of a database. If the plan "
-       "was made with -f, give that again.",
+      {("A plan is the output of --json or --save-plan. check, resume, undo and after also need "
+        "the cluster: a Ganeti snapshot or -L, or the files or the directory of a database. If the "
+        "plan was made with -f, give that again."),
        "", "Examples:", "  # Check a saved plan against a database, or the local Ganeti cluster.",
        "  hplan check DIR plan.json", "  hplan check -L plan.json",
        "  # Write the remaining steps as a script.",

@@ -170,8 +170,8 @@ cli::Usage usage() {
       "hfdb",
       "hfdb SUBCOMMAND [FILE|DIR|-]... [OPTION...]",
       "Predicts what the FoundationDB Kubernetes operator does. It only reads files.",
-      {"The arguments are files, or a directory DIR of them: the running FoundationDBCluster, its "
-       "pods, PVCs and nodes, and status json. In a PATH, [NAME] or [INDEX] selects a list item.",
+      {("The arguments are files, or a directory DIR of them: the running FoundationDBCluster, its "
+        "pods, PVCs and nodes, and status json. In a PATH, [NAME] or [INDEX] selects a list item."),
        std::string(operators::kExitStatuses), "",
        "Examples:", "  # Check the health, or whether a node may go down for a while.",
        "  fdbcli --exec 'status json' | hfdb status -",

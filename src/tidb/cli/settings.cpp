@@ -195,9 +195,9 @@ cli::Usage usage() {
       "htidb",
       "htidb SUBCOMMAND [FILE|DIR|-]... [OPTION...]",
       "Predicts what TiDB Operator does when a cluster's manifests change. It only reads files.",
-      {"The arguments are files, or a directory DIR of them: the running TidbCluster, groups or "
-       "Helm values, the pods, PVCs and nodes, and pd-ctl's output. In a PATH, [NAME] or [INDEX] "
-       "selects a list item.",
+      {("The arguments are files, or a directory DIR of them: the running TidbCluster, groups or "
+        "Helm values, the pods, PVCs and nodes, and pd-ctl's output. In a PATH, [NAME] or [INDEX] "
+        "selects a list item."),
        std::string(operators::kExitStatuses),
        "",
        "Examples:",
