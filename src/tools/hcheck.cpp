@@ -136,8 +136,8 @@ OrExit<Exit> check_health(const Snapshot& snapshot, const HcheckSettings& settin
   const auto problems = std::ranges::count_if(
       answer.document.findings, [](const Finding& one) { return one.severity != Severity::Note; });
   if (!answer.is_unhealthy && problems > 0)
-    answer.page.headline =
-        "The cluster passes N+1, but has " + counted(problems, "other problem") + ".";
+    answer.page.headline = "The cluster passes N+1, but has " +
+                           counted(static_cast<std::size_t>(problems), "other problem") + ".";
   return run.status();
 }
 

@@ -526,7 +526,7 @@ Exit tell_trials(const Snapshot& snapshot, const CapacityOptions& options,
     headline += fmt::format(
         " N+1 fails on {} already, which only moves can repair: run hbal with -S NAME, and ask "
         "again with -t NAME.balanced.",
-        counted(failing, "node"));
+        counted(static_cast<std::size_t>(failing), "node"));
   }
   output.say(fitted(headline + "\n" +
                     (findings.why.empty() ? "" : why_text(findings, findings.why.front()))));

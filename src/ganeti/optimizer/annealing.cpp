@@ -482,7 +482,8 @@ void Annealer::run(std::int64_t trials, double first_progress,
                                      : std::numeric_limits<double>::max();
   best_ = mapped(mobiles_, &Mobile::choice);
   const double first_toll = is_limited_ ? kFirstToll * std::abs(aim()) : 0;
-  const std::int64_t between_looks = std::max(4 * kTrialsOfRound, 2 * std::ssize(mobiles_));
+  const std::int64_t between_looks =
+      std::max<std::int64_t>(4 * kTrialsOfRound, 2 * std::ssize(mobiles_));
 
   for (std::int64_t done = 0, next_look = 0; done < trials; done += kTrialsOfRound) {
     const double share = as_double(done) / as_double(trials);

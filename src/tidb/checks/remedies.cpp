@@ -414,7 +414,8 @@ std::vector<Machine> nodes_for_all_pods(const Input& input, const SetSpec& spec)
     for (const auto& [key, value] : asked.node_selector) node.labels[key] = value;
 
     const bool moves_pods = input.live.find(spec.component, spec.name) != nullptr;
-    for (std::int64_t n = std::max(share, moves_pods ? std::ssize(hosts) : 0); n > 0; --n) {
+    for (std::int64_t n = std::max<std::int64_t>(share, moves_pods ? std::ssize(hosts) : 0); n > 0;
+         --n) {
       node.name = fmt::format("new-node-{}", input.live.nodes.size() + nodes.size() + 1);
       node.labels[kube::kHostLabel] = node.name;
       nodes.push_back(node);
