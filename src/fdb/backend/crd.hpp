@@ -34,8 +34,8 @@ Status assign_field(doc::Tree& spec, const operators::Schema& schema,
 void note_old_name(const std::string& assignment, const ReadContext& context);
 
 /// Reports each value of the wrong type in the metadata and the spec, and each required field that
-/// a changed list lacks. A number or a boolean instead of a string is accepted if `current` has a
-/// status and has it too, because earlier releases wrote such state directories.
+/// a list from --set lacks. A number or a boolean instead of a string is accepted if `current` has
+/// a status and has it too, because earlier releases wrote such state directories.
 void check_types(const doc::Tree& object, const doc::Tree& current, const operators::Schema& schema,
                  operators::Diagnostics& errors);
 

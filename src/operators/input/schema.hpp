@@ -44,9 +44,9 @@ std::string path_advice(const Schema& root, const doc::Tree& spec, std::string_v
 std::string message_with_advice(const Violation& violation, const Schema& root,
                                 const doc::Tree& spec);
 
-/// The required fields that list items lack in `object`, but not in `current`, its earlier state.
-/// kubectl replaces a list as a whole, so the API server rejects such an edit. Any other missing
-/// field may come from the live object, or from the part of a manifest that an excerpt leaves out.
+/// The required fields that the list items from --set lack in `object`, whose earlier state is
+/// `current`. kubectl replaces a list as a whole, so the API server rejects such an edit. A file
+/// may lack required fields, because it can be an excerpt.
 std::vector<Violation> fields_left_out(const doc::Tree& object, const doc::Tree& current,
                                        const Schema& spec);
 

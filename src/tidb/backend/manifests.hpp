@@ -76,7 +76,7 @@ void erase_added_default(std::string_view component, doc::Tree& config);
 /// The schema of an input object's spec. For a TidbCluster, it allows several sets of a component.
 const operators::Schema& input_schema(const doc::Tree& object);
 
-/// Reports each value of the wrong type, each required field that a changed list lacks, and each
+/// Reports each value of the wrong type, each required field that a list from --set lacks, and each
 /// invalid field or value that --set added. A number or a boolean instead of a string is accepted
 /// if an object of `current` that has a status has it too, because earlier releases wrote such
 /// state directories.
