@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 cmake_minimum_required(VERSION 3.25)
-file(STRINGS include/ballast/core/version.hpp version_line REGEX "kVersion = ")
+file(STRINGS src/core/version.hpp version_line REGEX "kVersion = ")
 string(REGEX MATCH "[0-9]+\\.[0-9]+\\.[0-9]+" version "${version_line}")
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS include/ballast/core/version.hpp)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS src/core/version.hpp)
 project(ballast VERSION "${version}" LANGUAGES CXX DESCRIPTION "Planners for stateful clusters")
 
 option(BALLAST_WERROR "Warnings are errors" OFF)

@@ -48,14 +48,14 @@ set(doc_directory "${CMAKE_INSTALL_DATADIR}/doc/ballast")
 install(FILES README.md ARCHITECTURE.md CHANGELOG.md CONTRIBUTING.md SECURITY.md DESTINATION "${doc_directory}" COMPONENT common)
 install(DIRECTORY docs examples DESTINATION "${doc_directory}" COMPONENT common PATTERN Doxyfile EXCLUDE)
 
-# The planners as libraries: find_package(Ballast), then Ballast::ganeti, Ballast::plan, ...; examples/embed shows it.
+# The planners as libraries: find_package(Ballast), then Ballast::ganeti, Ballast::fdb or Ballast::tidb, as in examples/embed.
 include(CMakePackageConfigHelpers)
 get_property(libraries GLOBAL PROPERTY BALLAST_LIBRARIES)
 add_custom_target(installed)  # Builds everything that is installed, and no test.
 add_dependencies(installed tools ${libraries})
 set(package "${CMAKE_INSTALL_LIBDIR}/cmake/Ballast")
 install(TARGETS ${libraries} EXPORT BallastTargets ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}/ballast" COMPONENT Development)
-install(DIRECTORY "${PROJECT_SOURCE_DIR}/include/ballast" "${BALLAST_FORWARDERS}/ballast" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT Development)
+install(DIRECTORY "${PROJECT_SOURCE_DIR}/include/ballast" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}" COMPONENT Development)
 install(EXPORT BallastTargets NAMESPACE Ballast:: DESTINATION "${package}" COMPONENT Development)
 configure_package_config_file("${PROJECT_SOURCE_DIR}/cmake/BallastConfig.cmake.in" "${PROJECT_BINARY_DIR}/generated/BallastConfig.cmake"
   INSTALL_DESTINATION "${package}")

@@ -20,13 +20,6 @@ if(NOT TARGET yaml-cpp)  # Release 0.8 moved the target into a namespace.
   target_link_libraries(yaml-cpp INTERFACE yaml-cpp::yaml-cpp)
 endif()
 
-# Our tests and examples inherit the warnings and hardening flags. A parent project must not.
-if(PROJECT_IS_TOP_LEVEL)
-  set(BALLAST_OPTIONS_SCOPE PUBLIC)
-else()
-  set(BALLAST_OPTIONS_SCOPE PRIVATE)
-endif()
-
 function(ballast_unit kind)
   foreach(name IN LISTS ARGN)
     set(kind_of_ballast_${name} ${kind} PARENT_SCOPE)
@@ -41,7 +34,7 @@ include(units)
 # ballast_archive(TARGET): a static library with the options of its unit's kind.
 function(ballast_archive target)
   add_library(${target} STATIC)
-  target_link_libraries(${target} ${BALLAST_OPTIONS_SCOPE} $<BUILD_INTERFACE:ballast_options>)
+  target_link_libraries(${target} PUBLIC $<BUILD_INTERFACE:ballast_options>)
   set_property(GLOBAL APPEND PROPERTY BALLAST_ARCHIVES ${target})
   if(BALLAST_IS_HARDENED AND kind_of_${target} STREQUAL "HOT")
     target_compile_options(${target} PRIVATE -U_GLIBCXX_ASSERTIONS)
@@ -60,9 +53,9 @@ function(ballast_library name folder)
     message(FATAL_ERROR "Add the library ${name} to a unit in cmake/units.cmake.")
   elseif(archive STREQUAL "ballast_${name}")
     ballast_archive(${archive})
-    ballast_exported(${name} PUBLIC)
+    ballast_exported(${archive} private_${name})
   else()
-    ballast_bundle(${name} ${archive})
+    add_library(ballast_${name} ALIAS ${archive})
   endif()
   ballast_sources(ballast_${name} ${sources})
   foreach(dependency IN LISTS ARGN)
@@ -88,40 +81,21 @@ function(ballast_embed library name)
   target_sources(${archive_of_${library}} PRIVATE "${output}")
 endfunction()
 
-# ballast_bundle(NAME DEPS...): a target without sources, which stands for several libraries.
-function(ballast_bundle name)
+# ballast_api(NAME LIBRARY): the target Ballast::NAME, which programs link. It shows them only the public headers.
+function(ballast_api name library)
   add_library(ballast_${name} INTERFACE)
-  target_link_libraries(ballast_${name} INTERFACE ${ARGN})
-  ballast_exported(${name} INTERFACE)
-endfunction()
-
-# Others that embed the planners link it as Ballast::NAME, here and after an installation alike.
-function(ballast_exported name visibility)
   add_library(Ballast::${name} ALIAS ballast_${name})
-  set_target_properties(ballast_${name} PROPERTIES EXPORT_NAME ${name})
-  target_include_directories(ballast_${name} ${visibility}
-    "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>" "$<BUILD_INTERFACE:${BALLAST_FORWARDERS}>" $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
-  target_compile_features(ballast_${name} ${visibility} cxx_std_20)
-  set_property(GLOBAL APPEND PROPERTY BALLAST_LIBRARIES ballast_${name})
+  target_link_libraries(ballast_${name} INTERFACE tl::expected "$<LINK_ONLY:${archive_of_${library}}>")
+  target_include_directories(ballast_${name} INTERFACE
+    "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>" $<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>)
+  target_compile_features(ballast_${name} INTERFACE cxx_std_20)
+  ballast_exported(ballast_${name} ${name})
 endfunction()
 
-# Generates the released targets and headers that forwarders.tsv maps to their successors.
-set(BALLAST_FORWARDERS "${PROJECT_BINARY_DIR}/generated/forwarders")
-function(ballast_forwarders)
-  set(table "${PROJECT_SOURCE_DIR}/cmake/forwarders.tsv")
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${table}")
-  file(STRINGS "${table}" rows REGEX "^[^#]")
-  foreach(row IN LISTS rows)
-    string(REGEX REPLACE "[\t ]" ";" successors "${row}")
-    list(POP_FRONT successors released)
-    if(released MATCHES "^Ballast::(.+)")
-      set(name "${CMAKE_MATCH_1}")
-      list(TRANSFORM successors REPLACE "^Ballast::" "ballast_")
-      ballast_bundle(${name} ${successors})
-    else()
-      file(CONFIGURE OUTPUT "${BALLAST_FORWARDERS}/${released}" CONTENT "#pragma once\n#include \"@successors@\"\n" @ONLY)
-    endif()
-  endforeach()
+# ballast_exported(TARGET NAME): the installed package has the target as Ballast::NAME. It must name the archives too, because they are static.
+function(ballast_exported target name)
+  set_target_properties(${target} PROPERTIES EXPORT_NAME ${name})
+  set_property(GLOBAL APPEND PROPERTY BALLAST_LIBRARIES ${target})
 endfunction()
 
 # ballast_compile_libraries(HOT_LOOPS SOURCE...): call this once the libraries have all of their sources.

@@ -10,10 +10,6 @@
 
 # hbal needs only these units.
 ballast_unit(COLD core plan doc report cli)
-if(NOT BALLAST_QUICK_BUILD)
-  # A program that links only the base libraries should not have to build or link the reports.
-  ballast_unit(COLD report cli)
-endif()
 ballast_unit(HOT ganeti_model ganeti_score ganeti_balance ganeti_allocate ganeti_optimizer)
 ballast_unit(COLD ganeti_loading ganeti_planning)
 # The backend cannot join the next unit, because `Value` means json::Value in it and ballast::Value there.

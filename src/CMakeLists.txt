@@ -50,11 +50,10 @@ ballast_library(tidb_cli tidb/cli ballast_tidb_engine ballast_operators_cli)
 ballast_library(repository repository ballast_kube yaml-cpp)
 ballast_library(kubectl kubectl ballast_repository ballast_fdb_cli ballast_tidb_cli CLI11::CLI11)
 
-# The targets of the API, and those of earlier releases.
-ballast_bundle(ganeti ballast_ganeti_cli)
-ballast_bundle(fdb ballast_fdb_cli)
-ballast_bundle(tidb ballast_tidb_cli)
-ballast_forwarders()
+# The targets of the API.
+ballast_api(ganeti ballast_ganeti_cli)
+ballast_api(fdb ballast_fdb_cli)
+ballast_api(tidb ballast_tidb_cli)
 
 target_link_libraries(ballast_core PRIVATE ZLIB::ZLIB)
 if(APPLE)  # See core/numbers.hpp.

@@ -27,7 +27,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: The tag names the version of the source
         if: github.ref_type == 'tag'
-        run: grep -F "kVersion = \"${GITHUB_REF_NAME#v}\";" include/ballast/core/version.hpp
+        run: grep -F "kVersion = \"${GITHUB_REF_NAME#v}\";" src/core/version.hpp
       - run: scripts/release --output build/files --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/releases/download/$GITHUB_REF_NAME"
         env:
           BALLAST_MAINTAINER: ${{ vars.BALLAST_MAINTAINER }}

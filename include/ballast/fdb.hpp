@@ -6,7 +6,8 @@
 //   if (plan) std::cout << ballast::render(*plan);
 #pragma once
 
-#include "ballast/render.hpp"
+#include "ballast/plan.hpp"
+#include "ballast/result.hpp"
 
 #include <string>
 #include <vector>

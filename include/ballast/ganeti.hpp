@@ -7,18 +7,23 @@
 //   if (plans) std::cout << ballast::render(plans->front());
 #pragma once
 
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/render.hpp"
+#include "ballast/plan.hpp"
+#include "ballast/result.hpp"
 
+#include <memory>
 #include <string>
 #include <vector>
 
 namespace ballast::ganeti {
 
+/// A cluster that is ready for planning. The type is opaque.
+struct Snapshot;
+using SnapshotHandle = std::shared_ptr<const Snapshot>;
+
 /// Reads a file that hscan wrote, and prepares it with the default options of hbal.
-Result<Snapshot> load_text_file(const std::string& path);
+Result<SnapshotHandle> load_text_file(const std::string& path);
 
 /// The plan of hbal's greedy search for each node group. Each plan has passed replay.
-Result<std::vector<plan::Plan>> plan_balancing(const Snapshot& snapshot);
+Result<std::vector<plan::Plan>> plan_balancing(const SnapshotHandle& snapshot);
 
 }  // namespace ballast::ganeti

@@ -17,13 +17,12 @@
 #include <sstream>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/input.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
 #include "cli/scan.hpp"
+#include "core/contains.hpp"
+#include "core/input.hpp"
 #include "core/portable.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast::cli {
 

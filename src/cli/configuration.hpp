@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/cli/options.hpp"
-#include "ballast/core/result.hpp"
+#include "cli/options.hpp"
+#include "core/result.hpp"
 
 namespace ballast::cli {
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "cli/exit_policy.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/plan/changes.hpp"
+#include "core/contains.hpp"
+#include "plan/changes.hpp"
 #include <algorithm>
 #include <array>
 
@@ -32,6 +32,10 @@ report::Level ExitPolicy::threshold() const {
 
 bool ExitPolicy::rejects(report::Level level) const {
   return fail_on != FailOn::Nothing && level >= threshold();
+}
+
+bool fails(const plan::Plan& plan, FailOn level) {
+  return ExitPolicy{level}.rejects(report::review_of(plan).level);
 }
 
 ExitPolicy policy_of(const PlanOutput& output) {

@@ -5,7 +5,7 @@
 // ExitPolicy once, from flags, variables and the configuration file. No format has a say in either.
 #pragma once
 
-#include "ballast/cli/plan_output.hpp"
+#include "cli/plan_output.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
 #include <span>

@@ -8,10 +8,9 @@
 #include <cmath>
 #include <iterator>
 
-#include "ballast/cli/option_table.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::cli {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The command lines of the whole suite, and their help texts.
-#include "ballast/cli/options.hpp"
+#include "cli/options.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,18 +9,17 @@
 #include <array>
 #include <limits>
 
-#include "ballast/cli/option_table.hpp"
-#include "ballast/cli/plan_output.hpp"
-#include "ballast/cli/run_main.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
 #include "cli/configuration.hpp"
-#include "cli/options.hpp"
+#include "cli/option_table.hpp"
+#include "cli/plan_output.hpp"
+#include "cli/run_main.hpp"
 #include "cli/scan.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast::cli {
 namespace {

@@ -1,80 +1,78 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // How a plan is printed, and the files that are written beside it.
-#include "ballast/cli/plan_output.hpp"
+#include "cli/plan_output.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>
 
-#include "ballast/cli/option_table.hpp"
-#include "ballast/cli/plan_files.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/plan/estimate.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
 #include "cli/exit_policy.hpp"
 #include "cli/option_table.hpp"
 #include "cli/options.hpp"
+#include "cli/plan_files.hpp"
+#include "core/file.hpp"
+#include "core/numbers.hpp"
+#include "plan/changes.hpp"
+#include "plan/estimate.hpp"
+#include "report/formats.hpp"
 #include "report/pool.hpp"
+#include "report/summary.hpp"
 #include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
 
 namespace ballast::cli {
 namespace {
 
-Option json_option(PlanFormat& into) {
-  return excluding("format", flag_option("json", "the same as --format json",
-                                         [&into] { into = PlanFormat::Json; }));
+Option json_option(Format& into) {
+  return excluding(
+      "format", flag_option("json", "the same as --format json", [&into] { into = Format::Json; }));
 }
 
-}  // namespace
-
-PlanFormat format_of(std::string_view word) {
-  return static_cast<PlanFormat>(std::ranges::find(kFormatWords, word) - kFormatWords.begin());
-}
-
-std::string_view word_of(PlanFormat format) {
-  return kFormatWords.at(static_cast<std::size_t>(format));
-}
-
-std::vector<Option> format_options(PlanFormat& into) {
-  return {choice_option("format", {kFormatWords.begin(), kFormatWords.end()},
-                        "output format (default text)",
-                        [&into](std::size_t i) { into = static_cast<PlanFormat>(i); }),
-          json_option(into)};
-}
-
-std::string render_plan(const plan::Plan& plan, PlanFormat format, bool colour) {
+std::string render_plan(const plan::Plan& plan, Format format, bool colour) {
   switch (format) {
-    case PlanFormat::Text:
+    case Format::Text:
       return report::plan_to_text(plan, {colour, true, true});
-    case PlanFormat::Brief:
+    case Format::Brief:
       return report::plan_to_text(plan, {colour, false, false});
-    case PlanFormat::Json:
+    case Format::Json:
       return report::plan_to_json(plan);
-    case PlanFormat::Shell:
+    case Format::Shell:
       return report::plan_to_shell(plan);
-    case PlanFormat::Markdown:
+    case Format::Markdown:
       return report::plan_to_markdown(plan);
-    case PlanFormat::Html:
+    case Format::Html:
       return report::plan_to_html(plan);
   }
   return "";
 }
 
-std::string display_plan(const plan::Plan& plan, PlanFormat format, const PlanStyle& style) {
-  if (format == PlanFormat::Brief && plan.system == plan::System::Pool)
-    return report::wave_lines(plan);
-  if (format == PlanFormat::Brief && !style.verbose && !style.summary)
+}  // namespace
+
+Format format_of(std::string_view word) {
+  return static_cast<Format>(std::ranges::find(kFormatWords, word) - kFormatWords.begin());
+}
+
+std::string_view word_of(Format format) {
+  return kFormatWords.at(static_cast<std::size_t>(format));
+}
+
+std::vector<Option> format_options(Format& into) {
+  return {choice_option("format", {kFormatWords.begin(), kFormatWords.end()},
+                        "output format (default text)",
+                        [&into](std::size_t i) { into = static_cast<Format>(i); }),
+          json_option(into)};
+}
+
+std::string display_plan(const plan::Plan& plan, Format format, const PlanStyle& style) {
+  if (format == Format::Brief && plan.system == plan::System::Pool) return report::wave_lines(plan);
+  if (format == Format::Brief && !style.verbose && !style.summary)
     return report::untagged_summary(plan, style.colour);
-  if (format == PlanFormat::Text || format == PlanFormat::Brief) {
-    return style.verbose ? render_plan(plan, PlanFormat::Text, style.colour)
+  if (format == Format::Text || format == Format::Brief) {
+    return style.verbose ? render_plan(plan, Format::Text, style.colour)
                          : report::plan_to_summary(plan, style.colour);
   }
-  if (format == PlanFormat::Markdown && style.summary) return report::plan_to_comment(plan);
+  if (format == Format::Markdown && style.summary) return report::plan_to_comment(plan);
   return render_plan(plan, format, style.colour);
 }
 
@@ -92,18 +90,18 @@ Option fail_on_option(FailOn& into) {
 }
 
 std::string render_document(const report::Document& document, const report::DocumentPage& page,
-                            PlanFormat format) {
+                            Format format) {
   switch (format) {
-    case PlanFormat::Brief:
+    case Format::Brief:
       return report::document_to_brief(document, page);
-    case PlanFormat::Json:
+    case Format::Json:
       return report::document_to_json(document);
-    case PlanFormat::Markdown:
+    case Format::Markdown:
       return report::document_to_markdown(document, page);
-    case PlanFormat::Html:
+    case Format::Html:
       return report::document_to_html(document, page);
-    case PlanFormat::Text:
-    case PlanFormat::Shell:
+    case Format::Text:
+    case Format::Shell:
       break;
   }
   return "";
@@ -226,3 +224,7 @@ GivenOptions options_in_plan(const plan::Plan& plan, bool has_other_edit) {
 }
 
 }  // namespace ballast::cli
+
+std::string ballast::render(const plan::Plan& plan, Format format) {
+  return cli::render_plan(plan, format, false);
+}

@@ -3,13 +3,12 @@
 #include <algorithm>
 #include <fmt/format.h>
 
-#include "ballast/cli/option_table.hpp"
-#include "ballast/cli/plan_output.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/report/formats.hpp"
 #include "cli/exit_policy.hpp"
 #include "cli/option_table.hpp"
 #include "cli/options.hpp"
+#include "cli/plan_output.hpp"
+#include "core/file.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::cli {
 namespace {
@@ -40,10 +39,6 @@ Result<FailOn> parse_fail_on(std::string_view word) {
   if (word == "danger") return FailOn::Danger;
   if (word == "unchecked") return FailOn::Unchecked;
   return fail(fmt::format("{}: expected one of danger|unchecked", quoted(word)));
-}
-
-bool fails(const plan::Plan& plan, FailOn level) {
-  return level != FailOn::Nothing && ExitPolicy{level}.rejects(report::review_of(plan).level);
 }
 
 std::vector<Option> plan_file_options(PlanFiles& files) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What surrounds the run of every tool: its streams, its memory and its busy line.
-#include "ballast/cli/run_main.hpp"
+#include "cli/run_main.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -29,12 +29,12 @@
 #include <thread>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/version.hpp"
-#include "ballast/core/wrap_width.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/contains.hpp"
+#include "core/file.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/version.hpp"
+#include "core/wrap_width.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::cli {
 

@@ -14,10 +14,10 @@
 #include <map>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast::cli {
 namespace {

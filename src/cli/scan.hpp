@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/cli/options.hpp"
+#include "cli/options.hpp"
 
 namespace ballast::cli {
 

@@ -13,7 +13,7 @@
 #include <optional>
 #include <range/v3/view/reverse.hpp>
 
-#include "ballast/core/file.hpp"
+#include "core/file.hpp"
 #include "core/portable.hpp"
 
 namespace ballast {

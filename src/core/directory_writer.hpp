@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/result.hpp"
+#include "core/result.hpp"
 
 namespace ballast {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/file.hpp"
+#include "core/file.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -16,7 +16,6 @@
 #include <set>
 #include <utility>
 
-#include "core/file.hpp"
 #include "core/portable.hpp"
 
 namespace ballast {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The input layer of all tools.
-#include "ballast/core/input.hpp"
+#include "core/input.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -20,7 +20,7 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/terminal_text.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/json_writer.hpp"
+#include "core/json_writer.hpp"
 
 #include <fmt/format.h>
 

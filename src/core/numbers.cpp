@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Numbers, sizes and durations as text.
-#include "ballast/core/numbers.hpp"
+#include "core/numbers.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/random.hpp"
+#include "core/random.hpp"
 
 namespace ballast {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/sha256.hpp"
+#include "core/sha256.hpp"
 
 #include <fmt/format.h>
 

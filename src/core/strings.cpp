@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Operations on strings, and small pieces of sentences.
-#include "ballast/core/strings.hpp"
+#include "core/strings.hpp"
 
 #include <fmt/format.h>
 
@@ -14,8 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/terminal_text.hpp"
-#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast {
 namespace {

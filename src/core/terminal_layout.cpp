@@ -9,10 +9,10 @@
 #include <cstdlib>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/wrap_width.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "core/wrap_width.hpp"
 
 namespace ballast {
 namespace {

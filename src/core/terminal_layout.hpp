@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/terminal_text.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Text for a terminal or a shell: its encoding and quoting.
-#include "ballast/core/terminal_text.hpp"
+#include "core/terminal_text.hpp"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 #include <cstring>
 #include <utility>
 
-#include "ballast/core/strings.hpp"
+#include "core/strings.hpp"
 
 namespace ballast {
 namespace {

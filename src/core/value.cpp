@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/value.hpp"
+#include "ballast/value.hpp"
 
 #include <algorithm>
 

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <cctype>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/contains.hpp"
 #include "core/notations.hpp"
+#include "core/strings.hpp"
 
 namespace ballast {
 namespace {

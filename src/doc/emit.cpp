@@ -4,10 +4,10 @@
 #include <array>
 #include <cmath>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/json_writer.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "core/contains.hpp"
+#include "core/json_writer.hpp"
+#include "core/numbers.hpp"
+#include "core/terminal_text.hpp"
 #include "doc/manifest.hpp"
 #include "doc/reader.hpp"
 

@@ -11,14 +11,13 @@
 #include <cmath>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/error.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/manifest.hpp"
-#include "ballast/doc/tree.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/result.hpp"
+#include "core/terminal_text.hpp"
 #include "doc/reader.hpp"
+#include "doc/tree.hpp"
 #include "doc/yaml_reader.hpp"
 
 namespace ballast::doc {

@@ -6,8 +6,8 @@
 
 #include <algorithm>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "core/numbers.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast::doc {
 namespace {

@@ -7,8 +7,8 @@
 #include <unordered_set>
 #include <vector>
 
-#include "ballast/core/remark.hpp"
-#include "ballast/doc/tree.hpp"
+#include "core/remark.hpp"
+#include "doc/tree.hpp"
 
 namespace ballast::doc {
 

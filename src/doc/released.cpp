@@ -8,10 +8,10 @@
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
-#include "ballast/doc/repeated_keys.hpp"
-#include "ballast/doc/tree.hpp"
 #include "doc/manifest.hpp"
 #include "doc/reader.hpp"
+#include "doc/repeated_keys.hpp"
+#include "doc/tree.hpp"
 #include "doc/yaml_reader.hpp"
 
 namespace ballast::doc {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/doc/toml.hpp"
+#include "doc/toml.hpp"
 
 #include <fmt/format.h>
 #include <toml++/toml.h>
@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "ballast/core/strings.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::doc {
 

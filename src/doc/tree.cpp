@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The tree that a document becomes.
-#include "ballast/doc/tree.hpp"
+#include "doc/tree.hpp"
 
 #include <algorithm>
 #include <cstddef>
 #include <limits>
 
-#include "ballast/core/numbers.hpp"
+#include "core/numbers.hpp"
 
 namespace ballast::doc {
 namespace {

@@ -13,8 +13,8 @@
 #include <sstream>
 #include <unordered_map>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "core/numbers.hpp"
+#include "core/terminal_text.hpp"
 #include "doc/manifest.hpp"
 #include "doc/reader.hpp"
 

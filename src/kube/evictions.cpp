@@ -6,13 +6,12 @@
 #include <array>
 #include <cctype>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/scheduler.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "kube/object.hpp"
+#include "kube/scheduler.hpp"
 
 namespace ballast::kube {
 namespace {

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/kube/scheduling_state.hpp"
-#include "ballast/kube/volume_binder.hpp"
+#include "kube/scheduling_state.hpp"
+#include "kube/volume_binder.hpp"
 
 namespace ballast::kube {
 

@@ -3,10 +3,10 @@
 
 #include <fmt/format.h>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast::kube {
 namespace {

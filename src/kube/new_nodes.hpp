@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "ballast/kube/scheduling_state.hpp"
+#include "kube/scheduling_state.hpp"
 
 namespace ballast::kube {
 

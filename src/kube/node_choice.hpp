@@ -22,8 +22,8 @@
 #include <tuple>
 #include <vector>
 
-#include "ballast/kube/scheduler.hpp"
 #include "kube/node_filter.hpp"
+#include "kube/scheduler.hpp"
 
 namespace ballast::kube {
 

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::kube {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/kube/scheduler.hpp"
+#include "kube/scheduler.hpp"
 
 namespace ballast::kube {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "kube/node_score.hpp"
-#include "ballast/core/collect.hpp"
+#include "core/collect.hpp"
 #include "kube/new_nodes.hpp"
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Reading, writing and applying a single object.
-#include "ballast/kube/object.hpp"
+#include "kube/object.hpp"
 
 #include <fmt/format.h>
 
@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::kube {
 namespace {

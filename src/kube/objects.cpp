@@ -10,17 +10,14 @@
 #include <span>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/input.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/manifest.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/objects.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/contains.hpp"
+#include "core/input.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/manifest.hpp"
 #include "kube/object.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::kube {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The parts of a pod that decide where it may run.
-#include "ballast/kube/pod_rules.hpp"
+#include "kube/pod_rules.hpp"
 
 #include <fmt/format.h>
 
@@ -8,11 +8,11 @@
 #include <array>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
 #include "kube/object.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::kube {
 namespace {

@@ -11,8 +11,8 @@
 #include <limits>
 #include <optional>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::kube {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "kube/quota.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "doc/access.hpp"
+#include "kube/quantity.hpp"
 #include <algorithm>
 
 namespace ballast::kube {

@@ -2,7 +2,7 @@
 // What a ResourceQuota counts.
 #pragma once
 
-#include "ballast/doc/tree.hpp"
+#include "doc/tree.hpp"
 #include <map>
 #include <string>
 

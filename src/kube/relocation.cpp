@@ -6,9 +6,9 @@
 #include <map>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "kube/scheduler.hpp"
 
 namespace ballast::kube {

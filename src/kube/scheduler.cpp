@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The model of kube-scheduler.
-#include "ballast/kube/scheduler.hpp"
+#include "kube/scheduler.hpp"
 
 #include <fmt/format.h>
 
@@ -11,13 +11,12 @@
 #include <unordered_map>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "kube/new_nodes.hpp"
 #include "kube/node_choice.hpp"
 #include "kube/node_filter.hpp"
-#include "kube/scheduler.hpp"
 
 namespace ballast::kube {
 namespace {

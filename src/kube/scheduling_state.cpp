@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/kube/scheduling_state.hpp"
+#include "kube/scheduling_state.hpp"
 
 #include <utility>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "kube/evictions.hpp"
 #include "kube/object.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::kube {
 namespace {

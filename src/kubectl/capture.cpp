@@ -13,14 +13,14 @@
 #include <optional>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "core/directory_writer.hpp"
+#include "core/file.hpp"
 #include "core/portable.hpp"
+#include "core/sha256.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::kubectl {
 namespace {

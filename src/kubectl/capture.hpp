@@ -11,7 +11,6 @@
 #include <string>
 #include <vector>
 
-#include "ballast/operators/input/saved_input.hpp"
 #include "kubectl/apply/applier.hpp"
 #include "kubectl/apply/manifests.hpp"
 #include "kubectl/apply/unknown_values.hpp"
@@ -20,6 +19,7 @@
 #include "kubectl/read/fdbcli_choice.hpp"
 #include "kubectl/row_verdict.hpp"
 #include "operators/input/files.hpp"
+#include "operators/input/saved_input.hpp"
 
 namespace ballast::kubectl {
 

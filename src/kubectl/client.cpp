@@ -8,11 +8,11 @@
 #include <array>
 #include <cctype>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "kube/objects.hpp"
 
 namespace ballast::kubectl {
 namespace {

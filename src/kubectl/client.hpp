@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/cli/run_main.hpp"
-#include "ballast/core/result.hpp"
-#include "ballast/doc/tree.hpp"
+#include "cli/run_main.hpp"
+#include "core/result.hpp"
+#include "doc/tree.hpp"
 #include "kubectl/cluster_kinds.hpp"
 #include "repository/process.hpp"
 

@@ -12,17 +12,16 @@
 #include <set>
 #include <string>
 
-#include "ballast/cli/options.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/report/formats.hpp"
+#include "cli/options.hpp"
 #include "cli/scan.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "kubectl/gate/acceptance.hpp"
 #include "operators/cli/planner.hpp"
 #include "operators/cli/settings.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::kubectl {
 
@@ -126,7 +125,7 @@ struct PlannerBindings {
   [[nodiscard]] std::string one_cluster_option() const {
     // A roll is one plan, however many clusters it has.
     if (options.is_roll()) return "";
-    if (options.format == cli::PlanFormat::Shell || options.format == cli::PlanFormat::Html)
+    if (options.format == Format::Shell || options.format == Format::Html)
       return fmt::format("-o {}", cli::word_of(options.format));
     if (!options.save.empty()) return "--save";
     if (!options.sets.empty()) return "--set";
@@ -142,7 +141,7 @@ struct PlannerBindings {
   /// Adds the options that the plugin declares itself, and resolves the defaults for all others.
   void configure_planners(const std::string& command) const {
     cli::GivenOptions all;
-    if (has_format || options.format != cli::PlanFormat::Text)
+    if (has_format || options.format != Format::Text)
       all.push_back({"format", std::string(cli::word_of(options.format))});
     if (options.is_temporary) all.push_back({"temporary"});
     operators::add_values("node", options.nodes, all);
@@ -244,7 +243,7 @@ void add_output_options(CLI::App& app, PlannerBindings& bindings, bool makes_pla
       ->trigger_on_parse()
       ->check(CLI::IsMember({"text", "brief", "json", "shell", "markdown", "html"}));
   app.add_flag_callback(
-      "--json", [&options] { options.format = cli::PlanFormat::Json; }, "The same as -o json");
+      "--json", [&options] { options.format = Format::Json; }, "The same as -o json");
   app.add_option_function<std::string>(
          "--fail-on",
          [&bindings](const std::string& word) {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/cli/plan_output.hpp"
+#include "cli/plan_output.hpp"
 #include "kubectl/planners.hpp"
 #include "repository/repository.hpp"
 
@@ -35,7 +35,7 @@ struct Options : repo::Request {
   std::vector<std::string> zones;             ///< to drain
   bool is_temporary = false;
   std::string one_cluster_option;  ///< a given option that cannot apply to several clusters
-  cli::PlanFormat format = cli::PlanFormat::Text;
+  Format format = Format::Text;
   cli::PlanStyle style;
   /// The planners' options that concern the whole run, as the command line alone sets them.
   operators::CommonSettings shared;

@@ -10,13 +10,13 @@
 #include <span>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/manifest.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "doc/manifest.hpp"
+#include "kube/objects.hpp"
 #include "repository/renderers.hpp"
 
 namespace ballast::kubectl {

@@ -9,23 +9,21 @@
 #include <functional>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
 #include "kubectl/gate/acceptance.hpp"
 #include "kubectl/gate/comparison.hpp"
 #include "operators/cli/metrics_file.hpp"
+#include "report/formats.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/words.hpp"
 
 namespace ballast::kubectl {
 namespace {
-
-using cli::PlanFormat;
 
 using report::Level;
 
@@ -220,7 +218,7 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
     return is_database(one.latest());
   };
   if (options.compares() && rows.empty() && !incomplete.empty() && !options.wants_one_cluster() &&
-      options.format != PlanFormat::Json &&
+      options.format != Format::Json &&
       std::ranges::none_of(input.reading->changes, is_of_database)) {
     const Words omitted = mapped(incomplete.front().origin.omissions, &repo::Omission::what);
     Row& row = add("", "input/omitted", {Level::Unchecked},
@@ -327,7 +325,7 @@ Status present_overview(const Options& options, std::vector<Row> rows, cli::Stre
     }
   }
   if (const std::string note = unused_note(options, rows);
-      !note.empty() && options.format == PlanFormat::Json)
+      !note.empty() && options.format == Format::Json)
     streams.err(fmt::format("{}: warning: {}\n", kTool, visible(note)));
   const auto is_news = [](const Row& row) {
     return row.needs_attention || row.status == cli::kBlocked;

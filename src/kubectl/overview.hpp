@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
 #include "kubectl/capture.hpp"
 #include "kubectl/options.hpp"
 #include "operators/cli/health.hpp"
@@ -44,7 +44,7 @@ inline std::string acceptance_of(const Row& row, std::string_view finding) {
 
 /// Whether the output is a comment or a job summary, which shows no free text.
 inline bool prints_comment(const Options& options) {
-  return options.format == cli::PlanFormat::Markdown && options.style.summary;
+  return options.format == Format::Markdown && options.style.summary;
 }
 report::FreeText free_text_of(const Capture& capture);
 

@@ -5,22 +5,20 @@
 #include <algorithm>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
 #include "kubectl/gate/acceptance.hpp"
 #include "kubectl/overview.hpp"
+#include "report/formats.hpp"
+#include "report/summary.hpp"
 #include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
 
 namespace ballast::kubectl {
 namespace {
-
-using cli::PlanFormat;
 
 constexpr std::size_t kMostEntries = 20;
 
@@ -30,7 +28,7 @@ doc::Tree parsed(const std::string& json) {
 }
 
 bool is_for_people(const Options& options) {
-  return options.format != PlanFormat::Json && options.format != PlanFormat::Brief;
+  return options.format != Format::Json && options.format != Format::Brief;
 }
 
 /// People are not asked to review a plan that only lacks inputs.
@@ -162,7 +160,7 @@ plan::Plan without_start(plan::Plan plan) {
 }
 
 report::Document overview_document(const Options& options, const std::vector<Row>& rows) {
-  const bool is_json = options.format == PlanFormat::Json;
+  const bool is_json = options.format == Format::Json;
   report::DataTable table{"clusters", {"namespace", "cluster", "verdict", "summary"}, {}};
   if (is_json) append_all(table.columns, Words{"exit_status", "document", "touched", "accepted"});
   for (const Row& row : rows) {
@@ -205,8 +203,8 @@ std::string plans_text(const Options& options, const std::vector<Row>& rows, boo
     if (!row.plan || (!(row.needs_attention && row.is_touched) && !options.style.verbose)) continue;
     std::string title = visible((row.name_space.empty() ? "" : row.name_space + " ") + row.cluster);
     std::ranges::replace(title, '`', '\'');
-    text += options.format == PlanFormat::Markdown ? fmt::format("\n## `{}`\n\n", title)
-                                                   : fmt::format("\n=== {} ===\n", title);
+    text += options.format == Format::Markdown ? fmt::format("\n## `{}`\n\n", title)
+                                               : fmt::format("\n=== {} ===\n", title);
     text += cli::display_plan(
         may_start || options.command != "drain" ? *row.plan : without_start(*row.plan),
         options.format, options.style);
@@ -216,12 +214,12 @@ std::string plans_text(const Options& options, const std::vector<Row>& rows, boo
     if (row.report) append_all(findings, row.report->findings);
   }
   const std::string commands = operators::budget_commands(findings);
-  return commands.empty() || options.format != PlanFormat::Text ? text : text + "\n" + commands;
+  return commands.empty() || options.format != Format::Text ? text : text + "\n" + commands;
 }
 
 /// The change of one cluster needs no table.
 std::string single_text(const Options& options, const Row& row, const Words& notes) {
-  const bool is_markdown = options.format == PlanFormat::Markdown;
+  const bool is_markdown = options.format == Format::Markdown;
   const auto paragraph = [&](const std::string& text) {
     return is_markdown ? "\n" + report::escaped(text) + "\n" : fitted(visible(text) + "\n");
   };
@@ -272,22 +270,22 @@ std::string overview_text(const Options& options, const std::vector<Row>& all) {
   const std::string head = headline + "\n" + joined(notes, "", [](const std::string& note) {
                              return visible(note) + "\n";
                            });
-  if (options.format == PlanFormat::Brief) return head + table_text(options, rows);
+  if (options.format == Format::Brief) return head + table_text(options, rows);
   const bool may_start = std::ranges::none_of(rows, holds_back_all);
   const std::string plans =
-      options.format == PlanFormat::Json ? "" : plans_text(options, rows, may_start);
+      options.format == Format::Json ? "" : plans_text(options, rows, may_start);
   const std::string advice = options.command != "drain" || plans.empty() || !may_start
                                  ? ""
                                  : "\nCordon all nodes first. Run kubectl drain only when every "
                                    "cluster is ready for it.\n";
   const std::string closing = rows.size() > 1 ? visible(closing_verdict(options, rows)) : "";
-  if (options.format == PlanFormat::Text)
+  if (options.format == Format::Text)
     return fitted(head) + table_text(options, rows) + plans +
            fitted(advice + (closing.empty() ? "" : "\n" + closing + "\n"));
   const std::string text = cli::render_document(overview_document(options, rows),
                                                 {headline, join(notes, " "), {}}, options.format) +
                            plans + advice;
-  const bool is_markdown = options.format == PlanFormat::Markdown;
+  const bool is_markdown = options.format == Format::Markdown;
   const std::string last =
       closing.empty() || !is_markdown ? "" : "\n**" + report::escaped(closing) + "**\n";
   // The last line counts toward the size of a comment, but must not be cut off.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/kubectl/run.hpp"
+#include "kubectl/run.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,13 +10,11 @@
 #include <span>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/operators/cli/settings.hpp"
-#include "ballast/operators/input/map_reader.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
 #include "kube/evictions.hpp"
 #include "kube/new_nodes.hpp"
 #include "kubectl/capture.hpp"
@@ -26,6 +24,8 @@
 #include "kubectl/read/readers.hpp"
 #include "kubectl/roll/roll.hpp"
 #include "operators/cli/planner.hpp"
+#include "operators/cli/settings.hpp"
+#include "operators/input/map_reader.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -138,7 +138,7 @@ class PluginRun {
     if (!is_table && demands_plan(results.front()))
       return report_errors(captures_.front(), results.front());
     // A script has no table, and must not look like one without steps.
-    if (options_.format == cli::PlanFormat::Shell)
+    if (options_.format == Format::Shell)
       return fail(rows_.empty() ? "neither revision has a cluster"
                                 : summary_of(options_, rows_.front()));
     warn_of_unwritten_files();
@@ -174,8 +174,7 @@ class PluginRun {
     if (options_.compares() && prints_comment(options_)) return true;
     // Programs read the other formats, and expect the document of one plan.
     return options_.compares() && !options_.wants_one_cluster() &&
-           (options_.format == cli::PlanFormat::Text ||
-            options_.format == cli::PlanFormat::Markdown);
+           (options_.format == Format::Text || options_.format == Format::Markdown);
   }
 
   Status find_captures() {
@@ -423,7 +422,7 @@ class PluginRun {
   Result<int> report_errors(const Capture& capture, const Result<ClusterResult>& result) {
     if (!result) return fail(result.error());
     const auto& errors = result->answer.error();
-    if (options_.format == cli::PlanFormat::Markdown && options_.command == "plan" &&
+    if (options_.format == Format::Markdown && options_.command == "plan" &&
         errors.front().fault != Fault::Usage) {
       const std::string text = join(operators::error_lines(errors), " ");
       return fail(prints_comment(options_) ? free_text_of(capture).withheld(text) : text);
@@ -431,7 +430,7 @@ class PluginRun {
 
     // Invalid options can have kept the planner from seeing the flags.
     operators::CommonSettings settings = options_.planners.settings(capture.kind->owner);
-    if (options_.is_json) settings.format = cli::PlanFormat::Json;
+    if (options_.is_json) settings.format = Format::Json;
     settings.detailed_exit_code = options_.planners.policy(capture.kind).reports_work;
     if (options_.command == "analyze") {
       operators::write_error_metric(settings.files.metrics, {{"namespace", options_.name_space},
@@ -470,7 +469,7 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
           file, {{"namespace", options.name_space}, {"cluster", options.cluster}});
   }
   // A job that posts the output must not leave an outdated comment, or none.
-  if (!status && options.format == cli::PlanFormat::Markdown && options.command == "plan")
+  if (!status && options.format == Format::Markdown && options.command == "plan")
     return report_rows(options, {input_row(to_string(status.error()))}, cli::kFailed, streams);
   return status ? *status : cli::report_failure(streams, kTool, status.error(), options.is_json);
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The settings that a plan changes, and those that it cannot plan.
-#include "ballast/plan/changes.hpp"
+#include "plan/changes.hpp"
 
 #include <fmt/format.h>
 
@@ -11,11 +11,10 @@
 #include <unordered_map>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "core/notations.hpp"
-#include "plan/changes.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::plan {
 namespace {

@@ -8,9 +8,8 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/plan/diff.hpp"
-#include "ballast/plan/drift.hpp"
+#include "core/contains.hpp"
+#include "plan/drift.hpp"
 #include "plan/new_groups.hpp"
 
 namespace ballast::plan {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/plan/effects.hpp"
+#include "plan/effects.hpp"
 
 #include <algorithm>
 #include <array>
 #include <set>
 #include <string_view>
 
-#include "ballast/core/contains.hpp"
+#include "core/contains.hpp"
 
 namespace ballast::plan {
 

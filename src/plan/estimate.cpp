@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/plan/estimate.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
+#include "plan/estimate.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "plan/procedure.hpp"
 
 #include <fmt/format.h>

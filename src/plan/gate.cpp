@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/plan/gate.hpp"
+#include "plan/gate.hpp"
 
-#include "ballast/core/json_writer.hpp"
+#include "core/json_writer.hpp"
 #include "plan/query.hpp"
 
 #include <fmt/format.h>

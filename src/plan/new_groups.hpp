@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "ballast/plan/drift.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "plan/drift.hpp"
 
 namespace ballast::plan {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/plan/plan.hpp"
-#include "ballast/plan/effects.hpp"
+#include "ballast/plan.hpp"
+#include "plan/effects.hpp"
 
 #include <array>
 

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
 
 namespace ballast::plan {
 

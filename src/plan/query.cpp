@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "ballast/core/terminal_text.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast::plan {
 namespace {

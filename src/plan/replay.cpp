@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The replay of a plan, and the invariants of every plan.
-#include "ballast/plan/replay.hpp"
+#include "plan/replay.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
 
-#include "ballast/core/strings.hpp"
+#include "core/strings.hpp"
 #include "plan/procedure.hpp"
 
 namespace ballast::plan {

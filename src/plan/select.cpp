@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/plan/select.hpp"
+#include "plan/select.hpp"
 
-#include "ballast/plan/estimate.hpp"
+#include "plan/estimate.hpp"
 
 #include <algorithm>
 #include <map>

@@ -8,17 +8,17 @@
 #include <algorithm>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/match.hpp"
-#include "ballast/report/causes.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "plan/match.hpp"
 #include "plan/new_groups.hpp"
+#include "report/causes.hpp"
+#include "report/formats.hpp"
+#include "report/summary.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/report/formats.hpp"
+#include "report/formats.hpp"
 #include "report/verdict/checks.hpp"
 
 namespace ballast::report {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/report/formats.hpp"
+#include "report/formats.hpp"
 
-#include "ballast/core/file.hpp"
-#include "ballast/report/verdict.hpp"
+#include "core/file.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/checks.hpp"
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/report/checks.hpp"
-#include "ballast/report/facts.hpp"
-#include "ballast/report/words.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "report/checks.hpp"
+#include "report/facts.hpp"
+#include "report/words.hpp"
 
 #include <fmt/format.h>
 

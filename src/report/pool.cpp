@@ -6,17 +6,17 @@
 #include <array>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/json_writer.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/plan/match.hpp"
-#include "ballast/report/verdict.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
 #include "core/embedded.hpp"
+#include "core/find.hpp"
+#include "core/json_writer.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "plan/match.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/system_table.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
+#include "report/formats.hpp"
+#include "report/summary.hpp"
 #include "report/verdict/consequences.hpp"
 
 namespace ballast::report {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Released functions that no program calls.
-#include "ballast/core/file.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/file.hpp"
 #include "report/check_output.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::report {
 

@@ -9,12 +9,12 @@
 #include <algorithm>
 #include <cctype>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/edit.hpp"
-#include "ballast/kube/pod_rules.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "doc/edit.hpp"
+#include "kube/pod_rules.hpp"
 #include "repository/deployment.hpp"
 
 namespace ballast::repo {

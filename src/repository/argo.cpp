@@ -5,12 +5,12 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/edit.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "doc/edit.hpp"
 #include "repository/deployment.hpp"
 
 namespace ballast::repo {

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "ballast/core/result.hpp"
+#include "core/result.hpp"
 
 namespace ballast::repo {
 

@@ -8,11 +8,11 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/input.hpp"
-#include "ballast/doc/manifest.hpp"
+#include "core/collect.hpp"
+#include "core/file.hpp"
+#include "core/input.hpp"
 #include "core/strings.hpp"
+#include "doc/manifest.hpp"
 
 namespace ballast::repo {
 namespace {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/tree.hpp"
+#include "core/strings.hpp"
+#include "doc/tree.hpp"
 
 namespace ballast::repo {
 

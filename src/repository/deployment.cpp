@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
 
 namespace ballast::repo {

@@ -6,11 +6,11 @@
 #include <limits>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/manifest.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
+#include "doc/manifest.hpp"
+#include "kube/objects.hpp"
 #include "repository/checkout.hpp"
 #include "repository/secrets.hpp"
 #include "repository/text.hpp"

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/remark.hpp"
+#include "core/remark.hpp"
 #include "repository/cluster_kinds.hpp"
 #include "repository/omission.hpp"
 

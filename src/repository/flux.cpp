@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <cctype>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "repository/deployment.hpp"
 
 namespace ballast::repo {

@@ -6,9 +6,9 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
 #include "repository/deletion.hpp"
 
 namespace ballast::repo {

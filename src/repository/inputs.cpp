@@ -7,10 +7,10 @@
 #include <filesystem>
 #include <span>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/input.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/input.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "repository/renderers.hpp"
 #include "repository/secrets.hpp"
 

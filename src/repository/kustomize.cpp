@@ -7,8 +7,8 @@
 #include <span>
 #include <variant>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "doc/access.hpp"
 #include "repository/renderers.hpp"
 #include "repository/secrets.hpp"
 

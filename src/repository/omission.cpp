@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <cassert>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "repository/gaps.hpp"
 
 namespace ballast::repo {

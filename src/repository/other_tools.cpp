@@ -7,10 +7,10 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "repository/gaps.hpp"
 
 namespace ballast::repo {

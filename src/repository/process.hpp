@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/result.hpp"
+#include "core/result.hpp"
 
 namespace ballast::repo {
 

@@ -10,13 +10,13 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/edit.hpp"
-#include "ballast/doc/manifest.hpp"
+#include "core/collect.hpp"
 #include "core/portable.hpp"
+#include "core/sha256.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "doc/edit.hpp"
+#include "doc/manifest.hpp"
 #include "repository/secrets.hpp"
 #include "repository/templates.hpp"
 

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
+#include "core/collect.hpp"
 #include "repository/gaps.hpp"
 #include "repository/inputs.hpp"
 

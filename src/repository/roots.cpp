@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <deque>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
 #include "repository/walk.hpp"
 

@@ -7,11 +7,11 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/sha256.hpp"
+#include "core/strings.hpp"
 #include "core/value_types.hpp"
+#include "doc/access.hpp"
 #include "repository/checkout.hpp"
 #include "repository/text.hpp"
 

@@ -11,7 +11,7 @@
 #include <set>
 #include <string>
 
-#include "ballast/doc/tree.hpp"
+#include "doc/tree.hpp"
 
 namespace ballast::repo {
 

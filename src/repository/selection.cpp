@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "doc/access.hpp"
 
 namespace ballast::repo {
 namespace {

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
 
 namespace ballast::repo {
 namespace {

@@ -9,8 +9,7 @@
 #include <cstring>
 #include <string>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
 #include "core/strings.hpp"
 
 namespace ballast::repo {

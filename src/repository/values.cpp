@@ -3,9 +3,9 @@
 // place of a file says whether it is one, so its keys and its effect on the chart decide.
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "repository/templates.hpp"
 #include "repository/walk.hpp"
 

@@ -8,9 +8,9 @@
 #include <array>
 #include <deque>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
 #include "repository/deletion.hpp"
 #include "repository/gaps.hpp"
 

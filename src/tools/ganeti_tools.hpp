@@ -2,7 +2,7 @@
 // The Ganeti tools: one function each, in one executable (htools.cpp).
 #pragma once
 
-#include "ballast/cli/run_main.hpp"
+#include "cli/run_main.hpp"
 
 namespace ballast::tools {
 

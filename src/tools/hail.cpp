@@ -6,21 +6,20 @@
 #include <algorithm>
 #include <chrono>
 
-#include "ballast/core/file.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/backend/storage_overlay.hpp"
-#include "ballast/ganeti/cli/hail.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/driver/sources.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/explain/allocation.hpp"
-#include "ballast/ganeti/loading/tags.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/model/verbose.hpp"
+#include "core/file.hpp"
 #include "core/terminal_layout.hpp"
-#include "ganeti/driver/options.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/backend/storage_overlay.hpp"
+#include "ganeti/cli/hail.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/option_tables.hpp"
 #include "ganeti/driver/sources.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/explain/allocation.hpp"
+#include "ganeti/loading/tags.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/verbose.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hail {
@@ -200,7 +199,7 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   if (!started) return started.error();
   follow_local_release(started->settings.load);
   const HailSettings& settings = started->settings;
-  Output output(streams, "hail", invocation.program, cli::PlanFormat::Text);
+  Output output(streams, "hail", invocation.program, Format::Text);
   if (started->arguments.empty()) {
     return output.with_hint(
         output.fail_with("This program needs an input file."),

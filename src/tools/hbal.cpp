@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // hbal: the moves that balance a Ganeti cluster.
-#include "ballast/ganeti/driver/hbal.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/execute.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/plan/estimate.hpp"
+#include "ganeti/driver/hbal.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/execute.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "plan/estimate.hpp"
 
 #include "core/terminal_layout.hpp"
-#include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/hbal_groups.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/option_tables.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "tools/ganeti_tools.hpp"
@@ -130,7 +129,7 @@ using ganeti::Steps;
 /// The steps are the same in every format, so they fit into --max-time only as -X runs them.
 void warn_of_slow_script(const ganeti::Cluster& cluster, const Steps& steps,
                          const OutputSettings& how, const SearchWish& wish, Output& output) {
-  if (!wish.max_seconds || (how.format != cli::PlanFormat::Shell && !how.commands_file)) return;
+  if (!wish.max_seconds || (how.format != Format::Shell && !how.commands_file)) return;
   const auto seconds = static_cast<std::int64_t>(
       sum_of(ganeti::move_tasks(cluster, steps, how.rate_mib), &plan::Task::seconds));
   if (seconds <= *wish.max_seconds) return;
@@ -281,7 +280,7 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
     return output.wrong_usage("-X cannot move instances to the simulated nodes of --add-node");
   if (settings.execute && settings.tool.explained_instance)
     return output.wrong_usage("-X cannot be used with --explain, which makes no plan");
-  if (settings.tool.explained_instance && settings.output.format == cli::PlanFormat::Shell) {
+  if (settings.tool.explained_instance && settings.output.format == Format::Shell) {
     return output.wrong_usage(
         "--format shell: --explain makes no plan; expected one of text|brief|json|markdown|html");
   }

@@ -7,19 +7,19 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/cli/doctor.hpp"
-#include "ballast/ganeti/cli/hcheck.hpp"
-#include "ballast/ganeti/cli/what_if.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/report/words.hpp"
 #include "cli/exit_policy.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/cli/doctor.hpp"
+#include "ganeti/cli/hcheck.hpp"
+#include "ganeti/cli/what_if.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/option_tables.hpp"
 #include "ganeti/planning/goals.hpp"
+#include "report/words.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hcheck {
@@ -49,7 +49,7 @@ OrExit<void> check_forms(const HcheckSettings& settings, Output& output) {
   const ganeti::cli::OutputSettings& how = settings.output;
   const bool is_plan = std::ranges::any_of(settings.tool.what_if, ganeti::cli::asks_for_tier);
   const auto refuse = [&](std::string_view why) { return tl::unexpected(output.wrong_usage(why)); };
-  if (!is_plan && how.format == ballast::cli::PlanFormat::Shell) {
+  if (!is_plan && how.format == Format::Shell) {
     return refuse(
         "--format shell needs a plan, which only --what-if tier=NAMES:TYPE/KEY makes; expected one "
         "of text|brief|json|markdown|html");
@@ -122,7 +122,7 @@ OrExit<Exit> check_health(const Snapshot& snapshot, const HcheckSettings& settin
     const std::vector<Finding> shortened = with_short_names(snapshot.cluster, findings);
     output.say(fitted(ganeti::cli::doctor_text(shortened)));
     const bool is_only_summary =
-        settings.output.format == ballast::cli::PlanFormat::Brief && !settings.output.report_file;
+        settings.output.format == Format::Brief && !settings.output.report_file;
     answer.document.findings = is_only_summary ? shortened : findings;
     answer.page.no_findings = "No problems found.";
   } else {

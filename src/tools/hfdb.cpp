@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/cli/run.hpp"
+#include "fdb/cli/run.hpp"
 
 int main(int argc, char** argv) { return ballast::cli::run_main(argc, argv, ballast::fdb::run); }

@@ -5,15 +5,15 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/cli/hcheck.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ganeti/driver/options.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/cli/hcheck.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/score/metrics.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hinfo {

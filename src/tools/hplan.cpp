@@ -1,30 +1,28 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // hplan: shows, checks, resumes and takes back plans.
-#include "ballast/cli/plan_output.hpp"
-#include "ballast/cli/run_main.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/input.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/plan_check.hpp"
-#include "ballast/plan/match.hpp"
-#include "ballast/report/document_page.hpp"
-#include "ballast/report/formats.hpp"
+#include "cli/plan_output.hpp"
+#include "cli/run_main.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/input.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/plan_check.hpp"
+#include "plan/match.hpp"
+#include "report/document_page.hpp"
+#include "report/formats.hpp"
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/core/wrap_width.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/words.hpp"
 #include "cli/options.hpp"
 #include "cli/scan.hpp"
-#include "core/strings.hpp"
+#include "core/contains.hpp"
 #include "core/terminal_layout.hpp"
-#include "ganeti/driver/options.hpp"
-#include "ganeti/driver/plan_check.hpp"
+#include "core/terminal_text.hpp"
+#include "core/wrap_width.hpp"
+#include "ganeti/driver/option_tables.hpp"
 #include "report/check_output.hpp"
+#include "report/summary.hpp"
+#include "report/words.hpp"
 #include "tools/hplan_diff.hpp"
 #include "tools/hplan_operators.hpp"
 
@@ -454,8 +452,7 @@ class Run {
 
   [[nodiscard]] std::string text_of(const plan::Plan& plan, const report::Recheck& recheck) const {
     if (wishes_.output.is_json()) return recheck.json();
-    if (wishes_.output.format == cli::PlanFormat::Text ||
-        wishes_.output.format == cli::PlanFormat::Brief)
+    if (wishes_.output.format == Format::Text || wishes_.output.format == Format::Brief)
       return fitted(recheck.text());
     report::DocumentPage page{recheck.headline(), "Every step is valid.", {}};
     page.nodes.before = plan.before;
@@ -463,7 +460,7 @@ class Run {
     page.nodes.objects = plan.objects;
     const report::Document document = recheck.document();
     std::string text = cli::render_document(document, page, wishes_.output.format);
-    if (!wishes_.output.summary || wishes_.output.format != cli::PlanFormat::Markdown) return text;
+    if (!wishes_.output.summary || wishes_.output.format != Format::Markdown) return text;
     return report::fit_to_comment(std::move(text));
   }
 
@@ -475,11 +472,10 @@ class Run {
 };
 
 /// What is no plan has fewer forms.
-bool has_form(std::string_view command, cli::PlanFormat format) {
-  using cli::PlanFormat;
-  if (command == "check" || command == "diff") return format != PlanFormat::Shell;
-  return command != "after" || format == PlanFormat::Text || format == PlanFormat::Brief ||
-         format == PlanFormat::Json;
+bool has_form(std::string_view command, Format format) {
+  if (command == "check" || command == "diff") return format != Format::Shell;
+  return command != "after" || format == Format::Text || format == Format::Brief ||
+         format == Format::Json;
 }
 
 int wrong_usage(const Wishes& wishes, const std::string& what, cli::Streams& streams) {
@@ -531,10 +527,10 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
     if (words.size() == 3) {
       warn(ignored_inputs(wishes.typed, "diff", nullptr), streams);
       // A default is meant for the mail of cron, and a program still awaits its document.
-      const bool is_quiet = wishes.quiet_if_nothing &&
-                            (wishes.output.format == cli::PlanFormat::Text ||
-                             wishes.output.format == cli::PlanFormat::Brief ||
-                             contains(wishes.typed, "quiet-if-nothing", &cli::GivenOption::name));
+      const bool is_quiet =
+          wishes.quiet_if_nothing &&
+          (wishes.output.format == Format::Text || wishes.output.format == Format::Brief ||
+           contains(wishes.typed, "quiet-if-nothing", &cli::GivenOption::name));
       return run_diff(words[1], words[2], wishes.settings, wishes.output, is_quiet, streams);
     }
     return wrong_usage(wishes, "expected two plans or two snapshots", streams);

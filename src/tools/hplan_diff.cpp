@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tools/hplan_diff.hpp"
 
-#include "ballast/core/input.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/driver/output.hpp"
-#include "ballast/report/document_page.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/input.hpp"
+#include "core/strings.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/output.hpp"
+#include "report/document_page.hpp"
+#include "report/formats.hpp"
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/report/causes.hpp"
-#include "ballast/report/facts.hpp"
-#include "ballast/report/words.hpp"
 #include "cli/exit_policy.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "core/terminal_layout.hpp"
 #include "plan/diff.hpp"
+#include "report/causes.hpp"
+#include "report/facts.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 #include "tools/hplan_states.hpp"
 
 #include <fmt/format.h>
@@ -270,7 +270,7 @@ class Differ {
     std::optional<GanetiEvents> events;
     if (first.system == plan::System::Ganeti && !diff.is_of_plans && !diff.is_empty())
       events.emplace(diff, first, second);
-    if (wish_.format == cli::PlanFormat::Text || wish_.format == cli::PlanFormat::Brief)
+    if (wish_.format == Format::Text || wish_.format == Format::Brief)
       return fitted(events ? events->text(wish_.verbose)
                            : report::diff_to_text(diff, first, second));
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #pragma once
 
-#include "ballast/cli/plan_output.hpp"
-#include "ballast/cli/run_main.hpp"
-#include "ballast/ganeti/driver/options.hpp"
+#include "cli/plan_output.hpp"
+#include "cli/run_main.hpp"
+#include "ganeti/driver/options.hpp"
 
 #include <string>
 

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tools/hplan_operators.hpp"
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/report/words.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "fdb/cli/settings.hpp"
 #include "operators/cli/planner.hpp"
 #include "operators/cli/saved_pool.hpp"
+#include "plan/changes.hpp"
 #include "plan/diff.hpp"
+#include "report/words.hpp"
 #include "tidb/cli/settings.hpp"
 
 #include <fmt/format.h>

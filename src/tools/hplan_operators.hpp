@@ -2,8 +2,8 @@
 // hplan's share that asks the planners of operators again.
 #pragma once
 
-#include "ballast/cli/options.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "cli/options.hpp"
 #include "operators/cli/frontend.hpp"
 
 #include <cstdint>

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tools/hplan_states.hpp"
 
-#include "ballast/core/contains.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/contains.hpp"
+#include "doc/tree.hpp"
+#include "kube/objects.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "operators/cli/saved_pool.hpp"
 #include "report/verdict/verdict.hpp"

@@ -2,11 +2,11 @@
 // hplan's share that reads what an operator runs: a file, or a folder of files.
 #pragma once
 
-#include "ballast/core/result.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "core/result.hpp"
 
-#include "ballast/ganeti/model/cluster.hpp"
-#include "ballast/plan/diff.hpp"
+#include "ganeti/model/cluster.hpp"
+#include "plan/diff.hpp"
 #include <map>
 #include <set>
 #include <string>

@@ -7,14 +7,14 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/cli/maintenance.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/maintenance/reboot.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ganeti/driver/options.hpp"
+#include "core/strings.hpp"
+#include "ganeti/cli/maintenance.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/maintenance/reboot.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/placement_rules.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hroller {

@@ -5,16 +5,16 @@
 #include <algorithm>
 #include <optional>
 
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/rapi.hpp"
-#include "ballast/ganeti/backend/storage_query.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/cli/hcheck.hpp"
-#include "ballast/ganeti/driver/sources.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ganeti/driver/options.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/backend/rapi.hpp"
+#include "ganeti/backend/storage_query.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/cli/hcheck.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/driver/sources.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/loading/pipeline.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hscan {

@@ -7,13 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/cli/hspace.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/numbers.hpp"
 #include "ganeti/cli/hspace.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/score/metrics.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hspace {

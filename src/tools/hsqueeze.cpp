@@ -6,13 +6,13 @@
 #include <string>
 #include <vector>
 
-#include "ballast/ganeti/cli/maintenance.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/execute.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/maintenance/squeeze.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/cli/maintenance.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/execute.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/maintenance/squeeze.hpp"
+#include "ganeti/planning/replay.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hsqueeze {

@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/cli/run.hpp"
+#include "tidb/cli/run.hpp"
 
 int main(int argc, char** argv) { return ballast::cli::run_main(argc, argv, ballast::tidb::run); }

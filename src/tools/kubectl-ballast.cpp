@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/kubectl/run.hpp"
+#include "kubectl/run.hpp"
 
 int main(int argc, char** argv) {
   return ballast::cli::run_main(argc, argv, ballast::kubectl::run);

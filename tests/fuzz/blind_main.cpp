@@ -18,7 +18,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/random.hpp"
+#include "core/random.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
 

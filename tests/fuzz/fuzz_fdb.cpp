@@ -8,11 +8,11 @@
 #include <cstdlib>
 #include <string>
 
-#include "ballast/fdb/backend/load.hpp"
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/checks/replay.hpp"
-#include "ballast/fdb/cli/reports.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "fdb/backend/load.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/checks/replay.hpp"
+#include "fdb/cli/reports.hpp"
+#include "fdb/simulation/reconcilers.hpp"
 
 namespace {
 

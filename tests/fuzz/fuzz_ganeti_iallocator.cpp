@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <string>
 
-#include "ballast/ganeti/allocate/allocator.hpp"
-#include "ballast/ganeti/backend/iallocator.hpp"
-#include "ballast/ganeti/explain/allocation.hpp"
-#include "ballast/ganeti/model/verbose.hpp"
+#include "ganeti/allocate/allocator.hpp"
+#include "ganeti/backend/iallocator.hpp"
+#include "ganeti/explain/allocation.hpp"
+#include "ganeti/model/verbose.hpp"
 
 namespace {
 

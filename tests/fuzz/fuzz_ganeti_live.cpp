@@ -6,11 +6,11 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/ganeti/backend/luxi.hpp"
-#include "ballast/ganeti/backend/mond.hpp"
-#include "ballast/ganeti/backend/rapi.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/backend/luxi.hpp"
+#include "ganeti/backend/mond.hpp"
+#include "ganeti/backend/rapi.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/loading/pipeline.hpp"
 
 namespace {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/move.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/move.hpp"
 
 namespace {
 

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "ballast/doc/tree.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/objects.hpp"
+#include "doc/tree.hpp"
+#include "kube/object.hpp"
+#include "kube/objects.hpp"
 
 namespace {
 

@@ -3,9 +3,9 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "ballast/doc/edit.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "doc/edit.hpp"
+#include "kube/object.hpp"
+#include "kube/quantity.hpp"
 
 using namespace ballast;
 

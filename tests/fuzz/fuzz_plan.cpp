@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "ballast/plan/estimate.hpp"
-#include "ballast/plan/replay.hpp"
-#include "ballast/plan/select.hpp"
-#include "ballast/report/formats.hpp"
+#include "plan/estimate.hpp"
+#include "plan/replay.hpp"
+#include "plan/select.hpp"
+#include "report/formats.hpp"
 
 namespace {
 

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/tidb/backend/load.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
-#include "ballast/tidb/checks/replay.hpp"
+#include "tidb/backend/load.hpp"
+#include "tidb/checks/remedies.hpp"
+#include "tidb/checks/replay.hpp"
 
 namespace {
 

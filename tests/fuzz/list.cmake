@@ -4,7 +4,7 @@ ballast_fuzz(kube_edit ballast_kube)
 ballast_fuzz(plan ballast_report)
 ballast_fuzz(tidb ballast_tidb_checks)
 ballast_fuzz(ganeti_text ballast_ganeti_backend)
-ballast_fuzz(ganeti_iallocator ballast_ganeti)
+ballast_fuzz(ganeti_iallocator ballast_ganeti_cli)
 ballast_fuzz(fdb ballast_fdb_cli)
 ballast_fuzz(ganeti_live ballast_ganeti_backend)
 

@@ -7,12 +7,12 @@
 #include <cstdlib>
 #include <string>
 
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/allocate/engine.hpp"
-#include "ballast/ganeti/allocate/evacuate.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/allocate/emptying.hpp"
+#include "ganeti/allocate/engine.hpp"
+#include "ganeti/allocate/evacuate.hpp"
 #include "ganeti/allocate/pairs.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/loading/pipeline.hpp"
 #include "support/random_cluster.hpp"
 
 namespace {

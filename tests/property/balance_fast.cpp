@@ -6,9 +6,9 @@
 #include <functional>
 #include <iostream>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/loading/pipeline.hpp"
 #include "support/plain_score.hpp"
 #include "support/random_cluster.hpp"
 

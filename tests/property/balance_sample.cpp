@@ -8,14 +8,14 @@
 #include <iostream>
 #include <string>
 
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/move.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "core/random.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/score/sheet.hpp"
 
 using namespace ballast;
 using namespace ballast::ganeti;

@@ -7,14 +7,14 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/balance/move_bounds.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/balance/move_bounds.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/score/sheet.hpp"
 #include "support/random_cluster.hpp"
 
 using namespace ballast;

@@ -5,10 +5,10 @@
 #include <iostream>
 #include <string>
 
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "core/random.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/loading/pipeline.hpp"
 
 using namespace ballast;
 using namespace ballast::ganeti;

@@ -7,11 +7,11 @@
 #include <cstdlib>
 #include <string>
 
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/allocate/emptying.hpp"
 #include "ganeti/allocate/failure_check.hpp"
+#include "ganeti/backend/text.hpp"
 #include "ganeti/capacity/classes.hpp"
+#include "ganeti/loading/pipeline.hpp"
 #include "support/random_cluster.hpp"
 
 namespace {

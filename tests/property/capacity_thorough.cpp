@@ -4,10 +4,10 @@
 // no node that fails leaves more instances without a place than before.
 #include <algorithm>
 
-#include "ballast/ganeti/allocate/what_if.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/capacity/capacity.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/allocate/what_if.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/capacity/capacity.hpp"
+#include "ganeti/loading/pipeline.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 

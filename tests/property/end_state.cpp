@@ -2,14 +2,14 @@
 // The end state of the search against the model, on random clusters of all kinds: after random
 // changes, taken back or kept, its score is the model's full score of the same placements, its cost
 // is what the way there takes, and the way back leads to where it began.
-#include "ballast/ganeti/optimizer/end_state.hpp"
+#include "ganeti/optimizer/end_state.hpp"
 
 #include <cmath>
 #include <iostream>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/score/metrics.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 

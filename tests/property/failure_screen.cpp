@@ -10,10 +10,9 @@
 #include <exception>
 #include <string>
 
-#include "ballast/ganeti/allocate/what_if.hpp"
 #include "ganeti/allocate/failure_check.hpp"
 #include "ganeti/allocate/what_if.hpp"
-#include "ganeti/capacity/capacity.hpp"
+#include "ganeti/capacity/thorough.hpp"
 #include "support/ganeti_text.hpp"
 #include "support/random_cluster.hpp"
 

@@ -11,11 +11,11 @@
 #include <span>
 #include <string>
 
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/checks/queries.hpp"
-#include "ballast/render.hpp"
-#include "ballast/report/checks.hpp"
+#include "ballast/plan.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/checks/queries.hpp"
 #include "fdb/simulation/database/assessment.hpp"
+#include "report/checks.hpp"
 
 #include "support/fdb_files.hpp"
 

@@ -10,10 +10,10 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/random.hpp"
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/checks/replay.hpp"
-#include "ballast/fdb/simulation/simulate.hpp"
+#include "core/random.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/checks/replay.hpp"
+#include "fdb/simulation/simulate.hpp"
 
 #include "support/each_seed.hpp"
 #include "support/fdb_cases.hpp"

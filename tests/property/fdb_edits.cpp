@@ -8,10 +8,10 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "ballast/doc/edit.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/checks/replay.hpp"
+#include "doc/edit.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/checks/replay.hpp"
 
 #include "support/fdb_files.hpp"
 

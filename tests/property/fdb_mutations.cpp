@@ -13,8 +13,8 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/checks/replay.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/checks/replay.hpp"
 
 #include "support/fdb_cases.hpp"
 

@@ -11,13 +11,13 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/random.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/checks/replay.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
+#include "core/random.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/checks/replay.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/simulation/spread.hpp"
 
 #include "support/fdb_cases.hpp"
 

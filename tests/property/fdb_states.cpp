@@ -9,8 +9,8 @@
 #include <set>
 #include <string>
 
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/checks/replay.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/checks/replay.hpp"
 
 #include "support/fdb_files.hpp"
 

@@ -6,12 +6,12 @@
 #include <fstream>
 #include <functional>
 
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/planning/make_room.hpp"
-#include "ballast/ganeti/planning/repair.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/planning/make_room.hpp"
+#include "ganeti/planning/repair.hpp"
+#include "ganeti/planning/replay.hpp"
 #include "support/each_seed.hpp"
 #include "support/ganeti_text.hpp"
 #include "support/test_files.hpp"

@@ -5,11 +5,11 @@
 // by the step-by-step plan, and the same seed gives the same plan with one thread and with two.
 #include <iostream>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/optimizer/bound.hpp"
-#include "ballast/ganeti/optimizer/improve.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/optimizer/bound.hpp"
+#include "ganeti/optimizer/improve.hpp"
+#include "ganeti/score/metrics.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 

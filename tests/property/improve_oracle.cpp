@@ -6,12 +6,12 @@
 #include <limits>
 #include <map>
 
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/optimizer/improve.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/random.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/optimizer/improve.hpp"
+#include "ganeti/score/metrics.hpp"
 #include "support/each_seed.hpp"
 
 using namespace ballast;

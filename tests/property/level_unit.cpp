@@ -6,11 +6,11 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/optimizer/improve.hpp"
-#include "ballast/ganeti/optimizer/order.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/optimizer/improve.hpp"
+#include "ganeti/optimizer/order.hpp"
+#include "ganeti/score/metrics.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 

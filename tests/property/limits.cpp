@@ -6,13 +6,13 @@
 #include <iostream>
 #include <map>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/backend/text.hpp"
 #include "ganeti/balance/arrays.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/score/metrics.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 

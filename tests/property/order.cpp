@@ -2,10 +2,10 @@
 // Orders on tight clusters, towards ends that are drawn blindly, so that many instances need a
 // detour or stay: each step holds, no instance is ever where it was before, and who is not at its
 // end is counted.
-#include "ballast/ganeti/optimizer/order.hpp"
+#include "ganeti/optimizer/order.hpp"
 
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/planning/replay.hpp"
 #include "support/each_seed.hpp"
 #include "support/ganeti_text.hpp"
 #include "support/tight_cluster.hpp"

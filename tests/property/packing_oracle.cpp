@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/random.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
+#include "core/random.hpp"
+#include "fdb/simulation/spread.hpp"
 
 namespace {
 

@@ -2,7 +2,7 @@
 // property_plan_forms [SEEDS] [FIRST_SEED]: text, Markdown, HTML, shell and JSON of one plan say
 // the same. Each fact of a random plan gets a mark of its own, and every mark must be found in
 // every form. The script of a roll plans its steps while it runs, so it must list none of them.
-#include "ballast/report/formats.hpp"
+#include "report/formats.hpp"
 
 #include "support/plan_generator.hpp"
 

@@ -2,7 +2,7 @@
 // property_plan_json [SEEDS] [FIRST_SEED]: plan -> JSON -> plan is the identity, for random plans.
 // property_plan_json --print SEED STEPS: such a plan, for the check against the schema and for
 // measurements.
-#include "ballast/report/formats.hpp"
+#include "report/formats.hpp"
 
 #include "support/plan_generator.hpp"
 

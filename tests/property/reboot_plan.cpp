@@ -11,8 +11,8 @@
 #include <map>
 #include <set>
 
-#include "ballast/ganeti/maintenance/reboot.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
+#include "ganeti/maintenance/reboot.hpp"
+#include "ganeti/planning/replay.hpp"
 #include "support/ganeti_text.hpp"
 #include "support/random_cluster.hpp"
 

@@ -6,13 +6,13 @@
 #include <map>
 #include <set>
 
-#include "ballast/ganeti/allocate/allocator.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/maintenance/squeeze.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/optimizer/improve.hpp"
-#include "ballast/ganeti/planning/repair.hpp"
+#include "ganeti/allocate/allocator.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/maintenance/squeeze.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/optimizer/improve.hpp"
+#include "ganeti/planning/repair.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 #include "support/random_rules.hpp"

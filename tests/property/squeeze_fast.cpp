@@ -7,12 +7,12 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/maintenance/squeeze.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
+#include "core/random.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/maintenance/squeeze.hpp"
+#include "ganeti/model/lookup.hpp"
 #include "support/random_cluster.hpp"
 
 using namespace ballast;

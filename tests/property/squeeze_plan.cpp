@@ -8,9 +8,9 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/maintenance/squeeze.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
+#include "core/random.hpp"
+#include "ganeti/maintenance/squeeze.hpp"
+#include "ganeti/planning/replay.hpp"
 #include "support/ganeti_text.hpp"
 
 namespace {

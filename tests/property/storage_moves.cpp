@@ -9,8 +9,8 @@
 #include <map>
 #include <string>
 
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/model/move.hpp"
+#include "core/random.hpp"
+#include "ganeti/model/move.hpp"
 #include "support/ganeti_text.hpp"
 
 namespace {

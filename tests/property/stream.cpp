@@ -4,13 +4,13 @@
 // administrators.
 #include <set>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/repair.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/repair.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 #include "support/random_rules.hpp"

@@ -9,13 +9,13 @@
 #include <map>
 #include <set>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/explain/allocation.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/maintenance/reboot.hpp"
-#include "ballast/ganeti/maintenance/squeeze.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/explain/allocation.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/maintenance/reboot.hpp"
+#include "ganeti/maintenance/squeeze.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/planning/replay.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
 #include "support/random_rules.hpp"

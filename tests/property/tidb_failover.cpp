@@ -3,12 +3,12 @@
 // status: every plan holds on replay and is the same twice, no set gets more failover pods than its
 // limit, no peer is marked that is not wished or not failed, and nothing is marked where failover
 // is off.
-#include "ballast/plan/replay.hpp"
-#include "ballast/tidb/checks/replay.hpp"
-#include "ballast/tidb/cli/run.hpp"
+#include "plan/replay.hpp"
 #include "support/seeds.hpp"
 #include "support/tidb_cluster.hpp"
 #include "support/tidb_pairs.hpp"
+#include "tidb/checks/replay.hpp"
+#include "tidb/cli/run.hpp"
 
 #include <map>
 #include <string>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Random pairs of groups of operator v2: every plan holds on replay, is well-formed and the same
 // twice, and there is nothing to do for the wished side against itself.
-#include "ballast/plan/replay.hpp"
-#include "ballast/tidb/cli/run.hpp"
+#include "plan/replay.hpp"
 #include "support/seeds.hpp"
 #include "support/tidb_cluster.hpp"
 #include "support/tidb_pairs.hpp"
+#include "tidb/cli/run.hpp"
 
-#include "ballast/tidb/checks/replay.hpp"
+#include "tidb/checks/replay.hpp"
 
 #include <string>
 

@@ -2,13 +2,13 @@
 // Random pairs of clusters: every plan holds on replay, is the same twice, and leaves nothing to do
 // for the wished side against itself; values survive the list form; the last stage means the wished
 // file. A failure prints its seed and a smaller pair.
-#include "ballast/plan/replay.hpp"
-#include "ballast/tidb/backend/writers.hpp"
-#include "ballast/tidb/checks/replay.hpp"
-#include "ballast/tidb/cli/run.hpp"
+#include "plan/replay.hpp"
 #include "support/seeds.hpp"
 #include "support/tidb_cluster.hpp"
 #include "support/tidb_pairs.hpp"
+#include "tidb/backend/writers.hpp"
+#include "tidb/checks/replay.hpp"
+#include "tidb/cli/run.hpp"
 
 #include <string>
 #include <vector>

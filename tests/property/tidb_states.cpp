@@ -6,11 +6,11 @@
 // shows that PD is not done with it. And a failover ends in the middle: its pods go, which the
 // first plan could not know. In the middle of a phase of groups one group is ahead of the others,
 // and what they do next may fall together. A failure prints its seed and a smaller pair.
-#include "ballast/tidb/checks/replay.hpp"
-#include "ballast/tidb/cli/run.hpp"
 #include "support/seeds.hpp"
 #include "support/tidb_cluster.hpp"
 #include "support/tidb_pairs.hpp"
+#include "tidb/checks/replay.hpp"
+#include "tidb/cli/run.hpp"
 
 #include <set>
 #include <string>

@@ -9,9 +9,9 @@
 #include <cstdlib>
 #include <string>
 
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/allocate/what_if.hpp"
+#include "core/random.hpp"
+#include "ganeti/allocate/emptying.hpp"
+#include "ganeti/allocate/what_if.hpp"
 #include "support/ganeti_text.hpp"
 #include "support/random_cluster.hpp"
 

@@ -12,7 +12,7 @@ import unittest
 import yaml
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-VERSION = re.search(r'kVersion = "(.*)"', (ROOT / "include/ballast/core/version.hpp").read_text())[1]
+VERSION = re.search(r'kVersion = "(.*)"', (ROOT / "src/core/version.hpp").read_text())[1]
 URL = "https://example.org/a#b"
 
 

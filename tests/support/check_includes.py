@@ -43,8 +43,8 @@ SEARCHES = {f"ganeti/{name}" for name in ("balance", "allocate", "capacity", "pl
 
 # An engine reads no file, clock or variable.
 ENGINES = {f"{system}/{name}" for system in ("operators", "fdb", "tidb") for name in ("engine", "state")}
-OUTSIDE_WORLD = NO_STREAMS | {"filesystem", "chrono", "ctime", "cstdlib", "unistd.h", "sys/stat.h", "ballast/core/file.hpp", "core/file.hpp",
-                              "ballast/core/input.hpp", "operators/input/files.hpp"}
+OUTSIDE_WORLD = NO_STREAMS | {"filesystem", "chrono", "ctime", "cstdlib", "unistd.h", "sys/stat.h", "core/file.hpp", "core/input.hpp",
+                              "operators/input/files.hpp"}
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 
@@ -66,7 +66,7 @@ def problems_of(path, folder):
             is_public = target.startswith("ballast/")
             used = folder_of(target.removeprefix("ballast/"))
             if ".." in target or not (ROOT / ("include" if is_public else "src") / target).is_file():
-                yield f"{where}: {target} is no path from include or src; forwarders and relative paths are not for our own code"
+                yield f"{where}: {target} is no path from include or src; relative paths are not for our own code"
             elif not is_public and path.is_relative_to(ROOT / "include"):
                 yield f"{where}: an installed header may not include {target}"
             elif folder in ALLOWED and used not in (folder, ".") and used not in ALLOWED[folder]:

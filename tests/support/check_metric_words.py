@@ -8,7 +8,7 @@ import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-TABLE = ROOT / "include/ballast/plan/ganeti_metrics.hpp"
+TABLE = ROOT / "src/plan/ganeti_metrics.hpp"
 
 
 def plain(lines):

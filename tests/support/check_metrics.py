@@ -9,9 +9,9 @@ import re
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-TABLE = ROOT / "include/ballast/plan/ganeti_metrics.hpp"
+TABLE = ROOT / "src/plan/ganeti_metrics.hpp"
 PAGE = ROOT / "man/ballast-score.7"
-PLACES = ("include/ballast/ganeti", "include/ballast/report", "include/ballast/cli", "src/ganeti", "src/report", "src/cli", "src/tools")
+PLACES = ("src/ganeti", "src/report", "src/cli", "src/tools")
 
 ROW = re.compile(r'\.id = MetricId::(\w+),\s*\.name = "(\w+)",\s*\.weight = ([\d.]+),')
 UNIT_NAME = re.compile(r'\.unit_name = "(\w+)"')

@@ -60,11 +60,8 @@ def main():
     product = texts(*PRODUCT)
     # src/tools/ganeti_tools.hpp declares what a generated table calls.
     headers = {path: text for path, text in product.items() if path.endswith(".hpp") and not path.startswith("src/tools/")}
-    # A released declaration must stay, whether or not the product still uses it.
-    released = {word for file in ROOT.glob("tests/compat/releases/*/*.inc") for word in WORD.findall(file.read_text())}
     problems = [f"{path}: {name}" + (": only tests use it" if tested else ": nothing uses it")
-                for path, name, tested in unused_in(headers, product, texts("tests")) if not (tested and name in ONLY_TESTS)
-                and not (path.startswith("include/") and name in released)]
+                for path, name, tested in unused_in(headers, product, texts("tests")) if not (tested and name in ONLY_TESTS)]
     print("\n".join(problems) or f"{len(headers)} headers, everything in them is used")
     return 1 if problems or len(headers) < 100 else 0
 

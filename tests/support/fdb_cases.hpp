@@ -10,9 +10,9 @@
 #include <string>
 #include <utility>
 
-#include "ballast/core/random.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/names.hpp"
+#include "core/random.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/model/names.hpp"
 
 namespace ballast::fdb_cases {
 

@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/random.hpp"
-#include "ballast/fdb/backend/load.hpp"
-#include "ballast/fdb/cli/run.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "core/random.hpp"
+#include "fdb/backend/load.hpp"
+#include "fdb/cli/run.hpp"
+#include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb_files {
 

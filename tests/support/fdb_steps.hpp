@@ -6,8 +6,8 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/trace_step.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/simulation/trace_step.hpp"
 
 namespace ballast::fdb::test {
 

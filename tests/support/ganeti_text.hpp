@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/loading/pipeline.hpp"
 
 namespace ballast::test {
 

@@ -25,9 +25,9 @@ from concurrent.futures import ThreadPoolExecutor
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GOLDEN = ROOT / "tests" / "golden"
 RESULTS = {"cmd", "stdout", "stderr", "exit", "statuses", "want"}
-TOOLS = "hail hbal hcheck hfdb hinfo hplan hroller hscan hspace hsqueeze htidb statefulset-plan".split()
+TOOLS = "hail hbal hcheck hfdb hinfo hplan hroller hscan hspace hsqueeze htidb".split()
 TIMEOUT = 600  # builds with sanitizers, on busy machines
-VERSION = re.search(rb'kVersion = "(.+)"', (ROOT / "include/ballast/core/version.hpp").read_bytes())[1]
+VERSION = re.search(rb'kVersion = "(.+)"', (ROOT / "src/core/version.hpp").read_bytes())[1]
 VERSION_FIELD = re.compile(rb'("tool_version": "|\(Ballast\) version |\b(?:Ballast|%b) )(\d+\.\d+\.\d+)' % "|".join(TOOLS).encode())
 CHECKSUM_FIELD = re.compile(rb'("seal": ")[0-9a-f]{64}')
 

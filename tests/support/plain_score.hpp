@@ -5,7 +5,7 @@
 #include <cmath>
 #include <set>
 
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::test {
 

@@ -2,8 +2,8 @@
 // Random plans, valid in shape, that use every field: for properties and for large plans.
 #pragma once
 
-#include "ballast/core/random.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "core/random.hpp"
 
 #include <string>
 #include <vector>

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/random.hpp"
+#include "core/random.hpp"
 
 namespace ballast::test {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "core/random.hpp"
+#include "ganeti/model/placement_rules.hpp"
 
 namespace ballast::test {
 

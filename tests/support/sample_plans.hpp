@@ -2,7 +2,7 @@
 // Believable plans by hand, for the renderers.
 #pragma once
 
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
 
 #include <string>
 

@@ -2,9 +2,9 @@
 // Plans from texts, for tests that read like a story.
 #pragma once
 
-#include "ballast/plan/plan.hpp"
-#include "ballast/tidb/backend/load.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
+#include "ballast/plan.hpp"
+#include "tidb/backend/load.hpp"
+#include "tidb/checks/remedies.hpp"
 
 #include <fmt/format.h>
 

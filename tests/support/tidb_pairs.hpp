@@ -3,8 +3,8 @@
 // and the same for the groups of operator v2.
 #pragma once
 
-#include "ballast/core/random.hpp"
-#include "ballast/tidb/backend/load.hpp"
+#include "core/random.hpp"
+#include "tidb/backend/load.hpp"
 
 #include <fmt/format.h>
 

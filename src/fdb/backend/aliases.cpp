@@ -7,19 +7,18 @@
 #include <cstdint>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/manifest.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/sha256.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "doc/edit.hpp"
+#include "doc/manifest.hpp"
+#include "doc/tree.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/releases.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::fdb {
 

@@ -7,14 +7,13 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/cluster.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/model/server_config.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/cluster.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/server_config.hpp"
 #include "fdb/model/startup.hpp"
 
 namespace ballast::fdb {

@@ -10,15 +10,14 @@
 #include <cassert>
 #include <functional>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/spec.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/spec.hpp"
 #include "operators/input/schema.hpp"
 
 namespace ballast::fdb {

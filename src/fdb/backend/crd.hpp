@@ -2,11 +2,11 @@
 // What the CRD adds to a spec, and what the CRD or the operator rejects.
 #pragma once
 
-#include "ballast/doc/tree.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/cluster.hpp"
-#include "ballast/operators/input/schema.hpp"
+#include "doc/tree.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/model/cluster.hpp"
 #include "operators/input/crds.hpp"
+#include "operators/input/schema.hpp"
 
 namespace ballast::fdb {
 

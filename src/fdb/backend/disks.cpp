@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "ballast/core/collect.hpp"
+#include "core/collect.hpp"
 
 namespace ballast::fdb {
 namespace {

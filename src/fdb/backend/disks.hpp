@@ -16,7 +16,7 @@
 
 #include <vector>
 
-#include "ballast/fdb/model/cluster.hpp"
+#include "fdb/model/cluster.hpp"
 
 namespace ballast::fdb {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/backend/load.hpp"
+#include "fdb/backend/load.hpp"
 
 #include <fmt/format.h>
 
@@ -7,22 +7,20 @@
 #include <array>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/model/server_config.hpp"
-#include "ballast/fdb/model/spec.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/objects.hpp"
-#include "ballast/operators/input/schema.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "doc/edit.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/releases.hpp"
+#include "fdb/model/server_config.hpp"
 #include "fdb/model/spec.hpp"
+#include "kube/object.hpp"
+#include "kube/objects.hpp"
 #include "operators/input/evidence.hpp"
 #include "operators/input/files.hpp"
 #include "operators/input/schema.hpp"

@@ -9,11 +9,10 @@
 #include <tuple>
 #include <utility>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
+#include "core/strings.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -5,12 +5,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/kube/objects.hpp"
 #include "core/notations.hpp"
 #include "fdb/backend/readers.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/releases.hpp"
+#include "kube/objects.hpp"
 #include "operators/input/operator_scope.hpp"
 
 namespace ballast::fdb {

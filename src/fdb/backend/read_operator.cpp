@@ -7,15 +7,15 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/backend/load.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "doc/access.hpp"
+#include "fdb/backend/load.hpp"
 #include "fdb/backend/readers.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/releases.hpp"
+#include "kube/objects.hpp"
 #include "operators/input/object_health.hpp"
 #include "operators/input/operator_scope.hpp"
 

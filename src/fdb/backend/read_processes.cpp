@@ -5,14 +5,13 @@
 #include <array>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/contains.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/releases.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -10,16 +10,15 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
+#include "doc/access.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/releases.hpp"
+#include "kube/objects.hpp"
 
 namespace ballast::fdb {
 

@@ -7,12 +7,11 @@
 #include <set>
 #include <utility>
 
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/kube/object.hpp"
+#include "doc/access.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::fdb {
 namespace {

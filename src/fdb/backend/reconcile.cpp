@@ -8,16 +8,15 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/error.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/backend/load.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/result.hpp"
+#include "doc/access.hpp"
+#include "fdb/backend/load.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/names.hpp"
 #include "fdb/model/spec.hpp"
+#include "kube/objects.hpp"
 
 namespace ballast::fdb {
 namespace {

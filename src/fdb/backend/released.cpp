@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Released functions that no program calls.
-#include "ballast/core/collect.hpp"
+#include "core/collect.hpp"
 #include "fdb/backend/readers.hpp"
 #include "operators/input/files.hpp"
 

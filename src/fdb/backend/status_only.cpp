@@ -9,11 +9,10 @@
 #include <map>
 #include <tuple>
 
-#include "ballast/core/find.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/names.hpp"
+#include "core/find.hpp"
 #include "fdb/backend/disks.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/model/names.hpp"
 #include "operators/input/sources.hpp"
 
 namespace ballast::fdb {

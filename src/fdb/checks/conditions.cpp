@@ -7,17 +7,17 @@
 #include <array>
 #include <functional>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/exclude.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "ballast/fdb/simulation/space.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/checks/status_messages.hpp"
+#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/logs.hpp"
+#include "fdb/simulation/exclude.hpp"
 #include "fdb/simulation/operator/flags.hpp"
+#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
 namespace {

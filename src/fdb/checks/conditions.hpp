@@ -2,8 +2,8 @@
 // The conditions of a FoundationDB cluster, for the judge.
 #pragma once
 
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/checks/queries.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/checks/queries.hpp"
 #include "operators/judge/judge.hpp"
 
 namespace ballast::fdb {

@@ -6,17 +6,17 @@
 #include <algorithm>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/checks/warnings.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/exclude.hpp"
-#include "ballast/fdb/simulation/space.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/checks/warnings.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
 #include "fdb/simulation/database/logs.hpp"
 #include "fdb/simulation/database/space.hpp"
+#include "fdb/simulation/exclude.hpp"
+#include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
 

@@ -7,20 +7,21 @@
 #include <array>
 #include <cctype>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/model/cluster.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/spec.hpp"
-#include "ballast/plan/changes.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
+#include "core/sha256.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
+#include "fdb/model/cluster.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/labels.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/model/startup.hpp"
 #include "fdb/simulation/operator/pod_settings.hpp"
+#include "plan/changes.hpp"
 
 namespace ballast::fdb {
 namespace {

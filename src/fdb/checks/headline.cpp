@@ -6,15 +6,13 @@
 #include <numeric>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/spec.hpp"
-#include "ballast/plan/changes.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "fdb/checks/planner.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/model/spec.hpp"
 #include "operators/rules/diff.hpp"
 #include "plan/changes.hpp"

@@ -6,9 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "ballast/fdb/checks/warnings.hpp"
-#include "ballast/fdb/model/spec.hpp"
 #include "fdb/checks/warnings.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/model/startup.hpp"
 #include "fdb/simulation/operator/faults.hpp"

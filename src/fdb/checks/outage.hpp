@@ -7,9 +7,9 @@
 #include <set>
 #include <string>
 
-#include "ballast/fdb/simulation/simulate.hpp"
 #include "fdb/checks/resilience.hpp"
 #include "fdb/simulation/database/replication.hpp"
+#include "fdb/simulation/simulate.hpp"
 #include "operators/judge/pool.hpp"
 
 namespace ballast::fdb {

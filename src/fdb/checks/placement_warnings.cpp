@@ -8,14 +8,14 @@
 #include <set>
 #include <unordered_map>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/checks/margins.hpp"
-#include "ballast/fdb/checks/warnings.hpp"
-#include "ballast/fdb/model/spec.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "fdb/checks/margins.hpp"
+#include "fdb/checks/warnings.hpp"
+#include "fdb/model/spec.hpp"
+#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/replication.hpp"
+#include "fdb/simulation/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -11,12 +11,12 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/model/spec.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/operators/plan/kube_gates.hpp"
-#include "ballast/plan/gate.hpp"
+#include "core/strings.hpp"
 #include "fdb/checks/planner.hpp"
+#include "fdb/model/spec.hpp"
+#include "kube/object.hpp"
+#include "operators/plan/kube_gates.hpp"
+#include "plan/gate.hpp"
 #include "plan/query.hpp"
 
 namespace ballast::fdb {

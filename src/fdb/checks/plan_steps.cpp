@@ -7,16 +7,16 @@
 #include <array>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/fdb/checks/remedies.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/terminal_text.hpp"
 #include "fdb/checks/planner.hpp"
+#include "fdb/checks/remedies.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
 #include "fdb/simulation/database/distributor.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::fdb {
 

@@ -4,10 +4,11 @@
 
 #include <array>
 
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
+#include "doc/access.hpp"
 #include "fdb/checks/warnings.hpp"
+#include "fdb/model/labels.hpp"
 #include "fdb/model/spec.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::fdb {
 namespace pod_building {

@@ -2,18 +2,18 @@
 // A FoundationDB cluster as the judge of an outage sees it.
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/fdb/checks/queries.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
+#include "core/find.hpp"
+#include "core/terminal_text.hpp"
 #include "fdb/checks/conditions.hpp"
 #include "fdb/checks/outage.hpp"
+#include "fdb/checks/queries.hpp"
 #include "fdb/checks/survival.hpp"
+#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 #include "fdb/simulation/database/logs.hpp"
 #include "fdb/simulation/database/space.hpp"
 #include "fdb/simulation/pod_scheduling.hpp"
+#include "fdb/simulation/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The questions besides an edit: `analyze`, `drain` and `fix-addresses`.
-#include "ballast/fdb/checks/queries.hpp"
+#include "fdb/checks/queries.hpp"
 
 #include <fmt/format.h>
 
@@ -10,21 +10,21 @@
 #include <set>
 #include <tuple>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/fdb/checks/drain.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/exclude.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "ballast/fdb/simulation/space.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
-#include "ballast/plan/gate.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "fdb/checks/conditions.hpp"
+#include "fdb/checks/drain.hpp"
 #include "fdb/checks/states.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/simulation/coordinators.hpp"
+#include "fdb/simulation/exclude.hpp"
+#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/spread.hpp"
+#include "plan/gate.hpp"
 
 namespace ballast::fdb {
 namespace {

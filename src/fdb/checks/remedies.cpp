@@ -10,11 +10,11 @@
 #include <string>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/model/counts.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "fdb/model/counts.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 #include "report/verdict/verdict.hpp"
 

@@ -9,16 +9,16 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/fdb/checks/remedies.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/contains.hpp"
+#include "core/terminal_text.hpp"
+#include "fdb/checks/remedies.hpp"
 #include "fdb/checks/resilience.hpp"
+#include "fdb/model/counts.hpp"
 #include "fdb/simulation/operator/upgrade.hpp"
+#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/spread.hpp"
 #include "kube/new_nodes.hpp"
+#include "kube/quantity.hpp"
 #include "kube/volume_binder.hpp"
 
 namespace ballast::fdb {

@@ -7,9 +7,9 @@
 #include <optional>
 #include <set>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/exclude.hpp"
+#include "core/strings.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/simulation/exclude.hpp"
 #include "fdb/simulation/operator/flags.hpp"
 
 #include "fdb/checks/replay.hpp"

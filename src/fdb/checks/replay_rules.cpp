@@ -8,13 +8,13 @@
 #include <set>
 #include <utility>
 
-#include "ballast/fdb/checks/margins.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/simulation/world.hpp"
+#include "fdb/checks/margins.hpp"
 #include "fdb/checks/replay.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/simulation/database/distributor.hpp"
 #include "fdb/simulation/operator/flags.hpp"
+#include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
 

@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
+#include "core/find.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 #include "fdb/simulation/database/space.hpp"
+#include "fdb/simulation/spread.hpp"
 #include "kube/new_nodes.hpp"
 #include "report/verdict/verdict.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "ballast/fdb/simulation/world.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "fdb/simulation/world.hpp"
 #include "operators/judge/resilience.hpp"
 
 namespace ballast::fdb {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <tuple>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "fdb/checks/warnings.hpp"
 #include "fdb/model/startup.hpp"
 

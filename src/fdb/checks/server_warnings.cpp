@@ -8,19 +8,18 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/checks/warnings.hpp"
-#include "ballast/fdb/model/cluster.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "fdb/checks/warnings.hpp"
+#include "fdb/model/cluster.hpp"
+#include "fdb/model/counts.hpp"
 #include "fdb/model/startup.hpp"
 #include "fdb/simulation/database/distributor.hpp"
 #include "fdb/simulation/operator/pods.hpp"
 #include "fdb/simulation/operator/upgrade.hpp"
+#include "fdb/simulation/reconcilers.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::fdb {
 

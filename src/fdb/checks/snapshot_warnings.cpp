@@ -5,10 +5,10 @@
 
 #include <cstdlib>
 
-#include "ballast/fdb/checks/warnings.hpp"
-#include "ballast/kube/object.hpp"
 #include "fdb/checks/states.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/checks/warnings.hpp"
+#include "fdb/model/releases.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::fdb {
 namespace {

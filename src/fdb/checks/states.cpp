@@ -10,8 +10,8 @@
 #include <cmath>
 #include <map>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
+#include "core/strings.hpp"
+#include "fdb/simulation/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

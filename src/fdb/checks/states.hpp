@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
-#include "ballast/fdb/checks/margins.hpp"
-#include "ballast/fdb/checks/warnings.hpp"
+#include "fdb/checks/margins.hpp"
+#include "fdb/checks/warnings.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 
 namespace ballast::fdb {

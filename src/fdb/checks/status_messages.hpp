@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "ballast/fdb/model/cluster.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "fdb/model/cluster.hpp"
 
 namespace ballast::fdb {
 

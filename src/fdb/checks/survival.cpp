@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "fdb/checks/survival.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
 #include "doc/manifest.hpp"
 #include "fdb/checks/resilience.hpp"
 #include "kube/new_nodes.hpp"

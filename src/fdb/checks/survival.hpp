@@ -3,7 +3,7 @@
 // share their pods and are useless alone, so they are one component.
 #pragma once
 
-#include "ballast/fdb/simulation/simulate.hpp"
+#include "fdb/simulation/simulate.hpp"
 #include "operators/judge/survival.hpp"
 #include <string>
 #include <vector>

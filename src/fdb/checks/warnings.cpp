@@ -8,14 +8,13 @@
 #include <algorithm>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/fdb/checks/warnings.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/simulate.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/states.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/releases.hpp"
+#include "fdb/simulation/simulate.hpp"
 #include "report/verdict/system_table.hpp"
 
 namespace ballast::fdb {

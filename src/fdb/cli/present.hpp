@@ -2,11 +2,11 @@
 // The subcommands of hfdb that have an output of their own.
 #pragma once
 
-#include "ballast/fdb/checks/queries.hpp"
-#include "ballast/fdb/cli/settings.hpp"
-#include "ballast/report/document.hpp"
+#include "fdb/checks/queries.hpp"
+#include "fdb/cli/settings.hpp"
 #include "fdb/engine/questions.hpp"
 #include "operators/cli/output.hpp"
+#include "report/document.hpp"
 #include <string>
 
 namespace ballast::fdb {

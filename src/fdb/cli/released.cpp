@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Released functions that no program calls.
-#include "ballast/core/collect.hpp"
 #include "ballast/fdb.hpp"
-#include "ballast/fdb/cli/reports.hpp"
-#include "ballast/fdb/cli/run.hpp"
+#include "core/collect.hpp"
 #include "fdb/cli/present.hpp"
+#include "fdb/cli/reports.hpp"
+#include "fdb/cli/run.hpp"
 #include "fdb/cli/settings.hpp"
 #include "fdb/state/documents.hpp"
 #include "report/verdict/consequences.hpp"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The output of `fix-addresses` and `groups`.
-#include "ballast/fdb/cli/reports.hpp"
+#include "fdb/cli/reports.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -8,16 +8,16 @@
 #include <algorithm>
 #include <span>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/report/words.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
 #include "fdb/cli/present.hpp"
+#include "kube/object.hpp"
 #include "operators/input/sources.hpp"
+#include "report/words.hpp"
 
 namespace ballast::fdb {
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The program hfdb, which asks fdb/engine.
-#include "ballast/fdb/cli/run.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
+#include "fdb/cli/run.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "fdb/cli/present.hpp"
 #include "fdb/cli/settings.hpp"
 

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/cli/settings.hpp"
+#include "fdb/cli/settings.hpp"
 
 #include <fmt/format.h>
 
 #include <array>
 
-#include "ballast/cli/option_table.hpp"
-#include "ballast/core/collect.hpp"
-#include "fdb/cli/settings.hpp"
-#include "fdb/model/spec.hpp"
+#include "cli/option_table.hpp"
+#include "core/collect.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/simulation/operator/flags.hpp"
 #include "operators/cli/settings.hpp"
 

@@ -8,14 +8,14 @@
 #include <initializer_list>
 #include <set>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/fdb/cli/reports.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
 #include "fdb/cli/present.hpp"
+#include "fdb/cli/reports.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::fdb {
 namespace {

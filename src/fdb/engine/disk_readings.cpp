@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
 #include "fdb/engine/questions.hpp"
 #include "operators/engine/progress.hpp"
 #include "report/verdict/checks.hpp"

@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Permanent and temporary drains, and the database as a member of a pool.
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/plan/gate.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
 #include "fdb/checks/outage.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/engine/questions.hpp"
 #include "fdb/model/spec.hpp"
 #include "operators/judge/outage.hpp"
+#include "plan/gate.hpp"
+#include "report/summary.hpp"
+#include "report/words.hpp"
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <set>

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The plans of an edit, of its undo, and of a spread over logical fault domains.
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/fdb/checks/replay.hpp"
-#include "ballast/fdb/simulation/simulate.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/terminal_text.hpp"
+#include "fdb/checks/replay.hpp"
 #include "fdb/checks/survival.hpp"
 #include "fdb/engine/questions.hpp"
+#include "fdb/simulation/simulate.hpp"
 #include "fdb/state/next_state.hpp"
 #include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/words.hpp"
 #include <fmt/format.h>
 
 namespace ballast::fdb {

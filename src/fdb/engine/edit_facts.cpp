@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The objects of an edit, and the order in which its fields can change.
-#include "ballast/core/collect.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/edit.hpp"
+#include "core/collect.hpp"
+#include "doc/access.hpp"
+#include "doc/edit.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/engine/questions.hpp"

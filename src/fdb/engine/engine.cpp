@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "fdb/engine/engine.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/engine/questions.hpp"
 #include "plan/new_groups.hpp"

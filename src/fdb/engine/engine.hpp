@@ -2,10 +2,10 @@
 // The planner of FoundationDB. operators/engine/engine.hpp explains the design.
 #pragma once
 
-#include "ballast/fdb/backend/load.hpp"
-#include "ballast/fdb/checks/drain.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
-#include "ballast/fdb/simulation/trace_step.hpp"
+#include "fdb/backend/load.hpp"
+#include "fdb/checks/drain.hpp"
+#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/trace_step.hpp"
 #include "operators/engine/engine.hpp"
 #include <string>
 #include <vector>

@@ -2,8 +2,7 @@
 // The edits that `hfdb plan --goal` tries. operators/engine/goal.hpp explains the search.
 #include "operators/engine/goal.hpp"
 
-#include "ballast/core/find.hpp"
-#include "ballast/fdb/model/counts.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
 #include "doc/manifest.hpp"
 #include "fdb/backend/readers.hpp"
@@ -11,6 +10,7 @@
 #include "fdb/checks/resilience.hpp"
 #include "fdb/checks/survival.hpp"
 #include "fdb/engine/questions.hpp"
+#include "fdb/model/counts.hpp"
 #include "report/verdict/verdict.hpp"
 
 namespace ballast::fdb {

@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The health report of `status` and `analyze`.
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/fdb/checks/queries.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/report/words.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
 #include "fdb/checks/conditions.hpp"
+#include "fdb/checks/queries.hpp"
 #include "fdb/checks/resilience.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/checks/status_messages.hpp"
 #include "fdb/engine/questions.hpp"
 #include "fdb/simulation/database/replication.hpp"
+#include "fdb/simulation/reconcilers.hpp"
+#include "kube/object.hpp"
 #include "operators/engine/progress.hpp"
 #include "operators/input/object_health.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The fixes of the remedy table, and the stages that the operator's manual describes, as proposals
 // for the engine; see operators/engine/proposal.hpp.
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/model/counts.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "doc/manifest.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/checks/remedies.hpp"
 #include "fdb/engine/questions.hpp"
+#include "fdb/model/counts.hpp"
 #include <fmt/format.h>
 #include <set>
 

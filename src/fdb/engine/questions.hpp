@@ -2,7 +2,7 @@
 // The answer to each kind of question, for a cluster that has been loaded.
 #pragma once
 
-#include "ballast/fdb/checks/planner.hpp"
+#include "fdb/checks/planner.hpp"
 #include "fdb/engine/engine.hpp"
 #include <string>
 #include <vector>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The snapshot: process groups, their pods, and the status of the database.
-#include "ballast/fdb/model/cluster.hpp"
+#include "fdb/model/cluster.hpp"
 
 #include <algorithm>
 
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/model/server_config.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/server_config.hpp"
 
 namespace ballast::fdb {
 namespace {

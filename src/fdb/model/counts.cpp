@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What follows from a spec: process counts and the database's configuration.
-#include "ballast/fdb/model/counts.hpp"
+#include "fdb/model/counts.hpp"
 
 #include <algorithm>
 #include <array>
 #include <map>
 #include <string>
 
-#include "ballast/core/find.hpp"
+#include "core/find.hpp"
 #include "fdb/model/spec.hpp"
 
 namespace ballast::fdb {

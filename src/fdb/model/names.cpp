@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The names, addresses and versions of FoundationDB and its operator.
-#include "ballast/fdb/model/names.hpp"
+#include "fdb/model/names.hpp"
 
 #include <fmt/format.h>
 
@@ -9,15 +9,15 @@
 #include <cstddef>
 #include <string>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/model/condition.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/process_class.hpp"
-#include "ballast/fdb/model/version.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "fdb/model/condition.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/process_class.hpp"
+#include "fdb/model/version.hpp"
 
 namespace ballast::fdb {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The configuration files of the servers.
-#include "ballast/fdb/model/server_config.hpp"
+#include "fdb/model/server_config.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,10 +9,10 @@
 #include <set>
 #include <string_view>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
+#include "core/contains.hpp"
+#include "core/sha256.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
 #include "fdb/model/spec.hpp"
 
 namespace ballast::fdb {

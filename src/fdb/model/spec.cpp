@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The spec of a FoundationDBCluster.
-#include "fdb/model/spec.hpp"
+#include "fdb/model/releases.hpp"
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/server_config.hpp"
-#include "ballast/fdb/model/spec.hpp"
+#include "core/find.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/server_config.hpp"
+#include "fdb/model/spec.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -7,7 +7,7 @@
 #include <array>
 #include <cctype>
 
-#include "ballast/core/contains.hpp"
+#include "core/contains.hpp"
 #include "core/notations.hpp"
 
 namespace ballast::fdb {

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/fdb/model/cluster.hpp"
+#include "fdb/model/cluster.hpp"
 
 namespace ballast::fdb {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/simulation/pod_scheduling.hpp"
+#include "fdb/simulation/pod_scheduling.hpp"
 #include "fdb/simulation/database/replication.hpp"
 
 #include <fmt/format.h>
@@ -9,13 +9,12 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
-#include "ballast/fdb/simulation/world.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "fdb/model/startup.hpp"
 #include "fdb/simulation/operator/pods.hpp"
-#include "fdb/simulation/pod_scheduling.hpp"
+#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/world.hpp"
 #include "operators/plan/volume_gaps.hpp"
 
 namespace ballast::fdb {

@@ -7,16 +7,16 @@
 #include <optional>
 #include <utility>
 
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/exclude.hpp"
-#include "ballast/fdb/simulation/space.hpp"
-#include "ballast/fdb/simulation/world.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/model/startup.hpp"
+#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/assessment.hpp"
+#include "fdb/simulation/exclude.hpp"
 #include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The loop over the reconciles of one or several operators.
-#include "ballast/fdb/simulation/simulate.hpp"
+#include "fdb/simulation/simulate.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,16 +12,16 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 #include "fdb/simulation/operator/faults.hpp"
 #include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/reconcilers.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/simulation/trace_step.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "fdb/simulation/trace_step.hpp"
+#include "core/terminal_text.hpp"
 
 #include <array>
 #include <cstddef>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The simulated cluster, its journal and the operator's preconditions.
-#include "ballast/fdb/simulation/world.hpp"
+#include "fdb/simulation/world.hpp"
 
 #include <fmt/format.h>
 
@@ -10,15 +10,15 @@
 #include <map>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "ballast/fdb/simulation/space.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
+#include "core/contains.hpp"
+#include "fdb/model/counts.hpp"
 #include "fdb/model/startup.hpp"
+#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 #include "fdb/simulation/operator/flags.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

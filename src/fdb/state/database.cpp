@@ -7,13 +7,13 @@
 #include <string>
 #include <utility>
 
-#include "ballast/core/sha256.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/sha256.hpp"
+#include "doc/access.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/simulation/pods.hpp"
 #include "fdb/state/documents.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::fdb {
 namespace {

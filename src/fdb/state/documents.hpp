@@ -5,8 +5,8 @@
 #include <functional>
 #include <span>
 
-#include "ballast/fdb/backend/load.hpp"
-#include "ballast/fdb/simulation/world.hpp"
+#include "fdb/backend/load.hpp"
+#include "fdb/simulation/world.hpp"
 #include "operators/state/writer.hpp"
 
 namespace ballast::fdb {

@@ -7,12 +7,12 @@
 #include <fmt/format.h>
 #include <range/v3/view/zip.hpp>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "fdb/state/documents.hpp"
 #include "operators/input/state_record.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -6,8 +6,8 @@
 #include <span>
 #include <vector>
 
-#include "ballast/fdb/backend/load.hpp"
-#include "ballast/fdb/simulation/simulate.hpp"
+#include "fdb/backend/load.hpp"
+#include "fdb/simulation/simulate.hpp"
 #include "operators/state/writer.hpp"
 
 namespace ballast::fdb {

@@ -11,20 +11,20 @@
 #include <string>
 #include <utility>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/model/server_config.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/find.hpp"
+#include "core/sha256.hpp"
+#include "doc/access.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/labels.hpp"
 #include "fdb/model/names.hpp"
+#include "fdb/model/server_config.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/simulation/operator/pods.hpp"
 #include "fdb/simulation/pod_scheduling.hpp"
 #include "fdb/state/documents.hpp"
+#include "kube/object.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The FoundationDBCluster with the status that the operator would write.
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/kube/object.hpp"
+#include "doc/access.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/model/counts.hpp"
 #include "fdb/model/names.hpp"
 #include "fdb/model/spec.hpp"
 #include "fdb/state/documents.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Answers to allocator requests.
-#include "ballast/ganeti/allocate/allocator.hpp"
+#include "ganeti/allocate/allocator.hpp"
 
 #include <algorithm>
 #include <deque>
@@ -8,15 +8,14 @@
 #include <string_view>
 #include <unordered_set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/allocate/engine.hpp"
-#include "ballast/ganeti/allocate/evacuate.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/model/verbose.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "ganeti/allocate/engine.hpp"
 #include "ganeti/allocate/evacuate.hpp"
 #include "ganeti/allocate/placer.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/model/verbose.hpp"
 
 namespace ballast::ganeti {
 namespace {

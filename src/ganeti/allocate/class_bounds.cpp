@@ -6,8 +6,8 @@
 #include <cstring>
 #include <limits>
 
-#include "ballast/core/parallel.hpp"
-#include "ballast/ganeti/score/running.hpp"
+#include "core/parallel.hpp"
+#include "ganeti/score/running.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {

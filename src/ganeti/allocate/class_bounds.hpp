@@ -6,7 +6,7 @@
 
 #include <vector>
 
-#include "ballast/ganeti/score/running.hpp"
+#include "ganeti/score/running.hpp"
 
 namespace ballast::ganeti::alloc {
 

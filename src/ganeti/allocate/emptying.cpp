@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Global N+1: whether every node can be emptied.
-#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ganeti/allocate/emptying.hpp"
 
 #include <algorithm>
 #include <mutex>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "ganeti/allocate/failure_check.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/model/lookup.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {

@@ -6,18 +6,17 @@
 #include <cmath>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/allocate/allocator.hpp"
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/allocate/engine.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/model/refusal.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/allocate/allocator.hpp"
+#include "ganeti/allocate/emptying.hpp"
 #include "ganeti/allocate/pairs.hpp"
 #include "ganeti/allocate/placer.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/model/refusal.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti::alloc {
 

@@ -14,14 +14,12 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/allocate/engine.hpp"
-#include "ballast/ganeti/allocate/evacuate.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "ganeti/allocate/engine.hpp"
 #include "ganeti/allocate/pairs.hpp"
 #include "ganeti/allocate/placer.hpp"
+#include "ganeti/model/placement_rules.hpp"
 
 namespace ballast::ganeti::alloc {
 

@@ -5,14 +5,14 @@
 #include <cmath>
 #include <limits>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/parallel.hpp"
-#include "ballast/ganeti/balance/move_bounds.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/parallel.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/balance/move_bounds.hpp"
 #include "ganeti/balance/sources.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {

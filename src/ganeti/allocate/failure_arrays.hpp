@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/ganeti/balance/arrays.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/balance/arrays.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti::alloc {
 

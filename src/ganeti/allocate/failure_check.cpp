@@ -7,9 +7,9 @@
 #include <optional>
 #include <utility>
 
-#include "ballast/ganeti/allocate/scoped_cluster.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ganeti/allocate/scoped_cluster.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/placement_rules.hpp"
 
 namespace ballast::ganeti::alloc {
 

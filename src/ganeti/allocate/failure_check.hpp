@@ -7,11 +7,11 @@
 #include <span>
 #include <vector>
 
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/allocate/what_if.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "ganeti/allocate/emptying.hpp"
 #include "ganeti/allocate/failure_simulator.hpp"
+#include "ganeti/allocate/what_if.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti {
 

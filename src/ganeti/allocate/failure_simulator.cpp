@@ -8,11 +8,11 @@
 #include <map>
 #include <utility>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/model/tags.hpp"
+#include "core/numbers.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/model/tags.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {

@@ -9,7 +9,7 @@
 #include <span>
 #include <vector>
 
-#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ganeti/allocate/emptying.hpp"
 #include "ganeti/allocate/failure_arrays.hpp"
 
 namespace ballast::ganeti::alloc {

@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <cassert>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "ganeti/allocate/placer.hpp"
-#include "ganeti/model/node_ops.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/node_checks.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

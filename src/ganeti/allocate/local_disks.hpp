@@ -8,7 +8,7 @@
 #include <functional>
 #include <vector>
 
-#include "ballast/ganeti/balance/short_way.hpp"
+#include "ganeti/balance/short_way.hpp"
 
 namespace ballast::ganeti {
 

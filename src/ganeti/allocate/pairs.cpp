@@ -6,10 +6,10 @@
 #include <cassert>
 #include <cmath>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/allocate/engine.hpp"
-#include "ballast/ganeti/score/running.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/allocate/emptying.hpp"
+#include "ganeti/allocate/engine.hpp"
+#include "ganeti/score/running.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {

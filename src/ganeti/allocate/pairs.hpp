@@ -6,8 +6,8 @@
 #include <span>
 #include <vector>
 
-#include "ballast/ganeti/allocate/engine.hpp"
 #include "ganeti/allocate/class_bounds.hpp"
+#include "ganeti/allocate/engine.hpp"
 
 namespace ballast::ganeti::alloc {
 

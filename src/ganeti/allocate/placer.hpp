@@ -19,7 +19,7 @@
 #include <span>
 #include <vector>
 
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ganeti/model/placement_rules.hpp"
 
 namespace ballast::ganeti {
 

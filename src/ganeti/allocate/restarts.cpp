@@ -8,12 +8,12 @@
 #include <set>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/model/tags.hpp"
+#include "core/collect.hpp"
+#include "core/random.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/model/tags.hpp"
 
 namespace ballast::ganeti {
 namespace {

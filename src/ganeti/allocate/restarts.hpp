@@ -9,7 +9,7 @@
 #include <span>
 #include <vector>
 
-#include "ballast/ganeti/model/move.hpp"
+#include "ganeti/model/move.hpp"
 
 namespace ballast::ganeti {
 

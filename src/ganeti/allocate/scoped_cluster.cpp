@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/allocate/scoped_cluster.hpp"
+#include "ganeti/allocate/scoped_cluster.hpp"
 
 #include <numeric>
 #include <utility>
 
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/placement_rules.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {

@@ -6,13 +6,12 @@
 #include <tuple>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/allocate/what_if.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
+#include "core/contains.hpp"
+#include "ganeti/allocate/emptying.hpp"
 #include "ganeti/allocate/failure_check.hpp"
 #include "ganeti/allocate/local_disks.hpp"
 #include "ganeti/allocate/what_if.hpp"
+#include "ganeti/model/lookup.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What a failure would do, and the health of a group.
-#include "ballast/ganeti/allocate/what_if.hpp"
+#include "ganeti/allocate/what_if.hpp"
 
 #include <algorithm>
 #include <map>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "ganeti/allocate/emptying.hpp"
 #include "ganeti/allocate/failure_check.hpp"
 #include "ganeti/allocate/restarts.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

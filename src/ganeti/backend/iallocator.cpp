@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The request documents of the allocator.
-#include "ballast/ganeti/backend/iallocator.hpp"
+#include "ganeti/backend/iallocator.hpp"
 
 #include <algorithm>
 #include <memory>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/objects.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/strings.hpp"
 #include "ganeti/backend/objects.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 

@@ -7,11 +7,10 @@
 #include <cstdlib>
 #include <limits>
 
-#include "ballast/core/json_writer.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/backend/json.hpp"
+#include "core/json_writer.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast::ganeti::json {
 namespace {

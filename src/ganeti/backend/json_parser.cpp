@@ -13,10 +13,9 @@
 #include <optional>
 #include <string>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/backend/json.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "ganeti/backend/json.hpp"
 
 namespace ballast::ganeti::json {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // A snapshot from LUXI.
-#include "ballast/ganeti/backend/luxi.hpp"
+#include "ganeti/backend/luxi.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,11 +11,10 @@
 #include <span>
 #include <string>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/backend/luxi_client.hpp"
-#include "ballast/ganeti/backend/objects.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/contains.hpp"
+#include "ganeti/backend/luxi_client.hpp"
 #include "ganeti/backend/objects.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The connection to Ganeti's query socket, and its responses.
-#include "ballast/ganeti/backend/luxi_client.hpp"
+#include "ganeti/backend/luxi_client.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -18,10 +18,10 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/transport.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/backend/transport.hpp"
 
 namespace ballast::ganeti {
 namespace {

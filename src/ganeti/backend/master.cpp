@@ -15,14 +15,13 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/core/value.hpp"
-#include "ballast/ganeti/backend/luxi_client.hpp"
+#include "ballast/value.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "ganeti/backend/luxi_client.hpp"
 
 namespace ballast::ganeti::lenient {

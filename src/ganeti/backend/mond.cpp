@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What the monitoring daemons of the nodes have measured.
-#include "ballast/ganeti/backend/mond.hpp"
+#include "ganeti/backend/mond.hpp"
 
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/objects.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/objects.hpp"
+#include "ganeti/model/lookup.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -4,13 +4,12 @@
 
 #include <algorithm>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/objects.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/backend/objects.hpp"
 #include "ganeti/model/ganeti_release.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 namespace {

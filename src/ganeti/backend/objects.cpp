@@ -5,9 +5,8 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/objects.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
 #include "ganeti/model/ganeti_release.hpp"
 
 namespace ballast::ganeti {

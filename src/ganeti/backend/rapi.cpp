@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // A snapshot from the remote API.
-#include "ballast/ganeti/backend/rapi.hpp"
+#include "ganeti/backend/rapi.hpp"
 
 #include <fmt/format.h>
 
 #include <optional>
 
-#include "ballast/core/input.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/objects.hpp"
-#include "ballast/ganeti/backend/transport.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/input.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/backend/json.hpp"
 #include "ganeti/backend/objects.hpp"
+#include "ganeti/backend/transport.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 

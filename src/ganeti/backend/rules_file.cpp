@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/backend/rules_file.hpp"
+#include "ganeti/backend/rules_file.hpp"
 
 #include <fmt/format.h>
 
 #include <array>
 #include <cmath>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/simulate.hpp"
+#include "core/contains.hpp"
+#include "doc/tree.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/backend/simulate.hpp"
 
 namespace ballast::ganeti {
 namespace {

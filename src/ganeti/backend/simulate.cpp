@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Simulated clusters.
-#include "ballast/ganeti/backend/simulate.hpp"
+#include "ganeti/backend/simulate.hpp"
 
 #include <fmt/format.h>
 
@@ -11,9 +11,9 @@
 #include <string>
 #include <utility>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // `--storage-from`: the storage units of an earlier snapshot.
-#include "ballast/ganeti/backend/storage_overlay.hpp"
+#include "ganeti/backend/storage_overlay.hpp"
 
 #include <fmt/format.h>
 
@@ -12,12 +12,12 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/snapshot.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
 #include "ganeti/backend/storage_query.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/snapshot.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 

@@ -11,17 +11,15 @@
 #include <string>
 #include <thread>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/result.hpp"
-#include "ballast/ganeti/backend/luxi_client.hpp"
-#include "ballast/ganeti/backend/objects.hpp"
-#include "ballast/ganeti/backend/rapi.hpp"
-#include "ballast/ganeti/backend/storage_overlay.hpp"
-#include "ballast/ganeti/backend/storage_query.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/result.hpp"
 #include "ganeti/backend/luxi_client.hpp"
+#include "ganeti/backend/objects.hpp"
+#include "ganeti/backend/rapi.hpp"
+#include "ganeti/backend/storage_overlay.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -13,10 +13,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/text.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/backend/json.hpp"
 
 namespace ballast::ganeti {
 

@@ -7,13 +7,13 @@
 #include <charconv>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/backend/text.hpp"
 #include "ganeti/model/ganeti_release.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -4,12 +4,11 @@
 #include <algorithm>
 #include <iterator>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/backend/text.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 namespace {

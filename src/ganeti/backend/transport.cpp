@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // HTTP requests, and the errors of the operating system.
-#include "ballast/ganeti/backend/transport.hpp"
+#include "ganeti/backend/transport.hpp"
 
 #include <fmt/format.h>
 
@@ -16,7 +16,7 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/input.hpp"
+#include "core/input.hpp"
 
 #ifndef BALLAST_WITHOUT_HTTP
 #include <curl/curl.h>

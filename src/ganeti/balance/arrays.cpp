@@ -10,18 +10,17 @@
 #include <tuple>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/balance/arrays.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/balance/move_bounds.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/plan/ganeti_metrics.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/balance/kernels.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/balance/move_bounds.hpp"
 #include "ganeti/balance/sources.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/score/metrics.hpp"
+#include "plan/ganeti_metrics.hpp"
 
 namespace ballast::ganeti::fast {
 namespace {

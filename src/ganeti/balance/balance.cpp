@@ -8,16 +8,14 @@
 #include <cassert>
 #include <map>
 
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/move.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
 #include "ganeti/balance/candidates.hpp"
 #include "ganeti/balance/evacuation.hpp"
 #include "ganeti/balance/finder.hpp"
 #include "ganeti/balance/sources.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -7,8 +7,8 @@
 #include <cmath>
 #include <numeric>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/score/running.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/score/running.hpp"
 
 namespace ballast::ganeti::fast {
 namespace {

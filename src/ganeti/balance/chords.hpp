@@ -6,8 +6,8 @@
 #include <span>
 #include <utility>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/balance/arrays.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/balance/arrays.hpp"
 #include "ganeti/balance/kernels.hpp"
 #include "ganeti/balance/sources.hpp"
 #include "ganeti/balance/thread_team.hpp"

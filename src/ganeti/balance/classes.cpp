@@ -6,11 +6,11 @@
 #include <cmath>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/collect.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/balance/sources.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti::fast {
 namespace {

@@ -6,14 +6,14 @@
 #include <cmath>
 #include <tuple>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/tags.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/ganeti/score/running.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/balance/kernels.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/model/tags.hpp"
+#include "ganeti/score/metrics.hpp"
+#include "ganeti/score/running.hpp"
+#include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti::fast {
 namespace {

@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/score/running.hpp"
+#include "ganeti/balance/balance.hpp"
 #include "ganeti/balance/kernels.hpp"
+#include "ganeti/score/running.hpp"
 
 namespace ballast::ganeti::fast {
 

@@ -8,13 +8,13 @@
 #include <numeric>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/balance/sources.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/placement_rules.hpp"
 
 namespace ballast::ganeti::fast {
 namespace {

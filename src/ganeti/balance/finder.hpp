@@ -9,13 +9,12 @@
 #include <span>
 #include <vector>
 
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/score/running.hpp"
-#include "ballast/ganeti/score/tied_totals.hpp"
 #include "ganeti/balance/balance.hpp"
 #include "ganeti/balance/chords.hpp"
 #include "ganeti/balance/gain_cache.hpp"
 #include "ganeti/balance/sources.hpp"
+#include "ganeti/score/running.hpp"
+#include "ganeti/score/tied_totals.hpp"
 
 namespace ballast::ganeti::fast {
 

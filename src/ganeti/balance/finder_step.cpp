@@ -5,15 +5,15 @@
 #include <limits>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
 #include "ganeti/balance/finder.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/balance/sources.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti::fast {
 

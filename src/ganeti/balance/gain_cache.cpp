@@ -9,9 +9,9 @@
 #include <map>
 #include <utility>
 
-#include "ballast/ganeti/score/running.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/balance/sources.hpp"
+#include "ganeti/score/running.hpp"
 
 namespace ballast::ganeti::fast {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/ganeti/balance/arrays.hpp"
+#include "ganeti/balance/arrays.hpp"
 #include "ganeti/balance/kernels.hpp"
 #include "ganeti/balance/sources.hpp"
 

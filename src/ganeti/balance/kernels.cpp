@@ -9,9 +9,9 @@
 #include <cstring>
 #include <limits>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/parallel.hpp"
-#include "ballast/ganeti/balance/arrays.hpp"
+#include "core/numbers.hpp"
+#include "core/parallel.hpp"
+#include "ganeti/balance/arrays.hpp"
 #include "ganeti/balance/limits.hpp"
 
 // Plain arrays and counted loops: the lanes of vector registers, and what is handed to them.

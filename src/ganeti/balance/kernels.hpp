@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <span>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/balance/arrays.hpp"
-#include "ballast/ganeti/score/running.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/balance/arrays.hpp"
+#include "ganeti/score/running.hpp"
 
 namespace ballast::ganeti::fast {
 

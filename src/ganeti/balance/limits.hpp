@@ -9,9 +9,9 @@
 #include <cstdint>
 #include <utility>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/model/cluster.hpp"
-#include "ballast/ganeti/model/refusal.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/model/cluster.hpp"
+#include "ganeti/model/refusal.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/balance/move_bounds.hpp"
+#include "ganeti/balance/move_bounds.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <map>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/score/running.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "core/numbers.hpp"
 #include "ganeti/balance/sources.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/score/running.hpp"
+#include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti {
 

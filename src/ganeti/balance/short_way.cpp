@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Short sequences of moves to a goal.
-#include "ballast/ganeti/balance/short_way.hpp"
+#include "ganeti/balance/short_way.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <set>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/numbers.hpp"
+#include "core/random.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

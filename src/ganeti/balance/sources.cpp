@@ -6,14 +6,13 @@
 #include <cassert>
 #include <cmath>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/model/tags.hpp"
+#include "core/numbers.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/node_ops.hpp"
 #include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/tags.hpp"
 
 namespace ballast::ganeti::fast {
 namespace {

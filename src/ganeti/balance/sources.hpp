@@ -10,8 +10,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "ballast/ganeti/balance/arrays.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
+#include "ganeti/balance/arrays.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/balance/kernels.hpp"
 
 namespace ballast::ganeti::fast {

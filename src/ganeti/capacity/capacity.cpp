@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // How many more instances fit.
-#include "ganeti/capacity/capacity.hpp"
+#include "ganeti/capacity/thorough.hpp"
 
 #include <range/v3/range/conversion.hpp>
 #include <range/v3/view/filter.hpp>
@@ -11,12 +11,12 @@
 #include <cstddef>
 #include <map>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/capacity/capacity.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/contains.hpp"
+#include "ganeti/capacity/capacity.hpp"
 #include "ganeti/capacity/filler.hpp"
 #include "ganeti/capacity/place.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 

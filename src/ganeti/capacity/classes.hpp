@@ -13,11 +13,11 @@
 #include <unordered_map>
 #include <vector>
 
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/model/cluster.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
 #include "ganeti/allocate/class_bounds.hpp"
+#include "ganeti/allocate/emptying.hpp"
 #include "ganeti/capacity/place.hpp"
+#include "ganeti/model/cluster.hpp"
+#include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti::alloc {
 

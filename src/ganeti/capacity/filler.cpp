@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/allocate/what_if.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "ganeti/allocate/what_if.hpp"
+#include "ganeti/model/lookup.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {

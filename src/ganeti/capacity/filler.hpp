@@ -9,12 +9,12 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/capacity/capacity.hpp"
-#include "ballast/ganeti/model/cluster.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
+#include "ganeti/allocate/emptying.hpp"
 #include "ganeti/allocate/failure_check.hpp"
+#include "ganeti/capacity/capacity.hpp"
 #include "ganeti/capacity/classes.hpp"
+#include "ganeti/model/cluster.hpp"
+#include "ganeti/model/move_trials.hpp"
 
 namespace ballast::ganeti::alloc {
 

@@ -10,12 +10,12 @@
 #include <iterator>
 #include <limits>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/score/running.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "ganeti/capacity/classes.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/score/running.hpp"
 
 namespace ballast::ganeti::alloc {
 

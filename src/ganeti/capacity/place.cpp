@@ -5,14 +5,14 @@
 #include <map>
 #include <numeric>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/ganeti/allocate/allocator.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "core/collect.hpp"
+#include "ganeti/allocate/allocator.hpp"
 #include "ganeti/allocate/pairs.hpp"
 #include "ganeti/allocate/placer.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/ganeti/capacity/capacity.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
 #include "ganeti/allocate/placer.hpp"
+#include "ganeti/capacity/capacity.hpp"
+#include "ganeti/model/node_ops.hpp"
 
 namespace ballast::ganeti::alloc {
 

@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <cassert>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/random.hpp"
 #include "ganeti/capacity/filler.hpp"
 #include "ganeti/capacity/place.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/move_trials.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -5,7 +5,7 @@
 // cluster, and keeps the result unless fewer fit. The existing instances never move.
 #pragma once
 
-#include "ballast/ganeti/capacity/capacity.hpp"
+#include "ganeti/capacity/capacity.hpp"
 
 namespace ballast::ganeti {
 

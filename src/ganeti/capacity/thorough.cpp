@@ -5,12 +5,12 @@
 #include <optional>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "ganeti/balance/limits.hpp"
-#include "ganeti/capacity/capacity.hpp"
 #include "ganeti/capacity/filler.hpp"
 #include "ganeti/capacity/place.hpp"
+#include "ganeti/capacity/thorough.hpp"
 
 namespace ballast::ganeti {
 namespace {

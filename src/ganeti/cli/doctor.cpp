@@ -10,13 +10,12 @@
 #include <range/v3/view/chunk_by.hpp>
 #include <string_view>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/master.hpp"
-#include "ballast/ganeti/cli/doctor.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/report/document.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/master.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "report/document.hpp"
 
 namespace ballast::ganeti {
 namespace {

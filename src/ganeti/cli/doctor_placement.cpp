@@ -13,16 +13,14 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/cli/doctor.hpp"
-#include "ballast/ganeti/explain/explain.hpp"
-#include "ballast/ganeti/model/messages.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/cli/doctor.hpp"
 #include "ganeti/explain/explain.hpp"
+#include "ganeti/model/messages.hpp"
 #include "ganeti/planning/goals.hpp"
 
 namespace ballast::ganeti::doctor {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <map>
 
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/terminal_text.hpp"
 #include "ganeti/cli/doctor.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti::doctor {
 

@@ -8,11 +8,11 @@
 #include <optional>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/model/move.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "ganeti/cli/doctor.hpp"
+#include "ganeti/model/move.hpp"
 #include "ganeti/model/tags.hpp"
 
 namespace ballast::ganeti::doctor {

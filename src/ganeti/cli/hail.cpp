@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The options and the plans of hail.
-#include "ballast/ganeti/cli/hail.hpp"
+#include "ganeti/cli/hail.hpp"
 
 #include <fmt/format.h>
 
@@ -9,18 +9,18 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/error.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/explain/allocation.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/report/formats.hpp"
 #include "cli/exit_policy.hpp"
-#include "ganeti/driver/options.hpp"
+#include "core/file.hpp"
+#include "core/result.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/explain/allocation.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

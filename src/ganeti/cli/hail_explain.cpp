@@ -7,18 +7,18 @@
 #include <map>
 #include <string>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/cli/hail.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/explain/allocation.hpp"
-#include "ballast/ganeti/model/fingerprint.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/cli/hail.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/explain/allocation.hpp"
+#include "ganeti/model/fingerprint.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti::cli {
 

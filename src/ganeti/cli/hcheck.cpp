@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The options and the run of hcheck.
-#include "ballast/ganeti/cli/hcheck.hpp"
+#include "ganeti/cli/hcheck.hpp"
 
 #include <fmt/format.h>
 
@@ -10,15 +10,15 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/allocate/what_if.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/planning/repair.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/allocate/what_if.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -80,7 +80,7 @@ HealthRun::HealthRun(const Snapshot& snapshot, const HcheckSettings& settings)
 
 bool HealthRun::is_silent() const {
   const OutputSettings& how = settings_.output;
-  return how.verbosity < 1 && !how.machine_readable && how.format == ballast::cli::PlanFormat::Text;
+  return how.verbosity < 1 && !how.machine_readable && how.format == Format::Text;
 }
 
 std::vector<std::string> HealthRun::broken(Stage stage) const {

@@ -7,14 +7,14 @@
 #include <array>
 #include <cmath>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/cli/hcheck.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/model/fingerprint.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ganeti/driver/options.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "ganeti/cli/hcheck.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/model/fingerprint.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -317,7 +317,7 @@ void ScanDocument::add_unknown_disks(const std::string& name,
   document_.findings.push_back(std::move(finding));
 }
 
-std::string ScanDocument::rendered(ballast::cli::PlanFormat format) const {
+std::string ScanDocument::rendered(Format format) const {
   report::Document whole = document_;
   whole.summary.set("clusters_read", read_);
   whole.summary.set("clusters_failed", failed_);

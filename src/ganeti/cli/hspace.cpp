@@ -6,27 +6,25 @@
 
 #include <cassert>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/simulate.hpp"
-#include "ballast/ganeti/cli/hspace.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/driver/sources.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/report/document_page.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/backend/simulate.hpp"
 #include "ganeti/capacity/repack.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/option_tables.hpp"
 #include "ganeti/driver/sources.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/model/messages.hpp"
 #include "ganeti/planning/goals.hpp"
+#include "report/document_page.hpp"
+#include "report/formats.hpp"
+#include "report/summary.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -220,11 +218,10 @@ class CapacityPresentation::Impl {
         capacity_document(found_, capacity_shaping(settings_, found_.options));
 
     // The files get the whole result, even if only a summary is printed.
-    using ballast::cli::PlanFormat;
     OutputSettings how = settings_.output;
-    if (how.summary && (how.format == PlanFormat::Brief || how.format == PlanFormat::Markdown)) {
-      output_.document(how.format == PlanFormat::Brief ? summary_text() : summary_markdown());
-      how.format = PlanFormat::Text;
+    if (how.summary && (how.format == Format::Brief || how.format == Format::Markdown)) {
+      output_.document(how.format == Format::Brief ? summary_text() : summary_markdown());
+      how.format = Format::Text;
     }
     const auto delivered = deliver_document(
         document, [&] { return page(); }, how, output_);
@@ -292,7 +289,7 @@ class CapacityPresentation::Impl {
                            found_.answers.front().run.filled.placed());
     document.findings = why_findings(found_);
     return report::fit_to_comment(ballast::cli::render_document(
-        document, {answer_line(standard.run), "", {}}, ballast::cli::PlanFormat::Markdown));
+        document, {answer_line(standard.run), "", {}}, Format::Markdown));
   }
 
   [[nodiscard]] bool asks_for_tiers() const {

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/cli/hail.hpp"
-#include "ballast/ganeti/cli/hspace.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/cli/hail.hpp"
+#include "ganeti/cli/hspace.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -9,20 +9,19 @@
 #include <filesystem>
 #include <map>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/capacity/capacity.hpp"
-#include "ballast/ganeti/cli/hspace.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/driver/sources.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/capacity/capacity.hpp"
 #include "ganeti/cli/hspace.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/driver/sources.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

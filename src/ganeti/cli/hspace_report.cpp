@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/cli/hspace.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/model/fingerprint.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/cli/hspace.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/model/fingerprint.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The options and the words of hroller and hsqueeze.
-#include "ballast/ganeti/cli/maintenance.hpp"
+#include "ganeti/cli/maintenance.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/maintenance/squeeze.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ganeti/driver/options.hpp"
+#include "core/contains.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/maintenance/squeeze.hpp"
+#include "ganeti/model/messages.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti::cli {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Released functions that no program calls.
-#include "ballast/ganeti/cli/hail.hpp"
-#include "ballast/ganeti/cli/hcheck.hpp"
-#include "ballast/ganeti/cli/hspace.hpp"
-#include "ballast/ganeti/cli/maintenance.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/cli/hail.hpp"
+#include "ganeti/cli/hcheck.hpp"
+#include "ganeti/cli/hspace.hpp"
+#include "ganeti/cli/maintenance.hpp"
+#include "ganeti/driver/option_tables.hpp"
 
 namespace ballast::ganeti::cli {
 

@@ -5,22 +5,20 @@
 #include <algorithm>
 #include <cmath>
 
-#include "ballast/cli/option_table.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/cli/what_if.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/explain/drain.hpp"
-#include "ballast/ganeti/explain/tier.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/tier_route.hpp"
+#include "cli/option_table.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
 #include "ganeti/cli/what_if.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/explain/drain.hpp"
 #include "ganeti/explain/tier.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/tier_route.hpp"
 
 namespace ballast::ganeti::cli {
 

@@ -1,32 +1,32 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Plans and reports for people and for other programs.
-#include "ballast/ganeti/driver/delivery.hpp"
+#include "ganeti/driver/delivery.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/version.hpp"
-#include "ballast/ganeti/model/fingerprint.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/plan/estimate.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/verdict.hpp"
-#include "ballast/report/words.hpp"
 #include "cli/exit_policy.hpp"
+#include "core/collect.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/version.hpp"
 #include "ganeti/driver/sources.hpp"
+#include "ganeti/model/fingerprint.hpp"
 #include "ganeti/model/ganeti_release.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "ganeti/planning/replay.hpp"
+#include "plan/estimate.hpp"
+#include "report/formats.hpp"
+#include "report/summary.hpp"
 #include "report/text/text.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/words.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -211,10 +211,10 @@ OrExit<void> deliver_document(const report::Document& document,
     const std::string html = report::document_to_html(document, told);
     if (const auto written = write_html(html, *how.report_file, output); !written) return written;
   }
-  const bool is_summary = how.summary && how.format == ballast::cli::PlanFormat::Brief;
+  const bool is_summary = how.summary && how.format == Format::Brief;
   const std::string text = is_summary ? report::short_document(document, told, true)
                                       : ballast::cli::render_document(document, told, how.format);
-  const bool is_comment = how.summary && how.format == ballast::cli::PlanFormat::Markdown;
+  const bool is_comment = how.summary && how.format == Format::Markdown;
   output.document(is_comment ? report::fit_to_comment(text) : text);
   return {};
 }

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/input.hpp"
-#include "ballast/core/version.hpp"
 #include "ballast/ganeti.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/model/fingerprint.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
+#include "core/input.hpp"
+#include "core/version.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/fingerprint.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "ganeti/planning/replay.hpp"
 
 namespace ballast::ganeti {
 
-Result<Snapshot> load_text_file(const std::string& path) {
+Result<SnapshotHandle> load_text_file(const std::string& path) {
   const auto content = read_input(path);
   if (!content) return tl::unexpected(content.error());
   auto snapshot = read_text(*content, path, {});
@@ -18,10 +19,11 @@ Result<Snapshot> load_text_file(const std::string& path) {
   if (const auto ready = run_pipeline(*snapshot, {}); !ready) return tl::unexpected(ready.error());
   // This is the default of hbal, --min-disk=0: a move may use all free disk space.
   set_min_disk(*snapshot, 0);
-  return std::move(*snapshot);
+  return std::make_shared<const Snapshot>(std::move(*snapshot));
 }
 
-Result<std::vector<plan::Plan>> plan_balancing(const Snapshot& snapshot) {
+Result<std::vector<plan::Plan>> plan_balancing(const SnapshotHandle& handle) {
+  const Snapshot& snapshot = *handle;
   const Cluster& cluster = snapshot.cluster;
   std::vector<plan::Plan> plans;
   for (const Part& part : parts_of(cluster, snapshot.state)) {

@@ -13,20 +13,19 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/luxi_client.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/driver/execute.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/luxi_client.hpp"
 #include "ganeti/backend/master.hpp"
+#include "ganeti/balance/balance.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/job_runner.hpp"
+#include "ganeti/driver/load.hpp"
+#include "ganeti/model/lookup.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "ganeti/planning/move_step.hpp"
 #include "ganeti/planning/recovery.hpp"
 
 namespace ballast::ganeti::cli {

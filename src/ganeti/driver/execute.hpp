@@ -1,16 +1,44 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Steps as Ganeti opcodes. The parameters are those of Ganeti htools, unless a comment says more.
+// -X: submits a plan to the master as jobs. No other code in the suite changes a cluster.
+//
+// Each function expects a plan that was replayed on `snapshot`, and settings that name a LUXI
+// socket. Before each job set, it waits for other jobs on its instances and compares the cluster
+// with the plan. It returns kDone only if the cluster ends in the state that the plan predicts for
+// the job sets that the user allowed, with all DRBD mirrors in sync. It verifies that even if the
+// plan is empty. Otherwise it returns kFailed. SIGTERM ends the process at once.
 #pragma once
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/model/move.hpp"
+#include "ganeti/balance/balance.hpp"
 #include "ganeti/driver/job_runner.hpp"
+#include "ganeti/driver/output.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/model/snapshot.hpp"
 
 namespace ballast::ganeti::cli {
+
+/// hbal -X. With `first_set_only`, only the first job set is submitted.
+Exit execute_balancing(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                       bool first_set_only, const Settings& settings, Output& output);
+
+/// The same, but each step starts as soon as those that it depends on are done, with at most
+/// OutputSettings::parallel copies at a time. The checks of a job set precede each step.
+Exit execute_by_dependencies(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                             bool first_set_only, const Settings& settings, Output& output);
+
+/// hsqueeze -X: makes the moves, drains the nodes, and powers them off if they are still empty.
+Exit execute_power_off(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                       std::span<const NodeId> nodes, const Settings& settings, Output& output);
+
+/// hsqueeze -X: powers the nodes on, marks each online once it has booted, and makes the moves.
+Exit execute_power_on(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
+                      std::span<const NodeId> nodes, const Settings& settings, Output& output);
+
+// Steps as Ganeti opcodes. The parameters are those of Ganeti htools, unless a comment says more.
 
 /// One opcode of a move.
 struct LegTarget {

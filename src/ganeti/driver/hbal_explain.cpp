@@ -4,25 +4,25 @@
 
 #include <algorithm>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/hbal.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/explain/drain.hpp"
-#include "ballast/ganeti/explain/explain.hpp"
-#include "ballast/ganeti/model/fingerprint.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/model/snapshot.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/report/document.hpp"
-#include "ballast/report/document_page.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/contains.hpp"
+#include "core/file.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/hbal.hpp"
+#include "ganeti/driver/tables.hpp"
+#include "ganeti/explain/drain.hpp"
+#include "ganeti/explain/explain.hpp"
+#include "ganeti/model/fingerprint.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/snapshot.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "report/document.hpp"
+#include "report/document_page.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -77,7 +77,7 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
                        const std::string& kind, const std::string& name, const std::string& text,
                        const std::vector<InstanceAtPlace>& all, Output& output) {
   output.say(fitted(text));
-  if (settings.output.format == ballast::cli::PlanFormat::Brief) output.document(fitted(text));
+  if (settings.output.format == Format::Brief) output.document(fitted(text));
   report::Document document = started_document(snapshot, settings);
   document.summary.set(kind, name).set("instances", all.size());
   document.tables.push_back(
@@ -89,7 +89,7 @@ OrExit<void> say_place(const Snapshot& snapshot, const HbalSettings& settings,
     return told;
   };
   OutputSettings how = settings.output;
-  if (how.format == ballast::cli::PlanFormat::Brief) how.format = ballast::cli::PlanFormat::Text;
+  if (how.format == Format::Brief) how.format = Format::Text;
   return deliver_document(document, page, how, output);
 }
 
@@ -196,10 +196,10 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
                         ? explanation_text(snapshot.cluster, explanation)
                         : explanation_summary(snapshot.cluster, explanation)));
   OutputSettings how = settings.output;
-  if (output.json() || how.format == ballast::cli::PlanFormat::Brief) {
+  if (output.json() || how.format == Format::Brief) {
     output.document(output.json() ? document(snapshot.cluster, explanation)
                                   : fitted(explanation_summary(snapshot.cluster, explanation)));
-    how.format = ballast::cli::PlanFormat::Text;
+    how.format = Format::Text;
   }
   return deliver_document(
       explanation_document(started_document(snapshot, settings), snapshot.cluster, explanation),

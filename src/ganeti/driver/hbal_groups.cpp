@@ -6,16 +6,16 @@
 #include <algorithm>
 #include <cassert>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/plan/effects.hpp"
-#include "ballast/plan/select.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
 #include "ganeti/driver/hbal.hpp"
+#include "ganeti/model/lookup.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/planning/goals.hpp"
+#include "ganeti/planning/replay.hpp"
+#include "plan/effects.hpp"
 #include "plan/procedure.hpp"
+#include "plan/select.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -7,7 +7,7 @@
 
 #include <vector>
 
-#include "ballast/ganeti/driver/hbal.hpp"
+#include "ganeti/driver/hbal.hpp"
 
 namespace ballast::ganeti::cli {
 

@@ -5,17 +5,16 @@
 #include <array>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/simulate.hpp"
-#include "ballast/ganeti/driver/hbal.hpp"
-#include "ballast/ganeti/driver/room_spec.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/plan/estimate.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/backend/simulate.hpp"
 #include "ganeti/driver/hbal.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/driver/room_spec.hpp"
 #include "ganeti/driver/sources.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "plan/estimate.hpp"
 
 namespace ballast::ganeti::cli {
 

@@ -10,12 +10,12 @@
 #include <filesystem>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/input.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/collect.hpp"
+#include "core/input.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/driver/hbal.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -7,20 +7,19 @@
 #include <map>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/driver/hbal.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/repair.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/json.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/engine/findings.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/planning/recovery.hpp"
+#include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -7,25 +7,24 @@
 #include <cmath>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/driver/delivery.hpp"
-#include "ballast/ganeti/driver/hbal.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/explain/drain.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/snapshot.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
+#include "core/collect.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/driver/delivery.hpp"
 #include "ganeti/driver/hbal.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/option_tables.hpp"
+#include "ganeti/driver/tables.hpp"
 #include "ganeti/engine/findings.hpp"
+#include "ganeti/explain/drain.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/snapshot.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "ganeti/planning/move_step.hpp"
 #include "report/verdict/verdict.hpp"
 
 namespace ballast::ganeti::cli {
@@ -575,7 +574,7 @@ void warn_of_unfinished_drain(const Cluster& cluster, const State& after, const 
                               const Settings& settings, Output& output) {
   // The summary already starts with these instances.
   const bool is_in_summary =
-      settings.output.format == ballast::cli::PlanFormat::Brief && !settings.output.output_file;
+      settings.output.format == Format::Brief && !settings.output.output_file;
   if (settings.output.verbosity == 0 || is_in_summary) return;
   for (const NodeId id : part.nodes) {
     const Node& node = cluster[id];

@@ -4,17 +4,16 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/backend/simulate.hpp"
-#include "ballast/ganeti/driver/sources.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/model/tier.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/backend/simulate.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/sources.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/model/tier.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -7,18 +7,17 @@
 #include <limits>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/driver/hbal.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/backend/master.hpp"
 #include "ganeti/driver/hbal.hpp"
+#include "ganeti/driver/tables.hpp"
 #include "ganeti/optimizer/rebalance.hpp"
+#include "ganeti/planning/replay.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -2,16 +2,16 @@
 // The lines that the default text of hbal has before and after the steps.
 #include <fmt/format.h>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/explain/explain.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/engine/findings.hpp"
+#include "ganeti/explain/explain.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/repair.hpp"
+#include "ganeti/score/metrics.hpp"
 #include "report/verdict/system_table.hpp"
 
 namespace ballast::ganeti::cli {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/collect.hpp"
-#include "ballast/ganeti/backend/rules_file.hpp"
-#include "ballast/ganeti/backend/simulate.hpp"
-#include "ganeti/driver/options.hpp"
+#include "core/collect.hpp"
+#include "ganeti/backend/rules_file.hpp"
+#include "ganeti/backend/simulate.hpp"
+#include "ganeti/driver/option_tables.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -15,14 +15,14 @@
 #include <limits>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/version.hpp"
-#include "ballast/ganeti/backend/transport.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/version.hpp"
 #include "ganeti/backend/objects.hpp"
+#include "ganeti/backend/transport.hpp"
 #include "ganeti/driver/execute.hpp"
+#include "ganeti/model/lookup.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

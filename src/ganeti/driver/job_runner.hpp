@@ -11,11 +11,11 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/result.hpp"
-#include "ballast/ganeti/backend/master.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/driver/output.hpp"
-#include "ballast/ganeti/model/snapshot.hpp"
+#include "core/result.hpp"
+#include "ganeti/backend/master.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/driver/output.hpp"
+#include "ganeti/model/snapshot.hpp"
 
 namespace ballast::ganeti::cli {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Loading and saving a snapshot.
-#include "ballast/ganeti/driver/load.hpp"
+#include "ganeti/driver/load.hpp"
 
 #include <fmt/format.h>
 
@@ -8,20 +8,19 @@
 #include <map>
 #include <unordered_set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/input.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/mond.hpp"
-#include "ballast/ganeti/backend/rules_file.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/driver/sources.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/input.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/backend/mond.hpp"
+#include "ganeti/backend/rules_file.hpp"
+#include "ganeti/backend/text.hpp"
 #include "ganeti/driver/sources.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/placement_rules.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -120,7 +119,7 @@ PipelineOptions pipeline_options(const LoadSettings& load, std::vector<Utilisati
 }
 
 bool speaks_by_name(const Settings& settings) {
-  return settings.output.format != ballast::cli::PlanFormat::Text || settings.output.report_file ||
+  return settings.output.format != Format::Text || settings.output.report_file ||
          settings.output.plan_file || settings.load.speaks_by_name;
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The options that several Ganeti tools share.
-#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/option_tables.hpp"
 
 #include <fmt/ranges.h>
 
@@ -8,11 +8,11 @@
 #include <cstdlib>
 #include <limits>
 
-#include "ballast/cli/option_table.hpp"
-#include "ballast/cli/plan_output.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/ganeti/driver/options.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
+#include "cli/option_table.hpp"
+#include "cli/plan_output.hpp"
+#include "core/collect.hpp"
+#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/tables.hpp"
 
 namespace ballast::ganeti::cli {
 
@@ -152,8 +152,6 @@ OptionTable search_table(Settings& s) {
 
 namespace {
 
-using ballast::cli::PlanFormat;
-
 Status set_priority(int& priority, MaybeText value) {
   const std::string text = text_of_value(value);
   if (text != "low" && text != "normal" && text != "high")
@@ -210,7 +208,7 @@ OptionTable printing_table(Settings& s) {
       {"no-headers", "hroller:9 hscan:5 hsqueeze:9", kOutputHeading, InPlan::No,
        field::flag(out.no_headers), "print no header line"},
       TableRow{"json", "hbal hcheck hinfo hroller hscan hspace hsqueeze", common(kOutputHeading), InPlan::No,
-       field::action([&out] { out.format = PlanFormat::Json; }), "print one JSON document instead of the text"}.excluding({"format"}),
+       field::action([&out] { out.format = Format::Json; }), "print one JSON document instead of the text"}.excluding({"format"}),
       {"format", "hbal hroller hsqueeze", common(kOutputHeading), InPlan::No,
        format_among(plan_formats, s), "print the plan as text, brief, json, shell, markdown or html"},
       {"format@document", "hinfo hscan hspace", common(kOutputHeading), InPlan::No,
@@ -220,10 +218,10 @@ OptionTable printing_table(Settings& s) {
       {"format@health", "hcheck", common(kOutputHeading), InPlan::No,
        format_among(plan_formats, s), "print the result as text, brief, json, markdown or html; the plan of --what-if tier= also as shell"},
       {"summary", "hbal hcheck hroller hsqueeze", common(kOutputHeading), InPlan::No,
-       field::flag(out.summary).then([&out] { if (out.format == PlanFormat::Text) out.format = PlanFormat::Brief; }),
+       field::flag(out.summary).then([&out] { if (out.format == Format::Text) out.format = Format::Brief; }),
        "print a summary; with --format markdown, a pull-request comment under 60,000 characters"},
       {"summary@capacity", "hspace", common(kOutputHeading), InPlan::No,
-       field::flag(out.summary).then([&out] { if (out.format == PlanFormat::Text) out.format = PlanFormat::Brief; }),
+       field::flag(out.summary).then([&out] { if (out.format == Format::Text) out.format = Format::Brief; }),
        "print only how many more instances fit, and what limits that; also with --format markdown"},
       {"output", "hail hbal hcheck hinfo hroller hscan hspace hsqueeze", kOutputHeading, InPlan::No,
        any_text(out.output_file, "FILE", "file"), "write to FILE instead of standard output"},

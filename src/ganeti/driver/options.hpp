@@ -1,148 +1,216 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The option tables of the Ganeti tools. The options that several tools share are in
-// options.cpp and input_options.cpp, and those of one tool with that tool.
+// The options that several Ganeti tools share.
 #pragma once
 
-#include <array>
+#include <fmt/format.h>
+
+#include <cstdint>
+#include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
-#include "ballast/cli/option_table.hpp"
-#include "ballast/ganeti/driver/options.hpp"
-#include "ballast/ganeti/driver/output.hpp"
-#include "cli/option_table.hpp"
+#include "cli/options.hpp"
+#include "cli/plan_output.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/loading/pipeline.hpp"
 
 namespace ballast::ganeti::cli {
 
-using ballast::cli::Binding;
-using ballast::cli::common;
-using ballast::cli::InPlan;
-using ballast::cli::kAutomationHeading;
-using ballast::cli::kExecuteHeading;
-using ballast::cli::kLimitHeading;
-using ballast::cli::kLoadHeading;
-using ballast::cli::kModelHeading;
-using ballast::cli::kOutputHeading;
-using ballast::cli::kReadHeading;
-using ballast::cli::kRuleHeading;
-using ballast::cli::kTaskHeading;
-using ballast::cli::kTuneHeading;
-using ballast::cli::ListKind;
-using ballast::cli::OptionTable;
-using ballast::cli::TableRow;
-using ballast::cli::with_recorded;
-namespace field = ballast::cli::field;
+// What the command lines of several Ganeti tools can say. Options of one tool alone stand in the
+// header of that tool.
 
-inline constexpr std::string_view kHplanHeading = "Read a Ganeti cluster";
-/// The key under which a plan lists the rules of the command line, in their order and with their
-/// option, like "--pin lic".
-inline constexpr const char* kOwnRulesKey = "own-rules";
+/// Where the snapshot comes from. Absent: not given; an empty RAPI address counts as not given (as
+/// in the reference).
+struct SourceSettings {
+  std::optional<std::string> text_file;
+  std::string rapi_address;
+  std::optional<std::string> luxi_socket;  ///< empty: the default socket
+  std::optional<std::string> allocator_file;
+  std::vector<std::string> simulated;  ///< in the order of the command line
+  std::string rapi_ca_file;            ///< empty: certificates are not verified
+  bool rapi_any_host_name = false;
+  std::optional<std::string> rapi_user_file;       ///< "USER PASSWORD"
+  std::int64_t timeout_seconds = 60;               ///< of each answer from a network or socket
+  std::int64_t most_answer_bytes = 1'000'000'000;  ///< of each answer, likewise
+  bool query_storage = false;                      ///< hscan: storage units by query jobs
+  std::optional<std::string> storage_file{};       ///< --storage-from
+};
 
-struct HailSettings;
-struct HbalSettings;
-struct HcheckSettings;
-struct HrollerSettings;
-struct HscanSettings;
-struct HspaceSettings;
-struct HsqueezeSettings;
-struct PlanWish;
-struct SearchWish;
+/// What is added to the snapshot while it is loaded.
+struct LoadSettings {
+  std::optional<std::string> utilisation_file;
+  std::vector<std::string> more_utilisation_files;  ///< after the first, in order
+  bool worst_utilisation = false;  ///< the largest of several figures counts, not their mean
+  bool counts_once =
+      false;  ///< allocator documents: an answer of our own, though not by an option here
+  bool speaks_by_name = false;  ///< the tool explains: names have to be unique
+  bool ignore_dynamic = false;
+  bool monitoring = false;
+  std::optional<std::string> monitoring_file;
+  bool monitoring_must_be_complete = false;
+  bool monitoring_xen = false;
+  std::vector<std::string> exclusion_prefixes;
+  std::vector<std::string> selected_instances;
+  std::vector<std::string> excluded_instances;
+  std::int64_t static_kvm_memory = 4096;
+  std::vector<StorageKey> default_storage;
+  bool ignore_storage = false;
+  bool state_of_record = false;  ///< memory by records, not as instances run
+  bool corrected_n1 = false;     ///< N+1 from the first by the figures that moves go by
+  bool uncorrected_n1 = false;   ///< PipelineOptions::uncorrected_n1
+  bool recovers = false;         ///< PipelineOptions::recovers
+};
 
-OptionTable input_table(Settings& settings);
-OptionTable search_table(Settings& settings);
-OptionTable output_table(Settings& settings);
-/// The three together. In them, "hplan" means the subcommands that load the cluster of a plan, and
-/// "diff" means hplan diff.
-OptionTable shared_table(Settings& settings);
+/// What changes the loaded snapshot before anything is computed.
+struct LimitSettings {
+  std::vector<std::string> offline_nodes;
+  std::optional<double> max_cpu;
+  double min_disk = 0;
+  std::vector<Reserve> reserves;
+  std::vector<RuleSpec> rules;           ///< of the command line
+  std::vector<std::string> rule_files;   ///< in the order of the command line
+  std::vector<std::string> added_nodes;  ///< GROUP,COUNT,DISK,MEMORY,CPUS[,SPINDLES]
+};
 
-OptionTable hail_table(HailSettings& settings);
-OptionTable hail_file_table(PlanWish& wish);
-OptionTable hbal_table(HbalSettings& settings);
-OptionTable hbal_search_table(SearchWish& wish);
-OptionTable hcheck_table(HcheckSettings& settings);
-OptionTable hroller_table(HrollerSettings& settings);
-OptionTable hscan_table(HscanSettings& settings);
-OptionTable hspace_table(HspaceSettings& settings);
-OptionTable hsqueeze_table(HsqueezeSettings& settings);
+struct OutputSettings {
+  int verbosity = 1;
+  std::optional<std::vector<std::string>> node_fields;  ///< absent: no node listing
+  bool print_instances = false;
+  bool no_headers = false;
+  std::optional<std::string> commands_file;  ///< empty or "-": standard output
+  std::optional<std::string> save_file;
+  bool machine_readable = false;
+  Format format = Format::Text;
+  std::optional<std::string> output_file;  ///< in place of standard output
+  bool detailed_exit_code = false;
+  std::optional<std::string> report_file;
+  std::optional<std::string> plan_file;     ///< the plan as JSON, whatever is printed
+  std::optional<std::string> metrics_file;  ///< for Prometheus
+  bool quiet_if_nothing = false;            ///< say nothing where there is nothing to do
+  std::optional<double> rate_mib;           ///< MiB/s of one transfer, for time estimates
+  std::int64_t parallel = 1;                ///< transfers at a time
+  bool summary = false;                     ///< Markdown: short enough for a pull-request comment
+  ballast::cli::FailOn fail_on = ballast::cli::FailOn::Nothing;
 
-/// The rows that name `tool`: those of htools in its order, then the others.
-std::vector<ballast::cli::Option> tool_options(std::string_view tool, OptionTable table);
-/// The shared rows that name hplan. They also fill Settings::given_options.
-std::vector<ballast::cli::Option> hplan_options(Settings& settings);
+  [[nodiscard]] bool is_json() const { return format == Format::Json; }
+  /// A form for people other than the tool's own text is made, printed or written to a file: it
+  /// needs a headline.
+  [[nodiscard]] bool wants_page() const {
+    return report_file.has_value() || (format != Format::Text && !is_json());
+  }
+};
 
-/// Like start(), but the tool takes the rows that name it: in the shared table, in `own` unless it
-/// is null, and in `more`.
+struct Settings {
+  SourceSettings source;
+  LoadSettings load;
+  LimitSettings limits;
+  OutputSettings output;
+  BalanceOptions balance;
+  std::optional<std::string> group;  ///< name or UUID
+  bool execute = false;              ///< -X
+  bool capacity_checks = true;
+  std::optional<std::string> job_reason{};  ///< --reason
+  int job_priority = 0;                     ///< --priority as Ganeti counts it: lower runs first
+  /// hplan: the long names of the given options. Even a default value replaces a recorded one.
+  std::vector<std::string> given_options{};
+};
+
+// The option catalogue of the Ganeti tools: letter, name, value, completion, help and effect of
+// each option stand in one place.
+
+/// The named options in the given order (a tool lists the reference's order, its additions last),
+/// then the rest of `own`. `settings` must outlive the parsing. Precondition: every name is in
+/// `own`, which comes first, or in the catalogue.
+std::vector<ballast::cli::Option> options_of(std::span<const std::string_view> names,
+                                             Settings& settings,
+                                             std::vector<ballast::cli::Option> own = {});
+
+// The released view of the option tables. The rows themselves are declared as
+// src/ganeti/driver/options.hpp describes.
+
+/// One option that fills `Of`. A name "option@kind" is a row of its own for the tools in which the
+/// option takes something else.
 template <class Of>
-OrExit<Started<Of>> start_tool(const Frame& frame, OptionTable (*own)(Of&),
-                               const ballast::cli::Invocation& invocation,
-                               ballast::cli::Streams& streams, OptionTable more = {}) {
-  Of settings;
-  OptionTable table = ballast::cli::joined_tables(
-      {shared_table(settings), own == nullptr ? OptionTable() : own(settings), std::move(more)});
-  auto arguments = read_command_line(
-      frame, settings, tool_options(frame.usage.tool, std::move(table)), invocation, streams);
-  if (!arguments) return tl::unexpected(arguments.error());
-  Output output(streams, frame.usage.tool, invocation.program, settings.output.format,
-                settings.output.detailed_exit_code);
-  return Started<Of>{std::move(settings), std::move(*arguments), std::move(output)};
+struct OptionRow {
+  char letter;
+  std::string_view name;
+  ballast::cli::Takes takes;
+  std::string_view value_name;
+  std::string_view completion;
+  std::string_view help;
+  bool is_reference;
+  Status (*effect)(Of& settings, std::optional<std::string_view> value);
+  std::optional<ballast::cli::Range> range = {};
+
+  /// `settings` must outlive the parsing. `heading`: in --help, unless it is the reference's.
+  [[nodiscard]] ballast::cli::Option option(Of& settings, std::string_view heading) const {
+    return {.letter = letter,
+            .name = std::string(name.substr(0, name.find('@'))),
+            .takes = takes,
+            .value_name = std::string(value_name),
+            .completion = std::string(completion),
+            .help = std::string(help),
+            .is_reference = is_reference,
+            .apply = std::bind_front(effect, std::ref(settings)),
+            .group = std::string(is_reference ? "" : heading),
+            .range = range};
+  }
+};
+using CatalogueRow = OptionRow<Settings>;
+
+inline constexpr std::string_view kSearchHeading = "The search, beyond htools";
+
+/// Values of `is_reference`, for the tables.
+inline constexpr bool kReference = true;
+inline constexpr bool kOurs = false;
+
+std::span<const CatalogueRow> input_rows();
+std::span<const CatalogueRow> output_rows();
+std::span<const CatalogueRow> search_rows();
+
+/// nullptr: no such option.
+const CatalogueRow* find_row(std::string_view name);
+
+// Small readers of option values, for the catalogue's tables.
+
+using MaybeText = std::optional<std::string_view>;
+using ballast::cli::Takes;
+
+/// The parser guarantees a value where an option needs one.
+inline std::string text_of_value(MaybeText value) { return std::string(value.value_or("")); }
+
+inline std::vector<std::string> comma_list(MaybeText value) {
+  std::vector<std::string> items;
+  for (const std::string_view item : split(value.value_or(""), ',')) items.emplace_back(item);
+  return items;
 }
 
-// These read values as htools does, which accepts an empty text.
-
-template <class T>
-Binding any_text(T& into, std::string value_name, std::string completion) {
-  return field::parsed(into, std::move(value_name), std::move(completion),
-                       [](T& text, MaybeText v) {
-                         text = text_of_value(v);
-                         return Status();
-                       });
-}
-Binding any_texts(std::vector<std::string>& into, std::string value_name, std::string completion);
-template <class T>
-Binding comma_separated(T& into, std::string value_name, std::string completion) {
-  const auto read = [](T& items, MaybeText v) {
-    items = comma_list(v);
-    return Status();
-  };
-  return field::parsed(into, std::move(value_name), std::move(completion), read)
-      .as_list(ListKind::Joined);
-}
-/// `label` names the value in the error of htools.
-Binding real_number(double& into, const char* label, std::string value_name);
-Binding whole_number(std::int64_t& into, const char* label);
-Binding yes_or_no(bool& into);
-
-template <class Of, OptionTable (*kTable)(Of&), std::size_t kIndex>
-Status row_effect(Of& settings, MaybeText value) {
-  return kTable(settings)[kIndex].option.apply(value);
+inline Status set_double(double& target, std::string_view label, MaybeText value) {
+  const auto number = parse_double(label, value.value_or(""));
+  if (!number) return fail(number.error());
+  target = *number;
+  return {};
 }
 
-template <class Of, OptionTable (*kTable)(Of&), std::size_t... kIndex>
-constexpr auto row_effects(std::index_sequence<kIndex...> /*indices*/) {
-  return std::array{row_effect<Of, kTable, kIndex>...};
+inline Status set_int(std::int64_t& target, std::string_view label, MaybeText value) {
+  const auto number = parse_int(label, value.value_or(""));
+  if (!number) return fail(number.error());
+  target = *number;
+  return {};
 }
 
-/// A table as the released OptionRow. Its effect is a function pointer, which cannot hold a row, so
-/// there is one function for each index.
-template <class Of, OptionTable (*kTable)(Of&)>
-std::span<const OptionRow<Of>> released_rows() {
-  constexpr std::size_t kMostRows = std::is_same_v<Of, Settings> ? 64 : 24;
-  static constexpr auto kEffects = row_effects<Of, kTable>(std::make_index_sequence<kMostRows>());
-  static Of unused;
-  static const OptionTable kRows = kTable(unused);
-  static const std::vector<OptionRow<Of>> kReleased = [] {
-    std::vector<OptionRow<Of>> rows;
-    for (const TableRow& row : kRows) {
-      const ballast::cli::Option& one = row.option;
-      rows.push_back({one.letter, row.id, one.takes, one.value_name, one.completion, one.help,
-                      one.is_reference, kEffects.at(rows.size()), one.range});
-    }
-    return rows;
-  }();
-  return kReleased;
+/// "yes", "no"; no value: yes.
+inline Status set_choice(bool& target, MaybeText value) {
+  if (value && *value != "yes" && *value != "no") {
+    return fail(fmt::format("Invalid choice '{}', pass one of 'yes' or 'no'", *value));
+  }
+  target = value != std::optional<std::string_view>("no");
+  return {};
 }
 
 }  // namespace ballast::ganeti::cli

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The start of a run, and its output streams.
-#include "ballast/ganeti/driver/output.hpp"
+#include "ganeti/driver/output.hpp"
 
 #include <fmt/format.h>
 
@@ -9,9 +9,9 @@
 #include <cerrno>
 #include <filesystem>
 
-#include "ballast/core/find.hpp"
-#include "ballast/ganeti/driver/options.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/find.hpp"
+#include "ganeti/driver/options.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -9,22 +9,21 @@
 #include <set>
 #include <unordered_set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/input.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/simulate.hpp"
-#include "ballast/ganeti/backend/storage_overlay.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/driver/load.hpp"
-#include "ballast/ganeti/driver/sources.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/input.hpp"
+#include "core/strings.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/backend/simulate.hpp"
+#include "ganeti/backend/storage_overlay.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/driver/load.hpp"
 #include "ganeti/driver/sources.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Released functions that no program calls.
-#include "ballast/ganeti/driver/hbal.hpp"
 #include "ganeti/driver/hbal.hpp"
-#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/option_tables.hpp"
 #include "ganeti/optimizer/rebalance.hpp"
 
 namespace ballast::ganeti::cli {

@@ -8,15 +8,14 @@
 #include <filesystem>
 #include <sstream>
 
-#include "ballast/core/file.hpp"
-#include "ballast/core/input.hpp"
-#include "ballast/core/json_writer.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/rapi.hpp"
-#include "ballast/ganeti/backend/simulate.hpp"
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/driver/sources.hpp"
+#include "core/file.hpp"
+#include "core/input.hpp"
+#include "core/json_writer.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/backend/rapi.hpp"
+#include "ganeti/backend/simulate.hpp"
+#include "ganeti/backend/text.hpp"
 #include "ganeti/model/ganeti_release.hpp"
 
 namespace ballast::ganeti::cli {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The tables of nodes, instances and steps.
-#include "ballast/ganeti/driver/tables.hpp"
+#include "ganeti/driver/tables.hpp"
 
 #include <fmt/format.h>
 
@@ -8,13 +8,13 @@
 #include <array>
 #include <functional>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/move.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

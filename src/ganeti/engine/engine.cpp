@@ -7,18 +7,18 @@
 #include <cmath>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
+#include "core/collect.hpp"
 #include "ganeti/allocate/local_disks.hpp"
 #include "ganeti/engine/findings.hpp"
 #include "ganeti/engine/room.hpp"
+#include "ganeti/model/placement_rules.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/rebalance.hpp"
 #include "ganeti/planning/drain.hpp"
 #include "ganeti/planning/recovery.hpp"
 #include "ganeti/planning/repair.hpp"
+#include "ganeti/planning/replay.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -11,12 +11,12 @@
 #include <variant>
 #include <vector>
 
-#include "ballast/core/result.hpp"
-#include "ballast/ganeti/model/snapshot.hpp"
-#include "ballast/ganeti/optimizer/improve.hpp"
-#include "ballast/ganeti/planning/repair.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "core/result.hpp"
+#include "ganeti/model/snapshot.hpp"
+#include "ganeti/optimizer/improve.hpp"
 #include "ganeti/planning/budget.hpp"
+#include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti {
 

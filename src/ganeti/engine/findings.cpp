@@ -9,11 +9,11 @@
 #include <cmath>
 #include <limits>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/explain/explain.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/explain/explain.hpp"
 #include "ganeti/optimizer/occupancy.hpp"
 #include "ganeti/optimizer/rebalance.hpp"
 #include "ganeti/planning/repair.hpp"

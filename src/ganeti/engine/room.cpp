@@ -5,15 +5,15 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/planning/make_room.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "ganeti/allocate/emptying.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/storage_units.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/growth.hpp"
+#include "ganeti/planning/make_room.hpp"
+#include "ganeti/planning/move_step.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -8,18 +8,17 @@
 #include <array>
 #include <cmath>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/allocate/allocator.hpp"
-#include "ballast/ganeti/allocate/emptying.hpp"
-#include "ballast/ganeti/allocate/engine.hpp"
-#include "ballast/ganeti/explain/allocation.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/snapshot.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/make_room.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "ganeti/allocate/allocator.hpp"
+#include "ganeti/allocate/emptying.hpp"
+#include "ganeti/allocate/engine.hpp"
 #include "ganeti/explain/request_moves.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/snapshot.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "ganeti/planning/make_room.hpp"
 
 namespace ballast::ganeti {
 namespace {

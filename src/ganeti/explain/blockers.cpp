@@ -5,11 +5,10 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/explain/explain.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/explain/explain.hpp"
+#include "ganeti/model/move_trials.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What a drain leaves on a node.
-#include "ballast/ganeti/explain/drain.hpp"
+#include "ganeti/explain/drain.hpp"
 
 #include <fmt/format.h>
 
@@ -14,24 +14,23 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/explain/explain.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "ganeti/allocate/local_disks.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/explain/explain.hpp"
-#include "ganeti/model/node_ops.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/node_checks.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/drain.hpp"
 #include "ganeti/planning/recovery.hpp"
 #include "ganeti/planning/repair.hpp"
+#include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/explain/allocation.hpp"
-
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/plan/effects.hpp"
-#include "ballast/plan/select.hpp"
 #include "ganeti/explain/allocation.hpp"
+
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/replay.hpp"
+#include "ganeti/score/metrics.hpp"
+#include "plan/effects.hpp"
+#include "plan/select.hpp"
 
 #include <fmt/format.h>
 

@@ -8,23 +8,22 @@
 #include <array>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/explain/explain.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
-#include "ballast/plan/ganeti_metrics.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/explain/drain.hpp"
 #include "ganeti/explain/request_moves.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/score/sheet.hpp"
+#include "plan/ganeti_metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

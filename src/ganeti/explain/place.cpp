@@ -7,16 +7,14 @@
 #include <tuple>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/explain/drain.hpp"
-#include "ballast/ganeti/explain/explain.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/explain/drain.hpp"
 #include "ganeti/explain/explain.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -9,15 +9,15 @@
 #include <functional>
 #include <iterator>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/allocate/evacuate.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/model/tags.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/allocate/evacuate.hpp"
 #include "ganeti/explain/allocation.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/model/tags.hpp"
+#include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti {
 

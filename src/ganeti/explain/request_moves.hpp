@@ -4,9 +4,9 @@
 
 #include <optional>
 
-#include "ballast/ganeti/allocate/evacuate.hpp"
-#include "ballast/ganeti/explain/allocation.hpp"
-#include "ballast/ganeti/explain/explain.hpp"
+#include "ganeti/allocate/evacuate.hpp"
+#include "ganeti/explain/allocation.hpp"
+#include "ganeti/explain/explain.hpp"
 
 namespace ballast::ganeti::alloc {
 

@@ -5,18 +5,17 @@
 #include <algorithm>
 #include <cmath>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/explain/allocation.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/model/tags.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/explain/allocation.hpp"
 #include "ganeti/explain/explain.hpp"
 #include "ganeti/explain/request_moves.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/model/tags.hpp"
 
 namespace ballast::ganeti::alloc {
 namespace {
@@ -539,7 +538,7 @@ bool is_smaller(const SmallestChange& a, const SmallestChange& b) {
 
 std::optional<SmallestChange> smallest_change(const ScopedCluster& scope, const Record& record,
                                               const std::vector<CandidateVerdict>& candidates,
-                                              const Attempt& attempt) {
+                                              const CandidateTrial& attempt) {
   constexpr std::size_t kMostCandidates = 400;
   std::optional<SmallestChange> best;
   for (std::size_t i = 0; i < std::min(candidates.size(), kMostCandidates); ++i) {

@@ -10,11 +10,10 @@
 #include <unordered_set>
 #include <utility>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
+#include "core/strings.hpp"
 #include "ganeti/model/ganeti_release.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/node_checks.hpp"
 #include "ganeti/model/node_ops.hpp"
 
 namespace ballast::ganeti {

@@ -9,14 +9,14 @@
 #include <set>
 #include <tuple>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/error.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/snapshot.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/result.hpp"
+#include "core/strings.hpp"
 #include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/snapshot.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The meaning of tags.
-#include "ballast/ganeti/loading/tags.hpp"
+#include "ganeti/loading/tags.hpp"
 
 #include <algorithm>
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
+#include "core/contains.hpp"
 #include "ganeti/loading/pipeline.hpp"
 #include "ganeti/model/tags.hpp"
 

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Groups of nodes that can reboot together.
-#include "ballast/ganeti/maintenance/reboot.hpp"
+#include "ganeti/maintenance/reboot.hpp"
 
 #include <algorithm>
 #include <numeric>
 #include <set>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "core/contains.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/maintenance/reboot_scene.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/placement_rules.hpp"
 
 namespace ballast::ganeti {
 namespace {

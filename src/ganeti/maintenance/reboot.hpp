@@ -1,15 +1,118 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What the reboot plan says to people.
+// Groups of nodes that can reboot together.
 #pragma once
 
-#include "ballast/ganeti/maintenance/reboot.hpp"
-#include "ballast/plan/plan.hpp"
-
+#include <array>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "ballast/plan.hpp"
+#include "ganeti/model/cluster.hpp"
+#include "ganeti/model/node_ops.hpp"
+
 namespace ballast::ganeti {
+
+// Which nodes must not reboot together, as a graph, and its colourings. The order of edges and the
+// tie rules are part of the behaviour: they decide which of several equally good answers is
+// printed.
+
+/// Vertices are the nodes with the indices first .. first + adjacency.size() - 1. Nodes in between
+/// that are not eligible are phantoms: no edges, but they take part in the planning and are dropped
+/// only before printing (a quirk that is kept).
+struct RebootGraph {
+  std::size_t first = 0;
+  std::vector<std::vector<NodeId>> adjacency;  ///< ends of the edges from each vertex, last added
+                                               ///< first; parallel edges and self-loops kept
+};
+
+/// `eligible` by NodeId. With `offline_maintenance` the instances are down anyway, so shared
+/// secondaries do not count. Precondition: some node is eligible.
+RebootGraph reboot_graph(const Cluster& cluster, const State& state,
+                         const std::vector<bool>& eligible, bool offline_maintenance);
+
+/// Colour classes in the order of their colour, each in index order.
+using ColourClasses = std::vector<std::vector<NodeId>>;
+
+struct Colouring {
+  std::string_view name;  ///< "LF", "Dsatur", "Dcolor"
+  ColourClasses classes;
+};
+
+/// Largest degree first; by distinct colours of neighbours; by coloured neighbours.
+std::array<Colouring, 3> colour(const RebootGraph& graph);
+
+// Groups of nodes that can be rebooted together, with the moves that empty them first.
+
+struct RebootOptions {
+  bool offline_maintenance = false;
+  bool ignore_non_redundant = false;
+  bool skip_non_redundant = false;
+  bool full_evacuation = false;
+  /// Instances on shared storage are no "non-redundant" ones: they move, whatever the two options
+  /// above say of those that have no copy anywhere.
+  bool shared_is_movable = false;
+  std::optional<std::vector<std::string>> node_tags;  ///< only nodes with one of these
+  GroupId only_group;                                 ///< none: all groups
+  NodeId master;                                      ///< none: no master
+};
+
+/// Where a relocated instance is, and under which name: full evacuation files a copy of the
+/// primary's node under the index of the old secondary (a quirk that is kept), so a node's index
+/// does not tell its name.
+struct RebootPlacement {
+  InstanceId instance;
+  NodeId primary;
+  NodeId secondary;
+  NodeId primary_shown;  ///< whose name stands there
+  NodeId secondary_shown;
+  bool is_swap = false;  ///< the two nodes have changed their roles, nothing else: not listed
+};
+
+struct RebootGroup {
+  std::vector<NodeId> nodes;           ///< eligible ones, the master last; may be empty
+  std::vector<RebootPlacement> moves;  ///< instances that are elsewhere than at the start, in index
+                                       ///< order
+};
+
+enum class RebootFailure { NoNodes, NonRedundant, Migration, Secondaries, ReferenceWouldDie };
+
+/// Why a node takes them not.
+struct NotThere {
+  NodeId target;
+  InstanceId instance;  ///< of those that would go there
+  MaybeRefusal why;     ///< none: what it is kept together with goes elsewhere
+};
+
+/// Instances that no node of their group takes, so that their node is never empty.
+struct InstanceLeft {
+  NodeId node;
+  std::vector<InstanceId> set;  ///< one, or what rules keep together, index order
+  std::vector<NotThere> tried;  ///< in the order in which it was tried
+};
+
+struct RebootPlan {
+  RebootGraph graph;
+  std::array<Colouring, 3> colourings;
+  std::vector<RebootGroup> groups;  ///< longest first, the master's last
+  std::optional<RebootFailure>
+      failure;  ///< then there are no groups; graph and colourings are empty for NoNodes only
+  std::vector<InstanceLeft> stuck;  ///< of NonRedundant and Secondaries, one for each node left
+};
+
+RebootPlan plan_reboots(const Cluster& cluster, const State& state, const RebootOptions& options);
+
+/// Reboot groups as the value that all renderers print, without what the tool knows (tool, version,
+/// options, fingerprint). Per group: what can leave its nodes leaves, what cannot is stopped; the
+/// nodes reboot; everything goes back to where it was. Each move is legal by the model's hard
+/// rules: where the reference's books would allow one that is not, the instance is stopped, with a
+/// warning. `part`: the nodes in question; its group may be none. `first_only`: the first group
+/// alone. Precondition: `found` has no failure.
+plan::Plan reboot_plan(const Cluster& cluster, const State& state, const Part& part,
+                       const RebootPlan& found, const RebootOptions& options, bool first_only);
+
+// What the reboot plan says to people.
 
 /// "hv01, hv02 and hv03".
 std::string node_names(const Cluster& cluster, const std::vector<NodeId>& nodes);

@@ -6,10 +6,10 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/contains.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/ganeti/maintenance/reboot.hpp"
-#include "ballast/ganeti/model/cluster.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
+#include "ganeti/maintenance/reboot.hpp"
+#include "ganeti/model/cluster.hpp"
+#include "ganeti/model/node_ops.hpp"
 
 namespace ballast::ganeti {
 

@@ -8,22 +8,21 @@
 #include <set>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/maintenance/reboot.hpp"
-#include "ballast/ganeti/model/cluster.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/node_step.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/plan/effects.hpp"
-#include "ballast/plan/plan.hpp"
-#include "ballast/plan/select.hpp"
+#include "ballast/plan.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
 #include "ganeti/maintenance/reboot.hpp"
 #include "ganeti/maintenance/reboot_scene.hpp"
+#include "ganeti/model/cluster.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/node_step.hpp"
+#include "ganeti/planning/replay.hpp"
+#include "plan/effects.hpp"
+#include "plan/select.hpp"
 
 namespace ballast::ganeti {
 

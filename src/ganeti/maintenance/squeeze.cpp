@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The nodes that can be switched off, or must be switched on.
-#include "ballast/ganeti/maintenance/squeeze.hpp"
+#include "ganeti/maintenance/squeeze.hpp"
 
 #include <fmt/format.h>
 #include <range/v3/view/reverse.hpp>
@@ -14,22 +14,22 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/balance/move_bounds.hpp"
-#include "ballast/ganeti/model/cluster.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/node_step.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/plan/effects.hpp"
-#include "ballast/plan/select.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/balance/move_bounds.hpp"
+#include "ganeti/model/cluster.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/node_step.hpp"
+#include "ganeti/planning/replay.hpp"
+#include "ganeti/score/metrics.hpp"
+#include "plan/effects.hpp"
+#include "plan/select.hpp"
 
 namespace ballast::ganeti {
 
@@ -364,7 +364,7 @@ bool FitProof::leaves_room(const Cluster& switched, const Instance& spare) const
 
 namespace {
 
-using Steps = std::vector<plan::Step>;
+using PlanSteps = std::vector<plan::Step>;
 
 std::string obstacle_text(const Cluster& cluster, const State& state,
                           const SqueezeObstacle& obstacle) {
@@ -377,10 +377,11 @@ std::string obstacle_text(const Cluster& cluster, const State& state,
 }
 
 /// The moves, numbered after `first` steps and phases that come before.
-Steps move_steps(const State& before, const SqueezePlan& found, int first_step, int first_phase) {
+PlanSteps move_steps(const State& before, const SqueezePlan& found, int first_step,
+                     int first_phase) {
   const Cluster named = with_full_instance_names(found.cluster);
   const auto& moves = found.balance.steps;
-  Steps steps = balance_steps(named, before, whole_part(named), moves, job_sets(named, moves));
+  PlanSteps steps = balance_steps(named, before, whole_part(named), moves, job_sets(named, moves));
   for (std::size_t i = 0; i < steps.size(); ++i) {
     plan::Step& step = steps[i];
     step.n += first_step;
@@ -398,7 +399,7 @@ Steps move_steps(const State& before, const SqueezePlan& found, int first_step, 
 }
 
 /// The last move off each node is waited for.
-void wait_for_moves(plan::Step& step, const Steps& moves) {
+void wait_for_moves(plan::Step& step, const PlanSteps& moves) {
   const auto leaves = [&](const plan::Step& move) {
     const Value* from = move.from.find("primary");
     return from != nullptr && *from == Value(step.subject.name);
@@ -411,8 +412,8 @@ void wait_for_moves(plan::Step& step, const Steps& moves) {
   step.waits_for.push_back(std::move(wait));
 }
 
-void add_power_off(Steps& steps, const SqueezePlan& found) {
-  const Steps moves = steps;
+void add_power_off(PlanSteps& steps, const SqueezePlan& found) {
+  const PlanSteps moves = steps;
   const int phase = moves.empty() ? 1 : moves.back().phase + 1;
   for (const NodeId node : found.nodes) {
     plan::Step step = power_off_step(found.cluster, static_cast<int>(steps.size()) + 1, node);
@@ -425,7 +426,7 @@ void add_power_off(Steps& steps, const SqueezePlan& found) {
 }
 
 /// The first move that uses the node waits for it; later ones wait for that move.
-void wait_for_power(Steps& moves, const plan::Step& power_on) {
+void wait_for_power(PlanSteps& moves, const plan::Step& power_on) {
   const std::string& node = power_on.subject.name;
   const auto first = std::ranges::find_if(moves, [&](const plan::Step& move) {
     return std::ranges::any_of(std::array{&move.from, &move.to}, [&](const Value* place) {
@@ -440,9 +441,9 @@ void wait_for_power(Steps& moves, const plan::Step& power_on) {
   first->waits_for.push_back(std::move(wait));
 }
 
-Steps expansion(const State& before, const SqueezePlan& found) {
+PlanSteps expansion(const State& before, const SqueezePlan& found) {
   const std::string cause = obstacle_text(found.cluster, before, *found.cause);
-  Steps steps;
+  PlanSteps steps;
   for (const NodeId node : found.nodes) {
     plan::Step step = power_on_step(found.cluster, static_cast<int>(steps.size()) + 1, node);
     step.phase = 1;
@@ -451,7 +452,7 @@ Steps expansion(const State& before, const SqueezePlan& found) {
     steps.push_back(std::move(step));
   }
   const int count = static_cast<int>(steps.size());
-  Steps moves = move_steps(before, found, count, count > 0 ? 1 : 0);
+  PlanSteps moves = move_steps(before, found, count, count > 0 ? 1 : 0);
   for (const plan::Step& power_on : steps) wait_for_power(moves, power_on);
   std::ranges::move(moves, std::back_inserter(steps));
   return steps;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/cluster.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
+#include "ganeti/model/cluster.hpp"
+#include "ganeti/model/lookup.hpp"
 
 #include <algorithm>
 #include <iterator>

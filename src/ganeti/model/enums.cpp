@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/enums.hpp"
+#include "ganeti/model/enums.hpp"
 
 #include <cstddef>
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/fingerprint.hpp"
+#include "ganeti/model/fingerprint.hpp"
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/numbers.hpp"
+#include "core/sha256.hpp"
+#include "core/strings.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 #include <fmt/format.h>
 

@@ -6,8 +6,8 @@
 #include <array>
 #include <string_view>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/model/enums.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/model/enums.hpp"
 
 namespace ballast::ganeti {
 

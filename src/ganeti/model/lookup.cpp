@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Finding nodes, instances, groups and storage units.
-#include "ballast/ganeti/model/lookup.hpp"
+#include "ganeti/model/lookup.hpp"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "ballast/core/strings.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The wording of places, rejections and rules.
-#include "ballast/ganeti/model/messages.hpp"
+#include "ganeti/model/messages.hpp"
 
 #include <fmt/format.h>
 
@@ -9,12 +9,12 @@
 #include <map>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "ganeti/model/lookup.hpp"
 #include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 namespace {

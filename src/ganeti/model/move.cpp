@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Moves of one instance.
-#include "ballast/ganeti/model/move.hpp"
+#include "ganeti/model/move.hpp"
 
 #include <fmt/format.h>
 
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ganeti/model/node_ops.hpp"
+#include "core/contains.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/node_checks.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/node.hpp"
+#include "ganeti/model/node.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <limits>
 #include <utility>
 
-#include "ballast/ganeti/model/tags.hpp"
+#include "ganeti/model/tags.hpp"
 
-#include "ballast/ganeti/model/lookup.hpp"
+#include "ganeti/model/lookup.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What adding and removing an instance does to a node.
-#include "ganeti/model/node_ops.hpp"
+#include "ganeti/model/node_checks.hpp"
 
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 

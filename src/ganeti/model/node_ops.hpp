@@ -1,100 +1,97 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What the operations on primaries and on secondaries share.
+// What adding and removing an instance does to a node.
 #pragma once
 
-#include <algorithm>
-#include <vector>
-
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/model/tags.hpp"
+#include "ganeti/model/cluster.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/refusal.hpp"
 
 namespace ballast::ganeti {
 
-/// A node that is merely drained, or offline through -O, still reports its memory.
-inline bool is_down(const Node& node) {
-  return node.has_crashed || (node.is_offline && !node.is_drained && node.total_mem <= 0);
-}
+// What adding and removing an instance does to a node: the only place where these rules live. Each
+// works on a node state in place and, where it refuses, leaves the state in an unspecified
+// condition (callers work on copies).
 
-inline void push_front(std::vector<InstanceId>& list, InstanceId id) {
-  list.insert(list.begin(), id);
-}
-
-inline void erase_first(std::vector<InstanceId>& list, InstanceId id) {
-  const auto found = std::find(list.begin(), list.end(), id);
-  if (found != list.end()) list.erase(found);
-}
-
-/// Spindle load after adding (`sign` +1) or removing (-1) the instance.
-inline double spindle_load(const Node& node, double load, const Instance& instance, int sign) {
-  if (node.has_exclusive_storage) return 0;
-  if (!uses_local_disk(instance.disk_template)) return load;
-  return load + static_cast<double>(sign * instance.spindle_use);
-}
-
-/// Free spindles after giving them back (`sign` +1) or taking them (-1).
-inline std::int64_t spindles_left(const Node& node, std::int64_t free, const Instance& instance,
-                                  int sign) {
-  if (!node.has_exclusive_storage) return 0;
-  const std::optional<std::int64_t> spindles = instance.disk_spindles();
-  if (!spindles) return sign < 0 ? -1 : free;
-  return free + sign * *spindles;
-}
-
-/// What checks need of the node as it was without the instance.
-struct Before {
-  explicit Before(const NodeState& state)
-      : fails_n1(state.fails_n1),
-        free_spindles(state.free_spindles),
-        forth_free_spindles(state.forth_free_spindles) {}
-  bool fails_n1;
-  std::int64_t free_spindles;
-  std::int64_t forth_free_spindles;
+/// The instance's side of an operation: the constant part and the placement that the operation
+/// believes in.
+struct InstanceRef {
+  InstanceId id;
+  const Instance* instance;
+  Placement placement;
+  bool is_new = false;  ///< not in the snapshot: takes its space from shared storage too
 };
 
-/// The checks of add_secondary that come before the reference looks at the old secondary: template
-/// and room for the disks.
-MaybeRefusal check_secondary_disk_first(const Cluster& cluster, NodeId node, const NodeState& state,
-                                        const InstanceRef& instance);
+void remove_primary(const Cluster& cluster, NodeId node, NodeState& state,
+                    const InstanceRef& instance);
+void remove_secondary(const Cluster& cluster, NodeId node, NodeState& state,
+                      const InstanceRef& instance);
 
-/// The disk limits of a node with the instance, in either role. `IsForth` selects the values that
-/// include forthcoming instances. The space is taken from the storage units here.
-template <bool IsForth>
-MaybeRefusal check_disks(const Cluster& cluster, NodeId id, NodeState& after,
-                         const InstanceRef& ref, const Before& before, bool force,
-                         bool ignore_disks = false) {
-  const Node& node = cluster[id];
-  const Instance& instance = *ref.instance;
-  const FreeFigure& figure = IsForth ? kShadowFigure : kRealFigure;
-  if (cluster.has_storage) {
-    if (ignore_disks) {
-      take_units(node, after, ref, figure);
-    } else if (auto no = fit_units(node, id, after, ref, figure)) {
-      return no;
-    }
-    if (auto no = force ? std::nullopt : check_taken_units(node, id, after, ref, figure)) return no;
-  }
-  if (!uses_local_disk(instance.disk_template)) return std::nullopt;
-  const std::int64_t free_mib = IsForth ? after.forth_free_disk : after.free_disk;
-  if (!cluster.has_storage && !ignore_disks && free_mib <= 0) {
-    return refusal(FailReason::Disk, IsForth ? Rule::ForthcomingDisk : Rule::DiskFree, id,
-                   instance.disk_mib, free_mib + instance.disk_mib);
-  }
-  if (!cluster.has_storage && !force && free_mib < node.low_disk) {
-    return refusal(FailReason::Disk, IsForth ? Rule::ForthcomingDiskLowWater : Rule::DiskLowWater,
-                   id, node.low_disk, free_mib);
-  }
-  if (node.has_exclusive_storage &&
-      (IsForth ? after.forth_free_spindles : after.free_spindles) < 0) {
-    // Wanted is -1 if the instance's spindles are not known.
-    return refusal(FailReason::Spindles, IsForth ? Rule::ForthcomingSpindles : Rule::Spindles, id,
-                   instance.disk_spindles().value_or(-1),
-                   IsForth ? before.forth_free_spindles : before.free_spindles);
-  }
-  const double spindle_use = IsForth ? after.forth_inst_spindles : after.inst_spindles;
-  if (force || !(spindle_use > node.high_spindles)) return std::nullopt;
-  return refusal(FailReason::Disk, IsForth ? Rule::ForthcomingSpindleRatio : Rule::SpindleRatio, id,
-                 spindle_use, node.high_spindles);
+/// Which checks an addition makes. None is for asking what a forbidden move would give; free
+/// figures can then fall below zero. Disks is Hard without the check of memory.
+enum class Checks : std::uint8_t { All, Hard, None, Disks };
+
+MaybeRefusal add_primary(const Cluster& cluster, NodeId node, NodeState& state,
+                         const InstanceRef& instance, Checks checks);
+MaybeRefusal add_secondary(const Cluster& cluster, NodeId node, NodeState& state,
+                           const InstanceRef& instance, NodeId primary, Checks checks,
+                           bool ignore_disks = false);
+
+/// `force` lifts the soft checks.
+inline MaybeRefusal add_primary(const Cluster& cluster, NodeId node, NodeState& state,
+                                const InstanceRef& instance, bool force) {
+  return add_primary(cluster, node, state, instance, force ? Checks::Hard : Checks::All);
 }
+/// `primary` is the node that the peer entry is for; `ignore_disks` lifts the node's free disk and
+/// unit checks.
+inline MaybeRefusal add_secondary(const Cluster& cluster, NodeId node, NodeState& state,
+                                  const InstanceRef& instance, NodeId primary, bool force,
+                                  bool ignore_disks = false) {
+  return add_secondary(cluster, node, state, instance, primary, force ? Checks::Hard : Checks::All,
+                       ignore_disks);
+}
+
+/// Attaching while loading: no checks, and the figures that the snapshot already accounts for stay.
+void load_primary(const Cluster& cluster, NodeId node, NodeState& state,
+                  const InstanceRef& instance);
+void load_secondary(const Cluster& cluster, NodeId node, NodeState& state,
+                    const InstanceRef& instance);
+
+/// Peers of a secondary: the memory that it keeps for each primary. An entry goes before the first
+/// that is not larger.
+void set_peer(NodeState& state, NodeId primary, std::int64_t memory);
+void erase_peer(NodeState& state, NodeId primary);
+
+/// A new instance's shared disks take their space from the unit on every node; add_primary does it
+/// for its own node (`except`). Nothing happens where the storage is not shared or does not count.
+void take_shared_storage(const Cluster& cluster, State& state, const InstanceRef& instance,
+                         NodeId except);
+
+/// Whether the policy of `node` lets the instance in: some (min, max) pair holds it, and its
+/// template is allowed. The failure is that of the first pair. NIC counts are not compared.
+MaybeRefusal check_policy(const Cluster& cluster, NodeId node, const Instance& instance);
+
+/// --reserve: a step may neither bring free disk below the reserve nor lower what is below already.
+/// `before` and `after` frame the whole step, so that exchanging an instance's roles (which moves
+/// no disk) is exempt. Never lifted by force.
+MaybeRefusal check_reserve(const Cluster& cluster, NodeId node, const NodeState& before,
+                           const NodeState& after);
+
+/// Migration tags of `from` are a subset of what `to` can receive.
+MaybeRefusal check_migration(const Cluster& cluster, NodeId from, NodeId to);
+std::int64_t common_location_tags(const Node& a, const Node& b);
+/// How many desired locations of the instance the node lacks.
+std::int64_t location_deficit(const Instance& instance, const Node& node);
+
+// A new instance on its nodes: all that may stand in its way, for everybody who places one.
+
+/// On the primary of `ref.placement`, whose state is `before`: policy, room, reserves, rules of
+/// administrators. `is_joined`: its companions come along. `view` shows other nodes to the rules.
+/// `after` becomes the state with it.
+MaybeRefusal put_primary(const Cluster& cluster, const NodeState& before, const InstanceRef& ref,
+                         Checks checks, bool is_joined, const NodeView& view, NodeState& after);
+/// The same for its mirror on `node`, which no policy concerns.
+MaybeRefusal put_secondary(const Cluster& cluster, NodeId node, const NodeState& before,
+                           const InstanceRef& ref, Checks checks, bool is_joined,
+                           const NodeView& view, NodeState& after);
 
 }  // namespace ballast::ganeti

@@ -9,8 +9,7 @@
 #include <tuple>
 #include <vector>
 
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ganeti/model/lookup.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/policy.hpp"
+#include "ganeti/model/policy.hpp"
 
 #include <fmt/format.h>
 
-#include "ballast/core/numbers.hpp"
+#include "core/numbers.hpp"
 
 namespace ballast::ganeti {
 namespace {

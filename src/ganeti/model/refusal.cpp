@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Requests to the allocator, and the reasons why something does not fit.
-#include "ballast/ganeti/model/refusal.hpp"
+#include "ganeti/model/refusal.hpp"
 
 #include <array>
 #include <cstddef>
 
-#include "ballast/ganeti/model/request.hpp"
+#include "ganeti/model/request.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -6,12 +6,12 @@
 #include <array>
 #include <string_view>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/error.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/model/tags.hpp"
+#include "core/contains.hpp"
+#include "core/result.hpp"
+#include "core/strings.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/tags.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/storage.hpp"
-#include "ballast/core/contains.hpp"
+#include "ganeti/model/storage.hpp"
+#include "core/contains.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Which storage unit a disk uses, and the rules for its space.
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "ballast/ganeti/model/lookup.hpp"
+#include "ganeti/model/lookup.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Moving the disks of an instance to another tier of storage.
-#include "ballast/ganeti/model/tier.hpp"
+#include "ganeti/model/tier.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/model/tier_route.hpp"
+#include "core/contains.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/model/tier_route.hpp"
 
 namespace ballast::ganeti {
 namespace {

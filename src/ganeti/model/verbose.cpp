@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Clusters and requests in the verbose format of htools.
-#include "ballast/ganeti/model/verbose.hpp"
+#include "ganeti/model/verbose.hpp"
 
 #include <fmt/format.h>
 
@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/instance.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "ganeti/model/instance.hpp"
 
 namespace ballast::ganeti {
 namespace {

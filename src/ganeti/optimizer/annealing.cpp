@@ -8,12 +8,12 @@
 #include <numeric>
 #include <optional>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/random.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/placement_rules.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/occupancy.hpp"

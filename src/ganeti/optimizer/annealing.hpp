@@ -18,7 +18,7 @@
 #include <cstdint>
 #include <limits>
 
-#include "ballast/ganeti/optimizer/improve.hpp"
+#include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/ranking.hpp"
 
 namespace ballast::ganeti {

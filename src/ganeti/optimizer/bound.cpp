@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Lower bounds of the score.
-#include "ganeti/optimizer/bound.hpp"
+#include "ganeti/optimizer/ascent.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -9,10 +9,10 @@
 #include <span>
 #include <utility>
 
-#include "ballast/ganeti/optimizer/bound.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/plan/ganeti_metrics.hpp"
+#include "ganeti/optimizer/bound.hpp"
 #include "ganeti/optimizer/relaxation.hpp"
+#include "ganeti/score/metrics.hpp"
+#include "plan/ganeti_metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // A Lagrangian heuristic for the target placement.
-#include "ballast/ganeti/optimizer/draft.hpp"
+#include "ganeti/optimizer/draft.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/optimizer/end_costs.hpp"
-#include "ballast/ganeti/optimizer/end_state.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/optimizer/end_costs.hpp"
+#include "ganeti/optimizer/end_state.hpp"
 
 namespace ballast::ganeti {
 

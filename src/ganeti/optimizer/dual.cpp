@@ -7,10 +7,10 @@
 #include <queue>
 #include <span>
 
-#include "ballast/ganeti/score/running.hpp"
-#include "ballast/plan/ganeti_metrics.hpp"
-#include "ganeti/optimizer/bound.hpp"
+#include "ganeti/optimizer/ascent.hpp"
 #include "ganeti/optimizer/relaxation.hpp"
+#include "ganeti/score/running.hpp"
+#include "plan/ganeti_metrics.hpp"
 
 namespace ballast::ganeti::bound {
 namespace {

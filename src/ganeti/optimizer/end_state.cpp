@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/optimizer/end_state.hpp"
+#include "ganeti/optimizer/end_state.hpp"
 
 #include <algorithm>
 #include <cmath>
 
-#include "ballast/core/parallel.hpp"
+#include "core/parallel.hpp"
 #include "ganeti/balance/limits.hpp"
 
 namespace ballast::ganeti {

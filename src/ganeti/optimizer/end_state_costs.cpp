@@ -4,13 +4,13 @@
 #include <tuple>
 #include <utility>
 
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/model/tags.hpp"
-#include "ballast/ganeti/optimizer/end_costs.hpp"
-#include "ballast/ganeti/optimizer/end_state.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/tags.hpp"
+#include "ganeti/optimizer/end_costs.hpp"
+#include "ganeti/optimizer/end_state.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 

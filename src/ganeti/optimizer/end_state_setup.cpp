@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <cmath>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/optimizer/end_state.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/contains.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/optimizer/end_state.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 

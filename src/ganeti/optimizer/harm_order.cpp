@@ -9,12 +9,12 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
+#include "core/collect.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/move_trials.hpp"
 #include "ganeti/optimizer/improve.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
 

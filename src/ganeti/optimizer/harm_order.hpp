@@ -2,9 +2,9 @@
 // The harm that a step can do, and the orders and greedy plans that avoid it.
 #pragma once
 
-#include "ballast/ganeti/balance/short_way.hpp"
-#include "ballast/ganeti/optimizer/order.hpp"
 #include "ganeti/allocate/restarts.hpp"
+#include "ganeti/balance/short_way.hpp"
+#include "ganeti/optimizer/order.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {

@@ -9,16 +9,15 @@
 #include <limits>
 #include <numeric>
 
-#include "ballast/core/parallel.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/optimizer/draft.hpp"
-#include "ballast/ganeti/optimizer/improve.hpp"
-#include "ballast/ganeti/optimizer/order.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
+#include "core/parallel.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/placement_rules.hpp"
 #include "ganeti/optimizer/annealing.hpp"
+#include "ganeti/optimizer/draft.hpp"
 #include "ganeti/optimizer/minimize.hpp"
+#include "ganeti/optimizer/order.hpp"
+#include "ganeti/planning/builder.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,13 +1,126 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// What plans are compared by, and how a plan is cut.
+// `hbal --search`: better plans than the greedy one.
 #pragma once
 
-#include "ballast/ganeti/optimizer/improve.hpp"
-#include "ballast/ganeti/optimizer/order.hpp"
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/optimizer/bound.hpp"
+#include "ganeti/optimizer/end_costs.hpp"
+#include "ganeti/optimizer/order.hpp"
 #include "ganeti/planning/budget.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {
+
+// Better plans than the step-by-step search: the end state is searched (docs/internals/search.md),
+// then reached by feasible steps, best value first. The plan is never worse than the step-by-step
+// one in score, steps and copied data together. What breaches of priced rules cost counts as score:
+// the search itself takes such rules for hard ones. Limits that the user sets count in place of
+// that plan's figures: then the plan keeps the limits and is never worse in score. Where the user
+// sets a price, moves that do not pay are left out, and the score may be above that of the
+// step-by-step plan.
+
+struct ImproveOptions {
+  double seconds = 10;      ///< for everything: the greedy plan, the search and the bound
+  std::int64_t trials = 0;  ///< work limit, which then is the only one: the plan depends on nothing
+                            ///< else; 0: by the cluster's size
+  std::int64_t bound_work = 50'000'000;  ///< for the bound; a second has some 25 million
+  std::uint64_t seed = 1;
+  std::optional<double> move_price;  ///< score that one step must be worth; none: a little, by what
+                                     ///< the plain plan gains
+  std::optional<double> data_price;  ///< score that one copied GiB must be worth
+  std::optional<std::int64_t> max_data_mib;  ///< in place of what the step-by-step plan copies
+  std::optional<std::int64_t> max_steps;     ///< in place of that plan's own number; then data is
+                                             ///< only limited by max_data_mib
+  bool never_worse = false;                  ///< the score falls at every step
+  SearchSeen seen;
+  double stop_at_percent = 100;  ///< the plan ends once it has this share of its whole gain
+};
+
+/// The moment with least memory beyond what N+1 reserves.
+struct WeakestMoment {
+  NodeId node;                 ///< none: there is no online node
+  std::size_t after_step = 0;  ///< 0: before the first
+  std::int64_t spare_mib = 0;  ///< below 0: the node fails N+1
+};
+
+struct PlanFigures {
+  double score = 0;
+  std::size_t steps = 0;
+  std::int64_t copied_mib = 0;
+  WeakestMoment weakest;
+  double breaches = 0;  ///< what those of priced rules cost in the end, besides the score
+  [[nodiscard]] double value() const { return score + breaches; }
+};
+
+/// An instance that stays where it is because moving it does not pay.
+struct LeftOut {
+  InstanceId instance;
+  std::int64_t mib = 0;  ///< that would be copied
+  double gain = 0;       ///< of score
+};
+
+struct ImproveResult {
+  BalanceResult plan;  ///< the better plan, or the step-by-step one where none was found
+  PlanFigures figures;
+  PlanFigures plain;           ///< of the step-by-step plan, within the same limits
+  Bound at_least;              ///< no placement scores below this
+  PlanLimits limits;           ///< the largest number: none
+  double at_least_within = 0;  ///< no plan within them scores below this
+  std::int64_t trials = 0;
+  bool is_better = false;    ///< plan is not the step-by-step one
+  bool had_no_time = false;  ///< the step-by-step plan left too little of it: nothing was searched
+  std::vector<LeftOut>
+      left_out;               ///< with prices: moves that do not pay, in the order of leaving out
+  bool is_cut_short = false;  ///< the time ended before the greedy plan did; `plan` is its start
+};
+
+/// `options` holds what shapes steps (length limit, kinds of moves, soft errors, threads).
+/// Deterministic, whatever the number of threads, as long as `clock` does not reach the limit.
+ImproveResult improve(const Cluster& cluster, const State& state, const Part& part,
+                      const BalanceOptions& options, const ImproveOptions& improve_options,
+                      const Clock& clock);
+
+enum class Minimized : std::uint8_t { Time, Data, Cost };
+struct MinimizeOptions {
+  Minimized what;
+  double rate_mib;        ///< MiB/s of one copy
+  std::int64_t parallel;  ///< copies and live migrations at a time
+};
+
+/// The plan of `hbal --minimize`. For Time and Data, it is the cheapest plan found that reaches the
+/// score of `greedy`, or if possible that of BalanceOptions::min_score. For Cost, it gives the
+/// nodes free capacity, whatever the score. Repairs and the avoidance of harm come first in each
+/// case. Of `search`, only `trials`, `seed` and `seen` apply. The clock serves only to cancel.
+BalanceResult minimize(const Cluster& cluster, const State& state, const Part& part,
+                       const BalanceOptions& options, const BalanceResult& greedy,
+                       const MinimizeOptions& goal, const ImproveOptions& search,
+                       const Clock& clock);
+
+/// Cuts the plan after the first step that reaches this share of the whole gain; the state is
+/// computed anew.
+void stop_at(const Cluster& cluster, const State& start, const Part& part,
+             const BalanceOptions& options, double percent, BalanceResult& plan);
+
+// Levels one storage unit only: its free fractions become even, whatever the score does.
+
+struct LevelResult {
+  BalanceResult plan;           ///< scores are the whole score's, which may rise
+  double deviation_before = 0;  ///< of the unit's free fractions over the online nodes that hold it
+  double deviation_after = 0;
+};
+
+/// Step by step the copy of one instance on the unit that moves where it lowers the deviation most;
+/// of moves that do so alike the one with the lowest score. Ends where no step gains 0.001 of the
+/// deviation, or at the length limit. Only moves that the rules allow. Where an instance moved more
+/// than once and there is a shorter way to the same end, the plan is that way, best score first.
+LevelResult level_unit(const Cluster& cluster, const State& state, const Part& part,
+                       const BalanceOptions& options, StorageKeyId unit);
+
+// What plans are compared by, and how a plan is cut.
 
 /// improve() within a budget. ImproveOptions::max_steps and max_data_mib must be within it too.
 ImproveResult improve_within(const MoveProblem& problem, const ImproveOptions& wish,

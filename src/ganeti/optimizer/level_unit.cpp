@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/optimizer/improve.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/optimizer/improve.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <optional>
 #include <span>
 
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/optimizer/order.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ganeti/optimizer/improve.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/optimizer/order.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 

@@ -7,18 +7,18 @@
 #include <cmath>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/parallel.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/optimizer/walk.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/parallel.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/placement_rules.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
+#include "ganeti/optimizer/walk.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 

@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
-#include "ballast/ganeti/optimizer/end_costs.hpp"
-#include "ballast/ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/annealing.hpp"
+#include "ganeti/optimizer/end_costs.hpp"
+#include "ganeti/optimizer/improve.hpp"
 
 namespace ballast::ganeti {
 

@@ -6,13 +6,13 @@
 #include <cassert>
 #include <cmath>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
 #include "ganeti/allocate/placer.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/storage_units.hpp"
 #include "ganeti/planning/locations.hpp"
 
 namespace ballast::ganeti {

@@ -20,8 +20,8 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/ganeti/planning/repair.hpp"
 #include "ganeti/planning/budget.hpp"
+#include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // From a target placement to feasible steps.
-#include "ballast/ganeti/optimizer/order.hpp"
+#include "ganeti/optimizer/order.hpp"
 
 #include <algorithm>
 #include <array>
 #include <limits>
 #include <queue>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
+#include "core/contains.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/move_trials.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -3,7 +3,7 @@
 #include <array>
 #include <utility>
 
-#include "ballast/ganeti/optimizer/walk.hpp"
+#include "ganeti/optimizer/walk.hpp"
 
 namespace ballast::ganeti {
 

@@ -5,7 +5,7 @@
 #include <cmath>
 #include <span>
 
-#include "ballast/core/collect.hpp"
+#include "core/collect.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/planning/goals.hpp"

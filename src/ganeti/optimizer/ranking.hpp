@@ -13,9 +13,9 @@
 #include <functional>
 #include <utility>
 
-#include "ballast/ganeti/optimizer/order.hpp"
-#include "ballast/ganeti/planning/repair.hpp"
+#include "ganeti/optimizer/order.hpp"
 #include "ganeti/planning/budget.hpp"
+#include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti {
 

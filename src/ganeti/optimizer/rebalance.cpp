@@ -6,10 +6,10 @@
 #include <optional>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/placement_rules.hpp"
 #include "ganeti/optimizer/harm_order.hpp"
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/occupancy.hpp"

@@ -9,9 +9,9 @@
 #include <map>
 #include <set>
 
-#include "ballast/ganeti/model/move.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
 #include "ganeti/balance/arrays.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti::bound {
 namespace {

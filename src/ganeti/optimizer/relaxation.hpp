@@ -7,8 +7,8 @@
 #include <optional>
 #include <vector>
 
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/optimizer/bound.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/optimizer/bound.hpp"
 
 namespace ballast::ganeti::bound {
 

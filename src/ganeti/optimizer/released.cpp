@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Released functions that no program calls.
-#include "ballast/ganeti/optimizer/improve.hpp"
+#include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/rebalance.hpp"
 
 namespace ballast::ganeti {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Simulated annealing over target placements.
-#include "ballast/ganeti/optimizer/walk.hpp"
+#include "ganeti/optimizer/walk.hpp"
 
 #include <algorithm>
 #include <cmath>
 #include <numeric>
 
-#include "ballast/ganeti/optimizer/end_costs.hpp"
+#include "ganeti/optimizer/end_costs.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -6,11 +6,11 @@
 #include <limits>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

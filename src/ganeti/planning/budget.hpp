@@ -13,7 +13,7 @@
 #include <optional>
 #include <vector>
 
-#include "ballast/ganeti/planning/builder.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // A search result as a plan.
-#include "ballast/ganeti/planning/builder.hpp"
+#include "ganeti/planning/builder.hpp"
 
 #include <fmt/format.h>
 
@@ -8,16 +8,16 @@
 #include <cmath>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/storage_units.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/replay.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

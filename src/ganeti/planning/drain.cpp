@@ -5,17 +5,17 @@
 #include <cassert>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/random.hpp"
 #include "ganeti/allocate/local_disks.hpp"
 #include "ganeti/allocate/placer.hpp"
-#include "ganeti/model/node_ops.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/node_checks.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/locations.hpp"
 #include "ganeti/planning/repair.hpp"
 

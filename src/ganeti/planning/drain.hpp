@@ -12,7 +12,7 @@
 #include <functional>
 #include <optional>
 
-#include "ballast/ganeti/balance/balance.hpp"
+#include "ganeti/balance/balance.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
 namespace ballast::ganeti {

@@ -8,20 +8,20 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/repair.hpp"
-#include "ballast/plan/ganeti_metrics.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/move_trials.hpp"
 #include "ganeti/model/placement_rules.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/locations.hpp"
+#include "ganeti/planning/repair.hpp"
+#include "plan/ganeti_metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

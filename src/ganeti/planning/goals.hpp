@@ -12,9 +12,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/ganeti/planning/repair.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
 #include "ganeti/allocate/restarts.hpp"
+#include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti {
 

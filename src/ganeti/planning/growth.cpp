@@ -7,13 +7,13 @@
 #include <cassert>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/storage_units.hpp"
 #include "ganeti/planning/goals.hpp"
+#include "ganeti/planning/move_step.hpp"
 #include "ganeti/planning/search.hpp"
 
 namespace ballast::ganeti {

@@ -6,8 +6,8 @@
 
 #include <string>
 
-#include "ballast/core/result.hpp"
-#include "ballast/ganeti/balance/balance.hpp"
+#include "core/result.hpp"
+#include "ganeti/balance/balance.hpp"
 
 namespace ballast::ganeti {
 

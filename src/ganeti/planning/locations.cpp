@@ -6,9 +6,9 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::ganeti {
 namespace {

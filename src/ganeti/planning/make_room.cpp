@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The fewest moves after which a new instance fits.
-#include "ballast/ganeti/planning/make_room.hpp"
+#include "ganeti/planning/make_room.hpp"
 
 #include <algorithm>
 #include <array>
@@ -14,13 +14,13 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/balance/short_way.hpp"
-#include "ballast/ganeti/model/move.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/balance/candidates.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/balance/short_way.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
 

@@ -8,14 +8,14 @@
 #include <cassert>
 #include <cmath>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/allocate/restarts.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/move_trials.hpp"
 #include "ganeti/planning/goals.hpp"
 
 namespace ballast::ganeti {

@@ -9,12 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/model/refusal.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/plan/plan.hpp"
-#include "ganeti/model/node_ops.hpp"
+#include "ballast/plan.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/model/node_checks.hpp"
+#include "ganeti/model/refusal.hpp"
+#include "ganeti/planning/builder.hpp"
+#include "ganeti/planning/replay.hpp"
 
 namespace ballast::ganeti {
 

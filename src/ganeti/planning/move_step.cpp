@@ -9,20 +9,19 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/model/move.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/node_step.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
-#include "ballast/plan/effects.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "ganeti/model/ganeti_release.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "ganeti/planning/node_step.hpp"
+#include "ganeti/planning/replay.hpp"
+#include "ganeti/score/sheet.hpp"
+#include "plan/effects.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Steps for nodes, and for instances that leave one for a while.
-#include "ballast/ganeti/planning/node_step.hpp"
+#include "ganeti/planning/node_step.hpp"
 
 #include <fmt/format.h>
 
@@ -8,11 +8,10 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/plan/effects.hpp"
+#include "core/terminal_text.hpp"
 #include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/replay.hpp"
+#include "plan/effects.hpp"
 
 namespace ballast::ganeti {
 namespace {

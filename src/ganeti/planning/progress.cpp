@@ -7,20 +7,19 @@
 #include <optional>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/model/fingerprint.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/node_step.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
-#include "ballast/ganeti/planning/tier_step.hpp"
-#include "ballast/plan/effects.hpp"
-#include "ballast/plan/select.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/model/fingerprint.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/node_step.hpp"
+#include "ganeti/planning/replay.hpp"
+#include "ganeti/planning/tier_step.hpp"
+#include "plan/effects.hpp"
+#include "plan/select.hpp"
 
 namespace ballast::ganeti {
 namespace {

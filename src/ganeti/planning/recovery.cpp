@@ -7,15 +7,15 @@
 #include <cassert>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/random.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/random.hpp"
+#include "core/terminal_text.hpp"
 #include "ganeti/allocate/restarts.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/model/messages.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -2,8 +2,8 @@
 // The recovery from crashed nodes (Node::has_crashed). It does not look at the score.
 #pragma once
 
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "ganeti/balance/balance.hpp"
 
 namespace ballast::ganeti {
 

@@ -5,17 +5,16 @@
 #include <map>
 #include <optional>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/model/tier_route.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/node_step.hpp"
-#include "ballast/ganeti/planning/tier_step.hpp"
-#include "ballast/plan/effects.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/model/tier_route.hpp"
 #include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/node_step.hpp"
+#include "ganeti/planning/tier_step.hpp"
+#include "plan/effects.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -8,7 +8,7 @@
 
 #include <vector>
 
-#include "ballast/ganeti/planning/replay.hpp"
+#include "ganeti/planning/replay.hpp"
 
 namespace ballast::ganeti {
 

@@ -9,12 +9,11 @@
 #include <limits>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/balance/short_way.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/planning/repair.hpp"
+#include "core/collect.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/balance/short_way.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/placement_rules.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/locations.hpp"
 #include "ganeti/planning/search.hpp"

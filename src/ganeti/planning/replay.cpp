@@ -1,29 +1,29 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The replay of a plan on a snapshot.
-#include "ballast/ganeti/planning/replay.hpp"
+#include "ganeti/planning/replay.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <bit>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/messages.hpp"
-#include "ballast/ganeti/model/move.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
-#include "ballast/ganeti/model/tier_route.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/tier_step.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
-#include "ballast/plan/effects.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/messages.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/model/move_trials.hpp"
+#include "ganeti/model/node_checks.hpp"
 #include "ganeti/model/node_ops.hpp"
+#include "ganeti/model/storage_units.hpp"
+#include "ganeti/model/tier_route.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/tier_step.hpp"
+#include "ganeti/score/metrics.hpp"
+#include "ganeti/score/sheet.hpp"
+#include "plan/effects.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -8,11 +8,11 @@
 #include <set>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/ganeti/balance/candidates.hpp"
-#include "ballast/ganeti/balance/short_way.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
-#include "ballast/ganeti/planning/builder.hpp"
+#include "core/collect.hpp"
+#include "ganeti/balance/candidates.hpp"
+#include "ganeti/balance/short_way.hpp"
+#include "ganeti/model/placement_rules.hpp"
+#include "ganeti/planning/builder.hpp"
 
 namespace ballast::ganeti {
 namespace {

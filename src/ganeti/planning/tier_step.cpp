@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // A change of the storage tier as a step, and its commands.
-#include "ballast/ganeti/planning/tier_step.hpp"
+#include "ganeti/planning/tier_step.hpp"
 
 #include <fmt/format.h>
 
@@ -8,19 +8,18 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/model/tier.hpp"
-#include "ballast/ganeti/model/tier_route.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/node_step.hpp"
-#include "ballast/plan/effects.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/model/tier.hpp"
+#include "ganeti/model/tier_route.hpp"
 #include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/node_step.hpp"
 #include "ganeti/planning/remainder.hpp"
+#include "plan/effects.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/planning/builder.hpp"
+#include "ganeti/planning/builder.hpp"
 
-#include "ballast/ganeti/model/move.hpp"
-#include "ballast/ganeti/model/move_trials.hpp"
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/model/move_trials.hpp"
 #include "ganeti/planning/move_costs.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/score/metrics.hpp"
 
 #include <algorithm>
 #include <cmath>

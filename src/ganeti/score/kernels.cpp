@@ -7,7 +7,7 @@
 #include <cstring>
 #include <limits>
 
-#include "ballast/core/parallel.hpp"
+#include "core/parallel.hpp"
 #include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti::panel {

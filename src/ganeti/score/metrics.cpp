@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The cluster score, and what each node contributes to it.
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/score/metrics.hpp"
 
 #include <algorithm>
 #include <limits>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/ganeti/model/lookup.hpp"
-#include "ballast/ganeti/model/tags.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "core/numbers.hpp"
+#include "core/terminal_text.hpp"
+#include "ganeti/model/lookup.hpp"
+#include "ganeti/model/tags.hpp"
+#include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The score by running sums, and its bounds.
-#include "ballast/ganeti/score/running.hpp"
+#include "ganeti/score/running.hpp"
 
 #include <algorithm>
 #include <cmath>

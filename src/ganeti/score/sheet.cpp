@@ -8,8 +8,7 @@
 #include <cmath>
 #include <utility>
 
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/score/tied_totals.hpp"
+#include "ganeti/score/tied_totals.hpp"
 
 #include <algorithm>
 #include <cmath>

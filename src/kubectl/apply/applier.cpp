@@ -9,11 +9,11 @@
 #include <optional>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
 #include "kubectl/cluster_kinds.hpp"
 
 namespace ballast::kubectl {

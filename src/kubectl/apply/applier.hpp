@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/doc/tree.hpp"
+#include "doc/tree.hpp"
 #include "kubectl/options.hpp"
 
 namespace ballast::kubectl {

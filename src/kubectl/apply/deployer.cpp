@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "repository/documents.hpp"
 
 namespace ballast::kubectl {

@@ -6,11 +6,11 @@
 #include <functional>
 #include <map>
 
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/edit.hpp"
-#include "ballast/doc/toml.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
+#include "doc/access.hpp"
+#include "doc/edit.hpp"
+#include "doc/toml.hpp"
+#include "kube/quantity.hpp"
+#include "tidb/backend/canonical.hpp"
 
 namespace ballast::kubectl {
 namespace {

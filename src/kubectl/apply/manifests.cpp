@@ -8,10 +8,10 @@
 #include <array>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/backend/readers.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "fdb/backend/readers.hpp"
 #include "kubectl/cluster_kinds.hpp"
 
 namespace ballast::kubectl {

@@ -7,12 +7,12 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/remark.hpp"
-#include "ballast/operators/input/schema.hpp"
+#include "core/remark.hpp"
 #include "kubectl/apply/deployer.hpp"
 #include "kubectl/client.hpp"
 #include "kubectl/options.hpp"
 #include "kubectl/read/user_crds.hpp"
+#include "operators/input/schema.hpp"
 #include "repository/repository.hpp"
 
 namespace ballast::kubectl {

@@ -8,15 +8,15 @@
 #include <cassert>
 #include <functional>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/toml.hpp"
-#include "ballast/fdb/backend/readers.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "core/value_types.hpp"
+#include "doc/access.hpp"
+#include "doc/toml.hpp"
+#include "fdb/backend/readers.hpp"
 #include "kubectl/capture.hpp"
 #include "repository/secrets.hpp"
 

@@ -11,13 +11,13 @@
 #include <functional>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/changes.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "fdb/checks/warnings.hpp"
 #include "operators/engine/comparison.hpp"
+#include "plan/changes.hpp"
 #include "report/verdict/verdict.hpp"
 #include "tidb/checks/rules.hpp"
 

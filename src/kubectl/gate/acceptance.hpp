@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
 #include "report/verdict/checks.hpp"
 
 namespace ballast::kubectl {

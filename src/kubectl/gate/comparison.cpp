@@ -8,12 +8,12 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/edit.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "doc/edit.hpp"
+#include "kube/object.hpp"
 #include "kubectl/apply/applier.hpp"
 #include "kubectl/gate/dependencies.hpp"
 #include "kubectl/read/readers.hpp"

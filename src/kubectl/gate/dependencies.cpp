@@ -6,13 +6,13 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/objects.hpp"
-#include "ballast/kube/pod_rules.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "kube/objects.hpp"
+#include "kube/pod_rules.hpp"
 #include "kubectl/apply/applier.hpp"
 #include "kubectl/gate/comparison.hpp"
 #include "operators/input/operator_scope.hpp"
@@ -20,7 +20,7 @@
 #include "repository/deletion.hpp"
 #include "repository/secrets.hpp"
 #include "repository/text.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/releases.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -6,9 +6,9 @@
 #include <array>
 #include <cassert>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
 #include "kubectl/capture.hpp"
 #include "kubectl/origins.hpp"
 #include "repository/checkout.hpp"

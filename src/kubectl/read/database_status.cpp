@@ -8,9 +8,9 @@
 #include <optional>
 #include <set>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
 #include "kube/objects.hpp"
 #include "kubectl/read/readers.hpp"
 #include "tidb/backend/readers.hpp"

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/fdb/model/version.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
+#include "fdb/model/version.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::kubectl {
 namespace {

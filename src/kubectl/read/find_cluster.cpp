@@ -9,10 +9,10 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "kube/object.hpp"
 #include "kubectl/gate/comparison.hpp"
 #include "kubectl/gate/dependencies.hpp"
 #include "kubectl/read/readers.hpp"

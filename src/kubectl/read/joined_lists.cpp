@@ -4,8 +4,8 @@
 #include <chrono>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 
 namespace ballast::kubectl {
 namespace {

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/scheduling_state.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
+#include "kube/scheduling_state.hpp"
 #include "kubectl/read/joined_lists.hpp"
 #include "kubectl/read/readers.hpp"
 #include "kubectl/read/surroundings.hpp"

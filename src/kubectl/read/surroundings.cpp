@@ -6,16 +6,16 @@
 #include <array>
 #include <cassert>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/kube/scheduling_state.hpp"
-#include "ballast/tidb/model/components.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
 #include "kube/evictions.hpp"
+#include "kube/object.hpp"
+#include "kube/quantity.hpp"
+#include "kube/scheduling_state.hpp"
 #include "report/pool.hpp"
+#include "tidb/model/components.hpp"
 
 namespace ballast::kubectl {
 namespace {

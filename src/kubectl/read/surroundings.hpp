@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "ballast/kube/pod_rules.hpp"
-#include "ballast/kube/scheduling_state.hpp"
+#include "kube/pod_rules.hpp"
+#include "kube/scheduling_state.hpp"
 #include "kubectl/capture.hpp"
 
 namespace ballast::kubectl {

@@ -3,11 +3,11 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "kubectl/roll/observer.hpp"
 #include "report/pool.hpp"
+#include "report/words.hpp"
 
 namespace ballast::kubectl {
 namespace {

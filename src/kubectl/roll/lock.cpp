@@ -6,12 +6,12 @@
 #include <csignal>
 #include <filesystem>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/json_writer.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "core/collect.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/json_writer.hpp"
+#include "core/numbers.hpp"
+#include "core/terminal_text.hpp"
 #include "kubectl/roll/observer.hpp"
 #include "kubectl/roll/record.hpp"
 #include "report/pool.hpp"

@@ -3,12 +3,12 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "kube/objects.hpp"
 #include "kubectl/read/readers.hpp"
 #include "operators/judge/roll_findings.hpp"
 #include "report/pool.hpp"

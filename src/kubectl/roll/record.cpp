@@ -5,13 +5,12 @@
 #include <array>
 #include <filesystem>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "kubectl/read/readers.hpp"
 
 namespace ballast::kubectl {

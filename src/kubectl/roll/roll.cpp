@@ -7,11 +7,11 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/collect.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
 #include "kubectl/origins.hpp"
 #include "kubectl/roll/questions.hpp"
 #include "operators/cli/planner.hpp"
@@ -39,7 +39,7 @@ Result<operators::Pool> pool_of_capture(const Options& options, const Capture& c
 /// allow an unsafe wave.
 operators::CommonSettings roll_settings(const Options& options) {
   operators::CommonSettings settings = options.shared;
-  if (options.format != cli::PlanFormat::Text) settings.format = options.format;
+  if (options.format != Format::Text) settings.format = options.format;
   const cli::ExitPolicy policy = options.planners.policy(nullptr);
   settings.fail_on = policy.fail_on;
   settings.detailed_exit_code = policy.reports_work;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/cli/frontend.hpp"
-#include "ballast/core/collect.hpp"
+#include "core/collect.hpp"
 #include "operators/cli/planner.hpp"
 #include <fmt/format.h>
 
@@ -47,7 +47,7 @@ engine::Request Frontend::edit_request() {
 engine::OrErrors<engine::Request> Frontend::request(std::string_view command) {
   if (const auto valid = check_usage(command); !valid) return tl::unexpected(valid.error());
   const CommonSettings& common = settings();
-  if (is_health_command(command) && common.format == cli::PlanFormat::Shell)
+  if (is_health_command(command) && common.format == Format::Shell)
     return no_shell_form(program(), command);
   for (const StageOptions& stage : common.later_stages) {
     if (stage.desired.empty() && stage.sets.empty() && stage.peer_sets.empty())

@@ -6,10 +6,10 @@
 // three steps: request(), read() and answer().
 #pragma once
 
-#include "ballast/operators/cli/system.hpp"
 #include "cli/option_table.hpp"
 #include "cli/options.hpp"
 #include "operators/cli/output.hpp"
+#include "operators/cli/system.hpp"
 #include "operators/engine/engine.hpp"
 #include "operators/input/files.hpp"
 #include <memory>

@@ -5,16 +5,16 @@
 
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/terminal_text.hpp"
+#include "kube/object.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "operators/engine/progress.hpp"
 #include "operators/input/files.hpp"
+#include "report/summary.hpp"
 #include "report/verdict/system_table.hpp"
+#include "report/words.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -170,7 +170,7 @@ report::Metrics health_metrics(const HealthReport& health, const report::Labels&
 std::string present_health(const CommonSettings& settings, const HealthReport& health) {
   std::string text =
       render_answer(settings, health.document, report_text(health, settings.verbosity > 0));
-  if (settings.format == cli::PlanFormat::Text) text += budget_commands(health.document.findings);
+  if (settings.format == Format::Text) text += budget_commands(health.document.findings);
   return text;
 }
 

@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/operators/cli/planner.hpp"
-#include "ballast/report/formats.hpp"
+#include "operators/cli/planner.hpp"
 #include "operators/engine/health.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::operators {
 

@@ -5,10 +5,9 @@
 #include <optional>
 #include <string_view>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/contains.hpp"
 #include "core/file.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::operators {
 namespace {

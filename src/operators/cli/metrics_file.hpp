@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "ballast/core/result.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/result.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::operators {
 

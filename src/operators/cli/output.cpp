@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/cli/output.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/words.hpp"
+#include "core/contains.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
 #include "operators/cli/health.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "operators/cli/state_directory.hpp"
+#include "report/formats.hpp"
 #include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -21,8 +21,6 @@
 
 namespace ballast::operators {
 namespace {
-
-using cli::PlanFormat;
 
 /// How much the brief format writes to standard error.
 enum class BriefDetail : std::uint8_t { Dangers, Warnings, Everything };
@@ -80,11 +78,11 @@ void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& p
 }
 
 std::string rendered(const CommonSettings& settings, const plan::Plan& plan, const OwnForms& own) {
-  if (settings.format == PlanFormat::Brief && own.brief) return own.brief();
+  if (settings.format == Format::Brief && own.brief) return own.brief();
   const bool is_file = !settings.output.empty();
   const cli::PlanStyle style{settings.colour.value_or(!is_file && cli::is_colour_wanted()),
                              settings.verbosity > 0, settings.summary};
-  if (settings.format != PlanFormat::Text) return cli::display_plan(plan, settings.format, style);
+  if (settings.format != Format::Text) return cli::display_plan(plan, settings.format, style);
   const std::string opening = own.opening.empty() ? "" : "\n" + fitted(own.opening);
   return (style.verbose
               ? report::full_text_with(plan, {style.colour}, fitted(own.below_headline) + opening)
@@ -220,13 +218,12 @@ void Output::print_plan(const plan::Plan& plan, const OwnForms& own) const {
 
   streams_.out(rendered(settings_, plan, own));
   // These two formats have only the steps.
-  if (plan.goal &&
-      (settings_.format == PlanFormat::Brief || settings_.format == PlanFormat::Shell)) {
+  if (plan.goal && (settings_.format == Format::Brief || settings_.format == Format::Shell)) {
     streams_.err(fmt::format("{}: goal: {}\n", program_.tool, visible(plan.goal->text)));
     for (const report::RemarkLine& line : report::goal_lines(*plan.goal))
       streams_.err_verbatim("  " + visible(line.text) + "\n");
   }
-  if (settings_.format == PlanFormat::Brief && (own.brief || own.tells_dangers)) {
+  if (settings_.format == Format::Brief && (own.brief || own.tells_dangers)) {
     // No step shows why --fail-on failed, or why --quiet-if-nothing must not be silent.
     tell_dangers(program_.tool,
                  brief_detail(settings_, policy.rejects(review.level) || expects_silence, streams_),
@@ -239,7 +236,7 @@ void Output::print_remarks(const engine::Response& response) const {
     streams_.err(fmt::format("{}: note: {}: {}\n", program_.tool, note.code, note.text));
 
   const bool shows_health =
-      response.health && settings_.format == PlanFormat::Text && settings_.output.empty();
+      response.health && settings_.format == Format::Text && settings_.output.empty();
   const auto is_shown = [&](const Remark& assumption) {
     return (response.health && is_about_directory(assumption.code)) ||
            (shows_health &&
@@ -255,7 +252,7 @@ void Output::print(const engine::Response& response) const {
   const bool may_be_silent = settings_.files.quiet_if_nothing;
   if (const auto& plan = response.plan) {
     print_plan(*plan, forms_of(response.details, plan->system, settings_.verbosity > 0));
-    const bool shows_notes = settings_.format == PlanFormat::Text && settings_.output.empty() &&
+    const bool shows_notes = settings_.format == Format::Text && settings_.output.empty() &&
                              !may_be_silent && plan->system != plan::System::Pool;
     if (!shows_notes) print_remarks(response);
     return;

@@ -2,8 +2,8 @@
 // Delivers the Response of a planner: its files, its text and its exit status.
 #pragma once
 
-#include "ballast/operators/cli/planner.hpp"
 #include "cli/exit_policy.hpp"
+#include "operators/cli/planner.hpp"
 #include "operators/engine/engine.hpp"
 #include <optional>
 #include <string>

@@ -15,24 +15,23 @@
 #include <system_error>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/core/version.hpp"
-#include "ballast/operators/cli/planner.hpp"
-#include "ballast/plan/estimate.hpp"
-#include "ballast/report/formats.hpp"
 #include "cli/option_table.hpp"
 #include "cli/options.hpp"
 #include "cli/scan.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "core/portable.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
+#include "core/version.hpp"
 #include "operators/cli/health.hpp"
 #include "operators/cli/metrics_file.hpp"
+#include "plan/estimate.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -42,9 +41,8 @@ using Wish = cli::ParsedLine::Wish;
 constexpr std::string_view kPluginProgram = "kubectl-ballast";
 
 /// Whether a program or a person reads the output, as opposed to cron, which would mail it.
-bool is_output_awaited(cli::PlanFormat format) {
-  return (format != cli::PlanFormat::Text && format != cli::PlanFormat::Brief) ||
-         ::isatty(STDOUT_FILENO) == 1;
+bool is_output_awaited(Format format) {
+  return (format != Format::Text && format != Format::Brief) || ::isatty(STDOUT_FILENO) == 1;
 }
 
 int print_errors(const Program& program, const CommonSettings& settings,
@@ -84,7 +82,7 @@ class Run {
     const auto parsed =
         cli::parse_with_origins(planner_.usage, planner_.options, words, settings_.inherited);
     if (!parsed) {
-      if (cli::is_json_wanted(planner_.options, words)) settings_.format = cli::PlanFormat::Json;
+      if (cli::is_json_wanted(planner_.options, words)) settings_.format = Format::Json;
       if (cli::is_given(planner_.options, words, "detailed-exit-code"))
         settings_.detailed_exit_code = true;
       const bool is_syntax = parsed.error().fault == Fault::Usage;
@@ -290,7 +288,7 @@ int refuse_broken(const Program& program, const CommonSettings& settings,
 
 std::string render_answer(const CommonSettings& settings, const report::Document& document,
                           std::string text) {
-  if (settings.format == cli::PlanFormat::Text) return fitted(text);
+  if (settings.format == Format::Text) return fitted(text);
   return cli::render_document(document, {text.substr(0, text.find('\n')), "", {}}, settings.format);
 }
 

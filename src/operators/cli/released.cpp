@@ -4,23 +4,21 @@
 #include <fmt/format.h>
 #include <iterator>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/version.hpp"
-#include "ballast/doc/edit.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/objects.hpp"
-#include "ballast/operators/cli/planner.hpp"
-#include "ballast/operators/cli/settings.hpp"
-#include "ballast/operators/plan/journal.hpp"
-#include "ballast/plan/estimate.hpp"
-#include "ballast/plan/replay.hpp"
 #include "cli/exit_policy.hpp"
 #include "cli/scan.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "core/version.hpp"
+#include "doc/edit.hpp"
+#include "kube/object.hpp"
+#include "kube/objects.hpp"
 #include "operators/cli/frontend.hpp"
 #include "operators/cli/output.hpp"
 #include "operators/cli/planner.hpp"
 #include "operators/cli/settings.hpp"
+#include "operators/plan/journal.hpp"
+#include "plan/estimate.hpp"
+#include "plan/replay.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -4,12 +4,12 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/operators/input/saved_input.hpp"
-#include "ballast/plan/gate.hpp"
+#include "core/collect.hpp"
+#include "core/file.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "operators/input/saved_input.hpp"
+#include "plan/gate.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/result.hpp"
+#include "core/result.hpp"
 #include "operators/judge/waves.hpp"
 
 namespace ballast::operators {

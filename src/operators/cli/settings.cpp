@@ -10,16 +10,15 @@
 #include <string>
 #include <utility>
 
-#include "ballast/cli/option_table.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/edit.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/objects.hpp"
-#include "ballast/operators/cli/settings.hpp"
-#include "ballast/operators/plan/journal.hpp"
+#include "cli/option_table.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "doc/edit.hpp"
 #include "kube/evictions.hpp"
+#include "kube/object.hpp"
+#include "kube/objects.hpp"
 #include "operators/engine/goal.hpp"
+#include "operators/plan/journal.hpp"
 
 namespace ballast::operators {
 namespace {

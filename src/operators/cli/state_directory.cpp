@@ -8,15 +8,14 @@
 #include <range/v3/range/conversion.hpp>
 #include <range/v3/view/concat.hpp>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/file.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/collect.hpp"
 #include "core/directory_writer.hpp"
 #include "core/file.hpp"
+#include "core/sha256.hpp"
+#include "core/terminal_text.hpp"
 #include "operators/input/files.hpp"
 #include "operators/input/state_record.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/operators/cli/planner.hpp"
+#include "operators/cli/planner.hpp"
 #include "operators/state/writer.hpp"
 
 namespace ballast::operators {

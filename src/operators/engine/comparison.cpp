@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/engine/comparison.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "operators/engine/fixes.hpp"
+#include "plan/changes.hpp"
 #include "report/verdict/system_table.hpp"
+#include "report/words.hpp"
 #include <algorithm>
 #include <array>
 #include <fmt/format.h>

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/engine/edit.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
 #include "doc/edit.hpp"
 #include <algorithm>
 #include <fmt/format.h>

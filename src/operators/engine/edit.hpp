@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/doc/tree.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "doc/tree.hpp"
 #include "operators/engine/proposal.hpp"
 #include "operators/input/sources.hpp"
 #include "operators/judge/survival.hpp"

@@ -19,8 +19,7 @@
 // share_capacity().
 #pragma once
 
-#include "ballast/plan/plan.hpp"
-#include "ballast/report/formats.hpp"
+#include "ballast/plan.hpp"
 #include "operators/engine/edit.hpp"
 #include "operators/engine/goal.hpp"
 #include "operators/engine/health.hpp"
@@ -28,6 +27,7 @@
 #include "operators/judge/waves.hpp"
 #include "operators/state/writer.hpp"
 #include "report/check_output.hpp"
+#include "report/formats.hpp"
 #include <any>
 #include <cstdint>
 #include <functional>

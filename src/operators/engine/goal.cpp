@@ -8,16 +8,16 @@
 
 #include <fmt/format.h>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "operators/plan/wave.hpp"
+#include "plan/changes.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::operators {
 namespace {

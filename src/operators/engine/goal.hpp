@@ -27,10 +27,10 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/result.hpp"
-#include "ballast/kube/scheduler.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "core/result.hpp"
 #include "kube/new_nodes.hpp"
+#include "kube/scheduler.hpp"
 #include "operators/judge/resilience.hpp"
 
 namespace ballast::operators {

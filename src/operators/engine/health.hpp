@@ -2,10 +2,10 @@
 // The health report of any database, as a value.
 #pragma once
 
-#include "ballast/report/document.hpp"
 #include "operators/engine/progress.hpp"
 #include "operators/judge/judge.hpp"
 #include "operators/judge/resilience.hpp"
+#include "report/document.hpp"
 #include <functional>
 #include <string>
 

@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/engine/procedure.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/plan/changes.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/sha256.hpp"
 #include "core/strings.hpp"
+#include "kube/object.hpp"
 #include "operators/engine/fixes.hpp"
 #include "operators/engine/route.hpp"
 #include "operators/engine/stage_files.hpp"
 #include "operators/input/state_record.hpp"
+#include "plan/changes.hpp"
 #include "plan/procedure.hpp"
 #include <cassert>
 #include <fmt/format.h>

@@ -2,11 +2,11 @@
 // How far a change has come.
 #include "operators/engine/progress.hpp"
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/report/summary.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "report/summary.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
 #include <array>

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/plan/plan.hpp"
-#include "ballast/report/document.hpp"
+#include "ballast/plan.hpp"
+#include "report/document.hpp"
 #include <map>
 
 namespace ballast::operators {

@@ -15,9 +15,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/operators/plan/journal.hpp"
+#include "core/collect.hpp"
 #include "operators/input/sources.hpp"
+#include "operators/plan/journal.hpp"
 
 namespace ballast::engine {
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/engine/recheck.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/plan/match.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/terminal_text.hpp"
+#include "plan/match.hpp"
 #include "report/check_output.hpp"
 #include "report/pool.hpp"
 #include "report/verdict/consequences.hpp"
+#include "report/words.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Checks a saved procedure against a cluster that may be in any of its stages.
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/report/verdict.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "operators/engine/recheck.hpp"
 #include "operators/judge/table.hpp"
 #include "plan/new_groups.hpp"
 #include "plan/procedure.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <set>

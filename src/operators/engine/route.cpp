@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/engine/route.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/plan/changes.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
 #include "core/value_types.hpp"
+#include "doc/access.hpp"
 #include "operators/engine/fixes.hpp"
 #include "operators/engine/route_parts.hpp"
+#include "plan/changes.hpp"
 #include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <cassert>

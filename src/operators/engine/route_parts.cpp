@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/engine/route_parts.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
+#include "kube/quantity.hpp"
 #include <algorithm>
 #include <array>
 #include <cassert>

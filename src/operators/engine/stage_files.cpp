@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/engine/stage_files.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
 #include "operators/input/state_record.hpp"
+#include "report/words.hpp"
 #include <fmt/format.h>
 
 namespace ballast::engine {

@@ -13,12 +13,12 @@
 #include <mutex>
 #include <stdexcept>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/contains.hpp"
 #include "core/embedded.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "operator_releases.inc"
 
 namespace ballast::operators {

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/result.hpp"
+#include "core/result.hpp"
 #include "operators/input/schema.hpp"
 
 namespace ballast::operators {

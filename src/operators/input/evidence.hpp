@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/remark.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/operators/input/map_reader.hpp"
+#include "core/remark.hpp"
+#include "doc/tree.hpp"
+#include "operators/input/map_reader.hpp"
 
 namespace ballast::operators {
 

@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/input/files.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/input.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/objects.hpp"
-#include "ballast/operators/input/stored_values.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/input.hpp"
+#include "core/sha256.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
 #include "kube/objects.hpp"
 #include "operators/input/evidence.hpp"
+#include "operators/input/stored_values.hpp"
 #include <algorithm>
 #include <array>
 #include <ctime>

@@ -2,8 +2,8 @@
 // Reads files and directories into an InputSet. The planners read nothing else.
 #pragma once
 
-#include "ballast/operators/input/saved_input.hpp"
 #include "operators/input/roles.hpp"
+#include "operators/input/saved_input.hpp"
 #include "operators/input/sources.hpp"
 #include "operators/input/state_record.hpp"
 #include <cstdint>

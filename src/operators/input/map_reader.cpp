@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Typed reading of a mapping, and its diagnostics.
-#include "ballast/operators/input/map_reader.hpp"
+#include "operators/input/map_reader.hpp"
 
 #include <fmt/format.h>
 
@@ -8,10 +8,10 @@
 #include <cassert>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 
 namespace ballast::operators {
 namespace {

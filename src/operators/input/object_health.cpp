@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
+#include "kube/objects.hpp"
 
 namespace ballast::operators {
 namespace {

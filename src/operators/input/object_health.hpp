@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/doc/tree.hpp"
+#include "doc/tree.hpp"
 #include "operators/input/operator_scope.hpp"
 #include "operators/input/state_record.hpp"
 

@@ -6,14 +6,13 @@
 #include <map>
 #include <optional>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "kube/evictions.hpp"
+#include "kube/objects.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/doc/tree.hpp"
+#include "doc/tree.hpp"
 
 namespace ballast::operators {
 

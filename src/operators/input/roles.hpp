@@ -6,9 +6,9 @@
 // recognized by several typed fields, and an object that no planner reads is named to the user.
 #pragma once
 
-#include "ballast/core/error.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/operators/input/saved_input.hpp"
+#include "core/result.hpp"
+#include "doc/tree.hpp"
+#include "operators/input/saved_input.hpp"
 #include <optional>
 #include <span>
 #include <string>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The index of a directory that the kubectl plugin has saved.
-#include "ballast/operators/input/saved_input.hpp"
+#include "operators/input/saved_input.hpp"
 
 #include <fmt/format.h>
 
@@ -10,11 +10,11 @@
 #include <map>
 #include <utility>
 
-#include "ballast/core/input.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/input.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "doc/tree.hpp"
+#include "kube/object.hpp"
 #include "operators/input/files.hpp"
 
 namespace ballast::operators {

@@ -11,14 +11,13 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/manifest.hpp"
-#include "ballast/operators/input/schema.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
+#include "doc/manifest.hpp"
 #include "kube/quantity.hpp"
 
 namespace ballast::operators {

@@ -1,19 +1,90 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Removes from a manifest what never reaches the operator: the fields that the CRD lacks, and the
-// invalid values of a manifest that an edit corrects.
+// The schemas of the operators' custom resources, and what follows from them for manifests and for
+// --set.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/remark.hpp"
-#include "ballast/core/result.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/operators/input/map_reader.hpp"
-#include "ballast/operators/input/schema.hpp"
+#include "core/remark.hpp"
+#include "core/result.hpp"
+#include "doc/tree.hpp"
+#include "operators/input/map_reader.hpp"
 
 namespace ballast::operators {
+
+/// The type of a value. Pointers to the results of schema_named stay valid.
+struct Schema {
+  enum class Type {
+    Any,
+    String,
+    Boolean,
+    Integer,
+    IntOrString,
+    Quantity,
+    List,
+    Map,
+    Object,
+    Number
+  };
+  struct Field {
+    std::string_view name;
+    const Schema* schema = nullptr;
+    bool is_required = false;
+  };
+
+  Type type = Type::Any;
+  std::int64_t least = 0;           ///< of an Integer
+  std::int64_t most = 0;            ///< of an Integer
+  std::string_view choices = {};    ///< of a String, separated by "|"; empty if any string is valid
+  const Schema* element = nullptr;  ///< of a List or a Map, and of an Object that may be a list
+  std::vector<Field> fields = {};   ///< of an Object
+
+  /// The schema of the value at `key`; null if this schema has no such key.
+  [[nodiscard]] const Schema* find(std::string_view key) const;
+};
+
+/// The schema of `spec` for a kind such as "TidbCluster", or a type of data/operators/other.json.
+/// An unknown name gives a schema that accepts anything.
+const Schema& schema_named(std::string_view name);
+
+/// A reason for the API server to reject an object.
+struct Violation {
+  enum class Kind {
+    Type,      ///< a value of the wrong type
+    Unquoted,  ///< a number or a boolean instead of a string
+    Value,     ///< out of range, or none of the choices
+    Unknown,   ///< a key that the schema lacks
+    Missing,   ///< a required key is absent
+  };
+  Kind kind = Kind::Type;
+  std::string path;
+  std::string message;
+  Place place;  ///< without a line if the value comes from --set
+
+  [[nodiscard]] bool is_wrong_type() const { return kind == Kind::Type || kind == Kind::Unquoted; }
+  /// The place does not count.
+  friend bool operator==(const Violation& a, const Violation& b) {
+    return a.path == b.path && a.message == b.message;
+  }
+};
+
+/// Null counts as absent, except in a list. `path` is the path of `value`, and may be empty.
+std::vector<Violation> violations(const doc::Tree& value, const Schema& schema,
+                                  const std::string& path);
+
+/// The same for the metadata and the spec of an object.
+std::vector<Violation> object_violations(const doc::Tree& object, const Schema& spec);
+
+/// Rewrites PATH=VALUE for doc::set_path. What follows the name of a map of strings or quantities
+/// becomes one key, and VALUE gets the type of its field. What the schema does not describe stays
+/// as it is.
+std::string typed_assignment(const Schema& root, std::string_view assignment);
+
+// Removes from a manifest what never reaches the operator: the fields that the CRD lacks, and the
+// invalid values of a manifest that an edit corrects.
 
 struct UnknownField {
   std::vector<std::string> keys;  ///< from the root, without list indexes

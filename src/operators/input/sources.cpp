@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/input/sources.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/objects.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "kube/object.hpp"
 #include "kube/objects.hpp"
 #include "operators/input/state_record.hpp"
 #include <algorithm>

@@ -5,11 +5,11 @@
 // holds the clock, and what the file system says about each input, so a planner needs neither.
 #pragma once
 
-#include "ballast/core/remark.hpp"
-#include "ballast/core/result.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/operators/input/map_reader.hpp"
-#include "ballast/operators/input/saved_input.hpp"
+#include "core/remark.hpp"
+#include "core/result.hpp"
+#include "doc/tree.hpp"
+#include "operators/input/map_reader.hpp"
+#include "operators/input/saved_input.hpp"
 #include <cstdint>
 #include <functional>
 #include <initializer_list>

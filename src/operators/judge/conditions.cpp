@@ -9,11 +9,11 @@
 #include <cassert>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "kube/object.hpp"
 #include "operators/judge/budgets.hpp"
 #include "operators/judge/evictions.hpp"
 #include "report/pool.hpp"

@@ -33,9 +33,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/remark.hpp"
-#include "ballast/kube/scheduling_state.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "core/remark.hpp"
+#include "kube/scheduling_state.hpp"
 #include "operators/input/object_health.hpp"
 #include "operators/judge/table.hpp"
 

@@ -6,8 +6,8 @@
 #include <cassert>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "operators/plan/wave.hpp"
 #include "report/verdict/checks.hpp"
 

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "ballast/core/finding.hpp"
+#include "core/finding.hpp"
 #include "operators/judge/conditions.hpp"
 #include "report/verdict/verdict.hpp"
 

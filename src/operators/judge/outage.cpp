@@ -5,12 +5,12 @@
 
 #include <cassert>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/volume_binder.hpp"
-#include "ballast/plan/changes.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "kube/volume_binder.hpp"
 #include "operators/judge/evictions.hpp"
+#include "plan/changes.hpp"
 #include "report/pool.hpp"
 
 namespace ballast::operators {

@@ -5,9 +5,9 @@
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "report/verdict/verdict.hpp"
 
 namespace ballast::operators {

@@ -3,11 +3,11 @@
 
 #include <fmt/format.h>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "kube/evictions.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::operators {
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "ballast/kube/scheduling_state.hpp"
 #include "kube/relocation.hpp"
+#include "kube/scheduling_state.hpp"
 #include "operators/judge/judge.hpp"
 #include "operators/judge/survival.hpp"
 #include "operators/plan/wave.hpp"

@@ -8,10 +8,10 @@
 
 #include <fmt/format.h>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "report/words.hpp"
 
 namespace ballast::operators {
 namespace {

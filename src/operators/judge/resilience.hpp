@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/value.hpp"
+#include "ballast/value.hpp"
 
 namespace ballast::operators {
 

@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/volume_binder.hpp"
-#include "ballast/operators/plan/journal.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "kube/evictions.hpp"
+#include "kube/volume_binder.hpp"
+#include "operators/plan/journal.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
 

@@ -7,8 +7,8 @@
 #include <tuple>
 #include <vector>
 
-#include "ballast/kube/volume_binder.hpp"
 #include "kube/evictions.hpp"
+#include "kube/volume_binder.hpp"
 #include "operators/judge/outage.hpp"
 
 namespace ballast::operators {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/judge/survival.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "doc/manifest.hpp"
 #include "kube/object.hpp"
 #include "report/verdict/checks.hpp"

@@ -11,8 +11,8 @@
 // scheduler's choice as an open check. The findings of the planned placement stay as they are.
 #pragma once
 
-#include "ballast/kube/scheduler.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "kube/scheduler.hpp"
 #include "operators/judge/resilience.hpp"
 #include <functional>
 #include <span>

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/find.hpp"
+#include "core/find.hpp"
 
 namespace ballast::judge {
 namespace {

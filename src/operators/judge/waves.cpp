@@ -5,22 +5,22 @@
 #include <cassert>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/core/version.hpp"
-#include "ballast/kube/volume_binder.hpp"
-#include "ballast/plan/effects.hpp"
-#include "ballast/plan/gate.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "core/version.hpp"
 #include "kube/evictions.hpp"
+#include "kube/volume_binder.hpp"
 #include "operators/judge/outage.hpp"
 #include "operators/judge/roll_findings.hpp"
 #include "operators/plan/grouping.hpp"
+#include "plan/effects.hpp"
+#include "plan/gate.hpp"
 #include "report/pool.hpp"
 #include "report/verdict/system_table.hpp"
+#include "report/words.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -10,7 +10,7 @@
 #include <random>
 #include <unordered_map>
 
-#include "ballast/core/collect.hpp"
+#include "core/collect.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What a simulated operator does, and how that becomes a plan.
-#include "ballast/operators/plan/journal.hpp"
+#include "operators/plan/journal.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <string_view>
 
-#include "ballast/core/sha256.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/effects.hpp"
+#include "core/sha256.hpp"
+#include "core/strings.hpp"
+#include "plan/effects.hpp"
 
 namespace ballast::operators {
 

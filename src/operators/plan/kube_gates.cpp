@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What shows in Kubernetes that an operator has made a step.
-#include "ballast/operators/plan/kube_gates.hpp"
+#include "operators/plan/kube_gates.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/plan/gate.hpp"
+#include "core/terminal_text.hpp"
+#include "plan/gate.hpp"
 #include "plan/query.hpp"
 
 namespace ballast::operators {

@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/remark.hpp"
+#include "core/find.hpp"
+#include "core/remark.hpp"
 
 namespace ballast::operators {
 

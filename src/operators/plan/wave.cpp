@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <cassert>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/operators/plan/kube_gates.hpp"
-#include "ballast/plan/gate.hpp"
+#include "core/collect.hpp"
+#include "core/terminal_text.hpp"
+#include "operators/plan/kube_gates.hpp"
+#include "plan/gate.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
 #include "operators/plan/roll_facts.hpp"
 
 namespace ballast::operators {

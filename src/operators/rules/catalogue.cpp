@@ -9,12 +9,11 @@
 #include <cctype>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
 #include "core/embedded.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
 
 namespace ballast::operators::server_settings {

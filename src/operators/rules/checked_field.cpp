@@ -12,10 +12,10 @@
 #include <cctype>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
 
 namespace ballast::operators {
 namespace name_syntax {

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/doc/tree.hpp"
+#include "doc/tree.hpp"
 #include "operators/rules/rule.hpp"
 
 namespace ballast::operators {

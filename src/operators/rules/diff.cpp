@@ -9,14 +9,14 @@
 #include <cassert>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/plan/changes.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "kube/quantity.hpp"
+#include "plan/changes.hpp"
 #include "report/verdict/system_table.hpp"
 
 namespace ballast::operators {

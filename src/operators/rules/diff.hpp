@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/doc/tree.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "doc/tree.hpp"
 #include "operators/rules/rule.hpp"
 #include "operators/rules/settings.hpp"
 

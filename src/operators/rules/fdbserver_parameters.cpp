@@ -5,8 +5,7 @@
 #include <algorithm>
 #include <cmath>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "operators/rules/reading.hpp"
 

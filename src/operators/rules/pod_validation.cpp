@@ -8,12 +8,11 @@
 #include <set>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "kube/quantity.hpp"
 #include "operators/rules/checked_field.hpp"
 #include "operators/rules/pods.hpp"
 

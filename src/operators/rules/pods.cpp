@@ -10,11 +10,11 @@
 #include <range/v3/view/concat.hpp>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "kube/quantity.hpp"
 #include "operators/rules/diff.hpp"
 
 namespace ballast::operators {

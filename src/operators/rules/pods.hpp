@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/doc/access.hpp"
+#include "doc/access.hpp"
 #include "operators/rules/rule.hpp"
 
 namespace ballast::operators {

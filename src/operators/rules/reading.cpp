@@ -13,12 +13,11 @@
 #include <cstdlib>
 #include <string>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
 
 namespace ballast::operators::server_settings {

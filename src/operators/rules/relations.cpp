@@ -15,10 +15,9 @@
 #include <cmath>
 #include <list>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
 
 namespace ballast::operators::server_settings {

@@ -12,8 +12,8 @@
 #include <range/v3/view/transform.hpp>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
 #include "operators/rules/diff.hpp"
 
 namespace ballast::operators {

@@ -10,7 +10,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
 
 namespace ballast::operators {
 

@@ -8,8 +8,7 @@
 #include <cassert>
 #include <optional>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
 #include "core/strings.hpp"
 #include "core/value_types.hpp"
 #include "operators/rules/catalogue.hpp"

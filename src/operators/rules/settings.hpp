@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/doc/tree.hpp"
+#include "doc/tree.hpp"
 
 namespace ballast::operators {
 

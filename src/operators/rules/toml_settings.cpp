@@ -6,10 +6,9 @@
 #include <cctype>
 #include <cmath>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "operators/rules/reading.hpp"
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "doc/access.hpp"
 #include "operators/state/writer.hpp"
 #include "report/verdict/system_table.hpp"
 

@@ -10,13 +10,13 @@
 #include <range/v3/view/filter.hpp>
 #include <range/v3/view/move.hpp>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/sha256.hpp"
+#include "doc/access.hpp"
 #include "kube/evictions.hpp"
 #include "kube/new_nodes.hpp"
+#include "kube/quantity.hpp"
 #include "operators/input/evidence.hpp"
 #include "operators/input/sources.hpp"
 #include "operators/input/state_record.hpp"

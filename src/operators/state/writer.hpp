@@ -23,10 +23,10 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/remark.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/kube/scheduling_state.hpp"
+#include "core/remark.hpp"
+#include "doc/tree.hpp"
 #include "kube/quota.hpp"
+#include "kube/scheduling_state.hpp"
 
 namespace ballast::operators {
 

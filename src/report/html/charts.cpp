@@ -14,12 +14,12 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "report/html/page.hpp"
 #include "report/pool.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

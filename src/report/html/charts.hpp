@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
 #include "report/html/page.hpp"
 
 namespace ballast::report {

@@ -7,26 +7,25 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/report/causes.hpp"
-#include "ballast/report/document_page.hpp"
-#include "ballast/report/facts.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/verdict.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "plan/changes.hpp"
+#include "report/causes.hpp"
+#include "report/document_page.hpp"
+#include "report/facts.hpp"
+#include "report/formats.hpp"
 #include "report/html/charts.hpp"
 #include "report/html/page.hpp"
 #include "report/html/steps.hpp"
+#include "report/summary.hpp"
 #include "report/text/procedure.hpp"
 #include "report/text/text.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/consequences.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 

@@ -9,13 +9,13 @@
 #include <cstdint>
 #include <map>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/words.hpp"
 #include "core/embedded.hpp"
+#include "core/numbers.hpp"
+#include "core/sha256.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "report/formats.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/plan/ganeti_metrics.hpp"
-#include "ballast/report/facts.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/words.hpp"
+#include "plan/ganeti_metrics.hpp"
+#include "report/facts.hpp"
+#include "report/formats.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 

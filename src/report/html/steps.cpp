@@ -12,16 +12,16 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/estimate.hpp"
-#include "ballast/plan/plan.hpp"
-#include "ballast/report/facts.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/words.hpp"
+#include "ballast/plan.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "plan/estimate.hpp"
+#include "report/facts.hpp"
 #include "report/html/page.hpp"
+#include "report/summary.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

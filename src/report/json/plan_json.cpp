@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
-#include "ballast/core/sha256.hpp"
-#include "ballast/plan/replay.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/sha256.hpp"
+#include "plan/replay.hpp"
+#include "report/formats.hpp"
 #include "report/json/plan_reader.hpp"
 #include "report/json/text.hpp"
 #include "report/verdict/checks.hpp"

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <type_traits>
 
-#include "ballast/core/result.hpp"
-#include "ballast/core/value.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "ballast/value.hpp"
+#include "core/result.hpp"
 #include "report/json/text.hpp"
 
 namespace ballast::report {

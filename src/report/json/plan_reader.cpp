@@ -14,15 +14,15 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/core/version.hpp"
-#include "ballast/report/summary.hpp"
+#include "core/contains.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "core/version.hpp"
 #include "report/json/plan_json.hpp"
 #include "report/json/text.hpp"
+#include "report/summary.hpp"
 #include "report/verdict/checks.hpp"
 
 namespace ballast::report {

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/core/result.hpp"
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
+#include "core/result.hpp"
 
 namespace ballast::report {
 

@@ -12,14 +12,14 @@
 #include <numeric>
 #include <string_view>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/json_writer.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/core/version.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/report/document.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/json_writer.hpp"
+#include "core/terminal_text.hpp"
+#include "core/version.hpp"
+#include "doc/tree.hpp"
+#include "report/document.hpp"
+#include "report/formats.hpp"
 
 namespace ballast::report {
 namespace {

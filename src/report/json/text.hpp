@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/result.hpp"
-#include "ballast/core/value.hpp"
+#include "ballast/value.hpp"
+#include "core/result.hpp"
 
 namespace ballast::report {
 

@@ -9,23 +9,23 @@
 #include <map>
 #include <string>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/report/facts.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/verdict.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "plan/changes.hpp"
 #include "plan/procedure.hpp"
+#include "report/facts.hpp"
+#include "report/formats.hpp"
 #include "report/pool.hpp"
+#include "report/summary.hpp"
 #include "report/text/procedure.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 

@@ -4,12 +4,11 @@
 #include <algorithm>
 #include <cctype>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/changes.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
 #include "core/value_types.hpp"
+#include "plan/changes.hpp"
 #include "report/text/text.hpp"
 
 namespace ballast::report {

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/plan/plan.hpp"
+#include "ballast/plan.hpp"
 
 namespace ballast::report {
 

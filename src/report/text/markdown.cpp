@@ -8,21 +8,21 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/report/document_page.hpp"
-#include "ballast/report/facts.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/verdict.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "report/document_page.hpp"
+#include "report/facts.hpp"
+#include "report/formats.hpp"
+#include "report/summary.hpp"
 #include "report/text/free_text.hpp"
 #include "report/text/procedure.hpp"
 #include "report/text/text.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/consequences.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 

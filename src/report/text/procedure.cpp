@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "report/text/procedure.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "plan/changes.hpp"
 #include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/consequences.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "ballast/report/summary.hpp"
+#include "report/summary.hpp"
 
 namespace ballast::report {
 

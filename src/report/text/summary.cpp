@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The short form of a plan.
-#include "ballast/report/summary.hpp"
+#include "report/summary.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,16 +12,14 @@
 #include <tuple>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/plan/effects.hpp"
-#include "ballast/plan/estimate.hpp"
-#include "ballast/report/causes.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "plan/changes.hpp"
+#include "plan/effects.hpp"
+#include "plan/estimate.hpp"
+#include "report/causes.hpp"
 #include "report/pool.hpp"
 #include "report/text/procedure.hpp"
 #include "report/text/text.hpp"
@@ -29,6 +27,7 @@
 #include "report/verdict/consequences.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

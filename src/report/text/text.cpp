@@ -12,22 +12,22 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/plan/plan.hpp"
-#include "ballast/report/document_page.hpp"
-#include "ballast/report/facts.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/verdict.hpp"
-#include "ballast/report/words.hpp"
+#include "ballast/plan.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
+#include "report/document_page.hpp"
+#include "report/facts.hpp"
+#include "report/formats.hpp"
+#include "report/summary.hpp"
 #include "report/text/procedure.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/consequences.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/report/document_page.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/summary.hpp"
+#include "report/document_page.hpp"
+#include "report/formats.hpp"
+#include "report/summary.hpp"
 
 namespace ballast::report {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // How values and names read in every rendering for people.
-#include "ballast/report/words.hpp"
+#include "report/words.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,15 +9,15 @@
 #include <array>
 #include <iterator>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/error.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/report/document.hpp"
-#include "ballast/report/formats.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/result.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "plan/changes.hpp"
+#include "report/document.hpp"
+#include "report/formats.hpp"
 #include "report/text/free_text.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/facts.hpp"

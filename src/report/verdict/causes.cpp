@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The wording of blocks, margins and differences.
-#include "ballast/report/causes.hpp"
+#include "report/causes.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/report/facts.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/words.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "report/facts.hpp"
+#include "report/formats.hpp"
 #include "report/pool.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

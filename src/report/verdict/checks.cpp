@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Combines what the steps and margins show with what the codes of a plan mean for each check.
-#include "ballast/report/checks.hpp"
+#include "report/checks.hpp"
 
 #include <algorithm>
 #include <array>
 #include <tuple>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/report/checks.hpp"
-#include "ballast/report/verdict.hpp"
+#include "report/checks.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/system_table.hpp"
 
 namespace ballast::report {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
 

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "ballast/report/summary.hpp"
+#include "report/summary.hpp"
 #include "report/verdict/checks.hpp"
 
 namespace ballast::report {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What the steps and the figures of a plan say.
-#include "ballast/report/facts.hpp"
+#include "report/facts.hpp"
 
 #include <fmt/format.h>
 
@@ -10,15 +10,15 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/report/causes.hpp"
-#include "ballast/report/checks.hpp"
-#include "ballast/report/formats.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/strings.hpp"
+#include "report/causes.hpp"
+#include "report/checks.hpp"
+#include "report/formats.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -6,7 +6,7 @@
 #include <array>
 #include <string_view>
 
-#include "ballast/plan/effects.hpp"
+#include "plan/effects.hpp"
 
 namespace ballast::report {
 

@@ -5,18 +5,18 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/effects.hpp"
-#include "ballast/plan/estimate.hpp"
-#include "ballast/plan/ganeti_metrics.hpp"
-#include "ballast/report/verdict.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "plan/effects.hpp"
+#include "plan/estimate.hpp"
+#include "plan/ganeti_metrics.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/facts.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

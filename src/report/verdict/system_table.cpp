@@ -7,15 +7,14 @@
 #include <cassert>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "core/embedded.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
+#include "plan/changes.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/plan/plan.hpp"
-#include "ballast/report/checks.hpp"
+#include "ballast/plan.hpp"
+#include "report/checks.hpp"
 
 namespace ballast::report {
 

@@ -9,18 +9,18 @@
 #include <cctype>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/estimate.hpp"
-#include "ballast/report/facts.hpp"
-#include "ballast/report/summary.hpp"
-#include "ballast/report/verdict.hpp"
-#include "ballast/report/words.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "plan/estimate.hpp"
+#include "report/facts.hpp"
 #include "report/pool.hpp"
+#include "report/summary.hpp"
+#include "report/verdict.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/system_table.hpp"
+#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/plan/plan.hpp"
-#include "ballast/report/document.hpp"
-#include "ballast/report/summary.hpp"
+#include "ballast/plan.hpp"
+#include "report/document.hpp"
+#include "report/summary.hpp"
 
 namespace ballast::report {
 

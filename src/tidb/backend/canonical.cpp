@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The normal form in which manifests are compared.
-#include "ballast/tidb/backend/canonical.hpp"
+#include "tidb/backend/canonical.hpp"
 
 #include <fmt/format.h>
 
@@ -9,17 +9,17 @@
 #include <charconv>
 #include <cmath>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/toml.hpp"
-#include "ballast/doc/tree.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/tidb/backend/documents.hpp"
-#include "ballast/tidb/model/spec.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
+#include "doc/access.hpp"
+#include "doc/toml.hpp"
+#include "doc/tree.hpp"
+#include "kube/object.hpp"
 #include "kube/quantity.hpp"
+#include "tidb/backend/documents.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 namespace {

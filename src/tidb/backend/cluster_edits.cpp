@@ -2,13 +2,11 @@
 // The edits of TidbClusters and values files that have no steps.
 #include <fmt/format.h>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/backend/documents.hpp"
-#include "ballast/tidb/backend/fields.hpp"
-#include "ballast/tidb/backend/readers.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "kube/object.hpp"
+#include "tidb/backend/canonical.hpp"
+#include "tidb/backend/documents.hpp"
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"

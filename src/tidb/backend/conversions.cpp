@@ -4,17 +4,17 @@
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/doc/toml.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/backend/documents.hpp"
-#include "ballast/tidb/backend/readers.hpp"
-#include "ballast/tidb/backend/writers.hpp"
+#include "core/find.hpp"
+#include "doc/toml.hpp"
+#include "kube/object.hpp"
+#include "tidb/backend/canonical.hpp"
+#include "tidb/backend/documents.hpp"
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/backend/readers.hpp"
+#include "tidb/backend/writers.hpp"
+#include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -10,15 +10,13 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/edit.hpp"
-#include "ballast/doc/toml.hpp"
-#include "ballast/kube/objects.hpp"
-#include "ballast/operators/input/map_reader.hpp"
-#include "ballast/tidb/backend/documents.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/edit.hpp"
+#include "doc/toml.hpp"
 #include "kube/objects.hpp"
 #include "operators/input/crds.hpp"
+#include "operators/input/map_reader.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/readers.hpp"

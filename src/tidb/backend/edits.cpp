@@ -6,11 +6,11 @@
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/toml.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/toml.hpp"
+#include "kube/quantity.hpp"
+#include "tidb/backend/canonical.hpp"
 #include "tidb/backend/manifests.hpp"
 
 namespace ballast::tidb {

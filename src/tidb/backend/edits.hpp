@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/doc/access.hpp"
-#include "ballast/tidb/backend/readers.hpp"
-#include "ballast/tidb/model/live.hpp"
+#include "doc/access.hpp"
 #include "tidb/backend/fields.hpp"
+#include "tidb/backend/readers.hpp"
+#include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
 

@@ -8,12 +8,11 @@
 #include <span>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/backend/documents.hpp"
-#include "ballast/tidb/backend/fields.hpp"
-#include "ballast/tidb/model/components.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "tidb/backend/documents.hpp"
+#include "tidb/model/components.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -2,9 +2,9 @@
 // The edits of a Cluster and its groups (operator v2) that have no steps.
 #include <fmt/format.h>
 
-#include "ballast/core/find.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
+#include "core/find.hpp"
+#include "kube/quantity.hpp"
+#include "tidb/backend/canonical.hpp"
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"

@@ -7,12 +7,11 @@
 #include <initializer_list>
 #include <iterator>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/operators/input/map_reader.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/backend/readers.hpp"
+#include "core/contains.hpp"
 #include "operators/input/evidence.hpp"
+#include "operators/input/map_reader.hpp"
 #include "operators/input/state_record.hpp"
+#include "tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"

@@ -7,14 +7,14 @@
 #include <algorithm>
 #include <set>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
+#include "tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
-#include "ballast/tidb/backend/load.hpp"
-#include "ballast/tidb/model/live.hpp"
-#include "ballast/tidb/model/spec.hpp"
 #include "operators/input/evidence.hpp"
+#include "tidb/backend/load.hpp"
 #include "tidb/backend/readers.hpp"
+#include "tidb/model/live.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tidb/backend/load.hpp"
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/tidb/backend/readers.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "kube/object.hpp"
 #include "operators/input/crds.hpp"
 #include "operators/input/files.hpp"
 #include "operators/input/object_health.hpp"
@@ -15,7 +14,8 @@
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/operator_flags.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/backend/readers.hpp"
+#include "tidb/model/releases.hpp"
 
 #include <fmt/format.h>
 

@@ -9,20 +9,18 @@
 #include <set>
 #include <span>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/kube/objects.hpp"
-#include "ballast/tidb/backend/documents.hpp"
-#include "ballast/tidb/backend/fields.hpp"
-#include "ballast/tidb/model/spec.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "doc/edit.hpp"
+#include "kube/object.hpp"
+#include "kube/objects.hpp"
 #include "operators/input/crds.hpp"
 #include "tidb/backend/documents.hpp"
 #include "tidb/backend/fields.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 namespace {

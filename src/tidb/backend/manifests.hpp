@@ -6,11 +6,11 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/result.hpp"
-#include "ballast/operators/input/schema.hpp"
-#include "ballast/tidb/backend/documents.hpp"
-#include "ballast/tidb/backend/readers.hpp"
-#include "ballast/tidb/backend/writers.hpp"
+#include "core/result.hpp"
+#include "operators/input/schema.hpp"
+#include "tidb/backend/documents.hpp"
+#include "tidb/backend/readers.hpp"
+#include "tidb/backend/writers.hpp"
 
 namespace ballast::tidb {
 

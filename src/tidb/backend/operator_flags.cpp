@@ -9,14 +9,13 @@
 #include <span>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
 
 namespace ballast::tidb {

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "ballast/tidb/backend/load.hpp"
 #include "operators/input/operator_scope.hpp"
+#include "tidb/backend/load.hpp"
 
 namespace ballast::tidb {
 

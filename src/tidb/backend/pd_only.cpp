@@ -11,12 +11,12 @@
 #include <memory>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/load.hpp"
 #include "tidb/model/live.hpp"

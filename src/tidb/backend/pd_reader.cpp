@@ -7,13 +7,12 @@
 #include <charconv>
 #include <set>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/backend/readers.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "kube/objects.hpp"
 #include "operators/input/state_record.hpp"
+#include "tidb/backend/canonical.hpp"
 #include "tidb/backend/readers.hpp"
 
 namespace ballast::tidb {

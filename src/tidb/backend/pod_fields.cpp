@@ -5,14 +5,14 @@
 
 #include <algorithm>
 
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/edit.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/backend/documents.hpp"
-#include "ballast/tidb/model/live.hpp"
+#include "doc/access.hpp"
+#include "doc/edit.hpp"
+#include "tidb/backend/canonical.hpp"
+#include "tidb/backend/documents.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/readers.hpp"
+#include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
 

@@ -8,10 +8,10 @@
 #include <span>
 #include <utility>
 
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
+#include "tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/readers.hpp"

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/doc/tree.hpp"
-#include "ballast/tidb/model/components.hpp"
+#include "doc/tree.hpp"
+#include "tidb/model/components.hpp"
 
 namespace ballast::tidb {
 

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "operators/input/evidence.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Released functions that no program calls.
-#include "ballast/core/collect.hpp"
-#include "ballast/tidb/backend/readers.hpp"
+#include "core/collect.hpp"
 #include "operators/input/files.hpp"
 #include "tidb/backend/documents.hpp"
 #include "tidb/backend/load.hpp"

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/edit.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/tidb/backend/readers.hpp"
+#include "core/strings.hpp"
+#include "doc/edit.hpp"
+#include "kube/object.hpp"
+#include "tidb/backend/readers.hpp"
 
 #include <fmt/format.h>
 
-#include "ballast/core/find.hpp"
-#include "ballast/tidb/backend/documents.hpp"
+#include "core/find.hpp"
+#include "tidb/backend/documents.hpp"
 #include "tidb/backend/manifests.hpp"
-#include "tidb/backend/readers.hpp"
 #include <algorithm>
 #include <map>
 

@@ -4,24 +4,23 @@
 #include <fmt/format.h>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/toml.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/backend/documents.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "core/embedded.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "doc/toml.hpp"
 #include "kube/quantity.hpp"
 #include "operators/input/crds.hpp"
 #include "operators/input/schema.hpp"
+#include "tidb/backend/canonical.hpp"
+#include "tidb/backend/documents.hpp"
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/releases.hpp"
 
 namespace ballast::tidb {
 

@@ -7,18 +7,15 @@
 #include <set>
 #include <string_view>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/backend/fields.hpp"
-#include "ballast/tidb/backend/readers.hpp"
-#include "ballast/tidb/model/live.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "kube/object.hpp"
+#include "tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/readers.hpp"
+#include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
 namespace {

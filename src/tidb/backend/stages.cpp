@@ -5,19 +5,18 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/tidb/backend/documents.hpp"
-#include "ballast/tidb/backend/fields.hpp"
-#include "ballast/tidb/backend/readers.hpp"
-#include "ballast/tidb/backend/writers.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
+#include "tidb/backend/documents.hpp"
 #include "tidb/backend/edits.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/backend/readers.hpp"
+#include "tidb/backend/writers.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
 #include "tidb/backend/state_writers.hpp"
 #include "tidb/model/live.hpp"
 

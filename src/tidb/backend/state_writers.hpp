@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "ballast/tidb/backend/writers.hpp"
+#include "tidb/backend/writers.hpp"
 
 namespace ballast::tidb {
 

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <cctype>
 
-#include "ballast/core/find.hpp"
-#include "ballast/tidb/model/spec.hpp"
+#include "core/find.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -5,20 +5,20 @@
 #include <algorithm>
 #include <vector>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/toml.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "doc/toml.hpp"
+#include "kube/quantity.hpp"
+#include "tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/live_builder.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/readers.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/checks/replay.hpp"
+#include "tidb/checks/replay.hpp"
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/tidb/simulation/input.hpp"
-#include "tidb/model/spec.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "tidb/model/live.hpp"
 #include "tidb/model/volumes.hpp"
+#include "tidb/simulation/input.hpp"
 
 #include <fmt/format.h>
 

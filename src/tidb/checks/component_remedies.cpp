@@ -5,16 +5,14 @@
 #include <algorithm>
 #include <memory>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
-#include "ballast/tidb/simulation/engine.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "kube/quantity.hpp"
 #include "tidb/checks/remedies.hpp"
 #include "tidb/model/live.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/simulation/engine.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 namespace {

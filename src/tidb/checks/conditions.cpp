@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/checks/releases.hpp"
 #include "tidb/checks/resilience.hpp"

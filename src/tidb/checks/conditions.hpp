@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "ballast/tidb/simulation/input.hpp"
 #include "operators/judge/judge.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

@@ -6,16 +6,16 @@
 #include <array>
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/report/words.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "report/words.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/checks/rules.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/releases.hpp"
 #include "tidb/model/volumes.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 namespace {

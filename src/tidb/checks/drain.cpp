@@ -7,15 +7,15 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/operators/plan/kube_gates.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/plan/gate.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "operators/plan/kube_gates.hpp"
+#include "plan/changes.hpp"
+#include "plan/gate.hpp"
 #include "plan/query.hpp"
 #include "tidb/model/live.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/releases.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
 #include "tidb/simulation/review.hpp"
 

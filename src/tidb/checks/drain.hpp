@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/result.hpp"
-#include "ballast/plan/plan.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "ballast/plan.hpp"
+#include "core/result.hpp"
 #include "operators/judge/pool.hpp"
+#include "tidb/simulation/input.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 
 namespace ballast::tidb {

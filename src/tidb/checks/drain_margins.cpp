@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <set>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"

@@ -4,10 +4,10 @@
 #include <array>
 #include <map>
 
-#include "ballast/core/find.hpp"
-#include "ballast/report/words.hpp"
+#include "core/find.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
+#include "report/words.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/survival.hpp"

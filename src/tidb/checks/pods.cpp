@@ -4,9 +4,9 @@
 
 #include <set>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/collect.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/backend/pod_template.hpp"
 #include "tidb/checks/rules.hpp"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tidb/checks/releases.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "tidb/model/spec.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "tidb/model/releases.hpp"
 #include <fmt/format.h>
 #include <map>
 #include <set>

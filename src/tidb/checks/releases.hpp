@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/tidb/simulation/input.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

@@ -8,20 +8,18 @@
 #include <map>
 #include <range/v3/view/take.hpp>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
-#include "ballast/tidb/model/components.hpp"
-#include "ballast/tidb/simulation/engine.hpp"
-#include "ballast/tidb/simulation/review.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
 #include "kube/new_nodes.hpp"
+#include "kube/quantity.hpp"
 #include "kube/volume_binder.hpp"
+#include "tidb/model/components.hpp"
+#include "tidb/simulation/engine.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
+#include "tidb/simulation/review.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 

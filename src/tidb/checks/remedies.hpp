@@ -1,12 +1,100 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// Workarounds for a block.
 #pragma once
 
 #include <fmt/format.h>
+#include <functional>
+#include <string>
+#include <vector>
 
-#include "ballast/core/find.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
+#include "core/find.hpp"
+#include "tidb/simulation/engine.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
+
+using Candidate = operators::WayOut<Input>;
+
+/// The ways out of a block that are worth a try, in no order.
+std::vector<Candidate> candidates_for(const Input& input, const Line& block);
+
+/// Names the cycle of each block, and adds the remedies of the first one: each is planned again,
+/// and only what gets through is told, the least harmful first; where nothing does, what gets past
+/// the block at least. What changes nothing is no remedy.
+void add_remedies(const Input& input, Outcome& outcome);
+
+/// "tikv.replicas", "tikv.extra[big].replicas" or "tikv[big].replicas": how --set names a key of a
+/// set; for a group its name and the key.
+std::string set_key(const ClusterSpec& spec, Component component, const std::string& set,
+                    const std::string& key);
+
+/// A name for a set beside another one: its own with "-2" and so on; the component's for `default`.
+std::string name_beside(const ClusterSpec& spec, Component component, const std::string& set);
+
+/// Who waits for whom, the last for the first; empty where the block is a dead end and no cycle.
+std::vector<std::string> cycle_of(const Input& input, const Line& block);
+
+// What the remedies of the different blocks are put together from.
+
+/// What a remedy takes, in short.
+struct Price {
+  Loss loss = Loss::None;
+  std::string text;
+};
+
+/// Collects candidates.
+class Candidates {
+ public:
+  Remedy& add(std::string text, Price price, std::vector<std::string> set,
+              std::vector<std::string> commands, std::function<void(Input&)> apply);
+  std::vector<Candidate> take() { return std::move(list_); }
+
+ private:
+  std::vector<Candidate> list_;
+};
+
+Component component_of(const Line& block);
+SetSpec* wished_set(Input& input, Component c, const std::string& set);
+/// The code of the first block in the plan for a changed copy of the input; empty if there is none.
+std::string block_after(const Input& input, const std::function<void(Input&)>& apply);
+/// "kubectl -n NS annotate tc NAME WHAT --overwrite".
+std::string annotate(const Input& input, const std::string& what);
+
+/// Members that PD calls unhealthy, by name.
+std::vector<std::string> sick_members(const Input& input);
+/// The state that their repair leaves.
+void heal_members(Input& input);
+
+/// A set of `replicas` pods beside another one, with its specification.
+SetSpec set_beside(const Input& input, const SetSpec& spec, std::int64_t replicas);
+/// --set that adds the set, where it is the first extra one of a form that inherits; else nothing.
+std::vector<std::string> set_first_extra(const Input& input, const SetSpec& beside);
+
+/// Delete slots of the default set that name `pods`; nothing where none of them helps.
+void add_slots(Candidates& into, const Input& input, const Line& block,
+               const std::vector<std::string>& pods, const std::string& why);
+/// Delete slots of the default set, in ascending order, in place of those that are wished.
+void add_slots_of(Candidates& into, const Input& input, const Line& block,
+                  const std::vector<std::int64_t>& slots, const std::string& why, Price price);
+/// What a majority of `members` survives, in words.
+std::string pd_tolerance(std::int64_t members);
+
+/// The running number of replicas.
+void add_old_replicas(Candidates& into, const Input& input, const Line& block);
+
+// One function a group of rows of the table.
+void store_remedies(Candidates& into, const Input& input, const Line& block);
+void member_remedies(Candidates& into, const Input& input, const Line& block);
+void rollout_remedies(Candidates& into, const Input& input, const Line& block);
+void capacity_remedies(Candidates& into, const Input& input, const Line& block);
+
+/// The steps that the operator of the profile would take, with blocks, their cycles and remedies.
+/// Pure: the same input gives the same outcome.
+Outcome plan_cluster(const Input& input);
+
+/// The compact form: number, component/set, object, action, detail, separated by tabs; one line a
+/// step.
+std::string brief(const Outcome& outcome);
 
 /// The set at which a plan is blocked.
 struct BlockedSet {

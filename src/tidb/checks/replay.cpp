@@ -6,8 +6,7 @@
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/tidb/checks/replay.hpp"
+#include "core/find.hpp"
 #include "tidb/model/live.hpp"
 
 namespace ballast::tidb {

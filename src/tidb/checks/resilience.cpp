@@ -4,11 +4,11 @@
 #include <algorithm>
 #include <limits>
 
-#include "ballast/core/find.hpp"
-#include "ballast/tidb/checks/replay.hpp"
+#include "core/find.hpp"
 #include "kube/new_nodes.hpp"
 #include "kube/relocation.hpp"
 #include "report/verdict/verdict.hpp"
+#include "tidb/checks/replay.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
 #include "tidb/simulation/pd/tiflash_replicas.hpp"

@@ -12,18 +12,18 @@
 #include <set>
 #include <span>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/simulation/input.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "kube/volume_binder.hpp"
+#include "tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/checks/set_edit.hpp"
+#include "tidb/simulation/input.hpp"
 #include "tidb/simulation/review.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 

@@ -6,11 +6,11 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/plan/plan.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "ballast/plan.hpp"
 #include "operators/rules/diff.hpp"
 #include "operators/rules/pods.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/releases.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

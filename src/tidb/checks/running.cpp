@@ -2,11 +2,11 @@
 // The baselines of the rules: the specs that the pods of a TiDB cluster run with.
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/collect.hpp"
+#include "doc/access.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/checks/rules.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
 namespace baselines {

@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/find.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/find.hpp"
 #include "tidb/checks/releases.hpp"
 #include "tidb/checks/rules.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 

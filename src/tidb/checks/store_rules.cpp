@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <map>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "tidb/checks/set_edit.hpp"
 #include "tidb/simulation/pd/store_changes.hpp"
 #include "tidb/simulation/pd/store_space.hpp"

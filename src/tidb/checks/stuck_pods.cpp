@@ -2,13 +2,13 @@
 // Why a pod does not recover by itself, and what to do about it.
 #include <fmt/format.h>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/set_edit.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 

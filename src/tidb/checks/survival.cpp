@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tidb/checks/survival.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "kube/new_nodes.hpp"
 #include "report/verdict/system_table.hpp"
+#include "tidb/checks/remedies.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/rules.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/live.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
 #include <algorithm>
 #include <array>

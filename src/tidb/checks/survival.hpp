@@ -3,8 +3,8 @@
 // pods.
 #pragma once
 
-#include "ballast/tidb/simulation/input.hpp"
 #include "operators/judge/survival.hpp"
+#include "tidb/simulation/input.hpp"
 #include <string>
 #include <vector>
 

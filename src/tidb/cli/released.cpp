@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Released functions that no program calls.
-#include "ballast/doc/access.hpp"
 #include "ballast/tidb.hpp"
-#include "ballast/tidb/backend/writers.hpp"
-#include "ballast/tidb/cli/run.hpp"
+#include "doc/access.hpp"
 #include "report/verdict/consequences.hpp"
+#include "tidb/backend/writers.hpp"
+#include "tidb/cli/run.hpp"
 #include "tidb/cli/settings.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/state/transition.hpp"

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The program htidb, which asks tidb/engine.
-#include "ballast/tidb/cli/run.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/report/document.hpp"
-#include "ballast/tidb/backend/readers.hpp"
-#include "ballast/tidb/backend/writers.hpp"
+#include "tidb/cli/run.hpp"
+#include "core/contains.hpp"
+#include "core/terminal_text.hpp"
+#include "kube/object.hpp"
+#include "report/document.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/backend/readers.hpp"
+#include "tidb/backend/writers.hpp"
 #include "tidb/cli/settings.hpp"
 #include "tidb/engine/questions.hpp"
 #include <fmt/format.h>
@@ -69,7 +69,7 @@ class TidbFrontend final : public operators::Frontend {
     const auto reject = [](std::string message) {
       return operators::wrong_usage({"E020", "-", std::move(message)});
     };
-    if (command == "convert" && settings_.format != cli::PlanFormat::Text && !settings_.is_json())
+    if (command == "convert" && settings_.format != Format::Text && !settings_.is_json())
       return reject("convert only supports --format text and json");
     if (command == "convert" && settings_.convert_to.empty())
       return reject("convert needs --to clusters, --to groups or --to list");

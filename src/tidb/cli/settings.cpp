@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/cli/settings.hpp"
-
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
-#include "operators/cli/settings.hpp"
 #include "tidb/cli/settings.hpp"
-#include "tidb/model/spec.hpp"
+
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "operators/cli/settings.hpp"
+#include "tidb/backend/canonical.hpp"
+#include "tidb/model/releases.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Drains, and the database as a member of a pool.
 #include "tidb/checks/drain.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "operators/judge/outage.hpp"
 #include "tidb/backend/load.hpp"
+#include "tidb/checks/remedies.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/live.hpp"
 #include <fmt/format.h>

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The plans of an edit and of its undo, and the files that go with them.
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/tidb/backend/writers.hpp"
-#include "ballast/tidb/checks/replay.hpp"
-#include "ballast/tidb/simulation/engine.hpp"
-#include "ballast/tidb/simulation/review.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "operators/engine/stage_files.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/operator_flags.hpp"
+#include "tidb/backend/writers.hpp"
 #include "tidb/checks/remedies.hpp"
+#include "tidb/checks/replay.hpp"
 #include "tidb/checks/survival.hpp"
 #include "tidb/engine/questions.hpp"
+#include "tidb/simulation/engine.hpp"
+#include "tidb/simulation/review.hpp"
 #include "tidb/state/next_state.hpp"
 #include <algorithm>
 

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The objects of an edit, and those that must be applied with them.
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/object.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "kube/object.hpp"
 #include "operators/state/writer.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/engine/questions.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/live.hpp"
 #include "tidb/simulation/moved_sets.hpp"
 #include "tidb/simulation/scheduling.hpp"
 #include <algorithm>

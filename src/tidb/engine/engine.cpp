@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tidb/engine/engine.hpp"
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "tidb/backend/load.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/operator_flags.hpp"

@@ -2,9 +2,9 @@
 // The planner of TiDB. operators/engine/engine.hpp explains the design.
 #pragma once
 
-#include "ballast/tidb/backend/load.hpp"
-#include "ballast/tidb/simulation/input.hpp"
 #include "operators/engine/engine.hpp"
+#include "tidb/backend/load.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

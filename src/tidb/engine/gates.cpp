@@ -9,16 +9,16 @@
 #include <set>
 #include <span>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/operators/plan/kube_gates.hpp"
-#include "ballast/plan/gate.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "kube/object.hpp"
+#include "operators/plan/kube_gates.hpp"
+#include "plan/gate.hpp"
 #include "plan/query.hpp"
 #include "tidb/engine/to_plan.hpp"
 #include "tidb/model/volumes.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

@@ -4,17 +4,17 @@
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
-#include "ballast/tidb/checks/replay.hpp"
-#include "ballast/tidb/simulation/engine.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "tidb/backend/load.hpp"
 #include "tidb/checks/drain.hpp"
+#include "tidb/checks/remedies.hpp"
+#include "tidb/checks/replay.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/survival.hpp"
 #include "tidb/engine/questions.hpp"
+#include "tidb/simulation/engine.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
 

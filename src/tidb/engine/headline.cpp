@@ -6,15 +6,14 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/strings.hpp"
 #include "plan/changes.hpp"
 #include "report/verdict/system_table.hpp"
 #include "tidb/engine/to_plan.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

@@ -5,20 +5,20 @@
 #include <algorithm>
 #include <array>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/report/words.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
+#include "kube/object.hpp"
 #include "operators/engine/progress.hpp"
+#include "report/words.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 namespace {

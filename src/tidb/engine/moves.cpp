@@ -8,18 +8,18 @@
 //
 // All three are only proposed. The simulation knows which releases of the operator support the
 // first two, so the engine keeps those that work.
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "kube/new_nodes.hpp"
 #include "report/verdict/system_table.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/checks/remedies.hpp"
 #include "tidb/engine/questions.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/live.hpp"
+#include "tidb/simulation/scheduling.hpp"
 #include "tidb/simulation/volume_modifier.hpp"
 #include <algorithm>
 #include <fmt/format.h>

@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The candidates for a block, and the stages of an upgrade, as proposals for the engine; see
 // operators/engine/proposal.hpp. The ways to move a set are in moves.cpp.
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/tidb/checks/remedies.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/checks/remedies.hpp"
 #include "tidb/engine/questions.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/live.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

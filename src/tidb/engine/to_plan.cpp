@@ -4,13 +4,13 @@
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/core/version.hpp"
-#include "ballast/kube/object.hpp"
-#include "ballast/operators/plan/journal.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/plan/estimate.hpp"
+#include "core/find.hpp"
+#include "core/terminal_text.hpp"
+#include "core/version.hpp"
+#include "kube/object.hpp"
+#include "operators/plan/journal.hpp"
+#include "plan/changes.hpp"
+#include "plan/estimate.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/engine/to_plan.hpp"

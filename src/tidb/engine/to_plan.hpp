@@ -10,11 +10,11 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/value.hpp"
-#include "ballast/plan/plan.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "ballast/plan.hpp"
+#include "ballast/value.hpp"
 #include "operators/judge/judge.hpp"
 #include "tidb/checks/rules.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

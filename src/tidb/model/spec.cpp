@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The desired state of a TiDB cluster, and the names in it.
-#include "tidb/model/spec.hpp"
+#include "tidb/model/releases.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/toml.hpp"
-#include "ballast/tidb/model/spec.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "doc/toml.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 

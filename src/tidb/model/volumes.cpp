@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
+#include "core/find.hpp"
 
 namespace ballast::tidb {
 namespace {

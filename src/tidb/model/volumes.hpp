@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "ballast/tidb/model/live.hpp"
+#include "tidb/model/live.hpp"
 
 namespace ballast::tidb {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The input of a simulation, and the record of its steps.
-#include "ballast/tidb/simulation/input.hpp"
+#include "tidb/simulation/input.hpp"
 
 #include <fmt/format.h>
 
@@ -13,12 +13,12 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "kube/quantity.hpp"
 #include "report/verdict/system_table.hpp"
 
 namespace ballast::tidb {

@@ -6,10 +6,9 @@
 #include <algorithm>
 #include <string>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/review.hpp"
-#include "tidb/model/spec.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "tidb/model/live.hpp"
 #include "tidb/model/volumes.hpp"
 #include "tidb/simulation/review.hpp"
 #include "tidb/simulation/scheduling.hpp"

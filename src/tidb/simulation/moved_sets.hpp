@@ -8,8 +8,8 @@
 
 #include <vector>
 
-#include "ballast/kube/scheduling_state.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "kube/scheduling_state.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

@@ -2,7 +2,6 @@
 // Released functions that no program calls.
 #include <algorithm>
 
-#include "ballast/tidb/simulation/scheduling.hpp"
 #include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {

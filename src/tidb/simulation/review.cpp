@@ -6,15 +6,14 @@
 
 #include <algorithm>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/tidb/simulation/input.hpp"
-#include "ballast/tidb/simulation/review.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "operators/rules/diff.hpp"
-#include "tidb/model/spec.hpp"
+#include "plan/changes.hpp"
+#include "tidb/model/releases.hpp"
 #include "tidb/model/volumes.hpp"
+#include "tidb/simulation/input.hpp"
 #include "tidb/simulation/moved_sets.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/v1/volume_replacer.hpp"

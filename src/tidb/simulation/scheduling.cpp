@@ -12,12 +12,12 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/kube/scheduling_state.hpp"
-#include "ballast/tidb/model/live.hpp"
-#include "ballast/tidb/model/spec.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "kube/quantity.hpp"
+#include "kube/scheduling_state.hpp"
+#include "tidb/model/live.hpp"
+#include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 

@@ -7,12 +7,12 @@
 #include <algorithm>
 #include <cassert>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/tidb/simulation/review.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "operators/plan/volume_gaps.hpp"
 #include "report/verdict/system_table.hpp"
 #include "tidb/model/volumes.hpp"
+#include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {
 

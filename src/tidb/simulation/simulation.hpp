@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/operators/plan/journal.hpp"
-#include "ballast/tidb/simulation/input.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "operators/plan/journal.hpp"
+#include "tidb/simulation/input.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 

@@ -5,11 +5,11 @@
 #include <array>
 #include <optional>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "tidb/model/spec.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "tidb/model/releases.hpp"
 #include "tidb/model/volumes.hpp"
 
 namespace ballast::tidb {

@@ -2,12 +2,12 @@
 // The specs of the custom resources in a written state.
 
 #include "tidb/backend/manifests.hpp"
-#include "ballast/tidb/backend/fields.hpp"
-#include "ballast/tidb/backend/readers.hpp"
-#include "ballast/tidb/backend/writers.hpp"
+#include "tidb/backend/fields.hpp"
+#include "tidb/backend/readers.hpp"
+#include "tidb/backend/writers.hpp"
 
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "tidb/model/volumes.hpp"
 #include "tidb/state/transition.hpp"
 #include <algorithm>

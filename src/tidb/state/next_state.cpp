@@ -6,14 +6,13 @@
 
 #include <fmt/format.h>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/tidb/checks/replay.hpp"
+#include "core/find.hpp"
+#include "core/terminal_text.hpp"
+#include "doc/access.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/checks/replay.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/model/live.hpp"
-#include "tidb/model/spec.hpp"
 #include "tidb/simulation/pd/store_changes.hpp"
 #include "tidb/state/transition.hpp"
 

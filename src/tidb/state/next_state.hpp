@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
-#include "ballast/tidb/backend/load.hpp"
-#include "ballast/tidb/simulation/input.hpp"
 #include "operators/state/writer.hpp"
+#include "tidb/backend/load.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

@@ -5,16 +5,16 @@
 
 #include <fmt/format.h>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/find.hpp"
+#include "core/sha256.hpp"
+#include "doc/access.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/pod_template.hpp"
 #include "tidb/backend/state_writers.hpp"
 #include "tidb/checks/rules.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/live.hpp"
 #include "tidb/model/volumes.hpp"
+#include "tidb/simulation/scheduling.hpp"
 #include "tidb/state/transition.hpp"
 
 namespace ballast::tidb {

@@ -2,11 +2,11 @@
 // What the operator and PD report after the steps.
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/doc/edit.hpp"
-#include "ballast/tidb/backend/writers.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
+#include "doc/edit.hpp"
 #include "tidb/backend/manifests.hpp"
+#include "tidb/backend/writers.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/state/transition.hpp"
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
-#include "ballast/tidb/backend/load.hpp"
-#include "ballast/tidb/simulation/input.hpp"
 #include "operators/input/state_record.hpp"
 #include "operators/state/writer.hpp"
+#include "tidb/backend/load.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

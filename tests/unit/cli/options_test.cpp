@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/cli/options.hpp"
+#include "cli/options.hpp"
 
-#include "ballast/core/version.hpp"
+#include "core/version.hpp"
 
 #include <doctest/doctest.h>
 

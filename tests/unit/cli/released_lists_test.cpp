@@ -6,7 +6,7 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "ballast/cli/options.hpp"
+#include "cli/options.hpp"
 
 namespace {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/cli/run_main.hpp"
-#include "ballast/core/file.hpp"
+#include "cli/run_main.hpp"
+#include "core/file.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/cli/option_table.hpp"
+#include "cli/option_table.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/numbers.hpp"
+#include "core/numbers.hpp"
 
 #include <doctest/doctest.h>
 

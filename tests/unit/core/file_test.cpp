@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/file.hpp"
+#include "core/file.hpp"
 
 #include <doctest/doctest.h>
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/strings.hpp"
+#include "core/strings.hpp"
 
 #include <doctest/doctest.h>
 

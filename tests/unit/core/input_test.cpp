@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/input.hpp"
+#include "core/input.hpp"
 
 #include <doctest/doctest.h>
 

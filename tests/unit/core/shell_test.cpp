@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/terminal_text.hpp"
+#include "core/terminal_text.hpp"
 
 #include <doctest/doctest.h>
 

@@ -3,10 +3,10 @@
 
 #include <stdexcept>
 
-#include "ballast/core/error.hpp"
-#include "ballast/core/sha256.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
+#include "core/result.hpp"
+#include "core/sha256.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 
 using namespace ballast;
 

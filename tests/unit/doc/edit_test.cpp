@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/doc/edit.hpp"
+#include "doc/edit.hpp"
 #include "first_document.hpp"
 
 #include <doctest/doctest.h>

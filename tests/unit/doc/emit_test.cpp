@@ -3,8 +3,8 @@
 
 #include <array>
 
-#include "ballast/core/random.hpp"
-#include "ballast/doc/tree.hpp"
+#include "core/random.hpp"
+#include "doc/tree.hpp"
 #include "first_document.hpp"
 
 using namespace ballast;

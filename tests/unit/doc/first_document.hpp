@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "ballast/doc/tree.hpp"
+#include "doc/tree.hpp"
 
 namespace ballast {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The expected values are what kubectl 1.34 prints for the same text.
-#include "ballast/doc/manifest.hpp"
+#include "doc/manifest.hpp"
 
 #include <doctest/doctest.h>
 

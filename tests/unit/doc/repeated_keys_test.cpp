@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/doc/repeated_keys.hpp"
+#include "doc/repeated_keys.hpp"
 
 #include <doctest/doctest.h>
 
-#include "ballast/doc/tree.hpp"
+#include "doc/tree.hpp"
 
 TEST_CASE("drop_repeated_keys keeps the last value of a key, in its line") {
   const auto check = [](std::string text, std::string_view expected, std::size_t count) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/doc/tree.hpp"
-#include "ballast/kube/objects.hpp"
+#include "doc/tree.hpp"
+#include "kube/objects.hpp"
 
 #include <doctest/doctest.h>
 

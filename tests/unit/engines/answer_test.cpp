@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Both planners get the same questions, about inputs that exist only in memory.
-#include "ballast/core/contains.hpp"
+#include "core/contains.hpp"
 #include "fdb/engine/engine.hpp"
 #include "report/verdict/checks.hpp"
 #include "tidb/engine/engine.hpp"

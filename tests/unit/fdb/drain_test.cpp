@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/checks/drain.hpp"
+#include "fdb/checks/drain.hpp"
 
 #include <doctest/doctest.h>
 
-#include "ballast/fdb/cli/reports.hpp"
+#include "fdb/cli/reports.hpp"
 #include "support/fdb_steps.hpp"
 
 using namespace ballast::fdb;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "ballast/fdb/checks/drain.hpp"
-#include "ballast/fdb/cli/reports.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
+#include "fdb/checks/drain.hpp"
+#include "fdb/cli/reports.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/simulation/pods.hpp"
 
 using namespace ballast::fdb;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The config map as the operator writes it, and the hash of what a pod copies from it.
-#include "ballast/fdb/model/server_config.hpp"
+#include "fdb/model/server_config.hpp"
 
 #include <doctest/doctest.h>
 
-#include "ballast/fdb/model/cluster.hpp"
+#include "fdb/model/cluster.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "ballast/fdb/backend/readers.hpp"
-#include "ballast/fdb/model/condition.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/model/version.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "fdb/backend/readers.hpp"
+#include "fdb/model/condition.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/version.hpp"
+#include "fdb/simulation/spread.hpp"
+#include "kube/quantity.hpp"
 
 namespace {
 

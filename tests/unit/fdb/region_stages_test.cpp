@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/model/counts.hpp"
+#include "fdb/model/counts.hpp"
 
 #include <doctest/doctest.h>
 

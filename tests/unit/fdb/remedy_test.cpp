@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The closed table of remedies, gate by gate. That the first which works is told, others only where
 // they are alternatives, is seen in the golden cases.
-#include "ballast/fdb/checks/remedies.hpp"
+#include "fdb/checks/remedies.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
 
-#include "ballast/fdb/model/names.hpp"
+#include "fdb/model/names.hpp"
 
 using namespace ballast::fdb;
 

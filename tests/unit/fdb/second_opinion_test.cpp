@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What the second opinion lets pass, each beside its neighbour that it finds.
-#include "ballast/fdb/checks/replay.hpp"
+#include "fdb/checks/replay.hpp"
 
 #include <doctest/doctest.h>
 

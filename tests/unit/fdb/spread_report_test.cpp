@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/cli/reports.hpp"
+#include "fdb/cli/reports.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
 
-#include "ballast/fdb/model/names.hpp"
+#include "fdb/model/names.hpp"
 
 using namespace ballast::fdb;
 

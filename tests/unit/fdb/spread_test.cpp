@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/simulation/spread.hpp"
+#include "fdb/simulation/spread.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "ballast/fdb/model/names.hpp"
+#include "fdb/model/names.hpp"
 
 using namespace ballast::fdb;
 

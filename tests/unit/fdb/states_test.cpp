@@ -6,13 +6,13 @@
 #include <map>
 #include <string>
 
-#include "ballast/fdb/checks/margins.hpp"
-#include "ballast/fdb/checks/planner.hpp"
-#include "ballast/fdb/checks/replay.hpp"
-#include "ballast/fdb/model/server_config.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "ballast/fdb/simulation/world.hpp"
+#include "fdb/checks/margins.hpp"
+#include "fdb/checks/planner.hpp"
+#include "fdb/checks/replay.hpp"
+#include "fdb/model/server_config.hpp"
+#include "fdb/simulation/coordinators.hpp"
+#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/world.hpp"
 
 #include "support/fdb_cases.hpp"
 #include "support/fdb_steps.hpp"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/fdb/checks/margins.hpp"
+#include "fdb/checks/margins.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/kube/object.hpp"
+#include "kube/object.hpp"
 
 #include <doctest/doctest.h>
 

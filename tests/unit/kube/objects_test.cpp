@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/kube/objects.hpp"
+#include "kube/objects.hpp"
 
 #include <doctest/doctest.h>
 

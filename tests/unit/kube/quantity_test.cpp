@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/kube/quantity.hpp"
+#include "kube/quantity.hpp"
 
 #include <doctest/doctest.h>
 

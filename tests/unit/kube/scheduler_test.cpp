@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/kube/scheduler.hpp"
+#include "kube/scheduler.hpp"
 
 #include <doctest/doctest.h>
 #include <fmt/format.h>

@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "ballast/kube/object.hpp"
+#include "kube/object.hpp"
 
 using ballast::doc::emit_json;
 using ballast::doc::Tree;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/plan/match.hpp"
+#include "plan/match.hpp"
 
 #include <doctest/doctest.h>
 

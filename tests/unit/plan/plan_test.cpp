@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/plan/drift.hpp"
-#include "ballast/plan/estimate.hpp"
-#include "ballast/plan/replay.hpp"
-#include "ballast/plan/select.hpp"
+#include "plan/drift.hpp"
+#include "plan/estimate.hpp"
+#include "plan/replay.hpp"
+#include "plan/select.hpp"
 
 #include "support/plan_generator.hpp"
 

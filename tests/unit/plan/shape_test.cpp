@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/plan/replay.hpp"
+#include "plan/replay.hpp"
 
 #include <doctest/doctest.h>
 

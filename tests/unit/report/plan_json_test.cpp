@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/plan/changes.hpp"
-#include "ballast/report/formats.hpp"
+#include "plan/changes.hpp"
+#include "report/formats.hpp"
 
 #include "support/plan_generator.hpp"
 
@@ -204,15 +204,6 @@ TEST_CASE("an error is a document too") {
         "\"tool\": \"hbal\",\n"
         "  \"message\": \"no \\\"x\\\"\",\n  \"place\": {\n    \"file\": \"f\",\n    \"line\": 3\n "
         " },\n  \"exit\": 1\n}\n");
-}
-
-TEST_CASE("a change still unpacks into three values") {
-  plan::Change change{"spec.version", 1, 2};
-  auto& [path, from, to] = change;
-  to = 3;
-  CHECK(change.to == Value(3));
-  const auto [copied_path, copied_from, copied_to] = change;
-  CHECK(plan::Change{copied_path, copied_from, copied_to} == change);
 }
 
 TEST_CASE("only the reader infers the kind of a change from its path") {

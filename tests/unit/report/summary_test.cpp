@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/report/summary.hpp"
+#include "report/summary.hpp"
 
 #include <doctest/doctest.h>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/plan/changes.hpp"
-#include "ballast/plan/effects.hpp"
-#include "ballast/report/words.hpp"
+#include "core/strings.hpp"
+#include "plan/changes.hpp"
+#include "plan/effects.hpp"
+#include "report/words.hpp"
 #include "support/plan_generator.hpp"
 #include "support/sample_plans.hpp"
 

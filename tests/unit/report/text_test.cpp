@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/report/formats.hpp"
+#include "report/formats.hpp"
 
 #include "support/plan_generator.hpp"
 #include "support/sample_plans.hpp"

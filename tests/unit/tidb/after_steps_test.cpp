@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/checks/replay.hpp"
+#include "tidb/checks/replay.hpp"
 
 #include "support/tidb_cluster.hpp"
 

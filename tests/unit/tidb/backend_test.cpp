@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/doc/edit.hpp"
-#include "ballast/tidb/backend/canonical.hpp"
-#include "ballast/tidb/backend/readers.hpp"
-#include "ballast/tidb/backend/writers.hpp"
+#include "doc/edit.hpp"
+#include "tidb/backend/canonical.hpp"
+#include "tidb/backend/readers.hpp"
+#include "tidb/backend/writers.hpp"
 
 #include "support/tidb_cluster.hpp"
 

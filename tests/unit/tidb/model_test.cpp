@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/model/live.hpp"
-#include "ballast/tidb/model/spec.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "tidb/model/live.hpp"
+#include "tidb/model/spec.hpp"
+#include "tidb/simulation/input.hpp"
 
 #include <doctest/doctest.h>
 

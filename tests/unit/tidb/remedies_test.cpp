@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/checks/remedies.hpp"
+#include "tidb/checks/remedies.hpp"
 
 #include "ballast/tidb.hpp"
 #include "support/test_files.hpp"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/tidb/checks/replay.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "tidb/checks/replay.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 #include "support/tidb_cluster.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What must be true for every row of the component table, so that a new row is never skipped.
-#include "ballast/tidb/backend/fields.hpp"
-#include "ballast/tidb/model/components.hpp"
+#include "tidb/backend/fields.hpp"
+#include "tidb/model/components.hpp"
 
 #include "support/tidb_cluster.hpp"
 

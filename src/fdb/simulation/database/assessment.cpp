@@ -10,11 +10,11 @@
 #include <memory>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/simulation/exclude.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/simulation/exclude.hpp"
 
 namespace ballast::fdb {
 namespace {

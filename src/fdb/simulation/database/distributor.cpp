@@ -11,11 +11,11 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/simulation/exclude.hpp"
-#include "ballast/fdb/simulation/space.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/simulation/exclude.hpp"
+#include "fdb/simulation/space.hpp"
 
 namespace ballast::fdb {
 namespace {

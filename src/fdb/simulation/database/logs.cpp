@@ -8,8 +8,8 @@
 #include <cctype>
 #include <map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
 #include "fdb/simulation/database/space.hpp"
 
 namespace ballast::fdb {

@@ -14,12 +14,12 @@
 #include <unordered_map>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/exclude.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
 #include "fdb/model/startup.hpp"
+#include "fdb/simulation/coordinators.hpp"
+#include "fdb/simulation/exclude.hpp"
+#include "fdb/simulation/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

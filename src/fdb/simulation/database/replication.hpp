@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/find.hpp"
-#include "ballast/fdb/simulation/world.hpp"
+#include "core/find.hpp"
+#include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
 

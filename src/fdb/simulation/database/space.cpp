@@ -9,13 +9,13 @@
 #include <cmath>
 #include <unordered_map>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/simulation/space.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/collect.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
+#include "fdb/model/counts.hpp"
 #include "fdb/simulation/database/distributor.hpp"
+#include "fdb/simulation/space.hpp"
+#include "kube/quantity.hpp"
 
 namespace ballast::fdb {
 

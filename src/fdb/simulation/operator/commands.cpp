@@ -11,10 +11,10 @@
 #include <tuple>
 #include <vector>
 
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/model/server_config.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "ballast/fdb/simulation/world.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/server_config.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
 namespace {

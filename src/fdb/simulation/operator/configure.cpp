@@ -9,11 +9,11 @@
 #include <set>
 #include <string>
 
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/distributor.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

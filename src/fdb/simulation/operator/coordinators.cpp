@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The coordinators: their state, their choice and their change.
-#include "ballast/fdb/simulation/coordinators.hpp"
+#include "fdb/simulation/coordinators.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -13,12 +13,12 @@
 #include <unordered_map>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "fdb/model/spec.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/simulation/database/replication.hpp"
+#include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb {
 

@@ -8,14 +8,14 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/model/cluster.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
-#include "fdb/model/spec.hpp"
+#include "core/strings.hpp"
+#include "fdb/model/cluster.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/spread.hpp"
 
 namespace ballast::fdb {
 

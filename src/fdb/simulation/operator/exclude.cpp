@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Exclusions, and the check that they are complete.
-#include "ballast/fdb/simulation/exclude.hpp"
+#include "fdb/simulation/exclude.hpp"
 
 #include <fmt/format.h>
 
@@ -10,15 +10,15 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/numbers.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "ballast/fdb/simulation/space.hpp"
-#include "ballast/kube/object.hpp"
-#include "fdb/model/spec.hpp"
+#include "core/numbers.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/releases.hpp"
+#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 #include "fdb/simulation/operator/reconcilers.hpp"
+#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/space.hpp"
+#include "kube/object.hpp"
 
 namespace ballast::fdb {
 

@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "core/contains.hpp"
 #include "fdb/simulation/operator/flags.hpp"
+#include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "ballast/fdb/simulation/world.hpp"
+#include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
 

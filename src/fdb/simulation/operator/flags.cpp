@@ -9,10 +9,10 @@
 #include <optional>
 #include <variant>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
+#include "core/numbers.hpp"
 
 namespace ballast::fdb {
 namespace {

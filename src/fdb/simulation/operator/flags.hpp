@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/core/result.hpp"
-#include "ballast/fdb/model/cluster.hpp"
-#include "ballast/fdb/simulation/trace_step.hpp"
+#include "core/result.hpp"
+#include "fdb/model/cluster.hpp"
+#include "fdb/simulation/trace_step.hpp"
 
 namespace ballast::fdb {
 

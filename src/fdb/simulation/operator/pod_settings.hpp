@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/fdb/simulation/pods.hpp"
+#include "fdb/simulation/pods.hpp"
 
 namespace ballast::fdb {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // How the pods differ from the spec.
-#include "ballast/fdb/simulation/pods.hpp"
+#include "fdb/simulation/pods.hpp"
 
 #include <fmt/format.h>
 
@@ -13,16 +13,17 @@
 #include <tuple>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/simulation/world.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/labels.hpp"
 #include "fdb/model/names.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/simulation/operator/pod_settings.hpp"
 #include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
 

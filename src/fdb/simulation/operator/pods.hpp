@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "ballast/fdb/simulation/world.hpp"
+#include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
 

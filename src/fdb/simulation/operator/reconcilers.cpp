@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // One reconcile: the operator's steps in their order.
-#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/reconcilers.hpp"
 
 #include <algorithm>
 #include <array>
@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/releases.hpp"
+#include "fdb/simulation/coordinators.hpp"
+#include "fdb/simulation/pods.hpp"
 
 namespace ballast::fdb {
 

@@ -5,8 +5,8 @@
 
 #include <vector>
 
-#include "ballast/fdb/simulation/space.hpp"
-#include "ballast/fdb/simulation/world.hpp"
+#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
 

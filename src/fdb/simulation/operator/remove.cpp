@@ -10,13 +10,13 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/exclude.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "fdb/model/spec.hpp"
+#include "core/contains.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/simulation/database/assessment.hpp"
+#include "fdb/simulation/exclude.hpp"
 #include "fdb/simulation/operator/reconcilers.hpp"
+#include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

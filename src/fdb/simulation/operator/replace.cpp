@@ -11,14 +11,14 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/fdb/model/names.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "ballast/fdb/simulation/spread.hpp"
-#include "fdb/model/spec.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "fdb/model/names.hpp"
+#include "fdb/model/releases.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/spread.hpp"
 
 namespace ballast::fdb {
 

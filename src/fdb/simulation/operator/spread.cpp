@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Spreading processes over zones and logical fault domains.
-#include "ballast/fdb/simulation/spread.hpp"
+#include "fdb/simulation/spread.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -17,12 +17,12 @@
 #include <tuple>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/fdb/model/cluster.hpp"
-#include "ballast/fdb/model/counts.hpp"
-#include "ballast/fdb/model/names.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "fdb/model/cluster.hpp"
+#include "fdb/model/counts.hpp"
+#include "fdb/model/names.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -7,11 +7,11 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
-#include "fdb/model/spec.hpp"
+#include "core/contains.hpp"
+#include "fdb/model/releases.hpp"
 #include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
 #include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -9,14 +9,14 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/fdb/simulation/coordinators.hpp"
-#include "ballast/fdb/simulation/pods.hpp"
-#include "ballast/fdb/simulation/reconcilers.hpp"
+#include "core/contains.hpp"
 #include "fdb/model/names.hpp"
-#include "fdb/model/spec.hpp"
+#include "fdb/model/releases.hpp"
+#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/operator/pods.hpp"
 #include "fdb/simulation/operator/upgrade.hpp"
+#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "ballast/fdb/simulation/world.hpp"
+#include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
 

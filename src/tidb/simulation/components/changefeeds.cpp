@@ -4,10 +4,10 @@
 // No input shows the captures. But both operators drain one before they stop its pod, so the check
 // passes if nothing that the inputs show prevents that. The sources are ticdc_scaler.go and
 // ticdc_upgrader.go of operator v1, and the pod task and the preStop hook of v2.
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
+#include "core/find.hpp"
 #include "core/notations.hpp"
-#include "tidb/model/spec.hpp"
+#include "doc/access.hpp"
+#include "tidb/model/releases.hpp"
 #include "tidb/simulation/review.hpp"
 #include <algorithm>
 #include <fmt/format.h>

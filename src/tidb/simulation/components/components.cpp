@@ -6,10 +6,10 @@
 #include <cassert>
 #include <set>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

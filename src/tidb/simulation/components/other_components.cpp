@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <set>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/input.hpp"
-#include "tidb/model/spec.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "tidb/model/releases.hpp"
 #include "tidb/simulation/components/components.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

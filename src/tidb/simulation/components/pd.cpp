@@ -4,12 +4,12 @@
 #include <cassert>
 #include <set>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/simulation/components/components.hpp"
+#include "tidb/simulation/input.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 
 namespace ballast::tidb {

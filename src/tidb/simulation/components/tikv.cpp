@@ -2,12 +2,12 @@
 // The rules of TiKV.
 #include <algorithm>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/simulation/input.hpp"
-#include "tidb/model/spec.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "kube/quantity.hpp"
+#include "tidb/model/releases.hpp"
 #include "tidb/simulation/components/components.hpp"
+#include "tidb/simulation/input.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/review.hpp"
 

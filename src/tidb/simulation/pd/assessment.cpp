@@ -6,8 +6,8 @@
 #include <cassert>
 #include <cmath>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::tidb {
 

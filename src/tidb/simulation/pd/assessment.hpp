@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "ballast/core/value.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "ballast/value.hpp"
 #include "tidb/simulation/pd/store_changes.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 

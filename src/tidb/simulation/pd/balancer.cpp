@@ -10,8 +10,8 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/contains.hpp"
+#include "core/collect.hpp"
+#include "core/contains.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "ballast/core/random.hpp"
+#include "core/random.hpp"
 #include "tidb/simulation/pd/replica_layout.hpp"
 
 namespace ballast::tidb {

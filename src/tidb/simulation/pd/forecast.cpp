@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-#include "ballast/core/find.hpp"
+#include "core/find.hpp"
 
 namespace ballast::tidb {
 namespace {

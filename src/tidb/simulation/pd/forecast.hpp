@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/tidb/simulation/input.hpp"
+#include "tidb/simulation/input.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 
 namespace ballast::tidb {

@@ -2,9 +2,8 @@
 // Settings and schedulers of PD that keep it from moving replicas or Region leaders.
 #include <fmt/format.h>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/review.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {

@@ -10,10 +10,10 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/random.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/collect.hpp"
+#include "core/find.hpp"
+#include "core/random.hpp"
+#include "core/strings.hpp"
 
 namespace ballast::tidb {
 namespace {

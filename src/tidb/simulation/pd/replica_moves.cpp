@@ -11,8 +11,8 @@
 #include <queue>
 #include <tuple>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/random.hpp"
+#include "core/find.hpp"
+#include "core/random.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -11,8 +11,8 @@
 #include <set>
 #include <utility>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
 
 namespace ballast::tidb {

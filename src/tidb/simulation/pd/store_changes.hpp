@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/tidb/simulation/input.hpp"
+#include "tidb/simulation/input.hpp"
 #include "tidb/simulation/pd/replica_moves.hpp"
 
 namespace ballast::tidb {

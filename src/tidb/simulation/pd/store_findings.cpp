@@ -7,11 +7,10 @@
 #include <cmath>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/review.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/simulation/pd/forecast.hpp"
 #include "tidb/simulation/pd/tiflash_replicas.hpp"

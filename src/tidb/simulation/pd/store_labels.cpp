@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "doc/access.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 namespace {

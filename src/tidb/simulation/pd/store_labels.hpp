@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "ballast/tidb/simulation/input.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 

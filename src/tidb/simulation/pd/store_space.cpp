@@ -7,12 +7,12 @@
 #include <cassert>
 #include <cmath>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "core/contains.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "operators/rules/settings.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/live.hpp"
+#include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 namespace {

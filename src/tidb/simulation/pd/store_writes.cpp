@@ -18,11 +18,11 @@
 #include <cassert>
 #include <list>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/numbers.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/review.hpp"
+#include "core/find.hpp"
+#include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "tidb/simulation/pd/forecast.hpp"
+#include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {
 namespace {

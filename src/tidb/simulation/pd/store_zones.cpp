@@ -6,14 +6,14 @@
 #include <map>
 #include <set>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/core/terminal_text.hpp"
-#include "ballast/tidb/simulation/review.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "tidb/simulation/components/components.hpp"
 #include "tidb/simulation/pd/forecast.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
+#include "tidb/simulation/review.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tidb/simulation/pd/tiflash_replicas.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <map>

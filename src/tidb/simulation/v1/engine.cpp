@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/engine.hpp"
-#include "ballast/tidb/simulation/groups.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "tidb/simulation/engine.hpp"
+#include "tidb/simulation/groups.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/v1/volume_replacer.hpp"
 

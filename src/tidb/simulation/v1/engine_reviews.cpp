@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/review.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "tidb/simulation/review.hpp"
 #include "tidb/simulation/v1/engine.hpp"
 #include <fmt/ranges.h>
 

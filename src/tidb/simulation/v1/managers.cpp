@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cassert>
 
-#include "ballast/core/find.hpp"
-#include "ballast/kube/quantity.hpp"
+#include "core/find.hpp"
+#include "kube/quantity.hpp"
 #include "tidb/model/volumes.hpp"
 #include "tidb/simulation/v1/engine.hpp"
 #include "tidb/simulation/volume_modifier.hpp"

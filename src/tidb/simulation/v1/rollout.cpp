@@ -4,9 +4,9 @@
 #include <cassert>
 #include <limits>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/tidb/simulation/input.hpp"
+#include "core/contains.hpp"
+#include "core/strings.hpp"
+#include "tidb/simulation/input.hpp"
 #include "tidb/simulation/v1/engine.hpp"
 
 namespace ballast::tidb {

@@ -6,16 +6,16 @@
 #include <set>
 #include <span>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/access.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/simulation/review.hpp"
-#include "tidb/model/spec.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "kube/quantity.hpp"
+#include "tidb/model/releases.hpp"
 #include "tidb/model/volumes.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/pd/forecast.hpp"
+#include "tidb/simulation/review.hpp"
 
 namespace ballast::tidb {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <cassert>
 
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/simulation/input.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/strings.hpp"
+#include "kube/quantity.hpp"
+#include "tidb/simulation/input.hpp"
+#include "tidb/simulation/scheduling.hpp"
 #include "tidb/simulation/v2/groups.hpp"
 #include "tidb/simulation/volume_modifier.hpp"
 

@@ -10,17 +10,17 @@
 #include <numeric>
 #include <utility>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/kube/quantity.hpp"
-#include "ballast/tidb/simulation/groups.hpp"
-#include "ballast/tidb/simulation/input.hpp"
-#include "ballast/tidb/simulation/review.hpp"
-#include "ballast/tidb/simulation/scheduling.hpp"
+#include "core/contains.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "kube/quantity.hpp"
 #include "report/verdict/system_table.hpp"
 #include "tidb/model/live.hpp"
-#include "tidb/model/spec.hpp"
+#include "tidb/model/releases.hpp"
+#include "tidb/simulation/groups.hpp"
+#include "tidb/simulation/input.hpp"
+#include "tidb/simulation/review.hpp"
+#include "tidb/simulation/scheduling.hpp"
 
 namespace ballast::tidb {
 

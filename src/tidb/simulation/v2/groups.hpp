@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "ballast/tidb/simulation/scheduling.hpp"
 #include "tidb/simulation/components/components.hpp"
+#include "tidb/simulation/scheduling.hpp"
 #include "tidb/simulation/simulation.hpp"
 
 namespace ballast::tidb {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/allocate/allocator.hpp"
+#include "ganeti/allocate/allocator.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ganeti/allocate/emptying.hpp"
 #include "ganeti/allocate/failure_check.hpp"
 #include "support/ganeti_text.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/allocate/emptying.hpp"
+#include "ganeti/allocate/emptying.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/allocate/what_if.hpp"
+#include "ganeti/allocate/what_if.hpp"
 
 #include <doctest/doctest.h>
 

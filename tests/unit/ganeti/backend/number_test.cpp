@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/backend/json.hpp"
+#include "ganeti/backend/json.hpp"
 
 #include <doctest/doctest.h>
 

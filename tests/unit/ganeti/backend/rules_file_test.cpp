@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/backend/rules_file.hpp"
+#include "ganeti/backend/rules_file.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "ballast/ganeti/backend/json.hpp"
-#include "ballast/ganeti/backend/mond.hpp"
-#include "ballast/ganeti/backend/rapi.hpp"
-#include "ballast/ganeti/backend/simulate.hpp"
-#include "ballast/ganeti/backend/storage_query.hpp"
-#include "ballast/ganeti/backend/transport.hpp"
+#include "ganeti/backend/json.hpp"
+#include "ganeti/backend/mond.hpp"
+#include "ganeti/backend/rapi.hpp"
+#include "ganeti/backend/simulate.hpp"
+#include "ganeti/backend/storage_query.hpp"
+#include "ganeti/backend/transport.hpp"
 
 using namespace ballast;
 using namespace ballast::ganeti;

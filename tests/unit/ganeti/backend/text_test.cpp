@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/backend/text.hpp"
+#include "ganeti/backend/text.hpp"
 
 #include <doctest/doctest.h>
 

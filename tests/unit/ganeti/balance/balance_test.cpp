@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/balance/balance.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/balance/balance.hpp"
+#include "ganeti/loading/pipeline.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/score/metrics.hpp"
 
 using namespace ballast;
 using namespace ballast::ganeti;

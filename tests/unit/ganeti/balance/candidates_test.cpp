@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/balance/candidates.hpp"
+#include "ganeti/balance/candidates.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/capacity/capacity.hpp"
+#include "ganeti/capacity/capacity.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/cli/doctor.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/cli/doctor.hpp"
+#include "ganeti/loading/pipeline.hpp"
 
 #include <doctest/doctest.h>
 

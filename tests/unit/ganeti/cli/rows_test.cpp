@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/option_tables.hpp"
 
-#include "ballast/core/contains.hpp"
-#include "ballast/ganeti/cli/hail.hpp"
-#include "ballast/ganeti/cli/hcheck.hpp"
-#include "ballast/ganeti/cli/hspace.hpp"
-#include "ballast/ganeti/cli/maintenance.hpp"
-#include "ballast/ganeti/driver/hbal.hpp"
+#include "core/contains.hpp"
+#include "ganeti/cli/hail.hpp"
+#include "ganeti/cli/hcheck.hpp"
+#include "ganeti/cli/hspace.hpp"
+#include "ganeti/cli/maintenance.hpp"
+#include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/plan_check.hpp"
 #include "support/test_files.hpp"
 
@@ -96,7 +96,7 @@ TEST_CASE("the released rows of a tool still fill its settings") {
 Settings reapplied_from(Value options, Settings given = {}) {
   ballast::cli::Streams streams;
   streams.hold();
-  Output output(streams, "hplan", "hplan", ballast::cli::PlanFormat::Text);
+  Output output(streams, "hplan", "hplan", Format::Text);
   plan::Plan plan;
   plan.options = std::move(options);
   return with_recorded_options(plan, std::move(given), output);

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/ganeti/cli/what_if.hpp"
+#include "ganeti/cli/what_if.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast;

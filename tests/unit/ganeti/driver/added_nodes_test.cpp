@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "ballast/ganeti/backend/text.hpp"
+#include "ganeti/backend/text.hpp"
 #include "support/ganeti_text.hpp"
 
 namespace ballast::ganeti::cli {

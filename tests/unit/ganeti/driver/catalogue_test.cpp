@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/driver/options.hpp"
+#include "ganeti/driver/options.hpp"
 
-#include "ballast/ganeti/driver/output.hpp"
-#include "ballast/ganeti/driver/tables.hpp"
+#include "ganeti/driver/output.hpp"
+#include "ganeti/driver/tables.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/driver/tables.hpp"
+#include "ganeti/driver/tables.hpp"
 
 #include <doctest/doctest.h>
 

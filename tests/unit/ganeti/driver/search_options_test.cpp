@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "ballast/ganeti/driver/hbal.hpp"
+#include "ganeti/driver/hbal.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/explain/allocation.hpp"
+#include "ganeti/explain/allocation.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/explain/explain.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/explain/explain.hpp"
+#include "ganeti/loading/pipeline.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/score/metrics.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast;

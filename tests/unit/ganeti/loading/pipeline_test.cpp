@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/loading/pipeline.hpp"
 
 #include <doctest/doctest.h>
 
 #include <string>
 
-#include "ballast/ganeti/model/node_ops.hpp"
+#include "ganeti/model/node_ops.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/maintenance/reboot.hpp"
+#include "ganeti/maintenance/reboot.hpp"
 
 #include <doctest/doctest.h>
 

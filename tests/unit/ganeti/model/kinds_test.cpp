@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What follows from a kind's row must be what the mover does, and what administrators know it by.
-#include "ballast/ganeti/model/move.hpp"
+#include "ganeti/model/move.hpp"
 
 #include <doctest/doctest.h>
 
@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "ballast/ganeti/model/move_trials.hpp"
+#include "ganeti/model/move_trials.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast;

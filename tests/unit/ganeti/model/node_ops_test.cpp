@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/node_ops.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
+#include "ganeti/model/node_ops.hpp"
+#include "ganeti/loading/pipeline.hpp"
 
 #include <doctest/doctest.h>
 

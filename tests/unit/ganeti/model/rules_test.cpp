@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/backend/text.hpp"
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/move.hpp"
-#include "ballast/ganeti/model/placement_rules.hpp"
+#include "ganeti/backend/text.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/model/placement_rules.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/verbose.hpp"
+#include "ganeti/model/verbose.hpp"
 
 #include <doctest/doctest.h>
 
 #include <algorithm>
 
-#include "ballast/ganeti/loading/tags.hpp"
+#include "ganeti/loading/tags.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast;

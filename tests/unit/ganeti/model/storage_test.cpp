@@ -5,9 +5,9 @@
 
 #include <string>
 
-#include "ballast/ganeti/loading/pipeline.hpp"
-#include "ballast/ganeti/model/move.hpp"
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "ganeti/loading/pipeline.hpp"
+#include "ganeti/model/move.hpp"
+#include "ganeti/model/storage_units.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/move_trials.hpp"
+#include "ganeti/model/move_trials.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/model/storage_units.hpp"
+#include "ganeti/model/storage_units.hpp"
 
 #include <doctest/doctest.h>
 

@@ -3,8 +3,8 @@
 
 #include <doctest/doctest.h>
 
-#include "ballast/ganeti/optimizer/bound.hpp"
-#include "ballast/ganeti/score/metrics.hpp"
+#include "ganeti/optimizer/bound.hpp"
+#include "ganeti/score/metrics.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "ballast/ganeti/planning/move_step.hpp"
-#include "ballast/ganeti/planning/replay.hpp"
+#include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/replay.hpp"
 #include "support/ganeti_text.hpp"
 
 using namespace ballast;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/planning/make_room.hpp"
+#include "ganeti/planning/make_room.hpp"
 
 #include <doctest/doctest.h>
 

@@ -3,8 +3,8 @@
 
 #include <cmath>
 
-#include "ballast/ganeti/score/metrics.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
+#include "ganeti/score/metrics.hpp"
+#include "ganeti/score/sheet.hpp"
 #include "support/plain_score.hpp"
 
 using namespace ballast::ganeti;

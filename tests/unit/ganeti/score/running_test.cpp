@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/ganeti/score/running.hpp"
+#include "ganeti/score/running.hpp"
 
 #include <doctest/doctest.h>
 
 #include <cmath>
 #include <numeric>
 
-#include "ballast/core/random.hpp"
-#include "ballast/ganeti/score/sheet.hpp"
-#include "ballast/ganeti/score/tied_totals.hpp"
+#include "core/random.hpp"
 #include "ganeti/score/sheet.hpp"
+#include "ganeti/score/tied_totals.hpp"
 #include "support/plain_score.hpp"
 
 using namespace ballast::ganeti;

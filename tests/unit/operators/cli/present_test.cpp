@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "ballast/doc/tree.hpp"
-#include "ballast/operators/cli/planner.hpp"
+#include "doc/tree.hpp"
+#include "operators/cli/planner.hpp"
 
 using namespace ballast;
 
 TEST_CASE("a plan that its own check refutes still gives one JSON document") {
   operators::CommonSettings settings;
-  settings.format = cli::PlanFormat::Json;
+  settings.format = Format::Json;
   cli::Streams streams;
   streams.hold();
   CHECK(operators::refuse_broken({"hfdb", "F018", "F001"}, settings, {"step 3 loses the quorum"},

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/operators/input/map_reader.hpp"
+#include "operators/input/map_reader.hpp"
 
 #include <doctest/doctest.h>
 

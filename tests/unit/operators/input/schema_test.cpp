@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ballast/operators/input/schema.hpp"
+#include "operators/input/schema.hpp"
 
 #include <doctest/doctest.h>
 
-#include "ballast/doc/edit.hpp"
+#include "doc/edit.hpp"
 
 using namespace ballast;
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include <doctest/doctest.h>
 
-#include "ballast/operators/plan/journal.hpp"
-#include "ballast/operators/plan/kube_gates.hpp"
+#include "operators/plan/journal.hpp"
+#include "operators/plan/kube_gates.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;

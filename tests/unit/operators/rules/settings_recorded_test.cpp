@@ -2,10 +2,10 @@
 // Replays what the real servers said about random configurations; see data/settings/README.md.
 #include <doctest/doctest.h>
 
-#include "ballast/core/file.hpp"
-#include "ballast/core/find.hpp"
-#include "ballast/core/strings.hpp"
-#include "ballast/doc/toml.hpp"
+#include "core/file.hpp"
+#include "core/find.hpp"
+#include "core/strings.hpp"
+#include "doc/toml.hpp"
 #include "operators/rules/settings.hpp"
 #include "support/test_files.hpp"
 

@@ -4,8 +4,7 @@
 
 #include <algorithm>
 
-#include "ballast/core/contains.hpp"
-#include "ballast/core/strings.hpp"
+#include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "operators/rules/reading.hpp"
 #include "operators/rules/relations.hpp"

@@ -5,8 +5,8 @@
 
 #include <array>
 
-#include "ballast/core/collect.hpp"
-#include "ballast/doc/toml.hpp"
+#include "core/collect.hpp"
+#include "doc/toml.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;

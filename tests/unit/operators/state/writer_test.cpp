@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "operators/state/writer.hpp"
 
-#include "ballast/doc/access.hpp"
+#include "doc/access.hpp"
 #include "operators/input/state_record.hpp"
 
 #include <doctest/doctest.h>

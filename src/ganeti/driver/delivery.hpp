@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// Plans and reports for people and for other programs.
+#pragma once
+
+#include <functional>
+
+#include "ballast/plan.hpp"
+#include "ganeti/driver/options.hpp"
+#include "ganeti/driver/output.hpp"
+#include "ganeti/model/snapshot.hpp"
+#include "report/document.hpp"
+#include "report/document_page.hpp"
+
+namespace ballast::ganeti::cli {
+
+// The forms of a plan that other programs and people get: --json, --report, the exit status.
+
+/// Where --json or --report asks for the plan: `describe` makes it (without tool, version,
+/// fingerprint and times; without options, it gets the shaping ones), it is replayed on the
+/// snapshot and given. kDone; with --detailed-exit-code kBlocked or kHasChanges. `force`: only the
+/// hard rules were asked for. A plan that does not replay is an internal error: nothing is given.
+Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& settings, bool force,
+                  const std::function<plan::Plan()>& describe, Output& output);
+
+/// Whether -X may run a plan for which deliver_plan() returned `status`. --fail-on also stops it.
+bool may_execute(Exit status, const Settings& settings);
+
+/// Adds the tool, version, fingerprint, times and the snapshot's warnings, and the options if the
+/// plan has none. It is an internal error if the plan does not replay on the snapshot.
+OrExit<plan::Plan> finish_plan(plan::Plan plan, const Snapshot& snapshot, const Part& part,
+                               const Settings& settings, bool force, Output& output);
+
+/// For --quiet-if-nothing: discards the output so far, except for the warnings about the input.
+/// Silence would otherwise claim that a result computed from doubtful input is fine.
+void keep_only_input_warnings(const Snapshot& snapshot, Output& output);
+
+/// Writes the plan as an HTML page and says so on standard error.
+OrExit<void> write_page(const plan::Plan& plan, const std::string& file, Output& output);
+OrExit<void> write_html(const std::string& page, const std::string& file, Output& output);
+
+/// The options that shape a plan, by their long names; those at their defaults are left out.
+Value shaping_options(const Settings& settings);
+
+// The forms of a report without a plan: --json, --format html, --report, --metrics.
+
+/// What is printed in place of the text, and the files. `page` is asked only where one is wanted.
+OrExit<void> deliver_document(const report::Document& document,
+                              const std::function<report::DocumentPage()>& page,
+                              const OutputSettings& how, Output& output);
+
+/// DocumentPage::nodes: all nodes, as they are and as they are after something.
+plan::Plan nodes_at_a_glance(const Snapshot& now, const Cluster& cluster_after,
+                             const State& state_after);
+
+}  // namespace ballast::ganeti::cli

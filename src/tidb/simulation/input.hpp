@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// The input of a simulation, and the record of its steps.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "ballast/plan.hpp"
+#include "kube/scheduler.hpp"
+#include "operators/plan/journal.hpp"
+#include "tidb/model/live.hpp"
+#include "tidb/model/spec.hpp"
+
+namespace ballast::tidb {
+
+struct PlanOptions {
+  Profile profile = Profile::V16;
+  Time now = 0;
+  bool allow_unsafe = false;
+  bool assume_healthy = false;
+  bool set_order = false;  // scale set by set; else out first
+  bool ramp = false;       // create new sets with 0 replicas
+  bool auto_failover = true;
+  std::array<std::int64_t, 3> failover_period_s{300, 300, 300};
+  std::int64_t stuck_after_s = 600;
+  std::map<Component, std::vector<std::string>> order;
+  std::set<std::string> features;
+  NameStyle names;
+  std::optional<double> rate_mib;
+  std::int64_t parallel = 1;
+  std::string pd_url;  // empty: the address of PD's Service
+  std::int64_t tiflash_failover_period_s = 300;
+  /// An operator with -cluster-scoped=false can lack these two permissions.
+  bool reads_nodes = true;
+  bool reads_storage_classes = true;
+  std::uint64_t scheduler_strategy = 0;  ///< see kube::Scheduler::follow
+  bool reads_volumes = true;             ///< whether the operator may read PersistentVolumes
+
+  bool advanced_statefulset() const { return features.contains("AdvancedStatefulSet"); }
+};
+
+/// Everything a plan depends on.
+struct Input {
+  std::optional<ClusterSpec> current;
+  ClusterSpec desired;
+  Live live;
+  PlanOptions options;
+  std::int64_t max_replicas = 3;
+};
+
+/// That of the wished side, else of what runs, else "default".
+std::string namespace_of(const Input& input);
+/// "kubectl -n NS REST", "pd-ctl -u URL REST".
+std::string kubectl(const Input& input, std::string_view rest);
+std::string pdctl(const Input& input, std::string_view rest);
+
+/// The name under which PD knows the member that runs in this pod.
+std::string member_name(const Input& input, const std::string& pod);
+
+enum class Action : std::uint8_t {
+  CreateDiscovery,
+  CreateService,
+  UpdateService,
+  DeleteService,
+  CreateConfigMap,
+  UpdateConfigMap,
+  DeleteConfigMap,
+  CreateStatefulSet,
+  DeleteStatefulSet,
+  LabelPods,
+  ScaleOut,
+  ScaleIn,
+  MarkInstance,  // v2: to be deleted when the roll-out is done
+  UpdateTemplate,
+  RestartPod,
+  Wait,
+  FailoverMark,
+  FailoverReplace,
+  FailoverClear,
+  ExpandVolume,
+  Blocked,
+  Deferred,
+  StopPods,   // v2: the cluster is suspended
+  StartPods,  // v2: the cluster is resumed
+  ModifyVolume
+};
+std::string_view name_of(Action action);
+/// The kind of object that the action changes, such as "pod".
+std::string_view object_kind(Action action);
+
+using plan::CommandUse;
+using plan::Severity;
+
+/// What a step waits for before the next one may begin; empty and 0: not said.
+plan::Wait wait_for(std::string text, std::string required = {}, std::string observed = {},
+                    std::int64_t seconds_at_least = 0);
+
+/// One line of what the simulated operator does, before it is worded as a step of the plan. Lines
+/// are numbered from 1 in their order.
+struct Line {
+  Action action = Action::Wait;
+  std::optional<Component> component;  // none: discovery, or `other`
+  std::string other;                   // a component that is not planned, as it is suspended
+  std::string set;                     // empty: of no set
+  std::string object = "-";
+  std::string detail = "-";  // as the compact output shows it
+  std::string reason_code;
+  std::string reason;
+  std::vector<std::string> substeps;
+  std::vector<plan::Wait> waits;
+  std::vector<plan::Command> commands;
+  std::vector<std::string> risks;
+  std::vector<plan::Change> changes;  // values are texts
+  std::vector<std::string> dropped;   // failover-clear: pods whose records go
+  std::string leader;                 // PD leads from here on; empty: as before
+  std::uint64_t store = 0;            // that the step is about; 0: none, or not known
+  std::int64_t ordinal = -1;
+  int phase = 0;  // from 1; steps of one phase run at the same time; 0: after the step before
+  std::optional<std::int64_t> partition;
+  std::optional<std::int64_t> batch;
+  std::optional<std::int64_t> bytes;  // to copy; none: not known
+  std::int64_t replicas_before = 0;   // scale-in, scale-out
+  std::int64_t replicas_after = 0;
+  std::int64_t count = 0;        // pods of create-statefulset, records of failover-clear
+  bool forced = false;           // of a forced update: no rule of scaling or restarting holds
+  bool evicts = false;           // scale-in: leaders are taken from the store first
+  bool until_ready = false;      // wait: it ends once the pod is Ready
+  bool awaits_majority = false;  // scale-in of PD: leaves too few healthy members, waits for more
+  std::string node;              // placement, where a node list was given
+  std::string volume;
+  std::vector<std::string> placements;  // create-statefulset: "pod node volume"
+  // blocked, deferred
+  std::string code;
+  std::string required;
+  std::string observed;
+  std::vector<std::string> cycle;
+  /// For a step that is listed after a block: the reconcile, from 1, that makes it before the
+  /// operator reaches the block.
+  std::int64_t reconcile = 1;
+  std::vector<std::string> nodes{};  ///< create-statefulset: those of `placements`
+  Value facts{};                     ///< further keys for the system's own facts of the step
+  /// A scale-in deletes the pod with its PVCs, and a scale-out recreates it, while the StatefulSet
+  /// keeps its replicas. An update-template recreates the StatefulSet with new PVC templates.
+  bool replaces_volumes = false;
+  bool has_old_volumes = false;  ///< scale-out: the pod gets volumes that are replaced later
+};
+
+std::string component_label(const Line& line);
+/// "COMPONENT/SET", with "-" if the line has no set.
+std::string set_label(const Line& line);
+
+/// Becomes a step of the plan: it is neither blocked nor deferred.
+bool is_step(const Line& line);
+/// Whether the step adds or removes a pod.
+bool is_scaling(const Line& step);
+/// Whether a step runs at the same time as the one before it: in one phase of groups, or in one
+/// batch.
+bool is_beside(const Line& before, const Line& step);
+
+using operators::Remedy;
+using plan::Loss;
+
+/// Danger: what may cost service or data while the plan runs, and every refusal that was waved
+/// through. All else is a warning.
+Severity severity_of(std::string_view code);
+
+struct SetSummary {
+  Component component{};
+  std::string set;
+  std::int64_t now = 0;
+  std::int64_t wished = 0;
+};
+
+/// What the search found: the plan before it is worded for a renderer.
+struct Outcome {
+  std::vector<Line> steps;  // blocked and deferred lines among them
+  std::vector<plan::CodedText> assumptions;
+  std::vector<plan::CodedText> notes;
+  std::vector<plan::Warning> warnings;  // of lines, by their numbers
+  std::vector<plan::CodedText> later;
+  std::vector<Remedy> remedies;
+  std::vector<SetSummary> summary;
+  std::vector<std::string> leftovers;                  // free room per node at the end
+  std::string snippet;                                 // a values snippet that leads round a block
+  std::shared_ptr<const kube::Scheduler> scheduler{};  ///< at the end; null without nodes
+
+  /// The lines that become steps, in the order and with the numbers (from 1) of the plan.
+  [[nodiscard]] std::vector<std::reference_wrapper<const Line>> made() const;
+  /// The first blocked line, or nullptr.
+  const Line* first_block() const;
+  /// A refusal of the planner that the user waves through: a danger of the line to come.
+  void wave_through(const std::string& code, const std::string& object, const std::string& required,
+                    const std::string& observed);
+};
+
+/// The line as one that is blocked.
+Line blocked(Line at, std::string code, std::string required, std::string observed);
+/// What --allow-unsafe reports instead of `block`, for the unsafe line at `index`.
+plan::Warning danger_of(const Line& block, std::size_t index);
+
+/// In the path of a change, this separates a text of several lines from the number of the line.
+inline constexpr std::string_view kLineMark = " line ";
+
+/// What a new template changes, with old and new values: the fields of restart_fields(), a text of
+/// several lines by its lines. Paths are those of the wished set's document in this form.
+std::vector<plan::Change> template_changes(const SetSpec& now, const SetSpec& wished, Form form);
+
+/// The same for configuration that changes in place.
+std::vector<plan::Change> config_changes(const SetSpec& now, const SetSpec& wished, Form form);
+
+/// Major, minor, patch of "v7.5.1"; what follows a hyphen does not count.
+std::optional<std::array<std::int64_t, 3>> parse_version(std::string_view text);
+
+/// Whether TiDB pauses DDL when it is upgraded between the two: both at least v7.4.0, both in
+/// v7.1.2-v7.1.x, or from there up.
+bool smooth_upgrade(std::string_view from, std::string_view to);
+
+/// The leaders of a store that led fewer are not waited for after its restart.
+inline constexpr std::int64_t kFewLeaders = 200;
+
+/// Why a restarted pod that is not well will not become so by itself: its waiting reason, no node,
+/// or longer than --stuck-after (`since`: when it was last well). Empty: it may still come.
+std::string stuck_because(const LivePod& pod, std::optional<Time> since,
+                          const PlanOptions& options);
+
+/// It runs, and nothing is known against it.
+void make_pod_well(LivePod& pod);
+
+/// Whether PD is known not to have a majority of healthy members.
+bool has_lost_majority(const Live& live);
+
+/// What there is once PD has a majority again: as many of the sick members as it takes are well
+/// with their pods, in the order of their names.
+void regain_majority(Live& live);
+
+}  // namespace ballast::tidb

@@ -1,2 +1,0 @@
-kind: List
-items: [{kind: Pod, metadata: {name: web-0}}]

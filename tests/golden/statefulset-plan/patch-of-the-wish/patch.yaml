@@ -1,1 +1,0 @@
-spec: {replicas: 1}
