@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "ballast/result.hpp"
 #include "ballast/value.hpp"
 
 namespace ballast::plan {
@@ -26,12 +27,6 @@ struct Subject {
   std::string name;
   std::string group;
   friend bool operator==(const Subject&, const Subject&) = default;
-};
-
-struct CodedText {
-  std::string code;  ///< stable, for machines: upper-case words or the system's own code
-  std::string text;  ///< one sentence for people
-  friend bool operator==(const CodedText&, const CodedText&) = default;
 };
 
 struct Reason {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Errors as values, with the place in the input where they were found.
+// Errors and findings as values, with the place in the input where they were found.
 #pragma once
 
 #include <cstddef>
@@ -45,6 +45,13 @@ struct Error {
 
 /// "file:line:column: message", or the message alone where no place is known.
 std::string to_string(const Error& error);
+
+/// A note, an assumption or another finding that is no error.
+struct CodedText {
+  std::string code;  ///< stable, for machines: upper-case words or the system's own code
+  std::string text;  ///< one sentence for people
+  friend bool operator==(const CodedText&, const CodedText&) = default;
+};
 
 /// A value or an error, with the interface of std::expected.
 template <class T>

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The tables in which the tools declare their options.
+// The tables in which the tools declare their options. Parsing, help, the configuration file,
+// completions, the options that a plan records, and what hplan and the kubectl plugin pass on all
+// follow from them. A table is a function that binds its rows to the fields that they set.
 #pragma once
 
 #include <algorithm>
@@ -44,19 +46,7 @@ Option integer_option(std::string name, std::string value_name, std::string help
 Option positive_option(std::string name, std::string value_name, std::string help,
                        std::optional<double>& into);
 
-/// The option for these subcommands alone.
-Option only_for(std::vector<std::string> commands, Option option);
-Option needing(std::string other, Option option);
-Option excluding(std::string other, Option option);
-
 void append(std::vector<Option>& table, std::vector<Option> more);
-
-struct OptionGroup {
-  std::string_view heading;  ///< in --help
-  std::vector<Option> options;
-};
-/// All of them in order, each under its heading.
-std::vector<Option> option_groups(std::vector<OptionGroup> groups);
 
 // Values of options that the reference lacks. (Its own options read numbers by its own rules,
 // ganeti/backend/json.hpp.)
@@ -86,86 +76,7 @@ inline constexpr std::array kHeadingOrder{
     kReadHeading,  kTaskHeading, kLimitHeading,  kRuleHeading,       kTuneHeading,
     kModelHeading, kLoadHeading, kOutputHeading, kAutomationHeading, kExecuteHeading};
 
-// The rows in which the tools declare their options. Parsing, help, the configuration file,
-// completions, the options that a plan records, and what hplan and the kubectl plugin pass on all
-// follow from them. A table is a function that binds its rows to one settings object.
-
-/// What a plan does with an option. Options at their defaults are not recorded.
-enum class InPlan {
-  No,
-  Recorded,  ///< The plan lists it, but hplan does not apply it.
-  /// hplan also applies it. Anyone can edit a plan file, so such an option must never make hplan
-  /// contact a host or write a file.
-  Reapplied,
-  /// Like Reapplied, but it names nodes or instances, which are looked up in the loaded snapshot.
-  ReappliedByName,
-};
-
-using OptionValue = std::optional<std::string_view>;
-
-/// How an option is read into a field of the settings, and how a plan records that field. The
-/// functions of the namespace `field` make one.
-struct Binding {
-  Option option;                   ///< without its names and its help
-  std::function<Value()> value{};  ///< empty: the option cannot be recorded
-
-  [[nodiscard]] Binding with_optional_value() const;
-  [[nodiscard]] Binding as_list(ListKind kind) const;
-  /// Runs `effect` whenever the option is given.
-  [[nodiscard]] Binding then(std::function<void()> effect) const;
-  [[nodiscard]] Binding recorded_as(std::function<Value()> recorded) const;
-  /// Records a list of one item as that item.
-  [[nodiscard]] Binding unwrapped_if_single() const;
-};
-
-/// The heading of --help under which an option is listed.
-struct HelpSection {
-  HelpSection(std::string_view text) : heading(text) {}  // NOLINT(google-explicit-constructor)
-  std::string_view heading;
-  bool is_common = false;
-};
-/// -h lists the option too.
-HelpSection common(std::string_view heading);
-
-struct TableRow {
-  /// `names` is like "t,text-data" or "max-cpu". A suffix such as "@document" distinguishes the
-  /// rows of an option that differs between tools.
-  ///
-  /// `tool_names` lists who takes the option, separated by spaces:
-  /// - a Ganeti tool, or a subcommand of the table's program, or "all" for every subcommand;
-  /// - "hbal:4" if htools has the option too, as the fourth of that tool;
-  /// - "hplan" and "kubectl" if these take the option and pass it on.
-  /// A name in parentheses accepts the option, as earlier releases did, but does not list it.
-  TableRow(std::string_view names, std::string tool_names, HelpSection section, InPlan use,
-           Binding binding, std::string help);
-  /// For an option that a released function makes.
-  TableRow(Option made, std::string tool_names, HelpSection section, InPlan use);
-
-  [[nodiscard]] TableRow needing(std::string other) const;
-  [[nodiscard]] TableRow excluding(const std::vector<std::string>& others) const;
-  /// Plans record the option even at its default.
-  [[nodiscard]] TableRow always_recorded() const;
-  /// The kubectl plugin rejects the option for several clusters.
-  [[nodiscard]] TableRow for_one_cluster() const;
-  /// Plans record some or all uses of the option under another key.
-  [[nodiscard]] TableRow also_under(std::string key, std::function<Value()> recorded) const;
-
-  [[nodiscard]] bool is_for(std::string_view tool) const;
-  /// The position among the options of this tool in htools, if it has the option.
-  [[nodiscard]] std::optional<int> htools_position(std::string_view tool) const;
-
-  Option option;
-  std::string id;  ///< the long name with its suffix
-  std::string tools;
-  InPlan in_plan;
-  std::function<Value()> value{};
-  std::string second_key{};
-  std::function<Value()> second_value{};
-  bool is_always_recorded = false;
-  bool needs_one_cluster = false;
-};
-
-using OptionTable = std::vector<TableRow>;
+using OptionTable = std::vector<Option>;
 
 OptionTable joined_tables(std::vector<OptionTable> tables);
 
@@ -174,7 +85,7 @@ std::vector<Option> subcommand_options(const OptionTable& table);
 
 /// How a long name becomes a key of Plan::options.
 enum class KeyStyle { Dashes, Underscores };
-std::string plan_key(const TableRow& row, KeyStyle style);
+std::string plan_key(const Option& row, KeyStyle style);
 
 /// Adds the recorded rows of `given` whose values differ from those in `defaults`.
 void record_changes(Value& options, const OptionTable& given, const OptionTable& defaults,
@@ -194,7 +105,8 @@ Value with_recorded(Value options, OptionTable (*table)(Settings&),
 /// Fails if the options of an operator's plan have a key whose row is not Reapplied.
 Status check_reapplied(const Value& options, const OptionTable& table);
 
-/// The rows of plan_file_options(). `gated` are the subcommands that cron and monitoring run.
+/// --save-plan, --metrics and --quiet-if-nothing. `gated` are the subcommands that cron and
+/// monitoring run.
 OptionTable plan_file_rows(PlanFiles& files, const std::string& planning, const std::string& gated);
 
 inline constexpr std::string_view kPlanOutputHeading = "Output";
@@ -218,36 +130,36 @@ Value to_value(const T& field) {
 }
 
 template <class T>
-Binding bound(const T& field, Option option) {
-  return {std::move(option), [&field] { return to_value(field); }};
+Option bound(const T& field, const Option& option) {
+  return option.recorded_as([&field] { return to_value(field); });
 }
 
 /// An option without a value that sets `into` to `value`.
-Binding flag(bool& into, bool value = true);
+Option flag(bool& into, bool value = true);
 /// An option without a value that runs `effect`.
-Binding action(std::function<void()> effect);
+Option action(std::function<void()> effect);
 /// An option whose value `read` stores. Plans can record it only with recorded_as().
-Binding custom(std::string value_name, std::string completion,
-               std::function<Status(OptionValue)> read);
+Option custom(std::string value_name, std::string completion,
+              std::function<Status(OptionValue)> read);
 
 /// `read` is called with the field and the OptionValue.
 template <class T, class Read>
-Binding parsed(T& into, std::string value_name, std::string completion, Read read) {
+Option parsed(T& into, std::string value_name, std::string completion, Read read) {
   const auto apply = [&into, read](OptionValue value) { return read(into, value); };
-  return bound(into, custom(std::move(value_name), std::move(completion), apply).option);
+  return bound(into, custom(std::move(value_name), std::move(completion), apply));
 }
 
 // These reject an empty value.
-Binding text(std::string& into, std::string value_name, std::string completion);
-Binding text(std::optional<std::string>& into, std::string value_name, std::string completion);
-Binding texts(std::vector<std::string>& into, std::string value_name, std::string completion);
+Option text(std::string& into, std::string value_name, std::string completion);
+Option text(std::optional<std::string>& into, std::string value_name, std::string completion);
+Option texts(std::vector<std::string>& into, std::string value_name, std::string completion);
 
 /// A finite number above 0.
-Binding positive(std::optional<double>& into, std::string value_name);
+Option positive(std::optional<double>& into, std::string value_name);
 
 /// `T` is an integer type, or an optional one.
 template <class T>
-Binding integer(T& into, std::string value_name, Range range) {
+Option integer(T& into, std::string value_name, Range range) {
   return bound(into, integer_option("", std::move(value_name), "", range.least, range.most,
                                     [&into](std::int64_t number) {
                                       if constexpr (std::is_integral_v<T>) {
@@ -260,16 +172,16 @@ Binding integer(T& into, std::string value_name, Range range) {
 
 /// One of several words. Plans record the first word that has the field's value.
 template <class T>
-Binding choice(T& into, std::vector<std::pair<std::string, std::type_identity_t<T>>> choices) {
+Option choice(T& into, std::vector<std::pair<std::string, std::type_identity_t<T>>> choices) {
   std::vector<std::string> words;
   words.reserve(choices.size());
   for (const auto& one : choices) words.push_back(one.first);
-  return {choice_option("", std::move(words), "",
-                        [&into, choices](std::size_t i) { into = choices[i].second; }),
-          [&into, choices] {
-            const auto found = std::ranges::find(choices, into, &std::pair<std::string, T>::second);
-            return found == choices.end() ? Value() : Value(found->first);
-          }};
+  return choice_option("", std::move(words), "",
+                       [&into, choices](std::size_t i) { into = choices[i].second; })
+      .recorded_as([&into, choices] {
+        const auto found = std::ranges::find(choices, into, &std::pair<std::string, T>::second);
+        return found == choices.end() ? Value() : Value(found->first);
+      });
 }
 
 }  // namespace field

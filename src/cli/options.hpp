@@ -15,49 +15,10 @@
 #include <vector>
 
 #include "ballast/plan.hpp"
+#include "cli/option.hpp"
 #include "core/result.hpp"
 
 namespace ballast::cli {
-
-enum class Takes { Nothing, Value, OptionalValue };
-
-/// Whole numbers from `least` to `most`.
-struct Range {
-  std::int64_t least = 0;
-  std::int64_t most = 0;
-};
-
-/// How a list in the configuration file or the environment becomes values of an option.
-enum class ListKind {
-  None,      ///< The option takes one value.
-  Joined,    ///< One use of the option takes all items, separated by commas.
-  Repeated,  ///< Each item is one use of the option.
-  Names,     ///< Like Repeated. No item can contain a comma, so commas also separate items.
-};
-
-struct Option {
-  char letter = 0;   ///< 0: no short form
-  std::string name;  ///< long form without dashes
-  Takes takes = Takes::Nothing;
-  std::string value_name;  ///< "FILE", "N"; empty where it takes nothing
-  std::string completion;  ///< "none", "file", "integer", "choices=a,b", ...
-  std::string help;        ///< one sentence
-  /// False: an option that the reference lacks. Its prefixes count only where no option of the
-  /// reference matches.
-  bool is_reference = false;
-  /// Called in the order of the command line once the syntax is right; the value is absent where
-  /// none was given.
-  std::function<Status(std::optional<std::string_view>)> apply;
-  std::string group = {};                  ///< heading in --help; empty: under none
-  std::vector<std::string> commands = {};  ///< subcommands that take it; empty: all
-  std::vector<std::string> needs = {};     ///< long names of options that must be given with it
-  std::vector<std::string> excludes = {};  ///< and of those that must not
-  std::optional<Range> range = {};         ///< of its value; told in --help
-  ListKind list = ListKind::None;
-  bool is_common = false;  ///< -h lists it
-  /// The subcommands whose help lists it, if they are fewer than those that accept it.
-  std::optional<std::vector<std::string>> listed_for = {};
-};
 
 struct Subcommand {
   std::string name;

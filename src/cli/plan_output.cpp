@@ -25,8 +25,8 @@ namespace ballast::cli {
 namespace {
 
 Option json_option(Format& into) {
-  return excluding(
-      "format", flag_option("json", "the same as --format json", [&into] { into = Format::Json; }));
+  return flag_option("json", "the same as --format json", [&into] { into = Format::Json; })
+      .excluding({"format"});
 }
 
 std::string render_plan(const plan::Plan& plan, Format format, bool colour) {
@@ -109,13 +109,13 @@ std::string render_document(const report::Document& document, const report::Docu
 
 std::vector<Option> plan_output_options(PlanOutput& output) {
   const auto format_row = [&](const std::string& word, const char* commands) {
-    return TableRow(word, commands, kPlanOutputHeading, InPlan::No,
-                    field::action([&output, format = format_of(word)] { output.format = format; }),
-                    "the same as --format " + word);
+    return Option(word, commands, kPlanOutputHeading, InPlan::No,
+                  field::action([&output, format = format_of(word)] { output.format = format; }),
+                  "the same as --format " + word);
   };
   const std::vector<Option> formats = format_options(output.format);
-  Binding rate = field::positive(output.rate_mib, "MIB");
-  rate.option.completion = "float";
+  Option rate = field::positive(output.rate_mib, "MIB");
+  rate.completion = "float";
   // clang-format off
   return subcommand_options({
       {formats.front(), "all", common(kPlanOutputHeading), InPlan::No},
@@ -176,9 +176,9 @@ OptionTable plan_file_rows(PlanFiles& files, const std::string& planning,
                            const std::string& gated) {
   // clang-format off
   return {
-      TableRow{"save-plan", planning + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::text(files.plan, "FILE", "file"),
+      Option{"save-plan", planning + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::text(files.plan, "FILE", "file"),
        "also save the plan as JSON in FILE"}.for_one_cluster(),
-      TableRow{"metrics", gated + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::text(files.metrics, "FILE", "file"),
+      Option{"metrics", gated + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::text(files.metrics, "FILE", "file"),
        "write Prometheus metrics to FILE"}.for_one_cluster(),
       {"quiet-if-nothing", gated + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::flag(files.quiet_if_nothing),
        "print nothing if there is nothing to do"},

@@ -19,22 +19,6 @@ bool says_the_wish(const std::string& word) {
 
 }  // namespace
 
-Option only_for(std::vector<std::string> commands, Option option) {
-  option.commands = std::move(commands);
-  return option;
-}
-
-std::vector<Option> option_groups(std::vector<OptionGroup> groups) {
-  std::vector<Option> table;
-  for (OptionGroup& group : groups) {
-    for (Option& option : group.options) {
-      option.group = group.heading;
-      table.push_back(std::move(option));
-    }
-  }
-  return table;
-}
-
 Result<FailOn> parse_fail_on(std::string_view word) {
   if (word == "danger") return FailOn::Danger;
   if (word == "unchecked") return FailOn::Unchecked;

@@ -78,7 +78,7 @@ Status check_separators(const Source& source) {
 }
 
 Result<std::vector<Tree>> parse_either_format(std::string_view text, const std::string& file,
-                                              std::vector<Remark>* repeats) {
+                                              std::vector<CodedText>* repeats) {
   if (!is_json_text(text)) return read_yaml(text, file, Dialect::Kubectl, repeats);
   auto json = parse_json(text, file);
   if (json || is_limit_error(json.error())) return json;
@@ -90,7 +90,7 @@ Result<std::vector<Tree>> parse_either_format(std::string_view text, const std::
 }  // namespace
 
 Result<std::vector<Tree>> parse_manifests(std::string_view text, const std::string& file,
-                                          std::vector<Remark>* repeats) {
+                                          std::vector<CodedText>* repeats) {
   auto documents = parse_either_format(text, file, repeats);
   if (!documents) return documents;
   const Source source(text, file);

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "doc/tree.hpp"
 
 namespace ballast::doc {
@@ -20,7 +20,7 @@ namespace ballast::doc {
 /// The last of two equal keys wins and is reported in `repeats`. If `repeats` is null, a repeated
 /// key is an error.
 Result<std::vector<Tree>> parse_manifests(std::string_view text, const std::string& file,
-                                          std::vector<Remark>* repeats = nullptr);
+                                          std::vector<CodedText>* repeats = nullptr);
 
 /// Like parse_yaml, but a scalar without a tag is the string that was written, unless it is null.
 Result<std::vector<Tree>> parse_yaml_as_strings(std::string_view text, const std::string& file);

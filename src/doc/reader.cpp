@@ -118,8 +118,8 @@ Error duplicate_key(const Source& source, std::string_view key, Position second,
 
 bool is_duplicate_key(const Error& error) { return error.code == kDuplicateKey; }
 
-Remark repeated_key(std::string_view key, const std::string& file, std::size_t line,
-                    std::size_t overridden_line) {
+CodedText repeated_key(std::string_view key, const std::string& file, std::size_t line,
+                       std::size_t overridden_line) {
   return {
       "A-REPEATED-KEY",
       fmt::format("the key {} in line {} of {} overrides the one in line {}, as it does in kubectl",

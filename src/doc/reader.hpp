@@ -7,7 +7,7 @@
 #include <unordered_set>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "doc/tree.hpp"
 
 namespace ballast::doc {
@@ -57,8 +57,8 @@ inline constexpr std::string_view kOverLimit = "over-limit";
 
 Error duplicate_key(const Source& source, std::string_view key, Position second, const Tree& first);
 bool is_duplicate_key(const Error& error);
-Remark repeated_key(std::string_view key, const std::string& file, std::size_t line,
-                    std::size_t overridden_line);
+CodedText repeated_key(std::string_view key, const std::string& file, std::size_t line,
+                       std::size_t overridden_line);
 /// How many values a text of that many bytes may hold: memory stays within ten times the text.
 constexpr std::size_t max_values(std::size_t bytes) { return 300'000 + bytes / 16; }
 /// How many nodes the anchors and aliases of a YAML text of that many bytes may stand for, for the
@@ -82,6 +82,6 @@ bool is_json_text(std::string_view text);
 /// The rules of parse_yaml, parse_manifests and parse_yaml_as_strings.
 enum class Dialect { Core, Kubectl, Strings };
 Result<std::vector<Tree>> read_yaml(std::string_view text, const std::string& file, Dialect dialect,
-                                    std::vector<Remark>* repeats = nullptr);
+                                    std::vector<CodedText>* repeats = nullptr);
 
 }  // namespace ballast::doc

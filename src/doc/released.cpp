@@ -83,7 +83,7 @@ class RepeatFinder : public YAML::EventHandler {
 
 }  // namespace
 
-std::vector<Remark> drop_repeated_keys(std::string& text, const std::string& file) {
+std::vector<CodedText> drop_repeated_keys(std::string& text, const std::string& file) {
   const auto strict = parse_documents(text, file);
   if (strict || !is_duplicate_key(strict.error())) return {};
   RepeatFinder finder;
@@ -96,7 +96,7 @@ std::vector<Remark> drop_repeated_keys(std::string& text, const std::string& fil
     return {};
   }
   std::string kept = text;
-  std::vector<Remark> assumptions;
+  std::vector<CodedText> assumptions;
   for (const OverriddenEntry& entry : finder.found) {
     std::replace_if(
         kept.begin() + entry.start.pos, kept.begin() + entry.end, [](char c) { return c != '\n'; },

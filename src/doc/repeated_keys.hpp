@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 
 namespace ballast::doc {
 
 /// Overwrites all but the last entry of each repeated key with spaces, so that positions in the
 /// text stay valid. Returns one assumption for each. Text with any other error is left as it is.
-std::vector<Remark> drop_repeated_keys(std::string& text, const std::string& file);
+std::vector<CodedText> drop_repeated_keys(std::string& text, const std::string& file);
 
 }  // namespace ballast::doc

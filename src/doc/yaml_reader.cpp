@@ -73,7 +73,7 @@ void merge_absent(Frame& frame, const Tree& source) {
 
 /// kubectl assigns the keys from top to bottom, so a merge overrides the keys above it. In a list
 /// of merged maps, the first one wins.
-void assign_in_order(Frame& frame, std::vector<Remark>* repeats) {
+void assign_in_order(Frame& frame, std::vector<CodedText>* repeats) {
   std::vector<Tree::Entry> own = std::exchange(frame.node.entries(), {});
   auto& entries = frame.node.entries();
   std::unordered_map<std::string, std::size_t> indexes;
@@ -105,7 +105,7 @@ void assign_in_order(Frame& frame, std::vector<Remark>* repeats) {
 
 class Builder : public YAML::EventHandler {
  public:
-  Builder(const Source& source, Dialect dialect, std::vector<Remark>* repeats)
+  Builder(const Source& source, Dialect dialect, std::vector<CodedText>* repeats)
       : source_(source), dialect_(dialect), repeats_(repeats) {}
 
   std::vector<Tree> take() { return std::move(documents_); }
@@ -319,7 +319,7 @@ class Builder : public YAML::EventHandler {
 
   const Source& source_;
   Dialect dialect_;
-  std::vector<Remark>* repeats_;
+  std::vector<CodedText>* repeats_;
   std::vector<Frame> frames_;
   std::vector<Anchor> anchors_;
   std::vector<Tree> documents_;
@@ -337,7 +337,7 @@ Result<std::vector<Tree>> parse_yaml(std::string_view text, const std::string& f
 }
 
 Result<std::vector<Tree>> read_yaml(std::string_view text, const std::string& file, Dialect dialect,
-                                    std::vector<Remark>* repeats) {
+                                    std::vector<CodedText>* repeats) {
   const Source source(text, file);
   if (const Status status = check_line_lengths(source); !status) return fail(status.error());
   if (const Status status = check_characters(source); !status) return fail(status.error());

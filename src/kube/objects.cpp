@@ -260,7 +260,7 @@ std::vector<Tree>* listed_objects(Tree& document) {
 
 /// A saved response often includes what its program wrote to standard error.
 Result<std::vector<Tree>> parse_response(std::string_view text, const std::string& file,
-                                         std::vector<Remark>* repeats) {
+                                         std::vector<CodedText>* repeats) {
   const auto trimmed = without_notices(text, false);
   if (trimmed) text = *trimmed;
   if (const auto error = failed_query(text, file, false)) return fail(*error);
@@ -344,7 +344,7 @@ Result<std::vector<Tree>> parse_documents(std::string_view text, const std::stri
 }
 
 Result<std::vector<Tree>> parse_documents(std::string_view text, const std::string& file,
-                                          std::vector<Remark>* repeats) {
+                                          std::vector<CodedText>* repeats) {
   auto documents = parse_response(text, file, repeats);
   if (!documents || (!documents->empty() && documents->front().is_scalar())) {
     if (auto status = parse_fdb_status(text, file)) return std::move(*status);

@@ -10,7 +10,6 @@
 #include <string_view>
 #include <vector>
 
-#include "core/remark.hpp"
 #include "core/result.hpp"
 #include "doc/tree.hpp"
 #include "kube/object.hpp"
@@ -136,7 +135,7 @@ Objects read_objects(const std::vector<doc::Tree>& objects, const Complain& comp
 /// nobody's error here.
 Result<std::vector<doc::Tree>> parse_documents(std::string_view text, const std::string& file);
 Result<std::vector<doc::Tree>> parse_documents(std::string_view text, const std::string& file,
-                                               std::vector<Remark>* repeats);
+                                               std::vector<CodedText>* repeats);
 
 /// The same of a file ("-" is standard input).
 Result<std::vector<doc::Tree>> load_documents(const std::string& path);

@@ -184,10 +184,10 @@ void Relocator::commit(const std::vector<Eviction>& evictions) {
   }
 }
 
-std::vector<Remark> Relocator::assumptions(const Eviction& eviction) const {
+std::vector<CodedText> Relocator::assumptions(const Eviction& eviction) const {
   if (eviction.fate != Fate::Moves) return {};
   const Shared::Tracked& pod = shared_->pods[eviction.pod];
-  std::vector<Remark> list = rule_assumptions(shared_->state, *pod.rules, pod.policy);
+  std::vector<CodedText> list = rule_assumptions(shared_->state, *pod.rules, pod.policy);
   append_all(list, capacity_assumptions(shared_->state, pod.rules->name_space));
   return list;
 }

@@ -59,7 +59,7 @@ class Relocator {
   void commit(const std::vector<Eviction>& evictions);
 
   /// What the result of the eviction depends on.
-  [[nodiscard]] std::vector<Remark> assumptions(const Eviction& eviction) const;
+  [[nodiscard]] std::vector<CodedText> assumptions(const Eviction& eviction) const;
   /// The work of draining each of the nodes once, in calls of a filter.
   [[nodiscard]] std::size_t cost(const std::set<std::string>& nodes) const;
 

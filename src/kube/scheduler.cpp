@@ -117,16 +117,16 @@ void remove_load(NodeLoad& load, const PodPointer& pod) {
   std::erase(load.pods, pod);
 }
 
-std::vector<Remark> rule_assumptions(const SchedulingState& state, const PodRules& pod,
-                                     const SchedulingPolicy& policy) {
+std::vector<CodedText> rule_assumptions(const SchedulingState& state, const PodRules& pod,
+                                        const SchedulingPolicy& policy) {
   return mapped(unchecked_rules(state, pod, policy), [](const std::string& rule) {
-    return Remark{"A-RULE-NOT-MODELLED", fmt::format("pods are not blocked by {}", rule)};
+    return CodedText{"A-RULE-NOT-MODELLED", fmt::format("pods are not blocked by {}", rule)};
   });
 }
 
-std::vector<Remark> capacity_assumptions(const SchedulingState& state,
-                                         const std::string& name_space) {
-  std::vector<Remark> list;
+std::vector<CodedText> capacity_assumptions(const SchedulingState& state,
+                                            const std::string& name_space) {
+  std::vector<CodedText> list;
   const auto is_foreign = [&](const PodPointer& pod) { return pod->name_space != name_space; };
   const auto reports_use = [](const Machine& node) {
     return node.used_cpu_milli > 0 || node.used_memory_bytes > 0;
@@ -205,7 +205,7 @@ void Scheduler::remember_start() {
   ranks_ = std::make_shared<const NodeRanks>(state_->nodes, now_.loads);
 }
 
-void Scheduler::assume(Remark assumption) {
+void Scheduler::assume(CodedText assumption) {
   if (!contains(assumptions_, assumption)) assumptions_.push_back(std::move(assumption));
 }
 
@@ -300,9 +300,9 @@ tl::expected<std::vector<Binding>, Unschedulable> Scheduler::schedule(
     used_fallback_ = true;
   }
   for (const PodPointer& pod : pods) {
-    for (Remark& assumption : rule_assumptions(*state_, *pod, policy))
+    for (CodedText& assumption : rule_assumptions(*state_, *pod, policy))
       assume(std::move(assumption));
-    for (Remark& assumption : volumes_before.assumptions(*pod)) assume(std::move(assumption));
+    for (CodedText& assumption : volumes_before.assumptions(*pod)) assume(std::move(assumption));
   }
   changes_.push_back(std::move(change));
   return bindings;
@@ -398,10 +398,10 @@ std::vector<OtherPlacement> Scheduler::other_placements(
   return others;
 }
 
-std::vector<Remark> Scheduler::assumptions() const {
+std::vector<CodedText> Scheduler::assumptions() const {
   if (std::ranges::all_of(changes_, [](const auto& change) { return change->pods.empty(); }))
     return {};
-  std::vector<Remark> list = assumptions_;
+  std::vector<CodedText> list = assumptions_;
   if (const auto pod = dependence_on_choice()) {
     list.push_back({"A-SCHEDULER-CHOICE", "the scheduler leaves a node for " + *pod});
   }

@@ -13,7 +13,7 @@
 #include <tl/expected.hpp>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "kube/scheduling_state.hpp"
 #include "kube/volume_binder.hpp"
 
@@ -85,7 +85,7 @@ class Scheduler {
 
   /// What the successful calls of schedule() did not check. This replays them with other choices of
   /// nodes, to find out whether the result depends on the choice. Empty if nothing was scheduled.
-  [[nodiscard]] std::vector<Remark> assumptions() const;
+  [[nodiscard]] std::vector<CodedText> assumptions() const;
 
   /// The distinct results that the same calls can plausibly have. They differ in the hosts, or in
   /// the domains of one of the node labels in `keys`, which start with the largest.
@@ -114,7 +114,7 @@ class Scheduler {
 
   void add_daemon_sets();
   void remember_start();
-  void assume(Remark assumption);
+  void assume(CodedText assumption);
   tl::expected<std::vector<Binding>, Unschedulable> place(Placements& placements,
                                                           const Change& change,
                                                           std::uint64_t strategy) const;
@@ -131,7 +131,7 @@ class Scheduler {
   Placements now_;
   std::shared_ptr<const Placements> start_;  ///< before the first change
   std::vector<std::shared_ptr<const Change>> changes_;
-  std::vector<Remark> assumptions_;
+  std::vector<CodedText> assumptions_;
   std::shared_ptr<const NodeRanks> ranks_;  ///< of `start_`
   std::uint64_t strategy_ = 0;
   bool used_fallback_ = false;  ///< some change succeeded only with the second strategy
@@ -143,11 +143,11 @@ void add_load(NodeLoad& load, const PodPointer& pod);
 void remove_load(NodeLoad& load, const PodPointer& pod);
 
 /// One assumption for each rule of the pod that the model, or the given objects, cannot decide.
-std::vector<Remark> rule_assumptions(const SchedulingState& state, const PodRules& pod,
-                                     const SchedulingPolicy& policy);
+std::vector<CodedText> rule_assumptions(const SchedulingState& state, const PodRules& pod,
+                                        const SchedulingPolicy& policy);
 
 /// What the model assumes whenever it finds a node for a pod of the namespace.
-std::vector<Remark> capacity_assumptions(const SchedulingState& state,
-                                         const std::string& name_space);
+std::vector<CodedText> capacity_assumptions(const SchedulingState& state,
+                                            const std::string& name_space);
 
 }  // namespace ballast::kube

@@ -268,8 +268,8 @@ std::map<std::string, std::int64_t> VolumeBinder::free_on(std::size_t node) cons
   return counts;
 }
 
-std::vector<Remark> VolumeBinder::assumptions(const PodRules& pod) const {
-  std::vector<Remark> list;
+std::vector<CodedText> VolumeBinder::assumptions(const PodRules& pod) const {
+  std::vector<CodedText> list;
   for (const ClaimRequest& claim : pod.claims) {
     if (volume_of(pod, claim) || provisioned_.contains(claim_key(pod.name_space, claim.name)))
       continue;

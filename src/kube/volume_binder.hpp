@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "kube/scheduling_state.hpp"
 
 namespace ballast::kube {
@@ -48,7 +48,7 @@ class VolumeBinder {
   /// The available local volumes of a node: "local-storage 200Gi" -> count.
   [[nodiscard]] std::map<std::string, std::int64_t> free_on(std::size_t node) const;
   /// What match() could not check for the pod.
-  [[nodiscard]] std::vector<Remark> assumptions(const PodRules& pod) const;
+  [[nodiscard]] std::vector<CodedText> assumptions(const PodRules& pod) const;
 
  private:
   struct Index;

@@ -37,7 +37,7 @@ engine::Comparison comparison_of(const Options& options, const Capture& capture)
 
 void conceal_secrets(Capture& capture) {
   capture.secrets.conceal_inputs(capture.inputs);
-  for (Remark& assumption : capture.index.assumptions)
+  for (CodedText& assumption : capture.index.assumptions)
     assumption.text = capture.secrets.concealed(assumption.text);
   for (plan::Warning& finding : capture.findings)
     finding.text = capture.secrets.concealed(finding.text);
@@ -84,7 +84,7 @@ bool may_lack_nodes(const engine::Answer& answer) {
   if (answer->health) return answer->health->verdict().health() == report::Health::Unhealthy;
 
   const plan::Plan& plan = answer->plan.value();
-  const auto is_doubt = [](const plan::CodedText& one) { return one.code == "A-SCHEDULER-CHOICE"; };
+  const auto is_doubt = [](const CodedText& one) { return one.code == "A-SCHEDULER-CHOICE"; };
   return std::ranges::any_of(plan.assumptions, is_doubt) ||
          contains(plan.warnings, "zones-unchecked", &plan::Warning::code) ||
          std::ranges::any_of(report::checks_of(plan), [](const report::Check& check) {

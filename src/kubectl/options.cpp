@@ -102,8 +102,8 @@ struct PlannerBindings {
   /// Throws, as the validators of CLI11 do.
   void apply(const cli::GivenOption& option) {
     given.push_back(option);
-    if (const cli::TableRow* row = find_by(shared, option.name, &cli::TableRow::id)) {
-      if (const Status applied = row->option.apply(option.value); !applied)
+    if (const cli::Option* row = find_by(shared, option.name, &cli::Option::id)) {
+      if (const Status applied = row->apply(option.value); !applied)
         throw CLI::ValidationError("--" + option.name, applied.error().message);
     }
     if (option.name == "operator-version" && option.value)
@@ -130,7 +130,7 @@ struct PlannerBindings {
     if (!options.save.empty()) return "--save";
     if (!options.sets.empty()) return "--set";
 
-    const cli::TableRow* found = find_where(rows, [&](const cli::TableRow& row) {
+    const cli::Option* found = find_where(rows, [&](const cli::Option& row) {
       const bool is_of_table = row.id == "metrics" && options.command == "analyze";
       return row.needs_one_cluster && !is_of_table &&
              contains(given, row.id, &cli::GivenOption::name);
@@ -156,8 +156,8 @@ struct PlannerBindings {
   }
 };
 
-void declare_row(CLI::App& command, const cli::TableRow& row, PlannerBindings& bindings) {
-  const cli::Option& option = row.option;
+void declare_row(CLI::App& command, const cli::Option& row, PlannerBindings& bindings) {
+  const cli::Option& option = row;
   const Planners& planners = bindings.options.planners;
   std::string help = option.help;
   if (!planners.takes(Operator::TidbV1, option.name)) help.insert(0, "FoundationDB: ");
@@ -180,11 +180,11 @@ void declare_row(CLI::App& command, const cli::TableRow& row, PlannerBindings& b
 /// Declares the options whose rows name the plugin and this subcommand.
 void add_planner_options(CLI::App& command, PlannerBindings& bindings) {
   const std::string& name = command.get_name();
-  for (const cli::TableRow& row : bindings.rows) {
+  for (const cli::Option& row : bindings.rows) {
     const bool is_listed =
         row.is_for("all") || row.is_for(name) || (name == "analyze" && row.is_for("show"));
     if (row.is_for("kubectl") && is_listed &&
-        command.get_option_no_throw("--" + row.option.name) == nullptr)
+        command.get_option_no_throw("--" + row.name) == nullptr)
       declare_row(command, row, bindings);
   }
 }

@@ -30,8 +30,8 @@ using report::Level;
 constexpr const char* kNoChanges = "No changes.";
 
 /// The assumption that a deployment keeps live values that differ from the manifests, if any.
-const plan::CodedText* kept_values(const plan::Plan& plan) {
-  return find_by(plan.assumptions, "A-CHART-DRIFT", &plan::CodedText::code);
+const CodedText* kept_values(const plan::Plan& plan) {
+  return find_by(plan.assumptions, "A-CHART-DRIFT", &CodedText::code);
 }
 
 void replace_result(Row& row, RowVerdict verdict, std::string summary, Lead lead = Lead::None) {
@@ -57,7 +57,7 @@ void excuse(Row& row) {
   } else {
     // Only a query that failed could hide drift. The other doubts concern an edit, and there is
     // none.
-    row.needs_attention = contains(row.plan->assumptions, "A-QUERY-FAILED", &plan::CodedText::code);
+    row.needs_attention = contains(row.plan->assumptions, "A-QUERY-FAILED", &CodedText::code);
     if (!row.needs_attention) replace_result(row, {Level::Unchanged}, kNoChanges);
   }
 }

@@ -63,10 +63,9 @@ Words notes_on(const Options& options, const std::vector<Row>& rows, bool has_ta
   Words failing;
   Words unread;
   for (const Row& row : rows) {
-    const auto* premise =
-        row.plan && row.is_touched && has_table
-            ? find_by(row.plan->assumptions, engine::kPremise, &plan::CodedText::code)
-            : nullptr;
+    const auto* premise = row.plan && row.is_touched && has_table
+                              ? find_by(row.plan->assumptions, engine::kPremise, &CodedText::code)
+                              : nullptr;
     if (premise != nullptr) append_once(notes, fmt::format("Assumed: {}.", premise->text));
     if (!row.is_cluster && !is_shown(options, row))
       append_once(row.cluster == "-" ? notes : unread,
@@ -152,7 +151,7 @@ std::string closing_verdict(const Options& options, const std::vector<Row>& rows
 
 plan::Plan without_start(plan::Plan plan) {
   plan.start_commands.clear();
-  std::erase_if(plan.notes, [](const plan::CodedText& note) {
+  std::erase_if(plan.notes, [](const CodedText& note) {
     return report::has_trait(note.code, report::Trait::Instruction);
   });
   for (plan::Step& step : plan.steps) step.commands.clear();

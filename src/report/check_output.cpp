@@ -287,7 +287,7 @@ std::string lines_text(std::string_view title, const std::vector<std::string>& l
 }
 
 struct ConditionList {
-  std::vector<plan::CodedText> plan::Diff::*list;
+  std::vector<CodedText> plan::Diff::*list;
   std::string_view key;
   std::string_view title;
   Severity severity;
@@ -352,7 +352,7 @@ std::string diff_to_text(const plan::Diff& diff, const plan::Plan& first,
                         score_text(second.score->before), score_text(second.score->after));
   }
   for (const ConditionList& one : kConditionLists)
-    text += lines_text(one.title, mapped(diff.*one.list, &plan::CodedText::text));
+    text += lines_text(one.title, mapped(diff.*one.list, &CodedText::text));
   text += lines_text("Data and reserves", mapped(diff.margins, margin_change_text));
   text += drifts_text("Objects that were added, removed, moved or resized", diff.objects);
   text += steps_text("Steps only in the first plan", first, diff.gone);
@@ -387,7 +387,7 @@ Document diff_document(const plan::Diff& diff, const plan::Plan& first, const pl
         .set("score_of_the_second_plan", way(*second.score));
   }
   for (const ConditionList& one : kConditionLists) {
-    for (const plan::CodedText& condition : diff.*one.list)
+    for (const CodedText& condition : diff.*one.list)
       document.findings.push_back(
           {one.severity, condition.code, fmt::format("{}: {}", one.key, condition.text)});
   }
@@ -416,7 +416,7 @@ std::string diff_to_json(const plan::Diff& diff, const plan::Plan& first,
   document.set("summary", list_of(diff.summary, drift_value));
   if (!diff.is_of_plans) {
     for (const ConditionList& one : kConditionLists) {
-      document.set(one.key, value_list(diff.*one.list, [](const plan::CodedText& condition) {
+      document.set(one.key, value_list(diff.*one.list, [](const CodedText& condition) {
                      return ValueMap{{"code", condition.code}, {"text", condition.text}};
                    }));
     }
@@ -514,7 +514,7 @@ Recheck::Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Pl
            (warning.severity == plan::Severity::Warning &&
             !contains(saved.warnings, warning.code, &plan::Warning::code));
   });
-  for (const plan::CodedText& assumed : rest.assumptions) {
+  for (const CodedText& assumed : rest.assumptions) {
     if (has_trait(assumed.code, Trait::Rechecked))
       warnings_.push_back({assumed.code, plan::Severity::Note, assumed.text, {}, {}});
   }

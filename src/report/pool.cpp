@@ -74,7 +74,7 @@ void check_availability(Findings& found) {
 }
 
 void check_evictions(Findings& found) {
-  if (!contains(found.plan.assumptions, "A-BUDGETS", &plan::CodedText::code))
+  if (!contains(found.plan.assumptions, "A-BUDGETS", &CodedText::code))
     found.pass("no PodDisruptionBudget blocks a drain");
 }
 
@@ -97,7 +97,7 @@ constexpr auto kPoolActions = std::to_array<ActionRow>({
 });
 
 void add_pool_consequences(const plan::Plan& plan, Consequences& found) {
-  for (const plan::CodedText& note : plan.notes) {
+  for (const CodedText& note : plan.notes) {
     if (note.code == kClientEffect) found.clients.push_back(note.text);
   }
 }
@@ -133,7 +133,7 @@ std::string reviewed_json(const plan::Plan& plan) {
     });
   };
   const bool can_grow = plan.options.find("node") == nullptr &&
-                        !contains(plan.assumptions, "A-POOL", &plan::CodedText::code);
+                        !contains(plan.assumptions, "A-POOL", &CodedText::code);
   return fmt::format(
       R"({{"databases": [{}], "findings": [{}], "identities": {{{}}}, )"
       R"("selector": {}, "can_grow": {}, "nodes": [{}]}})",
@@ -267,7 +267,7 @@ PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today) {
   // Leaders move, and the script follows them. So other preparations do not make a wave invalid.
   // The plans of release 0.7.0 and earlier expect each pod on its first node in every wave.
   const auto moves_pods = [](const plan::Plan& plan) {
-    return contains(plan.notes, kPodsMove, &plan::CodedText::code);
+    return contains(plan.notes, kPodsMove, &CodedText::code);
   };
   if (!plan::is_of_one_snapshot(saved, today) || moves_pods(today) != moves_pods(saved))
     check.problems.clear();

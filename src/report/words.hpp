@@ -36,7 +36,7 @@ std::string wait_text(const plan::Wait& wait);
 std::string reason_text(const plan::Reason& reason);
 /// The text, behind its code where people look it up by that: TiDB's have a meaning of their own in
 /// htidb(1).
-std::string coded_text(plan::System system, const plan::CodedText& coded);
+std::string coded_text(plan::System system, const CodedText& coded);
 /// Code (as above), subject and text; the subject only where the text does not begin with it.
 std::string warning_text(plan::System system, const plan::Warning& warning);
 /// "danger: pod a: its data is lost (step 2)".

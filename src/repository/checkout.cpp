@@ -304,7 +304,7 @@ const Mentions& File::mentions() {
 
 const doc::Tree& File::tree() {
   if (tree_) return *tree_;
-  std::vector<Remark> repeats;
+  std::vector<CodedText> repeats;
   Objects documents = doc::parse_manifests(text(), "", &repeats).value_or(Objects());
   tree_ =
       std::make_unique<doc::Tree>(documents.empty() ? doc::Tree() : std::move(documents.front()));

@@ -34,7 +34,7 @@ void move_down(doc::Tree& node, const doc::FileName& file, std::size_t lines) {
   }
 }
 
-Result<Objects> parse_at(const Chunk& chunk, std::vector<Remark>& repeats) {
+Result<Objects> parse_at(const Chunk& chunk, std::vector<CodedText>& repeats) {
   auto documents = doc::parse_manifests(chunk.text, chunk.file, &repeats);
   if (documents && repeats.empty()) {
     const auto file = std::make_shared<const std::string>(chunk.file);
@@ -190,7 +190,7 @@ Documents parse_chunk(Chunk chunk) {
     chunk = {text.substr(std::min(text.find('\n'), text.size() - 1) + 1), "the output of " + source,
              source};
   }
-  std::vector<Remark> assumptions;
+  std::vector<CodedText> assumptions;
   auto objects = parse_at(chunk, assumptions);
   if (!objects) {
     Error error = objects.error();

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "repository/cluster_kinds.hpp"
 #include "repository/omission.hpp"
 
@@ -113,7 +113,7 @@ struct Document {
   /// As the user wrote it. kubectl reads YAML 1.1, so a reprinted document could mean something
   /// else.
   std::string text{};
-  std::vector<Remark> assumptions{};
+  std::vector<CodedText> assumptions{};
   std::string source{};          ///< the kustomization or the template that rendered it
   Checkout* checkout = nullptr;  ///< the only place in which `source` may be looked up
   Origin origin{};

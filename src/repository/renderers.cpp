@@ -288,7 +288,7 @@ doc::Tree HelmRelease::merged_values(Checkout& checkout) const {
   doc::Tree all = doc::Tree::map();
   for (const std::string& path : value_files) all = doc::merged(all, tree_at(checkout, path));
   for (const std::string& text : values) {
-    std::vector<Remark> repeats;
+    std::vector<CodedText> repeats;
     for (const doc::Tree& one : doc::parse_manifests(text, "", &repeats).value_or(Objects())) {
       if (one.is_map()) all = doc::merged(all, one);
     }

@@ -33,7 +33,6 @@ const Frame& frame() {
        "",
        "Responds to one Ganeti allocator request, read from FILE or standard input (-).",
        {}},
-      {},
       "file 1 1"};
   return kFrame;
 }

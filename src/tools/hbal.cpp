@@ -31,7 +31,6 @@ const Frame& frame() {
        "",
        "Plans the moves that balance a Ganeti cluster, and executes them with -L -X.",
        {}},
-      {},
       ""};
   return kFrame;
 }

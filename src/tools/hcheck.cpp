@@ -39,7 +39,6 @@ const Frame& frame() {
        "hcheck -t FILE [OPTION...]",
        "Checks the health of a cluster and whether rebalancing would fix it. Nothing is executed.",
        {}},
-      {},
       ""};
   return kFrame;
 }

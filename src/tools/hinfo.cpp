@@ -30,7 +30,6 @@ const Frame& frame() {
        "hinfo -t FILE [OPTION...]",
        "Shows the nodes and instances of a cluster, and how well it is balanced.",
        {}},
-      {},
       ""};
   return kFrame;
 }

@@ -65,10 +65,9 @@ class GanetiEvents {
   GanetiEvents(const plan::Diff& diff, const plan::Plan& first, const plan::Plan& second)
       : diff_(diff), first_(first), second_(second) {
     for (const plan::Drift& drift : diff.summary) add_node_event(drift);
-    for (const plan::CodedText& condition : diff.appeared)
+    for (const CodedText& condition : diff.appeared)
       lines_.push_back("New problem: " + condition.text);
-    for (const plan::CodedText& condition : diff.ended)
-      lines_.push_back("Resolved: " + condition.text);
+    for (const CodedText& condition : diff.ended) lines_.push_back("Resolved: " + condition.text);
     for (const plan::Drift& drift : diff.objects) add_object_event(drift);
   }
 

@@ -24,9 +24,9 @@
 namespace ballast::tools {
 namespace {
 
-void add_collecting(std::vector<cli::Option>& options, const cli::TableRow& row,
+void add_collecting(std::vector<cli::Option>& options, const cli::Option& row,
                     std::string_view tool, cli::GivenOptions& given) {
-  cli::Option option = row.option;
+  cli::Option option = row;
   option.help = fmt::format("{}: {}", tool, option.help);
   option.group = "Read an operator's cluster, for plans of hfdb and htidb";
   option.listed_for.emplace();
@@ -81,9 +81,9 @@ void add_operator_options(std::vector<cli::Option>& options, cli::GivenOptions& 
   std::map<std::string, std::string> first_help;
   for (const auto& [tool, table] : {std::pair{"hfdb", fdb::option_rows(of_fdb)},
                                     std::pair{"htidb", tidb::option_rows(of_tidb)}}) {
-    for (const cli::TableRow& row : table) {
+    for (const cli::Option& row : table) {
       if (!row.is_for("hplan") && !row.is_for("(hplan)")) continue;
-      const cli::Option& option = row.option;
+      const cli::Option& option = row;
       const auto known = std::ranges::find(options, option.name, &cli::Option::name);
       if (known == options.end()) {
         first_help[option.name] = option.help;
@@ -145,7 +145,7 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
     engine::Request request = (*planner)->repeated_request(asks_undo);
     request.saved = &saved;
     request.tool = "hplan";
-    if (contains(saved.assumptions, engine::kPremise, &plan::CodedText::code) &&
+    if (contains(saved.assumptions, engine::kPremise, &CodedText::code) &&
         !policy.rejects(report::Level::Unchecked))
       request.comparison.premise = engine::Premise::WhatIsDenied;
     return request;

@@ -21,7 +21,7 @@ bool is_operator_state(const std::string& path, std::string_view text);
 struct ComparedState {
   plan::Plan plan;  ///< of a snapshot, only `system`, `cluster`, `before` and `objects`
   /// The gravest first. The key stays the same for as long as a condition lasts, unlike its text.
-  std::vector<std::pair<std::string, plan::CodedText>> conditions{};
+  std::vector<std::pair<std::string, CodedText>> conditions{};
   std::set<std::string> gaps{};  ///< the evidence that it lacks
   Value figures = Value::map();  ///< under the keys of report::kClusterFigures
   bool has_work = false;         ///< for its operator

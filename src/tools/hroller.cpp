@@ -32,7 +32,6 @@ const Frame& frame() {
                              "Splits the nodes into groups that can be rebooted at the same time, "
                              "with the moves that evacuate them first.",
                              {}},
-                            {},
                             ""};
   return kFrame;
 }

@@ -33,7 +33,6 @@ const Frame& frame() {
        "Reads clusters through their remote API, or the local one through its query socket, and "
        "writes each as a text snapshot.",
        {}},
-      {},
       "host 0 none"};
   return kFrame;
 }

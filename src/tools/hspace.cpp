@@ -27,7 +27,6 @@ const Frame& frame() {
        "Counts how many more instances fit on a cluster, with decreasing sizes and with a fixed "
        "size.",
        {}},
-      {},
       "",
       true};
   return kFrame;

@@ -30,7 +30,6 @@ const Frame& frame() {
                              "Finds the nodes that can be powered off while enough capacity stays "
                              "free, or those that must be powered on.",
                              {}},
-                            {},
                             ""};
   return kFrame;
 }

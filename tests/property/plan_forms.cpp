@@ -70,8 +70,8 @@ class Marker {
       for (auto& [key, item] : *map) add(item);
     }
   }
-  void mark(std::vector<plan::CodedText>& texts) {
-    for (plan::CodedText& text : texts) add(text.text);
+  void mark(std::vector<CodedText>& texts) {
+    for (CodedText& text : texts) add(text.text);
   }
   void mark(plan::Step& step) {
     add(step.action);

@@ -199,8 +199,8 @@ class PlanGenerator {
   }
   plan::Subject subject() { return {word(), word(), maybe_word()}; }
   plan::Subject maybe_subject() { return random_.chance(50) ? subject() : plan::Subject{}; }
-  std::vector<plan::CodedText> texts() {
-    std::vector<plan::CodedText> all;
+  std::vector<CodedText> texts() {
+    std::vector<CodedText> all;
     some([&] { all.push_back({word(), word()}); });
     return all;
   }

@@ -73,8 +73,7 @@ inline bool warned(const Outcome& outcome, std::string_view code) {
 }
 
 inline bool noted(const Outcome& outcome, std::string_view code) {
-  return std::ranges::any_of(outcome.notes,
-                             [&](const plan::CodedText& n) { return n.code == code; });
+  return std::ranges::any_of(outcome.notes, [&](const CodedText& n) { return n.code == code; });
 }
 
 /// A values file with PD 3, TiKV `tikv`, TiDB 2; `more` is appended to the tikv mapping, indented

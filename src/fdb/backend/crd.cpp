@@ -443,7 +443,7 @@ void sort_unknown_fields(const doc::Tree& current, const doc::Tree& desired,
                          const operators::Crd& crd, bool is_accepted, Cluster& cluster) {
   const auto before = unknown_in(value_at(current, {"spec"}));
   const auto after = unknown_in(desired);
-  std::erase_if(cluster.notes, [](const Remark& note) { return note.code == "unknown-field"; });
+  std::erase_if(cluster.notes, [](const CodedText& note) { return note.code == "unknown-field"; });
   for (const auto& field : crd.rejected_fields(value_at(current, {"spec"}), desired, "spec")) {
     // Logical fault domains get a warning of their own.
     if (!is_accepted && field.path != "spec.faultDomain.distribution")

@@ -167,7 +167,7 @@ class Loader {
     result_.objects = std::move(objects);
     if (status) result_.status_document = std::move(*status);
     // The current and the desired spec often give the same note.
-    for (Remark& note : std::exchange(result_.snapshot.notes, {}))
+    for (CodedText& note : std::exchange(result_.snapshot.notes, {}))
       append_once(result_.snapshot.notes, std::move(note));
     return std::move(result_);
   }
@@ -175,7 +175,7 @@ class Loader {
  private:
   void keep_source() {
     Cluster& cluster = result_.snapshot;
-    for (const Remark& gap :
+    for (const CodedText& gap :
          operators::further_remarks(source_.record.assumptions, cluster.assumptions)) {
       if (gap.code == "pods-assumed") {
         cluster.given.pods = false;  // The written pods show only the progress of the plan.
@@ -537,7 +537,7 @@ class Loader {
     for (const std::string& assignment : request_.sets) apply(holder, assignment);
     if (!errors_.empty()) return;
     Diagnostics found;
-    std::vector<Remark> notes;
+    std::vector<CodedText> notes;
     std::vector<UnknownKey> unknown;
     const ReadContext context{&found, &notes, &unknown, kReadCodes};
     result_.desired_spec = *holder.find("spec");
@@ -550,8 +550,8 @@ class Loader {
       if (!contains(unknown_, key.path, &UnknownKey::path)) refuse_path(key);
     }
     if (errors_.empty()) check_template_paths();
-    for (Remark& note : notes) {
-      if (!contains(cluster.notes, note.text, &Remark::text))
+    for (CodedText& note : notes) {
+      if (!contains(cluster.notes, note.text, &CodedText::text))
         cluster.notes.push_back(std::move(note));
     }
   }

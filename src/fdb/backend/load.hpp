@@ -42,7 +42,7 @@ struct LoadRequest {
   Version running_operator{};  ///< if unknown, it is inferred from the objects
   bool is_accepted = false;    ///< the kubectl plugin has checked the desired manifest with the CRD
   bool is_peer = false;        ///< a spec or a patch in `desired` is meant for another object
-  std::vector<Remark> assumptions{};  ///< the caller's own, which the snapshot lists too
+  std::vector<CodedText> assumptions{};  ///< the caller's own, which the snapshot lists too
 };
 
 struct Loaded {

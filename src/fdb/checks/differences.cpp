@@ -668,7 +668,7 @@ class DifferenceReview {
   void flag_fields_outside_crd() {
     for (const auto& [path, advice] : snapshot_.rejected_fields)
       plan_.warnings.push_back(operators::rejected_field("unknown-field", path, advice));
-    for (const Remark& note : snapshot_.notes) {
+    for (const CodedText& note : snapshot_.notes) {
       if (note.code == "not-in-crd" && !snapshot_.is_v1beta1)
         operators::warn_once(plan_, note.code, note.text);
     }

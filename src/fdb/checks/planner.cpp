@@ -129,8 +129,8 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
          "is chosen among process groups that another operator removes. The plan shows this "
          "operator's steps without those waits"});
   }
-  for (const Remark& note : snapshot.notes) {
-    if (note.code != "not-in-crd") plan.notes.push_back({note.code, note.text});
+  for (const CodedText& note : snapshot.notes) {
+    if (note.code != "not-in-crd") plan.notes.push_back(note);
   }
   WarningList list(snapshot, desired, options, simulation);
   plan.warnings = all_warnings(list);
@@ -175,10 +175,10 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
 
 // What a plan took for granted.
 
-std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const PlanOptions& options,
-                                              const Simulation& simulation) {
-  std::vector<plan::CodedText> list;
-  for (const Remark& remark : snapshot.assumptions) list.push_back({remark.code, remark.text});
+std::vector<CodedText> list_assumptions(const Cluster& snapshot, const PlanOptions& options,
+                                        const Simulation& simulation) {
+  std::vector<CodedText> list;
+  append_all(list, snapshot.assumptions);
   if (simulation.steps.empty()) return list;
   if (!snapshot.status.is_configured && !snapshot.given.database &&
       !simulation.world.spec.seed_connection_string.empty()) {
@@ -219,11 +219,10 @@ std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const Pla
   const bool adds = contains(simulation.steps, Action::CreatePod, &TraceStep::action);
   const PodScheduling& scheduling = simulation.world.scheduling;
   if (adds) {
-    for (const Remark& one : scheduling.assumptions(simulation.world))
-      list.push_back({one.code, one.text});
+    for (const CodedText& one : scheduling.assumptions(simulation.world)) list.push_back(one);
     const auto& objects = snapshot.scheduling;
     if (objects != nullptr && objects->volumes.empty() && objects->classes.empty() &&
-        !contains(list, "A-SCHEDULING", &plan::CodedText::code))
+        !contains(list, "A-SCHEDULING", &CodedText::code))
       list.push_back({"A-VOLUMES", "every new PVC gets a volume (no volume list was given)"});
   }
   if (adds && !options.existing_zones && !scheduling.decides_zones())
@@ -414,7 +413,7 @@ class Merger {
 
   /// What is told of waves names steps: here those of the whole.
   void take_notes(std::size_t i) {
-    for (const plan::CodedText& text : plans_[i].notes) {
+    for (const CodedText& text : plans_[i].notes) {
       if (text.code != "wave-peak") append_once(merged_.notes, text);
     }
     const Simulation& simulation = joint_.objects[i];
@@ -422,7 +421,7 @@ class Merger {
       const auto after = numbers_[i].upper_bound(static_cast<int>(own));
       return after == numbers_[i].begin() ? 0 : std::prev(after)->second;
     };
-    for (plan::CodedText& note : wave_notes(simulation, waves_of(simulation), number)) {
+    for (CodedText& note : wave_notes(simulation, waves_of(simulation), number)) {
       note.text = names_[i] + ": " + note.text;
       merged_.notes.push_back(std::move(note));
     }
@@ -437,11 +436,11 @@ class Merger {
       merged_.blocked.push_back(std::move(blocked));
     }
     for (plan::Warning& warning : own.warnings) take_warning(std::move(warning), i);
-    for (const plan::CodedText& text : own.assumptions) append_once(merged_.assumptions, text);
+    for (const CodedText& text : own.assumptions) append_once(merged_.assumptions, text);
     take_notes(i);
     for (const plan::Difference& one : plan::differences_of(own)) append_once(differences_, one);
-    for (const plan::CodedText& text : own.deferred) append_once(merged_.deferred, text);
-    for (const plan::CodedText& text : own.later) append_once(merged_.later, text);
+    for (const CodedText& text : own.deferred) append_once(merged_.deferred, text);
+    for (const CodedText& text : own.later) append_once(merged_.later, text);
     for (plan::Queue& queue : own.queues) {
       queue.name += " of " + names_[i];
       merged_.queues.push_back(std::move(queue));

@@ -35,8 +35,8 @@ std::string fingerprint(const Cluster& snapshot, const ClusterSpec& desired);
 // Parts of it.
 
 /// What was taken for granted.
-std::vector<plan::CodedText> list_assumptions(const Cluster& snapshot, const PlanOptions& options,
-                                              const Simulation& simulation);
+std::vector<CodedText> list_assumptions(const Cluster& snapshot, const PlanOptions& options,
+                                        const Simulation& simulation);
 /// What the user edited, and what follows from that.
 std::string headline(const Cluster& snapshot, const ClusterSpec& desired,
                      const Simulation& simulation, const plan::Plan& plan);

@@ -56,14 +56,14 @@ struct Analysis {
   std::vector<RunningExclusion> exclusions;
   std::vector<TerminatingResource> terminating;
   std::string maintenance_zone;
-  std::vector<Remark> problems{};  ///< that the status reports: space, rate limit, lag, a lock
+  std::vector<CodedText> problems{};  ///< that the status reports: space, rate limit, lag, a lock
   bool commits = true;
   bool is_readable = true;
   int zone_failures{};  ///< how many more zones may fail
   std::optional<std::int64_t> fullest_disk_percent{};
   std::optional<std::int64_t> peak_disk_percent{};  ///< until the operator and the database finish
   int unconverted_servers{};                        ///< that still have an old storage engine
-  std::vector<Remark> dangers{};                    ///< that the database is heading for
+  std::vector<CodedText> dangers{};                 ///< that the database is heading for
 
   /// Nothing to do and nothing to worry about.
   [[nodiscard]] bool is_well() const {

@@ -106,7 +106,7 @@ void warn_of_snapshot(WarningList& list) {
   tell_frozen_and_tainted(list);
   warn_of_age(list);
   warn_of_early_restarts(list);
-  for (const Remark& remark : list.snapshot.disagreements)
+  for (const CodedText& remark : list.snapshot.disagreements)
     list.add(remark.code, plan::Severity::Warning, remark.text);
   const Version& release = list.desired.operator_version;
   if (release >= since::kUnknown && release == list.snapshot.spec.operator_version &&

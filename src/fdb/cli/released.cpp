@@ -16,9 +16,7 @@ operators::OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& w
   return operators::library_plan(*make_frontend(), words, {}, is_way_back);
 }
 
-std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
-  return report::undo_notes(plan);
-}
+std::vector<CodedText> lost_for_good(const plan::Plan& plan) { return report::undo_notes(plan); }
 
 Result<plan::Plan> plan_change(const ChangeRequest& request) {
   return operators::plan_change_with(*make_frontend(), request);
@@ -53,7 +51,7 @@ void settle(Settings& s) {
 
 std::string drain_to_text(const Drain& drain) { return drained_groups_table(drain); }
 
-std::vector<plan::CodedText> drain_notes(const Drain& drain) { return tolerance_notes(drain); }
+std::vector<CodedText> drain_notes(const Drain& drain) { return tolerance_notes(drain); }
 
 StateFiles state_files(const Loaded& loaded, const World& world) {
   const auto files = state_of_worlds({&loaded, 1}, {&world, 1}).files;

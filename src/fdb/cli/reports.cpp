@@ -144,7 +144,7 @@ std::string table_text(const GroupTable& table) {
 
 std::string groups_to_text(const GroupTable& table, const Cluster& cluster) {
   const bool is_status_only =
-      contains(cluster.assumptions, operators::kDatabaseOnly, &Remark::code);
+      contains(cluster.assumptions, operators::kDatabaseOnly, &CodedText::code);
   std::string text =
       fmt::format("Process groups of {}{} at {}", is_status_only ? "" : cluster.name_space + "/",
                   cluster.name, kube::format_time(cluster.now));
@@ -156,7 +156,7 @@ std::string groups_to_text(const GroupTable& table, const Cluster& cluster) {
   if (!table.rows.empty() && !cluster.given.database)
     text += "PROCESSES is assumed, because the inputs lack the output of status json.\n";
   if (!table.disagreements.empty()) text += "\nstatus-disagrees\n";
-  for (const Remark& remark : table.disagreements) text += "  " + remark.text + "\n";
+  for (const CodedText& remark : table.disagreements) text += "  " + remark.text + "\n";
   if (!table.not_recoverable.empty()) text += "\nInformation that cannot be recovered:\n";
   for (const std::string& line : table.not_recoverable) text += "  " + line + "\n";
   return text;
@@ -198,7 +198,7 @@ report::Document groups_document(const GroupTable& table, const Cluster& cluster
       .set("generation", cluster.generation)
       .set("groups", table.rows.size())
       .set("rebuilt", table.is_rebuilt);
-  for (const Remark& remark : table.disagreements)
+  for (const CodedText& remark : table.disagreements)
     document.findings.push_back({Severity::Warning, remark.code, remark.text});
   for (const std::string& line : table.not_recoverable)
     document.findings.push_back({Severity::Note, "not-recoverable", line});

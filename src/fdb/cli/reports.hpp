@@ -21,7 +21,7 @@ std::string drain_to_text(const Drain& drain);
 
 /// The fault tolerance of each moment: "fault-tolerance" where it holds throughout, else one
 /// "weak-moment" each.
-std::vector<plan::CodedText> drain_notes(const Drain& drain);
+std::vector<CodedText> drain_notes(const Drain& drain);
 
 // The answer of `hfdb groups`, and the status that tracking would write.
 

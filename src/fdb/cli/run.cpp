@@ -19,9 +19,8 @@ class FdbFrontend final : public operators::Frontend {
 
   cli::OptionTable rows() override {
     cli::OptionTable table = option_rows(settings_);
-    cli::Option& status = find_by(table, "status", &cli::TableRow::id)->option;
-    status =
-        cli::Binding{status}.then([this] { statuses_.push_back(*settings_.load.status); }).option;
+    cli::Option& status = *find_by(table, "status", &cli::Option::id);
+    status = status.then([this] { statuses_.push_back(*settings_.load.status); });
     return table;
   }
 

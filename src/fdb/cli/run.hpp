@@ -25,7 +25,7 @@ tl::expected<plan::Plan, std::vector<std::string>> plan_from_words(
     const std::vector<std::string>& words, bool is_way_back);
 
 /// What the way back does not bring back of a plan's steps.
-std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan);
+std::vector<CodedText> lost_for_good(const plan::Plan& plan);
 
 // A state of the simulation as the files that hfdb reads: what kubectl and fdbcli would print then.
 

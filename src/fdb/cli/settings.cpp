@@ -15,8 +15,8 @@ namespace ballast::fdb {
 namespace {
 
 using cli::InPlan;
+using cli::Option;
 using cli::OptionValue;
-using cli::TableRow;
 using operators::kRulesHeading;
 using operators::kStateHeading;
 
@@ -34,8 +34,8 @@ Value operator_version_of(const LoadRequest& load) {
 
 /// A list of enumerators, which `parse` finds by their names.
 template <class T, class Parse>
-cli::Binding named_values(std::vector<T>& into, const char* expected, const char* value_name,
-                          Parse parse) {
+cli::Option named_values(std::vector<T>& into, const char* expected, const char* value_name,
+                         Parse parse) {
   const auto add = [&into, expected, parse](OptionValue given) -> Status {
     const auto found = parse(*given);
     if (!found) return fail(fmt::format("{}: expected {}", quoted(*given), expected));
@@ -49,7 +49,7 @@ cli::Binding named_values(std::vector<T>& into, const char* expected, const char
       });
 }
 
-cli::Binding label_selectors(DrainSelection& drain) {
+cli::Option label_selectors(DrainSelection& drain) {
   const auto add = [&drain](OptionValue given) -> Status {
     const auto equals = given->find('=');
     if (equals == 0 || equals == std::string_view::npos)
@@ -107,26 +107,26 @@ cli::OptionTable operator_rows(Settings& s, const std::string& planning) {
 
 cli::OptionTable placement_rows(Settings& s, const std::string& planning) {
   return {
-      TableRow{"new-pod-zones", planning + " (all) hplan", kRareHeading, InPlan::Reapplied,
+      Option{"new-pod-zones", planning + " (all) hplan", kRareHeading, InPlan::Reapplied,
        cli::field::choice(s.plan.existing_zones, {{"own", false}, {"existing", true}}),
        "assume that each new pod gets its own zone, or the emptiest one (default own)"}.always_recorded(),
   };
 }
 
 cli::OptionTable subcommand_rows(Settings& s) {
-  const auto selector = [](const char* name, const char* tools, cli::HelpSection section, const cli::Binding& binding, const char* help) {
-    return TableRow{name, tools, section, InPlan::Reapplied, binding.unwrapped_if_single(), help}.for_one_cluster();
+  const auto selector = [](const char* name, const char* tools, cli::HelpSection section, const cli::Option& binding, const char* help) {
+    return Option{name, tools, section, InPlan::Reapplied, binding.unwrapped_if_single(), help}.for_one_cluster();
   };
   return {
       {"domains", "spread", cli::common(kSubcommandHeading), InPlan::Recorded, cli::field::integer(s.domains, "N", {0, kMany}),
        "the number of fault domains per class"},
       {"write-status", "groups", kSubcommandHeading, InPlan::No, cli::field::text(s.write_status, "FILE", "file"),
        "write the FoundationDBCluster with a status that lists these process groups"},
-      TableRow{"stages", "plan kubectl", cli::common(kSubcommandHeading), InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
+      Option{"stages", "plan kubectl", cli::common(kSubcommandHeading), InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
        "also write the manifests to apply, one for each stage"}.for_one_cluster(),
       {"write-state", "plan (hplan)", kSubcommandHeading, InPlan::No, cli::field::text(s.write_state, "DIR", "file"),
        "write cluster.yaml, kube.json and status.json as they are after the plan"},
-      TableRow{"stop-after", "plan (hplan)", kSubcommandHeading, InPlan::No, cli::field::integer(s.stop_after, "N", {1, kMany}),
+      Option{"stop-after", "plan (hplan)", kSubcommandHeading, InPlan::No, cli::field::integer(s.stop_after, "N", {1, kMany}),
        "with --write-state: write the state after step N"}.needing("write-state"),
       selector("node", "drain roll", cli::common(kSubcommandHeading), cli::field::texts(s.drain.nodes, "NAME", "none").as_list(cli::ListKind::Names),
                "drain or roll this node; repeatable"),
@@ -140,7 +140,7 @@ cli::OptionTable subcommand_rows(Settings& s) {
                "replace all process groups with this condition; repeatable"),
       selector("node-label", "drain kubectl", kSubcommandHeading, label_selectors(s.drain),
                "drain all nodes with this label; repeatable"),
-      TableRow{"temporary", "drain kubectl", cli::common(kSubcommandHeading), InPlan::Reapplied, cli::field::flag(s.is_temporary),
+      Option{"temporary", "drain kubectl", cli::common(kSubcommandHeading), InPlan::Reapplied, cli::field::flag(s.is_temporary),
        "the nodes come back: replace nothing, and check that the database stays available"}.excluding({"class", "condition", "desired", "set"}),
   };
 }

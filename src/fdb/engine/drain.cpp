@@ -301,7 +301,7 @@ std::string drained_groups_table(const Drain& drain) {
   return without_trailing_blanks(fitted_table(table, " "));
 }
 
-std::vector<plan::CodedText> tolerance_notes(const Drain& drain) {
+std::vector<CodedText> tolerance_notes(const Drain& drain) {
   if (drain.weak_moments.empty()) {
     return {
         {"fault-tolerance",
@@ -309,7 +309,7 @@ std::vector<plan::CodedText> tolerance_notes(const Drain& drain) {
              "the fault tolerance ({}) is kept, because data moves away before each pod is deleted",
              counted(std::int64_t{drain.fault_tolerance}, "fault domain"))}};
   }
-  std::vector<plan::CodedText> notes;
+  std::vector<CodedText> notes;
   for (const WeakMoment& moment : drain.weak_moments) {
     const std::string when =
         moment.step == 0 ? "before the first step" : fmt::format("after step {}", moment.step);

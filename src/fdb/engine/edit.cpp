@@ -174,7 +174,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*
 
   auto planned = checked_plan(cluster, cluster.loaded.desired);
   if (!planned) return tl::unexpected(planned.error());
-  if (contains(cluster.loaded.snapshot.assumptions, "cluster-new", &Remark::code)) {
+  if (contains(cluster.loaded.snapshot.assumptions, "cluster-new", &CodedText::code)) {
     plan::Plan& plan = planned->plan;
     const std::string command = command_for_edit(cluster);
     plan.headline = fmt::format(

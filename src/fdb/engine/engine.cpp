@@ -138,20 +138,20 @@ engine::Answer answer(const engine::InputSet& inputs, const engine::Request& req
   });
 }
 
-std::vector<Remark> input_notes(const Cluster& snapshot) {
-  return filtered(snapshot.notes, [](const Remark& note) { return note.code != "not-in-crd"; });
+std::vector<CodedText> input_notes(const Cluster& snapshot) {
+  return filtered(snapshot.notes, [](const CodedText& note) { return note.code != "not-in-crd"; });
 }
 
 report::Document with_remarks(report::Document document, const Cluster& snapshot) {
-  const auto add = [&](Severity severity, const Remark& remark) {
+  const auto add = [&](Severity severity, const CodedText& remark) {
     if (!contains(document.findings, remark.text, &Finding::text))
       document.findings.push_back({severity, remark.code, remark.text});
   };
-  for (const Remark& remark : snapshot.disagreements) add(Severity::Warning, remark);
-  for (const Remark& remark : snapshot.notes) {
+  for (const CodedText& remark : snapshot.disagreements) add(Severity::Warning, remark);
+  for (const CodedText& remark : snapshot.notes) {
     if (remark.code != "not-in-crd" || !snapshot.is_v1beta1) add(Severity::Note, remark);
   }
-  for (const Remark& remark : snapshot.assumptions) add(Severity::Note, remark);
+  for (const CodedText& remark : snapshot.assumptions) add(Severity::Note, remark);
   return document;
 }
 

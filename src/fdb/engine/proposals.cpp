@@ -220,7 +220,7 @@ void propose_both_lists(const Loaded& loaded, Proposals& proposals) {
 void propose_replacement_limits(const Loaded& loaded, const plan::Plan& plan,
                                 Proposals& proposals) {
   constexpr std::string_view kPending = "pods-pending";
-  if (!contains(plan.assumptions, kPending, &plan::CodedText::code)) return;
+  if (!contains(plan.assumptions, kPending, &CodedText::code)) return;
 
   const std::string path = "automationOptions.maxConcurrentReplacements";
   const std::string restored = restored_option(loaded, "maxConcurrentReplacements");

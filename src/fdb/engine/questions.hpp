@@ -65,7 +65,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& quest
 engine::Answer respond_for_any_disks(const LoadedCluster& cluster);
 
 /// What was read under another name, or kept without being understood.
-std::vector<Remark> input_notes(const Cluster& snapshot);
+std::vector<CodedText> input_notes(const Cluster& snapshot);
 
 /// Adds the remarks about the input, which the text format leaves to standard error.
 report::Document with_remarks(report::Document document, const Cluster& snapshot);
@@ -76,6 +76,6 @@ Diagnostic no_pods_error(const engine::InputSet& inputs, std::string option,
 
 // The released drain_to_text() and drain_notes() describe these two.
 std::string drained_groups_table(const Drain& drain);
-std::vector<plan::CodedText> tolerance_notes(const Drain& drain);
+std::vector<CodedText> tolerance_notes(const Drain& drain);
 
 }  // namespace ballast::fdb

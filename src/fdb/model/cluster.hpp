@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/contains.hpp"
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "doc/tree.hpp"
 #include "fdb/model/condition.hpp"
 #include "fdb/model/names.hpp"
@@ -364,9 +364,9 @@ struct Cluster {
   std::map<std::string, std::vector<std::pair<std::string, Time>>> node_taints;
   std::map<std::string, std::map<std::string, std::string>> node_labels;
   Time now = 0;
-  std::vector<Remark> notes;          ///< aliases resolved, things kept but not understood
-  std::vector<Remark> disagreements;  ///< between status, pods, volumes and database
-  std::vector<Remark> assumptions;    ///< made while loading; every plan lists them
+  std::vector<CodedText> notes;          ///< aliases resolved, things kept but not understood
+  std::vector<CodedText> disagreements;  ///< between status, pods, volumes and database
+  std::vector<CodedText> assumptions;    ///< made while loading; every plan lists them
   std::shared_ptr<const kube::SchedulingState> scheduling;  ///< null if no nodes were given
   /// Paths in either spec that hfdb does not know, but that may have an effect.
   std::vector<std::string> unknown_fields;

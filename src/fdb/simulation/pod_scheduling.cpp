@@ -260,7 +260,7 @@ void PodScheduling::place(World& world, Member& group) {
   if (!bindings && lookup(pending_, group.id).is_inherited) return;
   if (!bindings && has_reserved_) return assume_shared_capacity();
   if (!bindings && world.options.allow_unsafe) {
-    if (!contains(assumptions_, "A-NEW-NODES-NOT-MODELLED", &Remark::code)) {
+    if (!contains(assumptions_, "A-NEW-NODES-NOT-MODELLED", &CodedText::code)) {
       assumptions_.push_back(
           {"A-NEW-NODES-NOT-MODELLED",
            fmt::format("nodes are added for pods that do not fit now, starting with {} ({})",
@@ -269,7 +269,7 @@ void PodScheduling::place(World& world, Member& group) {
     return;
   }
   if (!bindings) {
-    if (!contains(assumptions_, "pods-pending", &Remark::code)) {
+    if (!contains(assumptions_, "pods-pending", &CodedText::code)) {
       const bool replaces_several = std::ranges::count_if(world.groups, &Member::is_marked) > 1;
       assumptions_.push_back(
           {"pods-pending",
@@ -300,7 +300,7 @@ void PodScheduling::place(World& world, Member& group) {
 
 /// The pods that the other objects delete meanwhile might make room, so a misfit is no block.
 void PodScheduling::assume_shared_capacity() {
-  if (contains(assumptions_, "A-SCHEDULING", &Remark::code)) return;
+  if (contains(assumptions_, "A-SCHEDULING", &CodedText::code)) return;
   assumptions_.push_back({"A-SCHEDULING",
                           "new pods can be scheduled (the nodes cannot hold the old and the new "
                           "pods of all clusters at once)"});
@@ -349,7 +349,7 @@ bool PodScheduling::blocks(World& world, std::optional<Time> next) const {
   return true;
 }
 
-std::vector<Remark> PodScheduling::assumptions(const World& world) const {
+std::vector<CodedText> PodScheduling::assumptions(const World& world) const {
   if (!scheduler_) {
     if (!world.snapshot->given.nodes) return {};
     const char* reason = world.has_peers
@@ -357,7 +357,7 @@ std::vector<Remark> PodScheduling::assumptions(const World& world) const {
                              : "the given nodes have no allocatable resources";
     return {{"A-SCHEDULING", fmt::format("new pods can be scheduled ({})", reason)}};
   }
-  std::vector<Remark> list = scheduler_->assumptions();
+  std::vector<CodedText> list = scheduler_->assumptions();
   const kube::SchedulingState& given = *world.snapshot->scheduling;
   if (!given.volumes.empty() || !given.classes.empty())
     operators::add_volume_gaps(list, !given.classes.empty());

@@ -37,7 +37,7 @@ class PodScheduling {
   /// The zone that the node's name or its label for the fault domain key suggests, under the name
   /// that running processes use for it. Empty if there is none.
   [[nodiscard]] std::string likely_zone(const World& world, const std::string& node) const;
-  [[nodiscard]] std::vector<Remark> assumptions(const World& world) const;
+  [[nodiscard]] std::vector<CodedText> assumptions(const World& world) const;
   /// None without nodes.
   [[nodiscard]] const std::optional<kube::Scheduler>& scheduler() const { return scheduler_; }
 
@@ -72,7 +72,7 @@ class PodScheduling {
   std::map<std::string, Tracked> tracked_;    ///< by process group ID
   std::map<std::string, Pending> pending_;    ///< by process group ID
   std::map<std::string, std::string> zones_;  ///< the snapshot's name for a node's fault domain
-  std::vector<Remark> assumptions_;
+  std::vector<CodedText> assumptions_;
   std::vector<kube::PodPointer> added_;
   bool has_reserved_ = false;
 };

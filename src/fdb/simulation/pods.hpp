@@ -95,7 +95,7 @@ struct GroupRow {
 struct GroupTable {
   std::vector<GroupRow> rows;  ///< by ID
   bool is_rebuilt = false;     ///< the snapshot had no status with groups
-  std::vector<Remark> disagreements;
+  std::vector<CodedText> disagreements;
   std::vector<std::string> not_recoverable;  ///< only where rebuilt
 };
 

@@ -568,10 +568,9 @@ std::vector<Wave> waves_of(const Simulation& simulation) {
   return waves;
 }
 
-std::vector<plan::CodedText> wave_notes(const Simulation& simulation,
-                                        const std::vector<Wave>& waves,
-                                        const std::function<int(std::size_t)>& number) {
-  std::vector<plan::CodedText> notes;
+std::vector<CodedText> wave_notes(const Simulation& simulation, const std::vector<Wave>& waves,
+                                  const std::function<int(std::size_t)>& number) {
+  std::vector<CodedText> notes;
   if (!contains(simulation.steps, Action::CreatePod, &TraceStep::action)) return notes;
   for (std::size_t i = 0; i < std::min(waves.size(), kMostTold); ++i) {
     notes.push_back(

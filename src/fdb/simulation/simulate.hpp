@@ -112,8 +112,7 @@ std::string room_text(const Footprint& room);
 std::vector<Wave> waves_of(const Simulation& simulation);
 /// A note for each wave with its peak. `number` gives the number in the plan of the step that has
 /// that place in the trace, from 1.
-std::vector<plan::CodedText> wave_notes(const Simulation& simulation,
-                                        const std::vector<Wave>& waves,
-                                        const std::function<int(std::size_t)>& number);
+std::vector<CodedText> wave_notes(const Simulation& simulation, const std::vector<Wave>& waves,
+                                  const std::function<int(std::size_t)>& number);
 
 }  // namespace ballast::fdb

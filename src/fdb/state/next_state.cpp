@@ -91,10 +91,10 @@ Tree health_node(const World& world) {
 }
 
 /// The state has pods, PVCs and a database status even if the input had none.
-std::vector<Remark> gaps_of_input(const World& world) {
+std::vector<CodedText> gaps_of_input(const World& world) {
   const Cluster& snapshot = *world.snapshot;
   const bool exists = !snapshot.groups.empty();
-  std::vector<Remark> gaps = snapshot.assumptions;
+  std::vector<CodedText> gaps = snapshot.assumptions;
   const auto assume = [&](bool is_missing, const char* code, const char* assumption) {
     if (is_missing) gaps.push_back({code, assumption});
   };
@@ -116,11 +116,11 @@ std::vector<Remark> gaps_of_input(const World& world) {
   return operators::lasting_assumptions(gaps);
 }
 
-std::vector<Remark> lasting_doubts(const Cluster& snapshot) {
+std::vector<CodedText> lasting_doubts(const Cluster& snapshot) {
   // If the model has adopted the operator's report, the written status shows how that ends.
   const bool shows_report =
       !snapshot.database.is_available || snapshot.database.full_replication == false;
-  return filtered(snapshot.disagreements, [&](const Remark& doubt) {
+  return filtered(snapshot.disagreements, [&](const CodedText& doubt) {
     return doubt.code != "reported-unhealthy" || !shows_report;
   });
 }

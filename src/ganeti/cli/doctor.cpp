@@ -125,7 +125,7 @@ std::string doctor_text(std::span<const Finding> findings) {
 namespace {
 
 /// The code "STORAGE_FILE_STALE" of a plan's warning is "storage-file-stale" as a finding.
-Finding input_finding(const InputWarning& warning) {
+Finding input_finding(const CodedText& warning) {
   std::string code = warning.code;
   std::ranges::transform(code, code.begin(), [](unsigned char c) {
     return c == '_' ? '-' : static_cast<char>(std::tolower(c));
@@ -180,7 +180,7 @@ void add_mirror_findings(const Cluster& cluster, const SourceSettings& source,
 
 void add_source_findings(const Snapshot& snapshot, const SourceSettings& source,
                          std::vector<Finding>& findings) {
-  for (const InputWarning& warning : snapshot.input_warnings)
+  for (const CodedText& warning : snapshot.input_warnings)
     findings.push_back(input_finding(warning));
   for (const std::string& text : snapshot.warnings)
     findings.push_back({Severity::Warning, "storage-data", text});

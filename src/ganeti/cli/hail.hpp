@@ -29,8 +29,6 @@ struct HailSettings : Settings {
     bool evacuate_in_place = false;
     bool explain = false;
   } tool;
-
-  static std::span<const OptionRow<HailSettings>> own_rows();
 };
 
 // hail --plan and --report: the answer as a plan, beside it.

@@ -56,16 +56,12 @@ struct HcheckSettings : Settings {
     bool doctor = false;
     std::vector<std::string> what_if;  ///< "node=NAME", "group=NAME", "unit=TYPE/KEY@NODE"
   } tool;
-
-  static std::span<const OptionRow<HcheckSettings>> own_rows();
 };
 
 struct HscanSettings : Settings {
   struct Own {
     std::string output_folder = ".";
   } tool;
-
-  static std::span<const OptionRow<HscanSettings>> own_rows();
 };
 
 // The run of hcheck: the checks, the simulated rebalancing, the checks again, and what is printed

@@ -605,8 +605,8 @@ Status set_spindle_use(std::optional<std::int64_t>& into, MaybeText value) {
   return {};
 }
 
-Binding instance_size_value(HspaceSettings::Own& own, std::optional<InstanceSize>& size,
-                            const char* kind, std::string value_name) {
+Option instance_size_value(HspaceSettings::Own& own, std::optional<InstanceSize>& size,
+                           const char* kind, std::string value_name) {
   const auto read = [&own, &size, kind](MaybeText value) -> Status {
     std::string text(value.value_or(""));
     const std::string first = text.substr(0, text.find(','));
@@ -656,7 +656,7 @@ OptionTable hspace_table(HspaceSettings& s) {
        field::flag(s.tool.explain).then([&s] { s.load.speaks_by_name = true; }), "explain what prevents one more instance at the end of each run"},
       {"forecast", "hspace", common(kTaskHeading), InPlan::Recorded,
        field::flag(s.tool.forecast), "estimate when the cluster will be full, from the snapshots OLD... NEW"},
-      TableRow{"nodes-for", "hspace", common(kTaskHeading), InPlan::Recorded,
+      Option{"nodes-for", "hspace", common(kTaskHeading), InPlan::Recorded,
        field::integer(s.tool.wanted_instances, "N", {1, 10'000}), "count the nodes like that of --add-node that N more instances of the standard size need"}
           .excluding({"forecast", "thorough"}),
       {"dates", "hspace", kTaskHeading, InPlan::No,

@@ -168,8 +168,6 @@ struct HspaceSettings : Settings {
     std::vector<DiskSpec> disks{};   ///< of --standard-alloc or --tiered-alloc; empty: one disk
     std::optional<std::int64_t> wanted_instances{};  ///< --nodes-for
   } tool;
-
-  static std::span<const OptionRow<HspaceSettings>> own_rows();
 };
 
 /// `units`: of new disks, by group.

@@ -41,8 +41,6 @@ struct HrollerSettings : Settings {
     bool one_step_only = false;
     bool shared_is_movable = false;  ///< what runs on shared storage leaves no node unready
   } tool;
-
-  static std::span<const OptionRow<HrollerSettings>> own_rows();
 };
 
 struct HsqueezeSettings : Settings {
@@ -50,8 +48,6 @@ struct HsqueezeSettings : Settings {
     double minimal_resources = 2.0;  ///< in standard instances
     double target_resources = 2.0;
   } tool;
-
-  static std::span<const OptionRow<HsqueezeSettings>> own_rows();
 };
 
 /// What shaped the plan: the shared options, then the own ones.

@@ -31,8 +31,8 @@
 namespace ballast::ganeti::cli {
 namespace {
 
-std::vector<InputWarning> warnings_about(const Snapshot& snapshot) {
-  std::vector<InputWarning> all = snapshot.input_warnings;
+std::vector<CodedText> warnings_about(const Snapshot& snapshot) {
+  std::vector<CodedText> all = snapshot.input_warnings;
   for (const std::string& text : snapshot.warnings) all.push_back({"STORAGE_DATA", text});
   return all;
 }
@@ -47,7 +47,7 @@ void sign(plan::Plan& plan, const Snapshot& snapshot, const Settings& settings, 
     plan.options.set("corrected-n1", true);
   plan.tool_version = kVersion;
   plan.fingerprint = fingerprint(snapshot.cluster, snapshot.state);
-  for (InputWarning& one : warnings_about(snapshot)) {
+  for (CodedText& one : warnings_about(snapshot)) {
     plan.warnings.push_back(
         {std::move(one.code), plan::Severity::Warning, std::move(one.text), {}, {}});
   }
@@ -86,7 +86,7 @@ OrExit<plan::Plan> finish_plan(plan::Plan plan, const Snapshot& snapshot, const 
 
 void keep_only_input_warnings(const Snapshot& snapshot, Output& output) {
   output.forget();
-  for (const InputWarning& warning : warnings_about(snapshot))
+  for (const CodedText& warning : warnings_about(snapshot))
     output.note(fmt::format("{}: warning: {}\n", output.role(), warning.text));
 }
 

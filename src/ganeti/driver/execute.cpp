@@ -348,7 +348,7 @@ Status Execution::move(const std::vector<BalanceStep>& steps, bool first_set_onl
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const BalanceStep& step = steps[i];
     if (skipped.contains(i) || !cluster[step.instance].is_interrupted_by_move()) continue;
-    for (const plan::CodedText& risk :
+    for (const CodedText& risk :
          move_step(cluster, 1, step.instance, step.move, step.before, step.after).risks)
       output_.note(fmt::format("Warning: move {}: {}\n", i + 1, risk.text));
   }

@@ -41,8 +41,6 @@ struct HbalSettings : Settings {
     bool by_dependencies =
         false;  ///< steps run by dependencies, `output.parallel` copies at a time
   } tool;
-
-  static std::span<const OptionRow<HbalSettings>> own_rows();
 };
 
 // Everything that hbal says, as texts: the tool decides when.
@@ -89,7 +87,7 @@ class BalanceReport {
   /// Further options that shaped the plan (a map), for the JSON form.
   void add_options(Value more) { more_options_ = std::move(more); }
   /// What the search has to say besides its steps, for the JSON form.
-  void add_findings(std::vector<plan::CodedText> notes, std::vector<plan::Blocked> blocked) {
+  void add_findings(std::vector<CodedText> notes, std::vector<plan::Blocked> blocked) {
     notes_ = std::move(notes);
     blocked_ = std::move(blocked);
   }
@@ -117,7 +115,7 @@ class BalanceReport {
   const HbalSettings& settings_;
   BalanceResult result_;
   Value more_options_ = Value::map();
-  std::vector<plan::CodedText> notes_;
+  std::vector<CodedText> notes_;
   std::vector<plan::Blocked> blocked_;
   std::vector<std::vector<std::size_t>> job_sets_;
   std::vector<plan::Warning> warnings_;
@@ -179,7 +177,7 @@ struct FoundPlan {
                        ///< where the instance fits; may be empty
   bool is_settled = false;  ///< nothing had to be searched: the remark says it all
   std::string heading = "Trying to minimize the CV...\n";
-  std::vector<plan::CodedText> notes{};  ///< for the plan
+  std::vector<CodedText> notes{};        ///< for the plan
   std::vector<plan::Blocked> blocked{};  ///< what could not be done
   bool is_said = false;  ///< heading and steps were replayed and printed as they were found
   std::vector<plan::Warning> warnings{};  ///< about what follows the steps

@@ -29,9 +29,9 @@ void append_group(plan::Plan& all, plan::Plan more, const std::string& group) {
   append_all(all.blocked, more.blocked);
 
   for (const plan::Warning& warning : more.warnings) append_once(all.warnings, warning);
-  for (const plan::CodedText& one : more.assumptions) append_once(all.assumptions, one);
+  for (const CodedText& one : more.assumptions) append_once(all.assumptions, one);
   for (const auto list : {&plan::Plan::notes, &plan::Plan::deferred, &plan::Plan::later}) {
-    for (const plan::CodedText& one : more.*list)
+    for (const CodedText& one : more.*list)
       (all.*list).push_back({one.code, fmt::format("node group {}: {}", group, one.text)});
   }
 }

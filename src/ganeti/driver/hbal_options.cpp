@@ -168,7 +168,7 @@ OptionTable improvement_table(SearchWish& w) {
   const auto search = [&w] { w.is_wanted = w.is_more_than_limits = true; };
   const auto seconds = [&w] { return w.asks_for_search() && !w.minimized ? Value(w.improve.seconds) : Value(); };
   return {
-      TableRow{"minimize", "hbal", common(kTaskHeading), InPlan::Recorded,
+      Option{"minimize", "hbal", common(kTaskHeading), InPlan::Recorded,
        field::choice(w.minimized, {{"time", Minimized::Time}, {"data", Minimized::Data}, {"cost", Minimized::Cost}}).then(search),
        "cost: give every node as much free capacity as cheap moves can; time or data: reach the greedy score in the least time, or with the least data"}
           // Each of these would trade the score for something else, or make the plan depend on the clock.

@@ -304,12 +304,12 @@ plan::Plan BalanceReport::plan() const {
     plan.headline = recovery_headline(snapshot_, part_, result_.state);
   if (more_options_.find("repair") != nullptr && !plan.steps.empty())
     plan.headline = repair_headline(snapshot_, part_, result_.state, plan);
-  if (contains(notes_, "ROOM", &plan::CodedText::code) && !plan.steps.empty()) {
+  if (contains(notes_, "ROOM", &CodedText::code) && !plan.steps.empty()) {
     plan.headline = fmt::format("To make room for the instance, move {} in node group {}.",
                                 counted(plan.totals.moved.value_or(0), "instance"),
                                 snapshot_.cluster[part_.group].name);
   }
-  if (contains(notes_, "NOTHING_BROKEN", &plan::CodedText::code)) {
+  if (contains(notes_, "NOTHING_BROKEN", &CodedText::code)) {
     plan.headline = fmt::format("Nothing to do in node group {}: no rule is broken.",
                                 snapshot_.cluster[part_.group].name);
   }

@@ -165,7 +165,7 @@ OrExit<FoundPlan> find_plan_after(const Steps& earlier, const Snapshot& snapshot
   }
   if (!output.is_text()) return found;
 
-  if (const auto* advice = find_by(found.notes, "TRY_MINIMIZE", &plan::CodedText::code))
+  if (const auto* advice = find_by(found.notes, "TRY_MINIMIZE", &CodedText::code))
     output.hint(advice->text);
   for (const plan::Warning& outage : outage_warnings(cluster, part, found.result, settings))
     output.hint(outage.text);

@@ -179,7 +179,7 @@ FoundPlan with_text(const Snapshot& snapshot, const Part& part, const MoveReques
                     MovePlan plan) {
   AimLines lines = std::visit(AimWording{snapshot, part, request, plan}, request.aim);
   std::string remark = std::move(lines.before_notes);
-  for (const plan::CodedText& note : plan.notes) {
+  for (const CodedText& note : plan.notes) {
     if (!report::has_trait(note.code, report::Trait::NoLine)) remark += note.text + "\n";
   }
   for (const plan::Warning& warning : plan.warnings)

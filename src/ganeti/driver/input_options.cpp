@@ -164,8 +164,8 @@ std::string rule_option_text(const RuleSpec& rule) {
 }
 
 /// For the readers above, which fill more than one field.
-Binding read_by(Status (*read)(Settings&, MaybeText), Settings& settings, std::string value_name,
-                std::string completion) {
+Option read_by(Status (*read)(Settings&, MaybeText), Settings& settings, std::string value_name,
+               std::string completion) {
   return field::custom(std::move(value_name), std::move(completion),
                        std::bind_front(read, std::ref(settings)));
 }
@@ -223,7 +223,7 @@ OptionTable limit_table(Settings& s) {
 OptionTable utilisation_table(Settings& s) {
   LoadSettings& load = s.load;
   return {
-      TableRow{"U,dynu-file", "hbal:28 hcheck:3 hplan", kLoadHeading, InPlan::Reapplied,
+      Option{"U,dynu-file", "hbal:28 hcheck:3 hplan", kLoadHeading, InPlan::Reapplied,
        read_by(add_utilisation_file, s, "FILE", "file").as_list(ListKind::Repeated).recorded_as([&load] { return field::to_value(load.utilisation_file); }),
        "read instance utilisation from FILE; if repeated, use the mean"}.also_under("dynu-file-more", [&load] { return text_list(load.more_utilisation_files); }),
       {"worst-load", "hbal", kLoadHeading, InPlan::Reapplied,
@@ -274,19 +274,19 @@ OptionTable placement_table(Settings& s) {
   return {
       {"rules", "hail hbal hcheck hroller hspace hsqueeze hplan", common(kRuleHeading), InPlan::Reapplied,
        any_texts(s.limits.rule_files, "FILE", "file"), "apply the placement rules in FILE, see ballast-rules(5); repeatable"},
-      TableRow{"reserve", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+      Option{"reserve", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
        read_by(add_reserve, s, "[TYPE/KEY=]SIZE", "string").as_list(ListKind::Repeated).recorded_as([&s] { return text_list(mapped(s.limits.reserves, reserve_option_text)); }),
        "keep SIZE free on every storage unit or on the named one. SIZE is in MiB, has a unit such as g, or is \"largest\" for the largest disk. "
        "memory[@NODE]=SIZE or PERCENT% reserves memory; repeatable"}.also_under(kOwnRulesKey, rules),
-      TableRow{"pin", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+      Option{"pin", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
        tag_rule(RuleKind::Pin, "pin"), "instances with a tag TAG:... run only on nodes with the same tag; repeatable"}.also_under(kOwnRulesKey, rules),
-      TableRow{"apart", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+      Option{"apart", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
        tag_rule(RuleKind::Apart, "apart"), "instances with the same tag TAG:... run on different nodes; repeatable"}.also_under(kOwnRulesKey, rules),
-      TableRow{"together", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+      Option{"together", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
        tag_rule(RuleKind::Together, "together"), "instances with the same tag TAG:... run on one node; repeatable"}.also_under(kOwnRulesKey, rules),
-      TableRow{"exclude-nodes", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+      Option{"exclude-nodes", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
        read_by(add_excluded_nodes, s, "NODE,...", "manynodes").as_list(ListKind::Joined), "do not move instances to these nodes"}.also_under(kOwnRulesKey, rules),
-      TableRow{"forbid-unit", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
+      Option{"forbid-unit", "hail hbal hcheck hroller hspace hsqueeze hplan", kRuleHeading, InPlan::Reapplied,
        read_by(add_forbidden_unit, s, "TYPE/KEY[@NODE]", "string").as_list(ListKind::Repeated),
        "do not place disks on this storage unit; repeatable"}.also_under(kOwnRulesKey, rules),
   };

@@ -16,7 +16,6 @@
 
 namespace ballast::ganeti::cli {
 
-using ballast::cli::Binding;
 using ballast::cli::common;
 using ballast::cli::InPlan;
 using ballast::cli::kAutomationHeading;
@@ -30,8 +29,8 @@ using ballast::cli::kRuleHeading;
 using ballast::cli::kTaskHeading;
 using ballast::cli::kTuneHeading;
 using ballast::cli::ListKind;
+using ballast::cli::Option;
 using ballast::cli::OptionTable;
-using ballast::cli::TableRow;
 using ballast::cli::with_recorded;
 namespace field = ballast::cli::field;
 
@@ -72,8 +71,8 @@ std::vector<ballast::cli::Option> tool_options(std::string_view tool, OptionTabl
 /// The shared rows that name hplan. They also fill Settings::given_options.
 std::vector<ballast::cli::Option> hplan_options(Settings& settings);
 
-/// Like start(), but the tool takes the rows that name it: in the shared table, in `own` unless it
-/// is null, and in `more`.
+/// Reads the command line. The tool takes the rows that name it: in the shared table, in `own`
+/// unless it is null, and in `more`.
 template <class Of>
 OrExit<Started<Of>> start_tool(const Frame& frame, OptionTable (*own)(Of&),
                                const ballast::cli::Invocation& invocation,
@@ -92,16 +91,16 @@ OrExit<Started<Of>> start_tool(const Frame& frame, OptionTable (*own)(Of&),
 // These read values as htools does, which accepts an empty text.
 
 template <class T>
-Binding any_text(T& into, std::string value_name, std::string completion) {
+Option any_text(T& into, std::string value_name, std::string completion) {
   return field::parsed(into, std::move(value_name), std::move(completion),
                        [](T& text, MaybeText v) {
                          text = text_of_value(v);
                          return Status();
                        });
 }
-Binding any_texts(std::vector<std::string>& into, std::string value_name, std::string completion);
+Option any_texts(std::vector<std::string>& into, std::string value_name, std::string completion);
 template <class T>
-Binding comma_separated(T& into, std::string value_name, std::string completion) {
+Option comma_separated(T& into, std::string value_name, std::string completion) {
   const auto read = [](T& items, MaybeText v) {
     items = comma_list(v);
     return Status();
@@ -110,38 +109,8 @@ Binding comma_separated(T& into, std::string value_name, std::string completion)
       .as_list(ListKind::Joined);
 }
 /// `label` names the value in the error of htools.
-Binding real_number(double& into, const char* label, std::string value_name);
-Binding whole_number(std::int64_t& into, const char* label);
-Binding yes_or_no(bool& into);
-
-template <class Of, OptionTable (*kTable)(Of&), std::size_t kIndex>
-Status row_effect(Of& settings, MaybeText value) {
-  return kTable(settings)[kIndex].option.apply(value);
-}
-
-template <class Of, OptionTable (*kTable)(Of&), std::size_t... kIndex>
-constexpr auto row_effects(std::index_sequence<kIndex...> /*indices*/) {
-  return std::array{row_effect<Of, kTable, kIndex>...};
-}
-
-/// A table as the released OptionRow. Its effect is a function pointer, which cannot hold a row, so
-/// there is one function for each index.
-template <class Of, OptionTable (*kTable)(Of&)>
-std::span<const OptionRow<Of>> released_rows() {
-  constexpr std::size_t kMostRows = std::is_same_v<Of, Settings> ? 64 : 24;
-  static constexpr auto kEffects = row_effects<Of, kTable>(std::make_index_sequence<kMostRows>());
-  static Of unused;
-  static const OptionTable kRows = kTable(unused);
-  static const std::vector<OptionRow<Of>> kReleased = [] {
-    std::vector<OptionRow<Of>> rows;
-    for (const TableRow& row : kRows) {
-      const ballast::cli::Option& one = row.option;
-      rows.push_back({one.letter, row.id, one.takes, one.value_name, one.completion, one.help,
-                      one.is_reference, kEffects.at(rows.size()), one.range});
-    }
-    return rows;
-  }();
-  return kReleased;
-}
+Option real_number(double& into, const char* label, std::string value_name);
+Option whole_number(std::int64_t& into, const char* label);
+Option yes_or_no(bool& into);
 
 }  // namespace ballast::ganeti::cli

@@ -22,26 +22,24 @@ OptionTable shared_table(Settings& settings) {
 }
 
 std::vector<ballast::cli::Option> tool_options(std::string_view tool, OptionTable table) {
-  std::vector<std::pair<int, TableRow*>> order;
-  for (TableRow& row : table) {
+  std::vector<std::pair<int, Option*>> order;
+  for (Option& row : table) {
     if (!row.is_for(tool)) continue;
     const std::optional<int> position = row.htools_position(tool);
-    row.option.is_reference = position.has_value();
+    row.is_reference = position.has_value();
     order.emplace_back(position.value_or(std::numeric_limits<int>::max()), &row);
   }
   // Equal positions are ordered by address, which is the order of the table.
   std::ranges::sort(order);
-  return mapped(order, [](const auto& entry) { return std::move(entry.second->option); });
+  return mapped(order, [](const auto& entry) { return std::move(*entry.second); });
 }
 
 std::vector<ballast::cli::Option> hplan_options(Settings& settings) {
   std::vector<ballast::cli::Option> options;
-  for (const TableRow& row : shared_table(settings)) {
+  for (const Option& row : shared_table(settings)) {
     if (!row.is_for("hplan")) continue;
-    const auto note = [&settings, name = row.option.name] {
-      settings.given_options.push_back(name);
-    };
-    ballast::cli::Option& option = options.emplace_back(Binding{row.option}.then(note).option);
+    const auto note = [&settings, name = row.name] { settings.given_options.push_back(name); };
+    ballast::cli::Option& option = options.emplace_back(row.then(note));
     option.group = kHplanHeading;
     option.is_reference = false;
     // hplan takes the other common options from the plan.
@@ -52,7 +50,7 @@ std::vector<ballast::cli::Option> hplan_options(Settings& settings) {
   return options;
 }
 
-Binding any_texts(std::vector<std::string>& into, std::string value_name, std::string completion) {
+Option any_texts(std::vector<std::string>& into, std::string value_name, std::string completion) {
   const auto add = [](std::vector<std::string>& texts, MaybeText value) {
     texts.push_back(text_of_value(value));
     return Status();
@@ -61,43 +59,20 @@ Binding any_texts(std::vector<std::string>& into, std::string value_name, std::s
       .as_list(ListKind::Repeated);
 }
 
-Binding real_number(double& into, const char* label, std::string value_name) {
+Option real_number(double& into, const char* label, std::string value_name) {
   return field::parsed(into, std::move(value_name), "float", [label](double& number, MaybeText v) {
     return set_double(number, label, v);
   });
 }
 
-Binding whole_number(std::int64_t& into, const char* label) {
+Option whole_number(std::int64_t& into, const char* label) {
   return field::parsed(into, "N", "integer", [label](std::int64_t& number, MaybeText v) {
     return set_int(number, label, v);
   });
 }
 
-Binding yes_or_no(bool& into) {
+Option yes_or_no(bool& into) {
   return field::parsed(into, "CHOICE", "choices=yes,no", set_choice).with_optional_value();
-}
-
-std::vector<ballast::cli::Option> options_of(std::span<const std::string_view> names,
-                                             Settings& settings,
-                                             std::vector<ballast::cli::Option> own) {
-  std::vector<ballast::cli::Option> options;
-  const OptionTable shared = names.empty() ? OptionTable() : shared_table(settings);
-  for (const std::string_view name : names) {
-    if (const auto one = std::ranges::find(own, name, &ballast::cli::Option::name);
-        one != own.end()) {
-      options.push_back(std::move(*one));
-      own.erase(one);
-      continue;
-    }
-    const auto row = std::ranges::find(shared, name, &TableRow::id);
-    if (row == shared.end()) std::abort();  // a misspelt name in a tool's own table
-    options.push_back(row->option);
-  }
-  ballast::cli::append(options, std::move(own));
-  for (ballast::cli::Option& option : options) {
-    if (option.group.empty() || option.group == kSearchHeading) option.group = kTaskHeading;
-  }
-  return options;
 }
 
 namespace {
@@ -163,7 +138,7 @@ Status set_priority(int& priority, MaybeText value) {
 }
 
 /// `words` are separated by commas.
-Binding format_among(const char* words, Settings& settings) {
+Option format_among(const char* words, Settings& settings) {
   return field::custom(
       "WORD", fmt::format("choices={}", words), [words, &settings](MaybeText value) -> Status {
         const std::string text = text_of_value(value);
@@ -207,7 +182,7 @@ OptionTable printing_table(Settings& s) {
        any_text(out.save_file, "FILE", "none"), "save the snapshot to files whose names begin with FILE"},
       {"no-headers", "hroller:9 hscan:5 hsqueeze:9", kOutputHeading, InPlan::No,
        field::flag(out.no_headers), "print no header line"},
-      TableRow{"json", "hbal hcheck hinfo hroller hscan hspace hsqueeze", common(kOutputHeading), InPlan::No,
+      Option{"json", "hbal hcheck hinfo hroller hscan hspace hsqueeze", common(kOutputHeading), InPlan::No,
        field::action([&out] { out.format = Format::Json; }), "print one JSON document instead of the text"}.excluding({"format"}),
       {"format", "hbal hroller hsqueeze", common(kOutputHeading), InPlan::No,
        format_among(plan_formats, s), "print the plan as text, brief, json, shell, markdown or html"},
@@ -242,9 +217,9 @@ OptionTable automation_table(Settings& s) {
   OutputSettings& out = s.output;
   ballast::cli::Option fail_on = ballast::cli::fail_on_option(out.fail_on);
   fail_on.value_name = "LEVEL";
-  TableRow fail_on_health{fail_on, "hcheck", kAutomationHeading, InPlan::No};
+  Option fail_on_health{fail_on, "hcheck", kAutomationHeading, InPlan::No};
   fail_on_health.id = "fail-on@health";
-  fail_on_health.option.help = "exit with 3 if the cluster is unhealthy (danger), or also for any warning (unchecked)";
+  fail_on_health.help = "exit with 3 if the cluster is unhealthy (danger), or also for any warning (unchecked)";
   return {
       {"machine-readable", "hcheck:11 hspace:15", kAutomationHeading, InPlan::No,
        yes_or_no(out.machine_readable), "print KEY=VALUE lines for programs (yes or no)"},

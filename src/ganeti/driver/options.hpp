@@ -120,62 +120,6 @@ struct Settings {
   std::vector<std::string> given_options{};
 };
 
-// The option catalogue of the Ganeti tools: letter, name, value, completion, help and effect of
-// each option stand in one place.
-
-/// The named options in the given order (a tool lists the reference's order, its additions last),
-/// then the rest of `own`. `settings` must outlive the parsing. Precondition: every name is in
-/// `own`, which comes first, or in the catalogue.
-std::vector<ballast::cli::Option> options_of(std::span<const std::string_view> names,
-                                             Settings& settings,
-                                             std::vector<ballast::cli::Option> own = {});
-
-// The released view of the option tables. The rows themselves are declared as
-// src/ganeti/driver/options.hpp describes.
-
-/// One option that fills `Of`. A name "option@kind" is a row of its own for the tools in which the
-/// option takes something else.
-template <class Of>
-struct OptionRow {
-  char letter;
-  std::string_view name;
-  ballast::cli::Takes takes;
-  std::string_view value_name;
-  std::string_view completion;
-  std::string_view help;
-  bool is_reference;
-  Status (*effect)(Of& settings, std::optional<std::string_view> value);
-  std::optional<ballast::cli::Range> range = {};
-
-  /// `settings` must outlive the parsing. `heading`: in --help, unless it is the reference's.
-  [[nodiscard]] ballast::cli::Option option(Of& settings, std::string_view heading) const {
-    return {.letter = letter,
-            .name = std::string(name.substr(0, name.find('@'))),
-            .takes = takes,
-            .value_name = std::string(value_name),
-            .completion = std::string(completion),
-            .help = std::string(help),
-            .is_reference = is_reference,
-            .apply = std::bind_front(effect, std::ref(settings)),
-            .group = std::string(is_reference ? "" : heading),
-            .range = range};
-  }
-};
-using CatalogueRow = OptionRow<Settings>;
-
-inline constexpr std::string_view kSearchHeading = "The search, beyond htools";
-
-/// Values of `is_reference`, for the tables.
-inline constexpr bool kReference = true;
-inline constexpr bool kOurs = false;
-
-std::span<const CatalogueRow> input_rows();
-std::span<const CatalogueRow> output_rows();
-std::span<const CatalogueRow> search_rows();
-
-/// nullptr: no such option.
-const CatalogueRow* find_row(std::string_view name);
-
 // Small readers of option values, for the catalogue's tables.
 
 using MaybeText = std::optional<std::string_view>;

@@ -199,10 +199,9 @@ void drop_unused_storage_default(SourceSettings& source, const std::vector<std::
 }  // namespace
 
 OrExit<std::vector<std::string>> read_command_line(const Frame& frame, Settings& settings,
-                                                   std::vector<ballast::cli::Option> own,
+                                                   const std::vector<ballast::cli::Option>& options,
                                                    const ballast::cli::Invocation& invocation,
                                                    ballast::cli::Streams& streams) {
-  const auto options = options_of(frame.options, settings, std::move(own));
   ballast::cli::Usage usage = frame.usage;
   if (usage.footer.empty()) usage.footer = help_examples(usage.tool);
   auto opening = ballast::cli::open_command_line(usage, options, invocation.words, streams,

@@ -455,21 +455,21 @@ void reapply(const ballast::cli::Option& option, const std::string& word, Output
   if (!applied) warn_of_skipped(option.name, word, applied.error().message, output);
 }
 
-void reapply_row(const plan::Plan& plan, const TableRow& row, Output& output) {
-  std::vector<std::string> words = typed_words(plan.options.find(row.option.name));
+void reapply_row(const plan::Plan& plan, const Option& row, Output& output) {
+  std::vector<std::string> words = typed_words(plan.options.find(row.name));
   if (!row.second_key.empty() && row.second_key != kOwnRulesKey)
     append_all(words, typed_words(plan.options.find(row.second_key)));
-  if (row.option.list == ListKind::Joined && !words.empty()) words = {join(words, ",")};
-  for (const std::string& word : words) reapply(row.option, word, output);
+  if (row.list == ListKind::Joined && !words.empty()) words = {join(words, ",")};
+  for (const std::string& word : words) reapply(row, word, output);
 }
 
 void reapply_rules(const plan::Plan& plan, const OptionTable& table, Output& output) {
   for (const std::string& rule : typed_words(plan.options.find(kOwnRulesKey))) {
-    for (const TableRow& row : table) {
-      const std::string prefix = fmt::format("--{} ", row.option.name);
+    for (const Option& row : table) {
+      const std::string prefix = fmt::format("--{} ", row.name);
       if (row.in_plan == InPlan::Reapplied && row.second_key == kOwnRulesKey &&
           rule.starts_with(prefix))
-        reapply(row.option, rule.substr(prefix.size()), output);
+        reapply(row, rule.substr(prefix.size()), output);
     }
   }
 }
@@ -497,9 +497,9 @@ Value shaping_options(const Settings& settings) {
 
 bool is_reapplied_option(std::string_view key) {
   Settings unused;
-  return std::ranges::any_of(shared_table(unused), [&](const TableRow& row) {
+  return std::ranges::any_of(shared_table(unused), [&](const Option& row) {
     return (row.in_plan == InPlan::Reapplied || row.in_plan == InPlan::ReappliedByName) &&
-           ((row.value && row.option.name == key) || (row.second_value && row.second_key == key));
+           ((row.value && row.name == key) || (row.second_value && row.second_key == key));
   });
 }
 
@@ -507,12 +507,12 @@ Settings with_recorded_options(const plan::Plan& plan, Settings settings, Output
   const Value given = shaping_options(settings);
   const bool wants_daemons = settings.load.monitoring;
   const OptionTable table = shared_table(settings);
-  for (const TableRow& row : table) {
-    const std::string& name = row.option.name;
+  for (const Option& row : table) {
+    const std::string& name = row.name;
     if (row.in_plan != InPlan::Reapplied || !row.value || given.find(name) != nullptr) continue;
     // An option may be given with its default value. A repeated one cannot, and --reserve
     // memory=SIZE must not replace the recorded reserves of storage units.
-    if (row.option.list != ListKind::Repeated && contains(settings.given_options, name)) continue;
+    if (row.list != ListKind::Repeated && contains(settings.given_options, name)) continue;
     // A text snapshot has its own storage units.
     if (name == "storage-from" && settings.source.text_file) continue;
     reapply_row(plan, row, output);

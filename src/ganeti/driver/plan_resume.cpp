@@ -178,8 +178,7 @@ void replace_removals(plan::Plan& plan, const PlanScene& scene) {
   const Cluster& cluster = scene.snapshot.cluster;
   const StepResolver resolver(cluster);
   for (plan::Step& step : plan.steps) {
-    if (std::ranges::find(step.risks, "REMOVED", &plan::CodedText::code) == step.risks.end())
-      continue;
+    if (std::ranges::find(step.risks, "REMOVED", &CodedText::code) == step.risks.end()) continue;
     const auto old = resolver.resolve(step);
     if (!old || !old->tier) continue;
     plan::Step fresh = tier_step(cluster, step.n, old->instance, old->from, old->to, *old->tier);
@@ -187,7 +186,7 @@ void replace_removals(plan::Plan& plan, const PlanScene& scene) {
     step.done_when = std::move(fresh.done_when);
     step.risks = std::move(fresh.risks);
   }
-  std::erase_if(plan.assumptions, [](const plan::CodedText& one) { return one.code == "EXPORT"; });
+  std::erase_if(plan.assumptions, [](const CodedText& one) { return one.code == "EXPORT"; });
 }
 
 /// Score and N+1 after each step, as they are from here.
@@ -323,7 +322,7 @@ void warn_of_unconfirmed(const plan::Plan& saved, const PlanScene& scene,
 
 /// The replay knows only the steps, and not the instance that they make room for.
 void withdraw_room(plan::Plan& rest) {
-  const auto is_promise = [](const plan::CodedText& note) {
+  const auto is_promise = [](const CodedText& note) {
     return note.code == "ROOM" || note.code == "GROW_COMMAND";
   };
   if (std::erase_if(rest.notes, is_promise) == 0) return;
@@ -421,8 +420,8 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
   if (plan.fingerprint != scene.fingerprint) withdraw_room(rest.plan);
   const std::vector<int> unconfirmed = unconfirmed_copies(plan, scene, progress.is_done);
   warn_of_unconfirmed(plan, scene, unconfirmed, rest.plan);
-  const bool is_drain = plan.options.find("evac-mode") != nullptr &&
-                        !contains(plan.notes, "UNDO", &plan::CodedText::code);
+  const bool is_drain =
+      plan.options.find("evac-mode") != nullptr && !contains(plan.notes, "UNDO", &CodedText::code);
   set_headline(is_drain ? "Resume the saved drain: run" : "Resume the saved plan: run", plan,
                rest.plan);
   if (!left_out.empty()) {

@@ -6,25 +6,6 @@
 
 namespace ballast::ganeti::cli {
 
-std::span<const CatalogueRow> input_rows() { return released_rows<Settings, input_table>(); }
-
-std::span<const CatalogueRow> output_rows() { return released_rows<Settings, output_table>(); }
-
-std::span<const CatalogueRow> search_rows() { return released_rows<Settings, search_table>(); }
-
-const CatalogueRow* find_row(std::string_view name) {
-  for (const auto rows : {input_rows(), output_rows(), search_rows()}) {
-    for (const CatalogueRow& row : rows) {
-      if (row.name == name) return &row;
-    }
-  }
-  return nullptr;
-}
-
-std::span<const OptionRow<HbalSettings>> HbalSettings::own_rows() {
-  return released_rows<HbalSettings, hbal_table>();
-}
-
 std::vector<ballast::cli::Option> search_options(SearchWish& wish) {
   return tool_options("hbal", hbal_search_table(wish));
 }

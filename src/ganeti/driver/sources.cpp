@@ -31,7 +31,7 @@ OrExit<Snapshot> read_text_file(const std::string& path, const LoadSettings& loa
   if (!snapshot)
     return tl::unexpected(output.with_hint(fail_on_loading(snapshot.error(), output), hint));
   // A file for htools has no parameters, so the output for it stays that of htools.
-  for (const InputWarning& warning : snapshot->input_warnings) {
+  for (const CodedText& warning : snapshot->input_warnings) {
     if (warning.code == "UNKNOWN_COLUMN") output.note(fmt::format("Warning: {}\n", warning.text));
   }
   return std::move(*snapshot);

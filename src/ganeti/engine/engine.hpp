@@ -90,7 +90,7 @@ struct MoveRequest {
 
 struct MovePlan {
   BalanceResult result;
-  std::vector<plan::CodedText> notes{};
+  std::vector<CodedText> notes{};
   std::vector<plan::Warning> warnings{};
   std::vector<plan::Blocked> blocked{};  ///< what could not be done
   bool is_settled = false;               ///< There is nothing to do, and a note says so.

@@ -250,7 +250,7 @@ void note_search(const Cluster& cluster, bool explains_bound, MovePlan& plan) {
                             fmt::join(bound_text(cluster, improved.at_least), "; "))});
 }
 
-plan::CodedText not_searched_note(std::size_t most_instances) {
+CodedText not_searched_note(std::size_t most_instances) {
   return {
       "NOT_SEARCHED",
       fmt::format(

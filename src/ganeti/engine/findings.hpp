@@ -13,7 +13,7 @@ namespace ballast::ganeti {
 
 /// What the search has left out, whether it ran, and its lower bound.
 void note_search(const Cluster& cluster, bool explains_bound, MovePlan& plan);
-plan::CodedText not_searched_note(std::size_t most_instances);
+CodedText not_searched_note(std::size_t most_instances);
 /// The comparison with the greedy plan, and why the plan falls behind it, if it does.
 void note_effort(const MoveProblem& problem, const BalanceResult& greedy, Minimized what,
                  MovePlan& plan);

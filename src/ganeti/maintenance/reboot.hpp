@@ -130,7 +130,7 @@ plan::Warning stays_warning(const Cluster& cluster, InstanceId instance, NodeId 
                             std::string code, std::string_view what);
 plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
                        std::string_view what, plan::Blocked why);
-plan::CodedText master_risk(const Cluster& cluster, NodeId master);
+CodedText master_risk(const Cluster& cluster, NodeId master);
 
 /// One warning for what is stopped because the options ask for it.
 void add_stop_warnings(plan::Plan& plan, const std::vector<int>& steps,

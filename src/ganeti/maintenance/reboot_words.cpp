@@ -132,7 +132,7 @@ plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
   return why;
 }
 
-plan::CodedText master_risk(const Cluster& cluster, NodeId master) {
+CodedText master_risk(const Cluster& cluster, NodeId master) {
   return {"MASTER", fmt::format("{} is the master, so its reboot ends a script (--format shell) "
                                 "that runs there. Afterwards, continue the script with "
                                 "--resume-from N, where N is the last step that it printed",

@@ -7,15 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "core/result.hpp"
 #include "ganeti/model/cluster.hpp"
 
 namespace ballast::ganeti {
-
-/// A doubt about the input that affects every result computed from it.
-struct InputWarning {
-  std::string code;  ///< the code of the warning in a plan, such as "STORAGE_FILE_STALE"
-  std::string text;
-};
 
 /// What every backend yields: the cluster with the snapshot's own figures, and the placements;
 /// nothing attached or derived yet. State::nodes holds the initial node states (initial_state). The
@@ -28,8 +23,9 @@ struct Snapshot {
   /// From 1, by NodeId; empty where the source has no lines.
   std::vector<std::size_t> node_lines{};
   std::vector<std::size_t> instance_lines{};
-  /// Every plan repeats these and `warnings`. Unlike `warnings`, they survive the pipeline.
-  std::vector<InputWarning> input_warnings{};
+  /// Doubts about the input that affect every result. Every plan repeats these and `warnings`.
+  /// Unlike `warnings`, they survive the pipeline.
+  std::vector<CodedText> input_warnings{};
 };
 
 /// What somebody measured of an instance.

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "kubectl/apply/deployer.hpp"
 #include "kubectl/client.hpp"
 #include "kubectl/options.hpp"

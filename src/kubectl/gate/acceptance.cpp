@@ -90,7 +90,7 @@ std::vector<NamedFinding> named_findings(const plan::Plan& plan) {
 bool mentions_finding(const plan::Plan& plan, const std::string& name) {
   return contains(plan.warnings, name, &plan::Warning::rule) ||
          contains(plan.warnings, name, &plan::Warning::code) ||
-         contains(plan.assumptions, name, &plan::CodedText::code);
+         contains(plan.assumptions, name, &CodedText::code);
 }
 
 std::string acceptance_hint(std::string_view name) {

@@ -151,7 +151,7 @@ class StatusReader {
 
   void read_pd() {
     std::map<std::string, Response> files;
-    std::vector<Remark> unchecked;
+    std::vector<CodedText> unchecked;
     std::string first_failure;
     for (const Query& query : kPdQueries) {
       if (query.key == "group_id" && are_rules_off_) continue;
@@ -183,7 +183,7 @@ class StatusReader {
     if (!files.contains("pd-health.json")) files.erase("pd-member.json");
     for (auto& [name, response] : files)
       add_response(name, &operators::SavedInput::pd, std::move(response));
-    for (const Remark& one : unchecked) capture_.assume(one.code, one.text);
+    for (const CodedText& one : unchecked) capture_.assume(one.code, one.text);
   }
 
   void add_response(const std::string& file, operators::FileList role, Response response) {

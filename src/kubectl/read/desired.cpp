@@ -372,7 +372,7 @@ class DesiredReader {
   }
 
   [[nodiscard]] bool lacks_dry_run() const {
-    return contains(capture_.index.assumptions, engine::kNoDryRun, &Remark::code);
+    return contains(capture_.index.assumptions, engine::kNoDryRun, &CodedText::code);
   }
 
   void assume_accepted(std::string_view reason) {
@@ -499,7 +499,7 @@ Status read_desired(const Options& options, const std::string& scratch_file, Cli
   capture.index.name_space = client.name_space();
   Status assigned = options.sets.empty() ? Status() : reader.apply_assignments();
   for (const Manifest& manifest : manifests) {
-    for (const Remark& one : manifest.assumptions) capture.assume(one.code, one.text);
+    for (const CodedText& one : manifest.assumptions) capture.assume(one.code, one.text);
   }
   return assigned;
 }

@@ -114,7 +114,7 @@ class Clearance {
 
   void require_one_wave() {
     if (live_.plan.totals.phases <= 1 || (inquiry_.splits && !inquiry_.is_hook())) return;
-    const auto* cause = find_by(live_.plan.notes, "N-SEVERAL-WAVES", &plan::CodedText::code);
+    const auto* cause = find_by(live_.plan.notes, "N-SEVERAL-WAVES", &CodedText::code);
     object((cause == nullptr ? "the nodes cannot go down together" : cause->text) +
            (inquiry_.is_hook() ? "; name fewer nodes" : "; --split divides the wave"));
   }

@@ -68,8 +68,8 @@ Status clear_saved_pool(const std::string& directory) {
 
 /// What a cluster lacks only for its scheduling concerns the whole pool, or does not matter here.
 void take_pool_assumptions(Capture& capture, operators::Pool& pool) {
-  std::erase_if(capture.index.assumptions, [&](const Remark& one) {
-    if (one.code == "A-NO-BUDGETS") append_once(pool.assumptions, {one.code, one.text});
+  std::erase_if(capture.index.assumptions, [&](const CodedText& one) {
+    if (one.code == "A-NO-BUDGETS") append_once(pool.assumptions, one);
     if (one.code == "A-NO-OTHER-PODS")
       append_once(pool.assumptions,
                   {"A-NO-BUDGETS",

@@ -232,17 +232,17 @@ void Output::print_plan(const plan::Plan& plan, const OwnForms& own) const {
 }
 
 void Output::print_remarks(const engine::Response& response) const {
-  for (const Remark& note : response.notes)
+  for (const CodedText& note : response.notes)
     streams_.err(fmt::format("{}: note: {}: {}\n", program_.tool, note.code, note.text));
 
   const bool shows_health =
       response.health && settings_.format == Format::Text && settings_.output.empty();
-  const auto is_shown = [&](const Remark& assumption) {
+  const auto is_shown = [&](const CodedText& assumption) {
     return (response.health && is_about_directory(assumption.code)) ||
            (shows_health &&
             contains(response.health->conditions, assumption.text, &judge::Condition::text));
   };
-  for (const Remark& assumption : response.assumptions) {
+  for (const CodedText& assumption : response.assumptions) {
     if (!is_shown(assumption))
       streams_.err(fmt::format("{}: assumed: {}\n", program_.tool, visible(assumption.text)));
   }

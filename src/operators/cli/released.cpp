@@ -137,7 +137,7 @@ std::string fingerprint(const Sides& sides) {
 }
 
 void fill_head(plan::Plan& plan, const Sides& sides, const CommonSettings& settings,
-               const std::vector<Remark>& notes) {
+               const std::vector<CodedText>& notes) {
   plan.system = plan::System::Kubernetes;
   plan.cluster = Value::map().set("name", text_at(sides.current, {"metadata", "name"}));
   if (auto space = text_at(sides.current, {"metadata", "namespace"}); !space.empty())
@@ -145,7 +145,7 @@ void fill_head(plan::Plan& plan, const Sides& sides, const CommonSettings& setti
   plan.options = recorded(settings);
   plan.now = kube::format_time(settings.now.value_or(system_clock()));
   plan.fingerprint = fingerprint(sides);
-  for (const Remark& note : notes) plan.notes.push_back({note.code, note.text});
+  for (const CodedText& note : notes) plan.notes.push_back({note.code, note.text});
 }
 
 std::vector<cli::Option> input_options(CommonSettings& s, const InputHelp& help) {

@@ -35,7 +35,7 @@ bool is_saved_pool(const std::string& directory) {
 }
 
 std::string saved_pool_text(const Pool& pool, const std::string& objects) {
-  const auto assumption_json = [](const plan::CodedText& one) {
+  const auto assumption_json = [](const CodedText& one) {
     return fmt::format(R"({{"code":{},"text":{}}})", plan::jq_text(one.code),
                        plan::jq_text(one.text));
   };

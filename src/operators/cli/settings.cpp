@@ -25,7 +25,6 @@ namespace {
 
 using cli::InPlan;
 using cli::Option;
-using cli::TableRow;
 
 constexpr std::int64_t kLatestTime = 253402300799;  // the last second with a year of four digits
 constexpr std::int64_t kMost = 1'000'000;
@@ -45,7 +44,7 @@ Status read_node_selector(std::string& into, cli::OptionValue value) {
   return kube::parse_selector(into).map([](const kube::Selector&) {});
 }
 
-cli::Binding goals(CommonSettings& s) {
+cli::Option goals(CommonSettings& s) {
   const auto read = [&s](std::vector<std::string>& into, cli::OptionValue value) -> Status {
     if (!s.later_stages.empty())
       return fail("only the first stage can have a goal; give it before --then");
@@ -56,7 +55,7 @@ cli::Binding goals(CommonSettings& s) {
 }
 
 /// The command line may repeat it, but a variable or a key of the configuration file is one name.
-cli::Binding input_files(std::vector<std::string>& into) {
+cli::Option input_files(std::vector<std::string>& into) {
   return cli::field::texts(into, "FILE", "file").as_list(cli::ListKind::None);
 }
 
@@ -69,7 +68,7 @@ Option gate_option(CommonSettings& s, const SubcommandRoles& roles) {
 }
 
 /// A plan records the assignments of a saved directory too, before those of the command line.
-cli::Binding assignments(CommonSettings& s) {
+cli::Option assignments(CommonSettings& s) {
   return cli::field::texts(s.sets, "PATH=VALUE", "none").recorded_as([&s] {
     std::vector<std::string> all = s.saved_sets;
     all.insert(all.end(), s.sets.begin(), s.sets.end());
@@ -79,9 +78,9 @@ cli::Binding assignments(CommonSettings& s) {
 
 }  // namespace
 
-cli::Binding for_stage(const cli::Binding& binding, CommonSettings& settings,
-                       std::vector<std::string>& first,
-                       std::vector<std::string> StageOptions::*later) {
+cli::Option for_stage(const cli::Option& binding, CommonSettings& settings,
+                      std::vector<std::string>& first,
+                      std::vector<std::string> StageOptions::*later) {
   return binding.then([&settings, &first, later] {
     if (settings.later_stages.empty()) return;
     (settings.later_stages.back().*later).push_back(first.back());
@@ -126,9 +125,9 @@ cli::OptionTable rule_rows(CommonSettings& s, const SubcommandRoles& roles) {
 cli::OptionTable goal_rows(CommonSettings& s) {
   return {
     // A plan also records the assignments that were found, so hplan only confirms the goal.
-    TableRow{"goal", "plan kubectl", cli::common(kStateHeading), InPlan::Reapplied, goals(s).as_list(cli::ListKind::Repeated),
+    Option{"goal", "plan kubectl", cli::common(kStateHeading), InPlan::Reapplied, goals(s).as_list(cli::ListKind::Repeated),
      "find the edit for zone, hosts=N or data=FACTOR; repeatable"}.for_one_cluster(),
-    TableRow{"then", "plan hplan kubectl", cli::common(kStateHeading), InPlan::No, cli::field::action([&s] { s.later_stages.emplace_back(); }),
+    Option{"then", "plan hplan kubectl", cli::common(kStateHeading), InPlan::No, cli::field::action([&s] { s.later_stages.emplace_back(); }),
      "start the next stage, which takes the edit that follows"}.for_one_cluster(),
   };
 }
@@ -158,14 +157,14 @@ cli::OptionTable output_rows(CommonSettings& s, const SubcommandRoles& roles, st
   const std::string gated = roles.planning + " " + roles.health;
   const std::vector<Option> formats = cli::format_options(s.format);
   return cli::joined_tables({{
-      TableRow{formats.front(), "all", cli::common(kPlanOutputHeading), InPlan::No}.for_one_cluster(),
-      TableRow{formats.back(), "all", cli::common(kPlanOutputHeading), InPlan::No}.for_one_cluster(),
+      Option{formats.front(), "all", cli::common(kPlanOutputHeading), InPlan::No}.for_one_cluster(),
+      Option{formats.back(), "all", cli::common(kPlanOutputHeading), InPlan::No}.for_one_cluster(),
       {cli::summary_option(s.summary), roles.planning + " kubectl", cli::common(kPlanOutputHeading), InPlan::No},
       {"brief-verdict", roles.planning + " kubectl", kPlanOutputHeading, InPlan::No, cli::field::flag(s.brief_verdict),
        "brief format: print the verdict and warnings even if standard error is not a terminal"},
-      TableRow{"output", "all", kPlanOutputHeading, InPlan::No, cli::field::text(s.output, "FILE", "file"),
+      Option{"output", "all", kPlanOutputHeading, InPlan::No, cli::field::text(s.output, "FILE", "file"),
        "write to FILE instead of standard output"}.for_one_cluster(),
-      TableRow{"report", roles.planning + " kubectl", cli::common(kPlanOutputHeading), InPlan::No, cli::field::text(s.report, "FILE.html", "file"),
+      Option{"report", roles.planning + " kubectl", cli::common(kPlanOutputHeading), InPlan::No, cli::field::text(s.report, "FILE.html", "file"),
        "also write an HTML report"}.for_one_cluster(),
   }, cli::plan_file_rows(s.files, roles.planning, gated), {
       {"color", gated + " (all) kubectl", kPlanOutputHeading, InPlan::No,

@@ -13,7 +13,7 @@
 #include "cli/options.hpp"
 #include "cli/plan_files.hpp"
 #include "cli/plan_output.hpp"
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "doc/tree.hpp"
 #include "operators/input/map_reader.hpp"
 
@@ -137,7 +137,7 @@ std::string fingerprint(const Sides& sides);
 
 /// The head of a plan of such sides: cluster, options, clock, fingerprint, notes.
 void fill_head(plan::Plan& plan, const Sides& sides, const CommonSettings& settings,
-               const std::vector<Remark>& notes);
+               const std::vector<CodedText>& notes);
 
 // The option rows that all planners of operators share. `settings` must outlive the tables.
 
@@ -153,9 +153,9 @@ struct SubcommandRoles {
 
 /// For an option that `binding` appends to `first`. After --then, its value goes to that stage
 /// instead.
-cli::Binding for_stage(const cli::Binding& binding, CommonSettings& settings,
-                       std::vector<std::string>& first,
-                       std::vector<std::string> StageOptions::*later);
+cli::Option for_stage(const cli::Option& binding, CommonSettings& settings,
+                      std::vector<std::string>& first,
+                      std::vector<std::string> StageOptions::*later);
 
 /// --goal and --then.
 cli::OptionTable goal_rows(CommonSettings& settings);

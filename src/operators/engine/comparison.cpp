@@ -101,13 +101,14 @@ void add_premise(Premise premise, InputSet& inputs) {
          "capacity and disk space (no cluster was read)"});
   }
 
-  const auto is_denied = [](const Remark& remark) {
+  const auto is_denied = [](const CodedText& remark) {
     return report::has_trait(remark.code, report::Trait::Unread);
   };
   if (premise != Premise::WhatIsDenied || std::ranges::none_of(inputs.assumptions, is_denied))
     return;
 
-  std::erase_if(inputs.assumptions, [](const Remark& remark) { return remark.code == kNoDryRun; });
+  std::erase_if(inputs.assumptions,
+                [](const CodedText& remark) { return remark.code == kNoDryRun; });
   append_once(inputs.assumptions,
               {kPremise,
                "what this account did not read is healthy and has enough capacity, and the API "
@@ -123,7 +124,7 @@ void add_comparison(const Request& request, plan::Plan& plan) {
                }));
   }
   append_all(plan.warnings, findings);
-  if (contains(plan.assumptions, kPremise, &plan::CodedText::code)) doubt_lower_capacity(plan);
+  if (contains(plan.assumptions, kPremise, &CodedText::code)) doubt_lower_capacity(plan);
 
   const std::vector<std::string>& edits = request.comparison.edits;
   if (plan.result != plan::Outcome::NoChange || (edits.empty() && findings.empty())) return;

@@ -64,8 +64,8 @@ void record_request(const Request& request, const InputSet& inputs, plan::Plan& 
 }
 
 /// What the state after the plan does not show.
-std::vector<Remark> doubts_about_state(const Request& request, const plan::Plan& plan) {
-  std::vector<Remark> doubts;
+std::vector<CodedText> doubts_about_state(const Request& request, const plan::Plan& plan) {
+  std::vector<CodedText> doubts;
   // The steps do not show all harm, such as a pod that runs out of memory.
   const bool has_begun = request.stop_after != 0 && (!plan.steps.empty() || plan.blocked.empty());
   if (has_begun &&
@@ -154,9 +154,9 @@ Answer judged_question(InputSet inputs, Request request, std::string_view usage_
   if (request.saved != nullptr) answer->check = compare_with_saved(request, plan);
 
   // A state keeps the assumptions of its inputs, so no later answer can be "Safe" or "healthy".
-  const auto doubts = answer->state ? doubts_about_state(request, plan) : std::vector<Remark>();
+  const auto doubts = answer->state ? doubts_about_state(request, plan) : std::vector<CodedText>();
   if (!doubts.empty()) {
-    for (const Remark& doubt : doubts) append_once(inputs.assumptions, doubt);
+    for (const CodedText& doubt : doubts) append_once(inputs.assumptions, doubt);
     Answer doubted = simulate(inputs, request);
     if (!doubted) return doubted;
     answer->state = std::move(doubted->state);
@@ -235,24 +235,24 @@ Result<Response> answer_roll(operators::Pool pool, const Request& request) {
   return Response{.plan = std::move(plan)};
 }
 
-std::optional<Remark> old_input_assumption(const InputSet& inputs, const Request& request,
-                                           std::optional<std::int64_t> collected) {
+std::optional<CodedText> old_input_assumption(const InputSet& inputs, const Request& request,
+                                              std::optional<std::int64_t> collected) {
   if (request.asks<Health>() || !is_old(inputs, request, collected)) return std::nullopt;
-  return Remark{"A-INPUT-TIME",
-                fmt::format("the inputs from {} are still current", kube::format_time(*collected))};
+  return CodedText{"A-INPUT-TIME", fmt::format("the inputs from {} are still current",
+                                               kube::format_time(*collected))};
 }
 
-std::optional<Remark> old_input_warning(const InputSet& inputs, const Request& request,
-                                        std::optional<std::int64_t> collected, bool has_status) {
+std::optional<CodedText> old_input_warning(const InputSet& inputs, const Request& request,
+                                           std::optional<std::int64_t> collected, bool has_status) {
   const auto* health = std::get_if<Health>(&request.question);
   if (health == nullptr || !health->needs_fresh_inputs) return std::nullopt;
 
   if (!collected && (has_status || !inputs.kube.empty())) collected = inputs.written_at;
   if (!is_old(inputs, request, collected)) return std::nullopt;
-  return Remark{std::string(operators::InputEvidence::kOutdated),
-                fmt::format("the inputs are from {}, not from the last {} hours; check the job "
-                            "that collects them, or give --now",
-                            kube::format_time(*collected), kOldInputHours)};
+  return CodedText{std::string(operators::InputEvidence::kOutdated),
+                   fmt::format("the inputs are from {}, not from the last {} hours; check the job "
+                               "that collects them, or give --now",
+                               kube::format_time(*collected), kOldInputHours)};
 }
 
 }  // namespace ballast::engine

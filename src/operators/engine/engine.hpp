@@ -160,8 +160,8 @@ struct Response {
   /// planned.
   std::optional<Files> stages{};
   std::vector<std::string> file_warnings{};  ///< about unused inputs, and what the output omits
-  std::vector<Remark> notes{};               ///< about how the inputs were read
-  std::vector<Remark> assumptions{};         ///< empty for a plan, which lists its own
+  std::vector<CodedText> notes{};            ///< about how the inputs were read
+  std::vector<CodedText> assumptions{};      ///< empty for a plan, which lists its own
 };
 
 template <class T>
@@ -209,12 +209,12 @@ void share_capacity(std::span<const SharingPlan> plans, bool are_drains);
 // clock.
 
 /// The assumption with which a plan states the time of old inputs.
-std::optional<Remark> old_input_assumption(const InputSet& inputs, const Request& request,
-                                           std::optional<std::int64_t> collected);
+std::optional<CodedText> old_input_assumption(const InputSet& inputs, const Request& request,
+                                              std::optional<std::int64_t> collected);
 
 /// The doubt with which a health report says that its inputs are no longer collected. If they show
 /// no time, that of their files counts, unless they are only manifests.
-std::optional<Remark> old_input_warning(const InputSet& inputs, const Request& request,
-                                        std::optional<std::int64_t> collected, bool has_status);
+std::optional<CodedText> old_input_warning(const InputSet& inputs, const Request& request,
+                                           std::optional<std::int64_t> collected, bool has_status);
 
 }  // namespace ballast::engine

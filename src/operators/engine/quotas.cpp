@@ -41,7 +41,7 @@ void add_objects_in(const std::string& name_space, const doc::Tree& document,
 /// The pointers are valid as long as the sources.
 ObjectPointers objects_in(const std::string& name_space, const operators::Sources& sources) {
   ObjectPointers objects;
-  std::vector<Remark> repeated_keys;
+  std::vector<CodedText> repeated_keys;
   for (const operators::Source& source : sources) {
     const auto& documents = source.manifests(repeated_keys);
     if (!documents) continue;
@@ -204,7 +204,7 @@ class QuotaCheck {
 
     // A premise stands for the capacity that the inputs do not show.
     const bool doubts_usage = quota.used.empty() && !start_.sum.contains("pods") &&
-                              !contains(plan_.assumptions, kPremise, &plan::CodedText::code);
+                              !contains(plan_.assumptions, kPremise, &CodedText::code);
 
     std::vector<std::string> exceeded;
     std::vector<std::string> open;

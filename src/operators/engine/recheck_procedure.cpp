@@ -74,7 +74,7 @@ bool has_work_left(const plan::Plan& plan) {
 
   // FoundationDB's operator does not wait for the copies that a new redundancy mode needs.
   constexpr const char* kCopying = "W-REPLICAS-AWAY";
-  if (plan.system == plan::System::Fdb && (contains(plan.notes, kCopying, &plan::CodedText::code) ||
+  if (plan.system == plan::System::Fdb && (contains(plan.notes, kCopying, &CodedText::code) ||
                                            contains(plan.warnings, kCopying, &plan::Warning::code)))
     return true;
 

@@ -276,7 +276,7 @@ class RouteSearch {
     const report::Level limit = may_need_review ? report::Level::Unsafe : review_.level;
     return report::shown_level(review) < limit && stage.result != plan::Outcome::Skipped &&
            !is_postponed(stage) && std::ranges::none_of(review.by_cause, is_new_failure) &&
-           !contains(stage.assumptions, division.avoids, &plan::CodedText::code);
+           !contains(stage.assumptions, division.avoids, &CodedText::code);
   }
 
   [[nodiscard]] std::optional<FoundRoute> finished(const Division& division,

@@ -56,7 +56,7 @@ bool is_newer_than(const Statement& one, const Statement& other) {
   return other.seen && time > other.seen;
 }
 
-void append_remarks(std::vector<Remark>& list, std::string_view code,
+void append_remarks(std::vector<CodedText>& list, std::string_view code,
                     const std::vector<std::string>& texts) {
   for (std::size_t i = 0; i < std::min(texts.size(), kMostRemarks); ++i)
     list.push_back({std::string(code), visible(texts[i])});
@@ -190,16 +190,16 @@ const doc::Tree* conflicting_value(const doc::Tree& first, const doc::Tree& seco
 
 void InputEvidence::contradict(std::string text) { conflicts_.push_back(std::move(text)); }
 
-std::vector<Remark> InputEvidence::doubts() const {
-  std::vector<Remark> list;
+std::vector<CodedText> InputEvidence::doubts() const {
+  std::vector<CodedText> list;
   append_remarks(list, kOutdated, outdated_);
   append_remarks(list, conflict_code_, conflicts_);
   append_all(list, ignored_);
   return list;
 }
 
-std::vector<Remark> InputEvidence::assumptions() const {
-  std::vector<Remark> list = gaps_;
+std::vector<CodedText> InputEvidence::assumptions() const {
+  std::vector<CodedText> list = gaps_;
   append_remarks(list, kStatusBehind, lags_);
   return list;
 }

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "doc/tree.hpp"
 #include "operators/input/map_reader.hpp"
 
@@ -68,15 +68,15 @@ class InputEvidence {
   /// Records a disagreement that leaves no choice.
   void contradict(std::string text);
   /// Records that an input covers only a part of its subject.
-  void lacks(Remark assumption) { gaps_.push_back(std::move(assumption)); }
+  void lacks(CodedText assumption) { gaps_.push_back(std::move(assumption)); }
   /// Records that a part of an input matches nothing in the others.
-  void ignores(Remark warning) { ignored_.push_back(std::move(warning)); }
+  void ignores(CodedText warning) { ignored_.push_back(std::move(warning)); }
 
   [[nodiscard]] bool are_simultaneous() const { return are_simultaneous_; }
   /// Warnings. If inputs are outdated or disagree, no check that needs evidence is made.
-  [[nodiscard]] std::vector<Remark> doubts() const;
+  [[nodiscard]] std::vector<CodedText> doubts() const;
   /// What the inputs lack, and where the operator's status is merely behind a newer input.
-  [[nodiscard]] std::vector<Remark> assumptions() const;
+  [[nodiscard]] std::vector<CodedText> assumptions() const;
 
  private:
   struct Identity {
@@ -96,7 +96,7 @@ class InputEvidence {
   std::optional<Moment> newest_;
   std::vector<Moment> taken_;
   std::vector<std::string> outdated_, conflicts_, lags_;
-  std::vector<Remark> gaps_, ignored_;
+  std::vector<CodedText> gaps_, ignored_;
   std::optional<std::int64_t> saved_;
 };
 

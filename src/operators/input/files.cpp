@@ -58,8 +58,8 @@ std::string shown_file_name(const std::filesystem::path& path) {
 }
 
 /// The assumption that names all other entries of the directory, if it has any.
-std::vector<Remark> skipped_files(const std::string& directory,
-                                  const std::vector<std::string>& used) {
+std::vector<CodedText> skipped_files(const std::string& directory,
+                                     const std::vector<std::string>& used) {
   const auto paths = other_entries(directory, used);
   if (!paths || paths->empty()) return {};
   return {{kSkippedFiles, "the skipped files of the directory hold no further input: " +
@@ -142,7 +142,7 @@ class FileSorter {
   }
 
   [[nodiscard]] const std::vector<Error>& unused() const { return unused_; }
-  [[nodiscard]] const std::vector<Remark>& assumptions() const { return assumptions_; }
+  [[nodiscard]] const std::vector<CodedText>& assumptions() const { return assumptions_; }
 
   [[nodiscard]] bool has_cluster() const {
     return !found_.current.empty() || !found_.desired.empty();
@@ -237,7 +237,7 @@ class FileSorter {
   SavedInput found_;
   std::vector<std::string> sorted_files_;
   std::vector<Error> unused_;
-  std::vector<Remark> assumptions_;
+  std::vector<CodedText> assumptions_;
   std::map<std::pair<bool, std::string>, std::string> defined_in_;
   std::vector<doc::Tree> values_;
   bool is_new_cluster_ = false;  ///< if no file has the current state
@@ -335,7 +335,7 @@ std::optional<std::int64_t> time_of_exports(const InputFiles& files) {
 /// The readers report a source that cannot be parsed.
 std::vector<doc::Tree> manifests_in(const Sources& sources) {
   std::vector<doc::Tree> objects;
-  std::vector<Remark> repeated_keys;
+  std::vector<CodedText> repeated_keys;
   for (const Source& source : sources) {
     if (const auto& documents = source.manifests(repeated_keys))
       append_all(objects, kube::flatten_lists(*documents));
@@ -510,7 +510,7 @@ Result<InputSet> InputReader::from_directory(InputFiles files) {
     append_all(used, files.*role.given);
     if (is_capture) append_all(used, (*found).*role.found);
   }
-  const std::vector<Remark> skipped = skipped_files(directory, used);
+  const std::vector<CodedText> skipped = skipped_files(directory, used);
   inputs.assumptions.insert(inputs.assumptions.begin(), skipped.begin(), skipped.end());
   if (supplies_desired) {
     inputs.assumptions.push_back({kDesiredFile, "the desired state is that of " +

@@ -17,7 +17,6 @@
 #include <vector>
 
 #include "core/collect.hpp"
-#include "core/remark.hpp"
 #include "core/result.hpp"
 #include "doc/access.hpp"
 #include "doc/tree.hpp"
@@ -85,7 +84,7 @@ struct ReadCodes {
 /// Where a reader puts what it has to say.
 struct ReadContext {
   Diagnostics* errors = nullptr;
-  std::vector<Remark>* notes = nullptr;             ///< nullptr: nobody wants them
+  std::vector<CodedText>* notes = nullptr;          ///< nullptr: nobody wants them
   std::vector<UnknownKey>* unknown_keys = nullptr;  ///< nullptr: nobody wants them
   ReadCodes codes;
 

@@ -80,15 +80,16 @@ void read_operator_health(const std::vector<OperatorPod>& found, const WatchedCl
 
 }  // namespace
 
-Remark hidden_operator() {
+CodedText hidden_operator() {
   return {"A-NO-DEPLOYMENTS",
           "the operator runs (listing the Deployments of all namespaces was denied)"};
 }
 
-OperatorHealth absent_operator(const StateRecord& record, const std::vector<Remark>& assumptions) {
+OperatorHealth absent_operator(const StateRecord& record,
+                               const std::vector<CodedText>& assumptions) {
   const std::string code = hidden_operator().code;
-  if (contains(assumptions, code, &Remark::code) ||
-      contains(record.assumptions, code, &Remark::code))
+  if (contains(assumptions, code, &CodedText::code) ||
+      contains(record.assumptions, code, &CodedText::code))
     return OperatorHealth::Hidden;
   return record.is_capture ? OperatorHealth::NotFound : OperatorHealth::NotGiven;
 }

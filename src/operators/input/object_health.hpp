@@ -44,10 +44,11 @@ struct ObjectHealth {
 };
 
 /// The assumption with which the kubectl plugin records that the operator is Hidden.
-Remark hidden_operator();
+CodedText hidden_operator();
 
 /// What it means if inputs with this record and these assumptions have no operator.
-OperatorHealth absent_operator(const StateRecord& record, const std::vector<Remark>& assumptions);
+OperatorHealth absent_operator(const StateRecord& record,
+                               const std::vector<CodedText>& assumptions);
 
 ObjectHealth read_object_health(const std::vector<doc::Tree>& objects,
                                 const WatchedCluster& cluster, OperatorHealth if_absent);

@@ -112,7 +112,7 @@ std::string saved_index(const SavedInput& input) {
   if (!input.applied_sets.empty())
     index.set("applied_set", doc::to_list(input.applied_sets, kube::text));
   index.set(
-      "assumptions", doc::to_list(input.assumptions, [](const Remark& one) {
+      "assumptions", doc::to_list(input.assumptions, [](const CodedText& one) {
         return doc::Tree::map({{"code", kube::text(one.code)}, {"text", kube::text(one.text)}});
       }));
   return doc::emit_json(index) + "\n";

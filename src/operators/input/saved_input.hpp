@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "core/remark.hpp"
 #include "core/result.hpp"
 
 namespace ballast::operators {
@@ -31,7 +30,7 @@ struct SavedInput {
   std::vector<std::string> status;
   std::vector<std::string> pd;
   /// What could not be read, and what the plan assumes instead.
-  std::vector<Remark> assumptions;
+  std::vector<CodedText> assumptions;
   std::vector<std::string> applied_sets{};  ///< --set assignments that `desired` already has
 };
 

@@ -548,7 +548,7 @@ class Corrector {
  public:
   explicit Corrector(const std::vector<Diagnostic>& errors) : errors_(errors) {}
 
-  std::vector<Remark> assumptions;
+  std::vector<CodedText> assumptions;
 
   void visit(doc::Tree& current, const doc::Tree& desired) {
     if (current.is_map()) {
@@ -576,13 +576,13 @@ class Corrector {
       return visit(value, desired);
     assumptions.push_back(
         desired.is_null()
-            ? Remark{"A-INVALID-REMOVED",
-                     fmt::format("the invalid {} of the current manifest never took effect ({})",
-                                 error->path, error->message)}
-            : Remark{"A-INVALID-CURRENT",
-                     fmt::format("the cluster already runs with the desired {}, because the "
-                                 "current value is invalid ({})",
-                                 error->path, error->message)});
+            ? CodedText{"A-INVALID-REMOVED",
+                        fmt::format("the invalid {} of the current manifest never took effect ({})",
+                                    error->path, error->message)}
+            : CodedText{"A-INVALID-CURRENT",
+                        fmt::format("the cluster already runs with the desired {}, because the "
+                                    "current value is invalid ({})",
+                                    error->path, error->message)});
     value = desired;
   }
 
@@ -602,8 +602,8 @@ const UnknownField* same_field(const std::vector<UnknownField>& fields, const Un
   return find_by(fields, like.keys, &UnknownField::keys);
 }
 
-std::vector<Remark> take_corrections(doc::Tree& current, const doc::Tree& desired,
-                                     const std::vector<Diagnostic>& errors) {
+std::vector<CodedText> take_corrections(doc::Tree& current, const doc::Tree& desired,
+                                        const std::vector<Diagnostic>& errors) {
   Corrector corrector(errors);
   corrector.visit(current, desired);
   return std::move(corrector.assumptions);

@@ -8,7 +8,6 @@
 #include <string_view>
 #include <vector>
 
-#include "core/remark.hpp"
 #include "core/result.hpp"
 #include "doc/tree.hpp"
 #include "operators/input/map_reader.hpp"
@@ -123,7 +122,7 @@ std::vector<Violation> fields_left_out(const doc::Tree& object, const doc::Tree&
 
 /// Applies the corrections of `desired` to the values of `current` at which `errors` are, so that
 /// the edit that repairs a manifest can be planned. Returns an assumption for each.
-std::vector<Remark> take_corrections(doc::Tree& current, const doc::Tree& desired,
-                                     const std::vector<Diagnostic>& errors);
+std::vector<CodedText> take_corrections(doc::Tree& current, const doc::Tree& desired,
+                                        const std::vector<Diagnostic>& errors);
 
 }  // namespace ballast::operators

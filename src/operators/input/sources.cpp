@@ -17,7 +17,7 @@ struct Source::Content {
   std::string name;
   Result<std::string> text;
   std::optional<Documents> manifests{};
-  std::vector<Remark> repeated_keys{};
+  std::vector<CodedText> repeated_keys{};
   std::optional<Documents> rejection{};  ///< of a repeated key
 };
 
@@ -39,7 +39,7 @@ const std::string& Source::name() const { return content_->name; }
 
 const Result<std::string>& Source::text() const { return content_->text; }
 
-const Source::Documents& Source::manifests(std::vector<Remark>& repeated_keys) const {
+const Source::Documents& Source::manifests(std::vector<CodedText>& repeated_keys) const {
   if (!content_->manifests) {
     content_->manifests = text().and_then([&](const std::string& read) {
       return kube::parse_documents(read, name(), &content_->repeated_keys);
@@ -50,7 +50,7 @@ const Source::Documents& Source::manifests(std::vector<Remark>& repeated_keys) c
 }
 
 const Source::Documents& Source::documents() const {
-  std::vector<Remark> repeated_keys;
+  std::vector<CodedText> repeated_keys;
   const Documents& parsed = manifests(repeated_keys);
   if (repeated_keys.empty()) return parsed;
 

@@ -5,7 +5,6 @@
 // holds the clock, and what the file system says about each input, so a planner needs neither.
 #pragma once
 
-#include "core/remark.hpp"
 #include "core/result.hpp"
 #include "doc/tree.hpp"
 #include "operators/input/map_reader.hpp"
@@ -46,7 +45,7 @@ class Source {
   [[nodiscard]] const Result<std::string>& text() const;
   [[nodiscard]] const Documents& documents() const;
   /// As in kubectl, the last of two equal keys wins. Each such pair is added to `repeated_keys`.
-  [[nodiscard]] const Documents& manifests(std::vector<Remark>& repeated_keys) const;
+  [[nodiscard]] const Documents& manifests(std::vector<CodedText>& repeated_keys) const;
   /// A source of the same name whose only document is a List of the objects of these kinds.
   [[nodiscard]] Source with_only(std::initializer_list<std::string_view> kinds) const;
   /// A source of the same name with only some of the documents.
@@ -80,7 +79,7 @@ struct InputSet {
   Sources volumes{};
   Sources responses{};  ///< of the database itself: `status json`, or the output of pd-ctl
   std::vector<InputSet> peers{};  ///< the other cluster objects of the same database
-  std::vector<Remark> assumptions{};
+  std::vector<CodedText> assumptions{};
   std::vector<Error> unused{};  ///< what the user has given, but what has no effect
 
   /// The index, if the kubectl plugin has collected the inputs. It has no assignments if the user
@@ -136,7 +135,7 @@ class StoredInputs {
       : inputs_(inputs), manifest_(std::move(manifest)) {}
 
   bool accept(const Diagnostic& error, const std::string& assignment);
-  [[nodiscard]] const std::vector<Remark>& assumptions() const { return assumptions_; }
+  [[nodiscard]] const std::vector<CodedText>& assumptions() const { return assumptions_; }
 
  private:
   [[nodiscard]] const Source* source_named(const std::string& name) const;
@@ -145,7 +144,7 @@ class StoredInputs {
   const InputSet& inputs_;
   std::string manifest_;
   std::map<std::string, bool> stored_;
-  std::vector<Remark> assumptions_;
+  std::vector<CodedText> assumptions_;
 };
 
 }  // namespace ballast::operators

@@ -15,16 +15,16 @@ constexpr std::string_view kRecordAnnotation = "ballast/state";
 constexpr std::string_view kStreamFormat = "ballast-state-stream";
 constexpr std::int64_t kStreamVersion = 1;
 
-void put_remarks(doc::Tree& record, std::string_view key, const std::vector<Remark>& remarks) {
-  const auto entry_of = [](const Remark& remark) {
+void put_remarks(doc::Tree& record, std::string_view key, const std::vector<CodedText>& remarks) {
+  const auto entry_of = [](const CodedText& remark) {
     return doc::Tree::map({{"code", kube::text(remark.code)}, {"text", kube::text(remark.text)}});
   };
   if (!remarks.empty()) record.set(key, doc::to_list(remarks, entry_of));
 }
 
-std::vector<Remark> remarks_at(const doc::Tree& record, std::string_view key) {
+std::vector<CodedText> remarks_at(const doc::Tree& record, std::string_view key) {
   return mapped(items_of(record.find(key)), [](const doc::Tree& entry) {
-    return Remark{text_at(entry, {"code"}), text_at(entry, {"text"})};
+    return CodedText{text_at(entry, {"code"}), text_at(entry, {"text"})};
   });
 }
 
@@ -69,10 +69,11 @@ StateRecord take_state_record(std::span<doc::Tree> resources, std::string_view c
   return record;
 }
 
-std::vector<Remark> further_remarks(const std::vector<Remark>& recorded,
-                                    const std::vector<Remark>& found) {
-  return filtered(
-      recorded, [&](const Remark& remark) { return !contains(found, remark.code, &Remark::code); });
+std::vector<CodedText> further_remarks(const std::vector<CodedText>& recorded,
+                                       const std::vector<CodedText>& found) {
+  return filtered(recorded, [&](const CodedText& remark) {
+    return !contains(found, remark.code, &CodedText::code);
+  });
 }
 
 std::vector<std::string> StateListing::peers() const {

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "doc/tree.hpp"
 #include "operators/input/map_reader.hpp"
 #include "operators/input/sources.hpp"
@@ -21,10 +21,10 @@ namespace ballast::operators {
 /// What the objects of a state cannot show. It is an annotation of the custom resource, so that it
 /// also reaches a command that names the files one by one.
 struct StateRecord {
-  std::optional<std::int64_t> time{};  ///< Unix seconds
-  bool is_capture = false;             ///< the kubectl plugin read the original inputs
-  std::vector<Remark> assumptions{};   ///< about what the original inputs lacked
-  std::vector<Remark> doubts{};        ///< the original inputs were outdated or disagreed
+  std::optional<std::int64_t> time{};    ///< Unix seconds
+  bool is_capture = false;               ///< the kubectl plugin read the original inputs
+  std::vector<CodedText> assumptions{};  ///< about what the original inputs lacked
+  std::vector<CodedText> doubts{};       ///< the original inputs were outdated or disagreed
 };
 
 /// An empty record leaves the resource as it is.
@@ -36,8 +36,8 @@ StateRecord take_state_record(std::span<doc::Tree> resources, std::string_view c
                               Diagnostics& errors);
 
 /// The remarks of `recorded` whose code `found` lacks.
-std::vector<Remark> further_remarks(const std::vector<Remark>& recorded,
-                                    const std::vector<Remark>& found);
+std::vector<CodedText> further_remarks(const std::vector<CodedText>& recorded,
+                                       const std::vector<CodedText>& found);
 
 /// The parsed inputs that the next state needs, and that a loader's result does not have otherwise.
 struct StateSource {

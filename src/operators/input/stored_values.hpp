@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "operators/input/map_reader.hpp"
 
 namespace ballast::operators {
@@ -25,11 +25,11 @@ class StoredValues {
   bool accept(const Diagnostic& error, const std::string& assignment);
 
   /// One for each accepted value.
-  [[nodiscard]] const std::vector<Remark>& assumptions() const { return assumptions_; }
+  [[nodiscard]] const std::vector<CodedText>& assumptions() const { return assumptions_; }
 
  private:
   std::string manifest_;
-  std::vector<Remark> assumptions_;
+  std::vector<CodedText> assumptions_;
 };
 
 }  // namespace ballast::operators

@@ -73,7 +73,7 @@ class BudgetReview {
     for (const kube::Allowance* one : budgets_) check_alone(*one);
     // An export with neither nodes nor budgets has only the database's own objects.
     const bool lists_budgets = !state_.objects.nodes.empty() || !state_.objects.budgets.empty();
-    if (!lists_budgets || contains(state_.assumptions, "A-NO-BUDGETS", &Remark::code))
+    if (!lists_budgets || contains(state_.assumptions, "A-NO-BUDGETS", &CodedText::code))
       return found_;
     for (const PeerGroup& group : state_.groups) check_together(group);
     // The right budget can depend on the number of pods, which the operator is still changing.

@@ -151,7 +151,7 @@ class SharedKinds {
     if (own == OperatorHealth::NotGiven && state_.has_pods)
       add(Kind::OperatorNotGiven, {"the operator runs (give its Deployment in --kube)"});
     if (own == OperatorHealth::Hidden) {
-      const Remark assumption = operators::hidden_operator();
+      const CodedText assumption = operators::hidden_operator();
       add(Kind::OperatorNotGiven, {.text = assumption.text, .codes = {assumption.code}});
     }
   }
@@ -318,9 +318,9 @@ class SharedKinds {
   }
 
   void find_in_inputs() {
-    for (const Remark& doubt : state_.doubts)
+    for (const CodedText& doubt : state_.doubts)
       add(Kind::InputsInDoubt, {.text = doubt.text, .codes = {doubt.code}});
-    for (const Remark& one : state_.assumptions) {
+    for (const CodedText& one : state_.assumptions) {
       const report::CodeRow* row = report::code_row(one.code);
       if (row == nullptr || !hides_health(*row, state_.system)) continue;
       const bool is_optional =

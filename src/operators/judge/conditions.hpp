@@ -34,7 +34,7 @@
 #include <vector>
 
 #include "ballast/plan.hpp"
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "kube/scheduling_state.hpp"
 #include "operators/input/object_health.hpp"
 #include "operators/judge/table.hpp"
@@ -106,8 +106,8 @@ struct State {
   std::string pause_field{};      ///< the field of the spec that pauses the operator, if it is set
   std::string rejection{};        ///< why the operator rejects the spec, if it does
   bool has_statefulsets = false;  ///< they recreate an evicted pod without the operator
-  std::vector<Remark> doubts{};
-  std::vector<Remark> assumptions{};
+  std::vector<CodedText> doubts{};
+  std::vector<CodedText> assumptions{};
   /// Whether the database is available while the pods with these names are down.
   std::function<bool(const NameSet&)> survives{};
   std::vector<PeerGroup> groups{};

@@ -132,7 +132,7 @@ class PlanWriter {
       Ruling ruling = weigh(one, effects_, down);
       // The restarts that end a stop of the writes cannot make it worse.
       if (one.kind == Kind::SpaceExhausted && ruling.level == Level::Danger && effects_.finishes &&
-          contains(plan_.notes, "N-WRITES-RESUME", &plan::CodedText::code)) {
+          contains(plan_.notes, "N-WRITES-RESUME", &CodedText::code)) {
         ruling = {Level::Existing, Level::Existing};
       } else if (ruling.level < Level::Caution && is_relieved(one)) {
         warn(one, one.codes.plan, plan::Severity::Warning);
@@ -164,7 +164,7 @@ class PlanWriter {
     constexpr std::array kOfSpace{Kind::SpaceLow, Kind::ReserveNear, Kind::ServerFull,
                                   Kind::SpaceExhausted};
     return contains(kOfSpace, one.kind) && one.role == "tikv" && effects_.finishes &&
-           contains(plan_.notes, "N-STORES-RELIEVED", &plan::CodedText::code);
+           contains(plan_.notes, "N-STORES-RELIEVED", &CodedText::code);
   }
   [[nodiscard]] const std::string& harm_code(const Condition& one) const {
     return is_drain() ? one.codes.drain : one.codes.edit;

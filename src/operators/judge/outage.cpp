@@ -207,7 +207,7 @@ std::map<std::string, std::string> JudgedPart::moved_pods() const {
   return pods;
 }
 
-plan::CodedText moved_pods_note(const std::map<std::string, std::string>& pods) {
+CodedText moved_pods_note(const std::map<std::string, std::string>& pods) {
   const auto places = mapped(pods, [](const auto& pod) { return pod.first + " on " + pod.second; });
   return {report::kPodsMove,
           "evicted pods stay on the nodes where they start again, probably " + listed(places, 12)};

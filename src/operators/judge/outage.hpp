@@ -98,7 +98,7 @@ class OutageJudge {
 bool stands_for(const DatabaseFacts& first, const DatabaseFacts& second);
 
 /// The note that says on which nodes the pods stay. `pods` has the node of each.
-plan::CodedText moved_pods_note(const std::map<std::string, std::string>& pods);
+CodedText moved_pods_note(const std::map<std::string, std::string>& pods);
 
 /// The temporary drain of the pool's only database.
 plan::Plan plan_drain(Pool pool, const NameSet& nodes, bool allows_unsafe);

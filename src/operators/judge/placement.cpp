@@ -16,10 +16,10 @@ namespace {
 /// In calls of the scheduler's filters, for the courses beside the planned one.
 constexpr std::size_t kCourseBudget = 50'000;
 
-const Remark kUnknownVolumes{
+const CodedText kUnknownVolumes{
     "A-NOT-LOCAL", "evicted pods with volumes crowd no other node (the volumes were not given)"};
-const Remark kUnknownNodes{"A-SURVIVAL",
-                           "the evicted pods crowd no other node or zone (no nodes were given)"};
+const CodedText kUnknownNodes{"A-SURVIVAL",
+                              "the evicted pods crowd no other node or zone (no nodes were given)"};
 
 /// Deleting a pod once more repairs such a loss, so it is no danger, not even for PD.
 Survival after_eviction(Survival survival) {
@@ -41,8 +41,7 @@ Survival after_eviction(Survival survival) {
 
 void judge_aftermath(const Aftermath& aftermath, plan::Plan& drain) {
   if (drain.steps.empty()) return;
-  for (const Remark& one : aftermath.assumptions)
-    append_once(drain.assumptions, {one.code, one.text});
+  for (const CodedText& one : aftermath.assumptions) append_once(drain.assumptions, one);
   if (aftermath.survival) add_open_survival(*aftermath.survival, drain);
 
   for (const plan::Warning& loss : aftermath.losses)
@@ -169,7 +168,7 @@ std::vector<Aftermath> PoolPlacement::advance(const NameSet& nodes) {
     const Owner& owner = owners_[eviction.pod];
     Aftermath& aftermath = trial.aftermaths[owner.database];
     aftermath.fates[owner.id] = eviction;
-    for (const Remark& one : courses_.front().relocator.assumptions(eviction))
+    for (const CodedText& one : courses_.front().relocator.assumptions(eviction))
       append_once(aftermath.assumptions, one);
     if (eviction.fate == kube::Fate::Unknown) append_once(aftermath.assumptions, kUnknownVolumes);
   }
@@ -177,7 +176,7 @@ std::vector<Aftermath> PoolPlacement::advance(const NameSet& nodes) {
   // The diagnosis reports a node that is missing from a list of nodes.
   for (const UnlistedPod& pod : unlisted_) {
     if (!nodes.contains(pod.node)) continue;
-    std::vector<Remark>& assumptions = trial.aftermaths[pod.database].assumptions;
+    std::vector<CodedText>& assumptions = trial.aftermaths[pod.database].assumptions;
     if (pool_.objects.nodes.empty()) append_once(assumptions, kUnknownNodes);
     if (pool_.objects.volumes.empty() && pod.has_volume) append_once(assumptions, kUnknownVolumes);
   }

@@ -34,7 +34,7 @@ struct Aftermath {
   std::vector<plan::Warning> threats{};  ///< of the other courses
   bool is_avoidable = false;             ///< some course has no loss at all
   std::optional<Survival> survival{};    ///< of the planned course, if pods have moved
-  std::vector<Remark> assumptions{};
+  std::vector<CodedText> assumptions{};
 };
 
 /// Adds the findings to the drain of the database.

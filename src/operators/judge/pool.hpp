@@ -89,7 +89,7 @@ struct Pool {
   std::vector<std::unique_ptr<PoolDatabase>> databases;
   std::vector<UnreadDatabase> unread;
   kube::SchedulingState objects;
-  std::vector<plan::CodedText> assumptions;
+  std::vector<CodedText> assumptions;
   std::string cluster_uid{};  ///< that of the namespace kube-system, if known
 };
 

@@ -106,9 +106,9 @@ void RollFindings::warn(const std::string& database, plan::Warning warning, int 
 
 void RollFindings::add_drain(const std::string& database, const plan::Plan& drain, int step) {
   for (const plan::Warning& warning : drain.warnings) warn(database, warning, step);
-  for (const plan::CodedText& one : drain.assumptions)
+  for (const CodedText& one : drain.assumptions)
     assumptions_[{one.code, one.text}].insert(database);
-  for (const plan::CodedText& note : drain.notes) {
+  for (const CodedText& note : drain.notes) {
     if (report::has_effect(note.code, report::Effect::Unchecked) ||
         report::has_effect(note.code, report::Effect::Unseen))
       append_once(plan_.notes, note);
@@ -148,7 +148,7 @@ void RollFindings::add_aftermath(const JudgedPart& judged) {
   for (const auto& [pod, node] : judged.moved_pods())
     moved_[judged.facts.name_space + "/" + pod] = node;
 
-  for (const plan::CodedText& check : judged.part.later_checks)
+  for (const CodedText& check : judged.part.later_checks)
     record(judged.facts.label(), check.code, "assumed: " + check.text);
 
   // The real scheduler decides whether a later check finds a loss, or only the chance of it. A
@@ -372,7 +372,7 @@ void RollFindings::finish(const Pool& pool, const NameSet& selected, const NameS
   std::ranges::stable_sort(plan_.warnings, {}, [](const auto& one) {
     return std::tie(one.code, one.text, one.subject.name);
   });
-  for (const plan::CodedText& one : pool.assumptions) {
+  for (const CodedText& one : pool.assumptions) {
     assumptions_[{one.code, one.text}] = affected;
     if (report::has_effect(one.code, report::Effect::Denied))
       record("", one.code, "assumed: " + one.text);

@@ -120,7 +120,7 @@ void add_scheduler_choice(const std::string& finding, bool is_avoided, const std
       "the result depends on the scheduler. Another choice of nodes {} this finding: {}{}{}",
       is_avoided ? "avoids" : "adds", finding, advice.empty() ? "" : ". ", advice);
   plan.warnings.push_back({kSchedulerChoice, plan::Severity::Warning, std::move(text), {}, {}});
-  if (!contains(plan.assumptions, "A-SCHEDULER-CHOICE", &plan::CodedText::code))
+  if (!contains(plan.assumptions, "A-SCHEDULER-CHOICE", &CodedText::code))
     plan.assumptions.push_back({"A-SCHEDULER-CHOICE", "the scheduler spreads the pods as planned"});
 }
 

@@ -500,7 +500,7 @@ std::vector<std::string> joined_nodes(const Pool& pool, const plan::Plan& saved,
   const Value* selector = saved.options.find("selector");
   const auto today =
       selected_nodes(pool, {}, selector == nullptr ? "" : report::value_text(*selector));
-  const bool knew_all_nodes = !contains(saved.assumptions, "A-POOL", &plan::CodedText::code);
+  const bool knew_all_nodes = !contains(saved.assumptions, "A-POOL", &CodedText::code);
   return filtered(today.value_or(NameSet()), [&](const std::string& node) {
     const auto runs_pod = [&](const auto& one) { return one->facts().nodes.contains(node); };
     return !planned.contains(node) &&

@@ -32,7 +32,7 @@ plan::Blocked to_blocked(Block block) {
 int append(plan::Plan& plan, Event event) {
   if (auto* blocked = std::get_if<plan::Blocked>(&event.what))
     plan.blocked.push_back(std::move(*blocked));
-  if (auto* deferral = std::get_if<Deferral>(&event.what))
+  if (auto* deferral = std::get_if<CodedText>(&event.what))
     plan.deferred.push_back({std::move(deferral->code), std::move(deferral->text)});
   auto* step = std::get_if<plan::Step>(&event.what);
   if (step == nullptr) return 0;
@@ -70,7 +70,7 @@ std::string block_text(std::string_view code) {
       code);
 }
 
-plan::Step& Trace::emit(std::string action, plan::Subject subject, plan::CodedText reason,
+plan::Step& Trace::emit(std::string action, plan::Subject subject, CodedText reason,
                         bool is_beside) {
   const bool is_same = !plan_.steps.empty() && plan_.steps.back().action == action;
   plan::Step step;

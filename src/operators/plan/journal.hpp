@@ -44,7 +44,7 @@ class Trace {
   explicit Trace(plan::Plan& plan) : plan_(plan) {}
 
   /// A step after all before it, or beside a step before it of the same action.
-  plan::Step& emit(std::string action, plan::Subject subject, plan::CodedText reason,
+  plan::Step& emit(std::string action, plan::Subject subject, CodedText reason,
                    bool is_beside = false);
   /// A step that is worded already: numbered, and in a phase of its own or, `is_beside`, in that of
   /// the step before it.
@@ -69,15 +69,10 @@ std::string block_text(std::string_view code);
 // What a simulated operator does, in terms that do not depend on the system, and the conversion of
 // a simulation to a plan.
 
-/// A change that the operator does not reach until the block `code` is resolved.
-struct Deferral {
-  std::string code;
-  std::string text;
-};
-
 struct Event {
-  /// A step has no number and no phase yet.
-  std::variant<plan::Step, plan::Blocked, Deferral> what;
+  /// A step has no number and no phase yet. A text is a change that the operator does not reach
+  /// until the block with its code is resolved.
+  std::variant<plan::Step, plan::Blocked, CodedText> what;
   bool is_concurrent = false;  ///< the step runs in the phase of the previous step
   std::optional<int> phase{};  ///< overrides that, for an operator that numbers its reconciles
 };
@@ -117,8 +112,8 @@ template <class Record>
 struct Log {
   std::vector<Record> steps;            ///< including waits and blocks
   std::vector<plan::Warning> warnings;  ///< they refer to `steps` by position, from 1
-  std::vector<plan::CodedText> notes;
-  std::vector<plan::CodedText> assumptions;
+  std::vector<CodedText> notes;
+  std::vector<CodedText> assumptions;
 };
 
 /// `Content` is a Log, or a struct with at least its members. A function that returns a bool says

@@ -89,7 +89,7 @@ struct WavePart {
   bool fails_over = false;             ///< another region becomes the primary one
   /// The open checks that a later wave can have once these pods have really moved. The script of a
   /// roll makes those checks itself.
-  std::vector<plan::CodedText> later_checks{};
+  std::vector<CodedText> later_checks{};
 };
 
 plan::Blocked block_with_fix(std::string code, std::string text, std::string fix);

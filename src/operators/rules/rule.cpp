@@ -103,8 +103,8 @@ void adopt_findings(Baseline baseline, plan::Plan found, plan::Plan& plan) {
   });
   append_all(plan.warnings, found.warnings);
   if (baseline == Baseline::Proven) return;
-  for (const plan::CodedText& text : found.assumptions) append_once(plan.assumptions, text);
-  for (const plan::CodedText& text : found.notes) append_once(plan.notes, text);
+  for (const CodedText& text : found.assumptions) append_once(plan.assumptions, text);
+  for (const CodedText& text : found.notes) append_once(plan.notes, text);
 }
 
 void claim_as_found(const RuleFindings& found, plan::Difference& difference) {

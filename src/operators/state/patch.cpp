@@ -101,9 +101,9 @@ void keep_identity(const doc::Tree& given, doc::Tree& resource) {
   map_at(metadata, "annotations").set(kube::kLastApplied, kube::text(doc::emit_json(manifest)));
 }
 
-std::vector<Remark> lasting_assumptions(const std::vector<Remark>& assumptions) {
-  std::vector<Remark> lasting;
-  for (const Remark& assumption : assumptions) {
+std::vector<CodedText> lasting_assumptions(const std::vector<CodedText>& assumptions) {
+  std::vector<CodedText> lasting;
+  for (const CodedText& assumption : assumptions) {
     if (report::has_trait(assumption.code, report::Trait::Lasting))
       append_once(lasting, assumption);
   }

@@ -23,7 +23,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "doc/tree.hpp"
 #include "kube/quota.hpp"
 #include "kube/scheduling_state.hpp"
@@ -45,7 +45,7 @@ doc::Tree patched(doc::Tree given, const doc::Tree& before, const doc::Tree& aft
 void keep_identity(const doc::Tree& given, doc::Tree& resource);
 
 /// The assumptions about missing input, which no step resolves. Those about one edit are left out.
-std::vector<Remark> lasting_assumptions(const std::vector<Remark>& assumptions);
+std::vector<CodedText> lasting_assumptions(const std::vector<CodedText>& assumptions);
 
 /// The `spec` of a PersistentVolumeClaim, without the selector.
 doc::Tree spec_of_claim(const kube::ClaimRequest& request);

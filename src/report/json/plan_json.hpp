@@ -61,7 +61,7 @@ void describe(Archive& a, Field<Archive, plan::Subject> subject) {
 }
 
 template <class Archive>
-void describe(Archive& a, Field<Archive, plan::CodedText> text) {
+void describe(Archive& a, Field<Archive, CodedText> text) {
   a.required("code", text.code);
   a.required("text", text.text);
 }

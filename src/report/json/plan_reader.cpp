@@ -439,7 +439,7 @@ void upgrade_changes(plan::Plan& plan) {
 
 void upgrade(plan::Plan& plan) {
   for (plan::Blocked& blocked : plan.blocked) upgrade_block(plan, blocked);
-  for (const plan::CodedText& note : plan.notes) {
+  for (const CodedText& note : plan.notes) {
     if (note.code == "drain-start" && note.text.starts_with(kStartNote))
       plan.start_commands.push_back(note.text.substr(kStartNote.size()));
   }

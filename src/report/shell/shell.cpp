@@ -73,7 +73,7 @@ bool copies_to_mirror(const plan::Step& step) {
 /// Stored tier plans of earlier releases remove an instance before they import it again.
 bool removes_instance(const plan::Step& step) {
   return step.subject.kind == "instance" &&
-         std::ranges::find(step.risks, "REMOVED", &plan::CodedText::code) != step.risks.end();
+         std::ranges::find(step.risks, "REMOVED", &CodedText::code) != step.risks.end();
 }
 constexpr std::string_view kRemovalGuard =
     "echo 'This plan removes an instance before it imports it again, and the import can fail.' "
@@ -97,7 +97,7 @@ plan::Plan with_serial_time(plan::Plan plan) {
   if (seconds - std::ssize(plan.steps) <= plan.totals.seconds_at_least.value_or(seconds))
     return plan;
   plan.totals.seconds_at_least = seconds;
-  if (plan::CodedText* time = find_by(plan.assumptions, "TIME", &plan::CodedText::code)) {
+  if (CodedText* time = find_by(plan.assumptions, "TIME", &CodedText::code)) {
     time->text =
         "the total is the sum of the steps' times, because this script runs one step at a time; "
         "slow disks or networks make it longer";

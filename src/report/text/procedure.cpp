@@ -95,7 +95,7 @@ Summary procedure_summary(const plan::Plan& procedure) {
   // The notes are left to the full text, because each is about one stage. The exception is a task
   // that no stage does for the user.
   for (const plan::Plan& stage : procedure.stages) {
-    if (const auto* task = find_by(stage.notes, "N-MONITOR-ENTRY", &plan::CodedText::code))
+    if (const auto* task = find_by(stage.notes, "N-MONITOR-ENTRY", &CodedText::code))
       summary.remarks.push_back({kNoteLabel, fmt::format("{} [{}]", task->text, task->code)});
     for (const Remark& remark : summary_of(stage).remarks) {
       if (remark.label != kNoteLabel && !contains(summary.remarks, remark.text, &Remark::text))

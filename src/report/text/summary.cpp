@@ -111,7 +111,7 @@ bool is_superseded(const plan::Plan& plan, std::string_view code) {
   const auto has_code = [&](std::string_view other) {
     return contains(plan.blocked, other, &plan::Blocked::code) ||
            contains(plan.warnings, other, &plan::Warning::code) ||
-           contains(plan.notes, other, &plan::CodedText::code);
+           contains(plan.notes, other, &CodedText::code);
   };
   const auto applies = [&](const Implied& row) { return row.code == code && has_code(row.by); };
   if (std::ranges::any_of(kImplied, applies)) return true;
@@ -288,7 +288,7 @@ class Summariser {
 
   /// A recovery overrides the soft limits on purpose, and a note lists those that stay exceeded.
   [[nodiscard]] bool is_overridden(const std::string& code) const {
-    return is_recovery(plan_) && contains(plan_.notes, "LIMITS_EXCEEDED", &plan::CodedText::code) &&
+    return is_recovery(plan_) && contains(plan_.notes, "LIMITS_EXCEEDED", &CodedText::code) &&
            contains(split("AGAINST_POLICY EXCLUSION_CONFLICT NOT_N_PLUS_ONE RATIO_EXCEEDED", ' '),
                     code);
   }
@@ -396,17 +396,17 @@ class Summariser {
   }
 
   void add_risks() {
-    std::vector<plan::CodedText> risks;
+    std::vector<CodedText> risks;
     std::map<std::string, std::vector<int>> steps;
     for (const plan::Step& step : plan_.steps) {
       if (is_noticed(plan_, step)) continue;
-      for (const plan::CodedText& risk : step.risks) {
+      for (const CodedText& risk : step.risks) {
         if (steps[risk.text].empty()) risks.push_back(risk);
         steps[risk.text].push_back(step.n);
       }
     }
     Groups groups;
-    for (const plan::CodedText& risk : risks) {
+    for (const CodedText& risk : risks) {
       if (is_hidden(risk.code) || is_overridden(risk.code)) continue;
       const std::string& text = risk.text.empty() ? risk.code : risk.text;
       groups.add(risk.code,
@@ -446,9 +446,9 @@ class Summariser {
     out_.changes.back() = fmt::format("... and {} more.", fields.size() - kMostChanges + 1);
   }
 
-  void add_texts(const std::vector<plan::CodedText>& texts, std::string_view label) {
+  void add_texts(const std::vector<CodedText>& texts, std::string_view label) {
     Groups groups;
-    for (const plan::CodedText& text : texts) {
+    for (const CodedText& text : texts) {
       if (is_hidden(text.code)) continue;
       if (text.code == "GROW_COMMAND") {
         groups.add(text.code, {"Afterwards", "grow the instance", {{text.text, true}}});

@@ -384,7 +384,7 @@ class SummaryPrinter {
   std::string run(std::string_view own_lines, bool has_tag) {
     paragraph(has_tag ? headline_tag(summary_.verdict.safety) : "", summary_.verdict.goal, 2,
               Ink::Strong);
-    if (const auto* command = find_by(plan_.notes, kCommandIfRunning, &plan::CodedText::code))
+    if (const auto* command = find_by(plan_.notes, kCommandIfRunning, &CodedText::code))
       print_lines({{command->text, true}});
     if (plan_.goal && !summary_.start.empty()) print_goal();
     for (const std::string& line : summary_.changes) paragraph("  ", line, 6);

@@ -227,7 +227,7 @@ std::string reason_text(const plan::Reason& reason) {
   return text;
 }
 
-std::string coded_text(plan::System system, const plan::CodedText& coded) {
+std::string coded_text(plan::System system, const CodedText& coded) {
   if (coded.text.empty()) return coded.code;
   if (coded.code.empty()) return coded.text;
   return fmt::format(fmt::runtime(table_of(system).code_format), coded.code, coded.text);

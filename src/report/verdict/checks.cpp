@@ -83,15 +83,14 @@ std::vector<Mention> mentions_in(const plan::Plan& plan) {
   }
   for (const plan::Blocked& block : plan.blocked)
     add(block.code, block.text, plan::Severity::Note, true);
-  for (const plan::CodedText& text : plan.assumptions)
-    add(text.code, text.text, plan::Severity::Note);
-  for (const plan::CodedText& note : plan.notes) {
+  for (const CodedText& text : plan.assumptions) add(text.code, text.text, plan::Severity::Note);
+  for (const CodedText& note : plan.notes) {
     // A note may share its code with a warning, but it fails no check.
     if (const CodeRow* row = code_row(note.code); row != nullptr && !is_failure(row->effect))
       add(note.code, note.text, plan::Severity::Note);
   }
   for (const plan::Step& step : plan.steps) {
-    for (const plan::CodedText& risk : step.risks) {
+    for (const CodedText& risk : step.risks) {
       // Only plans of release 0.1.0 have a tier move that removes the instance.
       add(risk.code, risk.text,
           risk.code == "REMOVED" ? plan::Severity::Danger : plan::Severity::Note);
@@ -107,7 +106,7 @@ std::vector<Mention> mentions_in(const plan::Plan& plan) {
 
 /// The clause of the plan's note that cures `code`. Empty if it has none.
 std::string_view cure_of(const plan::Plan& plan, std::string_view code) {
-  for (const plan::CodedText& note : plan.notes) {
+  for (const CodedText& note : plan.notes) {
     const CodeRow* row = code_row(note.code);
     if (row != nullptr && row->effect == Effect::Cures && contains(split(row->checks, ' '), code))
       return row->clause;
@@ -416,7 +415,7 @@ bool needs_attention(const plan::Plan& plan, const Review& review) {
     return has_effect(one.code, Effect::Unmet) || has_effect(one.code, Effect::FailsIfDanger);
   };
   // Without steps, no check needs the status of the database, but its absence can hide work.
-  const auto hides_work = [](const plan::CodedText& one) {
+  const auto hides_work = [](const CodedText& one) {
     const CodeRow* row = code_row(one.code);
     return row != nullptr && row->effect == Effect::Denied && row->checks == "database" &&
            row->severity != plan::Severity::Note;

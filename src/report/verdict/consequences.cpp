@@ -197,8 +197,8 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
   return remarks;
 }
 
-std::vector<plan::CodedText> undo_notes(const plan::Plan& plan) {
-  std::vector<plan::CodedText> notes;
+std::vector<CodedText> undo_notes(const plan::Plan& plan) {
+  std::vector<CodedText> notes;
   for (const ConsequenceRow& row : applying_rows(plan)) {
     if (row.list == &Consequences::lasting)
       append_once(notes, {std::string(row.undo_code), std::string(row.undo_text)});
@@ -239,7 +239,7 @@ bool is_temporary_drain(const plan::Plan& plan) {
 }
 
 bool is_drain(const plan::Plan& plan) {
-  return is_temporary_drain(plan) || contains(plan.notes, "drain-end", &plan::CodedText::code);
+  return is_temporary_drain(plan) || contains(plan.notes, "drain-end", &CodedText::code);
 }
 
 }  // namespace ballast::report

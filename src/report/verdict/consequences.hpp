@@ -14,7 +14,7 @@ namespace ballast::report {
 std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review);
 
 /// What a plan that undoes this one does not restore.
-std::vector<plan::CodedText> undo_notes(const plan::Plan& plan);
+std::vector<CodedText> undo_notes(const plan::Plan& plan);
 
 /// Whether these remarks say what clients notice of the step, so that its risks add nothing.
 bool is_noticed(const plan::Plan& plan, const plan::Step& step);

@@ -56,11 +56,10 @@ void add_section(std::vector<Section>& sections, std::string_view title,
   if (!lines.empty()) sections.push_back({title, std::move(lines)});
 }
 
-std::vector<std::string> coded_lines(plan::System system,
-                                     const std::vector<plan::CodedText>& texts) {
+std::vector<std::string> coded_lines(plan::System system, const std::vector<CodedText>& texts) {
   std::vector<std::string> lines;
   lines.reserve(texts.size());
-  for (const plan::CodedText& text : texts) lines.push_back(coded_text(system, text));
+  for (const CodedText& text : texts) lines.push_back(coded_text(system, text));
   return lines;
 }
 
@@ -88,7 +87,7 @@ std::vector<Fact> facts_of(const plan::Step& step) {
   facts.add(FactKind::Cost, cost_text(step.cost));
   for (std::string& text : unprotected_texts(step.unprotected))
     facts.add(FactKind::Unprotected, text);
-  for (const plan::CodedText& risk : step.risks)
+  for (const CodedText& risk : step.risks)
     facts.add(FactKind::Risk, risk.text.empty() ? risk.code : risk.text);
   for (const Value& substep : step.substeps) facts.add(FactKind::Substep, value_text(substep));
   return facts.take();

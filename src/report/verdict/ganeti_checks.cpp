@@ -58,7 +58,7 @@ void check_drain(Findings& found) {
 /// The script ends when the master reboots, so this downtime lasts until somebody resumes it.
 void note_master_reboot(Findings& found) {
   const plan::Step* reboot = find_where(found.plan.steps, [](const plan::Step& step) {
-    return contains(step.risks, "MASTER", &plan::CodedText::code);
+    return contains(step.risks, "MASTER", &CodedText::code);
   });
   if (reboot == nullptr) return;
   std::vector<std::string> waiting;
@@ -112,7 +112,7 @@ void check_downtime(Findings& found) {
 }
 
 void doubt_offline_sources(Findings& found) {
-  if (!contains(found.plan.assumptions, "SOURCE_UP", &plan::CodedText::code)) return;
+  if (!contains(found.plan.assumptions, "SOURCE_UP", &CodedText::code)) return;
   std::set<std::string_view> sources;
   for (const plan::Step& step : found.plan.steps) {
     for (const plan::Link& link : step.cost.links) {
@@ -184,7 +184,7 @@ void check_n_plus_one(Findings& found) {
   // The headline of a repair names these nodes.
   if (!before.empty() && plan.options.find("repair") == nullptr)
     return found.cure("the plan restores N+1 on " + named(plan, before));
-  if (!before.empty() || contains(plan.notes, "TAKEOVER_RESTORED", &plan::CodedText::code))
+  if (!before.empty() || contains(plan.notes, "TAKEOVER_RESTORED", &CodedText::code))
     return found.cure("all nodes pass N+1 afterwards");
   // A node can fail N+1 in the middle of a step, which the check of the soft limits reports.
   const bool is_interrupted = std::ranges::any_of(plan.steps, [](const plan::Step& step) {

@@ -157,8 +157,8 @@ constexpr auto kFdbConsequences = std::to_array<ConsequenceRow>({
 bool has_clients(const plan::Plan& plan) {
   return plan.pods.empty() ||
          std::ranges::any_of(plan.pods, [](const auto& pod) { return pod.before.has_value(); }) ||
-         contains(plan.assumptions, "seed-assumed", &plan::CodedText::code) ||
-         contains(plan.notes, "foreign-processes", &plan::CodedText::code);
+         contains(plan.assumptions, "seed-assumed", &CodedText::code) ||
+         contains(plan.notes, "foreign-processes", &CodedText::code);
 }
 
 void add_fdb_consequences(const plan::Plan& plan, Consequences& found) {
@@ -245,7 +245,7 @@ void check_region_replicas(Findings& found) {
 }
 
 void check_changefeeds(Findings& found) {
-  if (contains(found.plan.notes, "N-TICDC-DRAIN", &plan::CodedText::code)) {
+  if (contains(found.plan.notes, "N-TICDC-DRAIN", &CodedText::code)) {
     found.pass("each TiCDC pod is drained before it stops");
   } else if (has_step(found.plan, "restart-pod", "ticdc") ||
              has_step(found.plan, "scale-in", "ticdc")) {
@@ -259,10 +259,10 @@ void check_store_space(Findings& found) {
   if (const auto& peak = found.plan.totals.fullest_disk_percent) {
     // These notes have the same number, with the store and its value before the plan.
     found.pass(fmt::format("the fullest store peaks at {} %", *peak)).is_implied =
-        contains(found.plan.notes, "N-PLACEMENT", &plan::CodedText::code) ||
-        contains(found.plan.notes, "N-STORE-SPACE", &plan::CodedText::code);
+        contains(found.plan.notes, "N-PLACEMENT", &CodedText::code) ||
+        contains(found.plan.notes, "N-STORE-SPACE", &CodedText::code);
   } else if (has_step(found.plan, "scale-in", "tikv") ||
-             contains(found.plan.notes, "N-PLACEMENT", &plan::CodedText::code)) {
+             contains(found.plan.notes, "N-PLACEMENT", &CodedText::code)) {
     found.pass("the remaining stores can hold the data");
   }
 }
@@ -274,7 +274,7 @@ void check_new_volumes(Findings& found) {
     return (step.action == "scale-out" || step.action == "create-statefulset") &&
            !group.starts_with("tidb/") && !group.starts_with("tiproxy/");
   };
-  if (contains(found.plan.assumptions, "A-VOLUMES", &plan::CodedText::code) &&
+  if (contains(found.plan.assumptions, "A-VOLUMES", &CodedText::code) &&
       std::ranges::any_of(found.plan.steps, needs_volume))
     found.unknown("--pvs");
 }
@@ -373,8 +373,7 @@ void add_tidb_consequences(const plan::Plan& plan, Consequences& found) {
     found.lasting.emplace_back("the old PVCs are deleted");
   // The mildest effect would only distract from the others.
   if (found.clients.size() > 1) std::erase(found.clients, kLeadersMove);
-  if (contains(plan.notes, "N-SMOOTH", &plan::CodedText::code))
-    found.clients.emplace_back("DDL pauses");
+  if (contains(plan.notes, "N-SMOOTH", &CodedText::code)) found.clients.emplace_back("DDL pauses");
 }
 
 }  // namespace

@@ -272,7 +272,7 @@ void add_judgement(const plan::Plan& plan, const Review& review, Beside beside, 
     found.if_scheduled.insert(found.if_scheduled.begin(), std::exchange(tolerance, ""));
 
   verdict.assessment = assessment_of(plan, review, found);
-  for (const plan::CodedText& note : plan.notes) {
+  for (const CodedText& note : plan.notes) {
     if (has_effect(note.code, Effect::Qualifies)) verdict.assessment += " " + note.text;
   }
   verdict.details = {tolerance.empty() ? "" : capitalized(tolerance) + ".",
@@ -394,7 +394,7 @@ std::vector<std::string> pod_counts(const plan::Plan& plan) {
   // hfdb counts a process group as replaced once it is marked, which a block may prevent.
   if (!has_operator(plan.system) || (totals.replaced && stops_early(plan))) return {};
 
-  const bool has_pods = !contains(plan.assumptions, "A-DATABASE-ONLY", &plan::CodedText::code);
+  const bool has_pods = !contains(plan.assumptions, "A-DATABASE-ONLY", &CodedText::code);
   std::vector<std::string> parts;
   const auto add = [&](std::int64_t count, std::string_view verb) {
     if (count <= 0) return;
@@ -451,7 +451,7 @@ bool shows_phases(const plan::Plan& plan) {
 
 bool is_estimated_in_full(const plan::Plan& plan) {
   return !has_operator(plan.system) && plan::is_paced(plan) &&
-         !contains(plan.assumptions, "REBOOT", &plan::CodedText::code);
+         !contains(plan.assumptions, "REBOOT", &CodedText::code);
 }
 
 bool has_copy_times(const plan::Plan& plan) {
@@ -467,7 +467,7 @@ bool has_uncounted_bytes(const plan::Plan& plan) {
   // htidb leaves out the bytes of a step if the size of its store was not given, and those that PD
   // moves in the background, to new stores or after the commands of a goal.
   return plan.system == plan::System::Tidb &&
-         (has_goal_commands(plan) || contains(plan.notes, "N-REBALANCE", &plan::CodedText::code) ||
+         (has_goal_commands(plan) || contains(plan.notes, "N-REBALANCE", &CodedText::code) ||
           std::ranges::any_of(plan.steps, [](const plan::Step& step) { return !step.cost.bytes; }));
 }
 

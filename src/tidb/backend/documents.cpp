@@ -179,8 +179,7 @@ class Reader {
 }  // namespace
 
 const std::vector<Tree>* documents_in(const operators::Source& source, std::string_view expected,
-                                      Diagnostics& errors,
-                                      std::vector<ballast::Remark>* repeated_keys) {
+                                      Diagnostics& errors, std::vector<CodedText>* repeated_keys) {
   const auto& documents =
       repeated_keys != nullptr ? source.manifests(*repeated_keys) : source.documents();
   if (!documents) {

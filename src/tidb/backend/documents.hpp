@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/remark.hpp"
+#include "core/result.hpp"
 #include "doc/tree.hpp"
 #include "operators/input/map_reader.hpp"
 #include "operators/input/sources.hpp"
@@ -31,7 +31,7 @@ struct Documents {
   std::vector<doc::Tree> objects;  // Cluster: TidbCluster objects; Groups: Cluster and groups
   std::optional<doc::Tree> patch;  // a file with `spec` and without `kind`
   std::string file;                // the first one, for messages
-  std::vector<ballast::Remark> repeated_keys = {};  // of read_desired_documents
+  std::vector<CodedText> repeated_keys = {};   // of read_desired_documents
   std::vector<doc::Tree> definitions = {};     // the CRDs in the files, until load() reads them
   std::shared_ptr<operators::Crds> crds = {};  // those of all inputs; null: the built-in ones
   std::vector<doc::Tree> budgets = {};         // the PodDisruptionBudgets, until load() reads them
@@ -86,7 +86,7 @@ Status set_through_config(doc::Tree& spec, std::string_view assignment);
 /// Like parse_source(). Null after an error. With `repeated_keys`, the last of two equal keys wins.
 const std::vector<doc::Tree>* documents_in(const operators::Source& source,
                                            std::string_view expected, Diagnostics& errors,
-                                           std::vector<ballast::Remark>* repeated_keys = nullptr);
+                                           std::vector<CodedText>* repeated_keys = nullptr);
 
 /// Like read_documents(), or with `is_desired` like read_desired_documents().
 Documents read_side(const operators::Sources& sources, bool is_desired, Diagnostics& errors);

@@ -125,15 +125,14 @@ class Loader {
   void keep_source() {
     operators::StateRecord& record = source_.record;
     Live& live = result_.live;
-    for (const ballast::Remark& assumption : record.assumptions) {
+    for (const CodedText& assumption : record.assumptions) {
       if (assumption.code == "A-PODS") {
         live.pods_known = false;  // The written pods show only the progress of the plan.
       } else {
         result_.assumptions.push_back(assumption);
       }
     }
-    for (const ballast::Remark& doubt :
-         operators::further_remarks(record.doubts, evidence_.doubts()))
+    for (const CodedText& doubt : operators::further_remarks(record.doubts, evidence_.doubts()))
       live.doubts.push_back({doubt.code, "", doubt.text});
     if (!request_.saved_at) live.newest = std::max(live.newest, record.time.value_or(0));
     record.time = std::max(record.time, request_.now);
@@ -192,9 +191,8 @@ class Loader {
         sources_.kube.objects, watched, absent_operator(record, inputs_.assumptions)));
     live.newest = std::max(live.newest, now.value_or(0));
     live.replication_known = live.max_replicas || request_.max_replicas;
-    for (const ballast::Remark& one : evidence_.doubts())
-      live.doubts.push_back({one.code, "", one.text});
-    for (const ballast::Remark& one : evidence_.assumptions())
+    for (const CodedText& one : evidence_.doubts()) live.doubts.push_back({one.code, "", one.text});
+    for (const CodedText& one : evidence_.assumptions())
       live.assumptions.push_back({one.code, "", one.text});
     if (result_.operator_flags) {
       for (const std::string& doubt : result_.operator_flags->doubts)

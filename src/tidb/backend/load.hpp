@@ -69,7 +69,7 @@ struct Loaded {
   Profile profile = Profile::V16;
   std::int64_t max_replicas = 3;
   std::array<std::vector<std::string>, kComponentCount> order;
-  std::vector<ballast::Remark> assumptions = {};  ///< about invalid values in stored files
+  std::vector<CodedText> assumptions = {};  ///< about invalid values in stored files
   /// When the inputs were collected. None if no input has a clock or a heartbeat.
   std::optional<Time> collected{};
   std::shared_ptr<const operators::StateSource> source{};  ///< for writing the next state

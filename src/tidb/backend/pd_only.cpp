@@ -140,7 +140,7 @@ tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(const operators:
   }
   if (!errors.empty()) return tl::unexpected(errors.told());
 
-  for (const ballast::Remark& doubt : evidence.doubts())
+  for (const CodedText& doubt : evidence.doubts())
     live.doubts.push_back({doubt.code, "", doubt.text});
   if (!outages.empty())
     live.remarks.push_back(

@@ -49,7 +49,7 @@ PdData read_pd(const std::vector<SourceText>& sources, Diagnostics& errors) {
   operators::InputEvidence evidence("", false);
   const PdOutput output = read_pd_output(sources_of(sources), evidence, errors);
   // This interface has no other way to report that two outputs disagree.
-  for (const ballast::Remark& doubt : evidence.doubts()) errors.add("E015", "-", doubt.text);
+  for (const CodedText& doubt : evidence.doubts()) errors.add("E015", "-", doubt.text);
   return static_cast<const PdData&>(output);
 }
 

@@ -665,7 +665,7 @@ void add_evidence(const Input& input, judge::State& state) {
 }  // namespace
 
 judge::Diagnosis diagnose(const Input& input, const judge::Question& question, bool has_work,
-                          const std::vector<plan::CodedText>& assumptions) {
+                          const std::vector<CodedText>& assumptions) {
   const Live& live = input.live;
   // A directory may also hold an edit that nobody has applied, which does not concern a drain.
   const bool is_drain = question.purpose == judge::Purpose::Drain;
@@ -691,7 +691,7 @@ judge::Diagnosis diagnose(const Input& input, const judge::Question& question, b
   if (at.spec.paused) state.pause_field = "spec.paused";
   state.has_statefulsets = input.options.profile != Profile::V2;
   add_evidence(input, state);
-  for (const plan::CodedText& one : assumptions) state.assumptions.push_back({one.code, one.text});
+  append_all(state.assumptions, assumptions);
   // Only a health report asks which evictions the budgets should prevent.
   const bool needs_layout =
       question.purpose == judge::Purpose::Health && !state.objects.budgets.empty();

@@ -12,7 +12,7 @@ namespace ballast::tidb {
 /// `has_work` is false if the operator is known to have no step left. `assumptions` are those that
 /// were made while the input was loaded.
 judge::Diagnosis diagnose(const Input& input, const judge::Question& question, bool has_work,
-                          const std::vector<plan::CodedText>& assumptions = {});
+                          const std::vector<CodedText>& assumptions = {});
 
 /// Why pods of the running cluster do not recover by themselves, and what to do about it.
 judge::Conditions stuck_pods(const Input& input);

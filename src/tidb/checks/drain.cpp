@@ -104,7 +104,7 @@ class DrainPlanner {
                       : std::optional(std::min(state_.pd.spare(), state_.writes.spare())),
         spare_text(state_.pd, "PD member") + " and of " + spare_text(state_.writes, "TiKV store"),
         false,
-        moves_store ? std::vector{assumed_isolation()} : std::vector<plan::CodedText>()};
+        moves_store ? std::vector{assumed_isolation()} : std::vector<CodedText>()};
   }
 
  private:
@@ -237,12 +237,12 @@ class DrainPlanner {
 
     // No input could show the Regions of a placement that the roll has yet to bring about. So the
     // wait is the only possible check, and nothing is left open.
-    const plan::CodedText awaited =
+    const CodedText awaited =
         scope_.joins_stores
-            ? plan::CodedText{"A-STORES-JOIN",
-                              "PD separates the replicas of stores that the roll brings together; "
-                              "the script checks that before it stops them"}
-            : plan::CodedText{
+            ? CodedText{"A-STORES-JOIN",
+                        "PD separates the replicas of stores that the roll brings together; "
+                        "the script checks that before it stops them"}
+            : CodedText{
                   assumed_isolation().code,
                   "PD has spread every Region as its location labels ask; the script checks that"};
     std::ranges::replace(plan_.assumptions, assumed_isolation(), awaited);
@@ -483,8 +483,8 @@ class DrainPlanner {
   const operators::Fates& fates_;
   plan::Plan& plan_;
   std::vector<DrainedPod> pods_;
-  std::vector<std::string> unplaced_;      ///< the pods whose node or zone is not known
-  std::vector<plan::CodedText> removals_;  ///< what to do instead if a node does not return
+  std::vector<std::string> unplaced_;  ///< the pods whose node or zone is not known
+  std::vector<CodedText> removals_;    ///< what to do instead if a node does not return
   operators::WaveWriter wave_{plan_};
   Assessment state_;  ///< while the pods are down
   std::string new_leader_ = live_.leader;

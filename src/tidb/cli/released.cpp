@@ -16,9 +16,7 @@ operators::OrLines<plan::Plan> plan_from_words(const std::vector<std::string>& w
   return operators::library_plan(*make_frontend(), words, {}, is_way_back);
 }
 
-std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan) {
-  return report::undo_notes(plan);
-}
+std::vector<CodedText> lost_for_good(const plan::Plan& plan) { return report::undo_notes(plan); }
 
 Result<plan::Plan> plan_change(const ChangeRequest& request) {
   cli::GivenOptions responses;

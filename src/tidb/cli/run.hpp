@@ -29,7 +29,7 @@ tl::expected<plan::Plan, std::vector<std::string>> plan_from_words(
 bool makes_cluster(const plan::Plan& plan);
 
 /// What the way back does not bring back of a plan's steps.
-std::vector<plan::CodedText> lost_for_good(const plan::Plan& plan);
+std::vector<CodedText> lost_for_good(const plan::Plan& plan);
 
 /// The outcome in the form that all renderers share. `options`: those that shaped the plan,
 /// normalised.

@@ -18,14 +18,14 @@ namespace ballast::tidb {
 namespace {
 
 using cli::InPlan;
+using cli::Option;
 using cli::OptionValue;
-using cli::TableRow;
 using operators::kRulesHeading;
 using operators::kStateHeading;
 
 constexpr std::int64_t kMany = 1000000000;
 
-cli::Binding duration(std::int64_t& into) {
+cli::Option duration(std::int64_t& into) {
   const auto read = [&into](OptionValue given) -> Status {
     const auto seconds = duration_seconds(*given);
     if (!seconds)
@@ -67,7 +67,7 @@ Status add_features(Settings& s, OptionValue given) {
 }
 
 /// A plan also records a gate that is turned off, because the Deployment may turn it on.
-cli::Binding feature_list(Settings& s) {
+cli::Option feature_list(Settings& s) {
   return cli::field::parsed(
              s.plan.features, "LIST", "none",
              [&s](auto& /*features*/, OptionValue given) { return add_features(s, given); })
@@ -82,7 +82,7 @@ cli::Binding feature_list(Settings& s) {
 }
 
 /// An option that overrides a flag in the operator's Deployment, even with its default value.
-cli::Binding overriding(Settings& s, const char* flag, const cli::Binding& binding) {
+cli::Option overriding(Settings& s, const char* flag, const cli::Option& binding) {
   return binding.then([&s, flag] { s.load.given_flags.emplace(flag); })
       .recorded_as([&s, flag, value = binding.value] {
         return s.load.given_flags.contains(flag) ? value() : Value();
@@ -114,10 +114,10 @@ cli::OptionTable database_rows(Settings& s) {
        "output of pd-ctl, such as store, store limit, member or config show; repeatable"},
       {"cluster", "all hplan", kStateHeading, InPlan::Reapplied, cli::field::text(s.load.cluster, "NAME", "none"),
        "cluster name for values files without clusterName"},
-      TableRow{"node", "drain roll", cli::common(kStateHeading), InPlan::Reapplied,
+      Option{"node", "drain roll", cli::common(kStateHeading), InPlan::Reapplied,
        cli::field::texts(s.drained_nodes, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
        "drain or roll this node; repeatable"}.for_one_cluster(),
-      TableRow{"zone", "drain", cli::common(kStateHeading), InPlan::Reapplied,
+      Option{"zone", "drain", cli::common(kStateHeading), InPlan::Reapplied,
        cli::field::texts(s.drained_zones, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
        "drain all nodes of this zone together; repeatable"}.for_one_cluster(),
       {"temporary", "drain", kStateHeading, InPlan::No, cli::field::action([] {}),
@@ -173,11 +173,11 @@ cli::OptionTable operator_rows(Settings& s) {
 cli::OptionTable file_rows(Settings& s) {
   using cli::kPlanOutputHeading;
   return {
-      TableRow{"stages", "plan kubectl", cli::common(kPlanOutputHeading), InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
+      Option{"stages", "plan kubectl", cli::common(kPlanOutputHeading), InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
        "also write the manifests to apply, one for each stage"}.for_one_cluster(),
       {"write-state", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::text(s.write_state, "DIR", "dir"),
        "also write the state after the plan, as input files for htidb"},
-      TableRow{"stop-after", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::integer(s.stop_after, "N", {0, kMany}),
+      Option{"stop-after", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::integer(s.stop_after, "N", {0, kMany}),
        "for --write-state: after N steps instead of all"}.needing("write-state"),
       {"to", "convert", cli::common(kPlanOutputHeading), InPlan::No,
        cli::field::choice(s.convert_to, {{"clusters", "clusters"}, {"groups", "groups"}, {"list", "list"}})

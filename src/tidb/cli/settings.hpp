@@ -23,9 +23,9 @@ struct Settings : operators::CommonSettings {
   bool convert_to_list = false;
   std::string stages;
   std::string write_state;
-  std::optional<std::int64_t> stop_after;    ///< steps; nothing: all
-  std::string convert_to;                    ///< "list", "clusters" or "groups"
-  std::vector<plan::CodedText> assumptions;  ///< has no effect
+  std::optional<std::int64_t> stop_after;  ///< steps; nothing: all
+  std::string convert_to;                  ///< "list", "clusters" or "groups"
+  std::vector<CodedText> assumptions;      ///< has no effect
   std::vector<std::string> drained_nodes{};
   std::vector<std::string> drained_zones{};
   bool is_roll = false;  ///< has no effect

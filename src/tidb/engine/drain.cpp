@@ -67,7 +67,7 @@ Result<plan::Plan> drain_head(const LoadedCluster& cluster, const Input& input,
     return fail(known.error());
 
   plan::Plan plan = plan_head(input, Value::map());
-  const std::vector<plan::CodedText> assumptions = cluster.plan_assumptions();
+  const std::vector<CodedText> assumptions = cluster.assumptions;
   plan.assumptions.insert(plan.assumptions.begin(), assumptions.begin(), assumptions.end());
   return plan;
 }

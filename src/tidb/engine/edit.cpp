@@ -117,7 +117,7 @@ engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input
   Outcome outcome = plan_steps(input);
   add_cycles(input, outcome);
   review(input, outcome);
-  append_all(outcome.assumptions, cluster.plan_assumptions());
+  append_all(outcome.assumptions, cluster.assumptions);
   assume_expansion(cluster, outcome);
   plan::ReplayReport report = replay(input, outcome);
   if (!report.problems.empty()) return engine::broken_plan(lines_of(report));

@@ -141,7 +141,7 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
   auto loaded = load_inputs(inputs, options.load, is_undo);
   if (!loaded) return tl::unexpected(loaded.error());
 
-  std::vector<ballast::Remark> assumptions = inputs.assumptions;
+  std::vector<CodedText> assumptions = inputs.assumptions;
   append_all(assumptions,
              (is_undo ? loaded->current_documents : loaded->desired_documents).repeated_keys);
   append_all(assumptions, loaded->assumptions);
@@ -168,12 +168,6 @@ Input LoadedCluster::input_of(const Loaded& state) const {
   if (!now && input.options.now == 0) input.options.now = inputs.clock;
   for (const std::any& effect : request.effects) std::any_cast<const FixEffect&>(effect)(input);
   return input;
-}
-
-std::vector<plan::CodedText> LoadedCluster::plan_assumptions() const {
-  return mapped(assumptions, [](const ballast::Remark& remark) {
-    return plan::CodedText{remark.code, remark.text};
-  });
 }
 
 engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,

@@ -377,7 +377,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
           engine::old_input_warning(cluster.inputs, cluster.request, cluster.loaded.collected,
                                     input.live.stores_known || !input.live.uid.empty()))
     input.live.doubts.push_back({old->code, "", old->text});
-  std::vector<plan::CodedText> assumptions = cluster.plan_assumptions();
+  std::vector<CodedText> assumptions = cluster.assumptions;
   // The plugin says itself why it has no output of pd-ctl.
   if (cluster.inputs.responses.empty() && !cluster.inputs.is_live && input.live.stores_known)
     assumptions.push_back(
@@ -417,7 +417,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& asked
     document.findings.push_back({ballast::Severity::Note, "N-STATE", facts});
     health.facts = operators::status_line("state", facts + ".");
   }
-  for (const plan::CodedText& one : assumptions)
+  for (const CodedText& one : assumptions)
     document.findings.push_back({ballast::Severity::Note, one.code, one.text});
 
   health.tables = [document] { return tables_text(document); };

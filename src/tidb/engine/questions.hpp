@@ -15,12 +15,11 @@ struct LoadedCluster {
   const engine::Request& request;
   PlannerOptions options;  ///< with the fields of the request and of the capture
   Loaded loaded;
-  std::vector<ballast::Remark> assumptions{};  ///< about the inputs
+  std::vector<CodedText> assumptions{};  ///< about the inputs
 
   /// What the simulation starts from. Without a given time, the newest one in the inputs counts.
   [[nodiscard]] Input input_of(const Loaded& state) const;
   [[nodiscard]] Input input() const { return input_of(loaded); }
-  [[nodiscard]] std::vector<plan::CodedText> plan_assumptions() const;
 };
 
 engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,

@@ -164,7 +164,7 @@ void add_events(const Input& input, const Outcome& outcome, plan::Plan& plan) {
   const auto describe = [&](const Line& line, int number) -> operators::Event {
     if (line.action == Action::Blocked) return {block_of(line)};
     if (line.action == Action::Deferred)
-      return {operators::Deferral{line.code, fmt::format("{}: {}", set_label(line), line.reason)}};
+      return {CodedText{line.code, fmt::format("{}: {}", set_label(line), line.reason)}};
     plan::Step step = plan_step(line);
     if (const std::string name = statefulset_of(input, line); !name.empty())
       step.system.set("statefulset", name);
@@ -215,7 +215,7 @@ void flag_edits(const Input& input, const Outcome& outcome, const std::string& u
   plan::flag_unplanned_changes(plan);
   operators::flag_rejected_fields(plan);
   // A plan without steps keeps its first words, which htidb(1) promises.
-  if (!plan.steps.empty() && contains(plan.notes, "N-PROPOSAL", &plan::CodedText::code))
+  if (!plan.steps.empty() && contains(plan.notes, "N-PROPOSAL", &CodedText::code))
     plan.headline.insert(0, "Proposal (no released operator accepts this format): ");
 }
 

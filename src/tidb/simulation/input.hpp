@@ -181,10 +181,10 @@ struct SetSummary {
 /// What the search found: the plan before it is worded for a renderer.
 struct Outcome {
   std::vector<Line> steps;  // blocked and deferred lines among them
-  std::vector<plan::CodedText> assumptions;
-  std::vector<plan::CodedText> notes;
+  std::vector<CodedText> assumptions;
+  std::vector<CodedText> notes;
   std::vector<plan::Warning> warnings;  // of lines, by their numbers
-  std::vector<plan::CodedText> later;
+  std::vector<CodedText> later;
   std::vector<Remedy> remedies;
   std::vector<SetSummary> summary;
   std::vector<std::string> leftovers;                  // free room per node at the end

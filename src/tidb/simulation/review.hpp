@@ -63,9 +63,9 @@ std::string leader_obstacle(const Input& input, const std::set<std::string>& sto
 
 /// The assumptions that stand in for the sizes of the stores, for PD's configuration, for its
 /// rule groups, and for the list of the Regions.
-plan::CodedText assumed_store_sizes(const Live& live);
-plan::CodedText assumed_replication(const Input& input);
-plan::CodedText assumed_rule_groups(const EffectiveRules& rules);
-plan::CodedText assumed_isolation();
+CodedText assumed_store_sizes(const Live& live);
+CodedText assumed_replication(const Input& input);
+CodedText assumed_rule_groups(const EffectiveRules& rules);
+CodedText assumed_isolation();
 
 }  // namespace ballast::tidb

@@ -284,10 +284,10 @@ std::vector<std::string> Capacity::leftovers() const {
   return lines;
 }
 
-std::vector<ballast::Remark> Capacity::assumptions() const {
-  std::vector<ballast::Remark> list = scheduler_.assumptions();
+std::vector<CodedText> Capacity::assumptions() const {
+  std::vector<CodedText> list = scheduler_.assumptions();
   // The plan already says that no volumes were given.
-  std::erase_if(list, [&](const ballast::Remark& one) {
+  std::erase_if(list, [&](const CodedText& one) {
     return !volumes_known_ && (one.code == "A-VOLUME-AFFINITY" || one.code == "A-PROVISIONING");
   });
   if (restarts_unplaced_pods_) {

@@ -87,7 +87,7 @@ class Capacity {
   /// "n1: cpu 3.5, memory 20Gi, volumes local-storage 200Gi x1" per node.
   std::vector<std::string> leftovers() const;
   /// The scheduling rules that add and restart could not check.
-  std::vector<ballast::Remark> assumptions() const;
+  std::vector<CodedText> assumptions() const;
   const kube::Scheduler& scheduler() const { return scheduler_; }
 
  private:

@@ -21,7 +21,7 @@ Outcome Simulation::finish() {
     journal.leftovers = capacity.leftovers();
     journal.scheduler = std::make_shared<const kube::Scheduler>(capacity.scheduler());
   }
-  std::vector<ballast::Remark> assumed = capacity.assumptions();
+  std::vector<CodedText> assumed = capacity.assumptions();
   operators::add_volume_gaps(assumed,
                              input.live.scheduling && !input.live.scheduling->classes.empty());
   for (const auto& [code, text] : assumed) journal.assume(code, text);

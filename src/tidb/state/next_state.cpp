@@ -75,12 +75,10 @@ void end_finished_phases(std::span<const Line> lines, std::size_t done, Live& li
 
 operators::StateRecord next_record(operators::StateRecord record, const Live& live,
                                    const Outcome& outcome) {
-  const auto as_remark = [](const auto& finding) {
-    return ballast::Remark{finding.code, finding.text};
-  };
-  auto assumptions = mapped(outcome.assumptions, as_remark);
+  const auto as_remark = [](const auto& finding) { return CodedText{finding.code, finding.text}; };
+  auto assumptions = outcome.assumptions;
   append_all(assumptions, mapped(live.assumptions, as_remark));
-  if (live.exists && !live.pods_known && !contains(assumptions, "A-PODS", &ballast::Remark::code))
+  if (live.exists && !live.pods_known && !contains(assumptions, "A-PODS", &CodedText::code))
     assumptions.push_back({"A-PODS", "all pods are running and Ready (no pod list was given)"});
 
   record.assumptions = operators::lasting_assumptions(assumptions);

@@ -29,10 +29,11 @@ struct Site {
     options = {value_option("rate", "MIB", "float", "rate", logged("rate")),
                value_option("set", "PATH", "none", "set", logged("set")),
                flag_option("json", "json", [this] { log.emplace_back("json"); }),
-               excluding("json", value_option("format", "WORD", "none", "f", logged("format"))),
-               only_for({"drain"}, value_option("node", "NAME", "none", "node", logged("node"))),
-               needing("rate", value_option("parallel", "N", "integer", "n", logged("parallel")))};
+               value_option("format", "WORD", "none", "f", logged("format")).excluding({"json"}),
+               value_option("node", "NAME", "none", "node", logged("node")),
+               value_option("parallel", "N", "integer", "n", logged("parallel")).needing("rate")};
     options[1].list = ListKind::Repeated;
+    options[4].commands = {"drain"};
     ::setenv("BALLAST_CONFIG", file.c_str(), 1);
     write("");
   }

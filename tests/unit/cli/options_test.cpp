@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "cli/options.hpp"
 
+#include "cli/option_table.hpp"
 #include "core/version.hpp"
 
 #include <doctest/doctest.h>
@@ -31,7 +32,10 @@ struct Fixture {
 
   void add(char letter, const char* name, Takes takes, const char* value, const char* completion,
            bool is_reference) {
-    Option option{letter, name, takes, value, completion, "does it", is_reference, {}};
+    Option option = value_option(name, value, completion, "does it", {});
+    option.letter = letter;
+    option.takes = takes;
+    option.is_reference = is_reference;
     option.apply = [this, key = std::string(name)](std::optional<std::string_view> text) -> Status {
       if (text && *text == "bad") return fail("no good \"bad\"");
       log.push_back(text ? key + "=" + std::string(*text) : key);

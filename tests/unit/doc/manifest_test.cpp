@@ -11,7 +11,7 @@ using namespace ballast;
 namespace {
 
 /// The documents as JSON, or the error.
-std::string as_kubectl(std::string_view text, std::vector<Remark>* repeats = nullptr) {
+std::string as_kubectl(std::string_view text, std::vector<CodedText>* repeats = nullptr) {
   const auto documents = doc::parse_manifests(text, "f", repeats);
   if (!documents) return to_string(documents.error());
   std::string json;
@@ -42,7 +42,7 @@ TEST_CASE("a merge key in a manifest overrides the keys above it") {
 }
 
 TEST_CASE("the last of two equal keys wins only if the caller takes the remarks") {
-  std::vector<Remark> repeats;
+  std::vector<CodedText> repeats;
   CHECK(as_kubectl("yes: &a 1\ntrue: [*a]", &repeats) == R"({"true":[1]})");
   CHECK(as_kubectl(R"({"a": 1, "a": 2})", &repeats) == R"({"a":2})");
   CHECK(repeats.size() == 2);

@@ -120,6 +120,6 @@ TEST_CASE_TEMPLATE("an error names its input and its line", Database, Fdb, Tidb)
 
 TEST_CASE("the copies of an input share one parse") {
   const engine::InputSet inputs = manifest(Tidb::kManifest);
-  std::vector<Remark> repeated_keys;
+  std::vector<CodedText> repeated_keys;
   CHECK(&inputs.current.front().documents() == &inputs.desired.front().manifests(repeated_keys));
 }

@@ -54,7 +54,7 @@ TEST_CASE(
   CHECK(drain_to_text(drain) ==
         "  group     class   zone   data excluded removed\n"
         "  storage-1 storage zone-1    ? never    step 3\n");
-  CHECK(ballast::joined(drain_notes(drain), "\n", &ballast::plan::CodedText::text) ==
+  CHECK(ballast::joined(drain_notes(drain), "\n", &ballast::CodedText::text) ==
         "after step 1: storage-3 down while still holding data (1 zone); further zones that may "
         "fail: 0\n"
         "after step 3: storage-1 down while still holding data (1 zone); further zones that may "

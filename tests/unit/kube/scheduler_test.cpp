@@ -42,7 +42,7 @@ std::string outcome(Scheduler& scheduler, const PodPointer& pod) {
 
 bool assumes(const Scheduler& scheduler, const std::string& code) {
   const auto list = scheduler.assumptions();
-  return std::ranges::find(list, code, &Remark::code) != list.end();
+  return std::ranges::find(list, code, &CodedText::code) != list.end();
 }
 
 std::string volume_on(std::string_view name, std::string_view key, std::string_view value,

@@ -59,7 +59,7 @@ Workers with_exclusions(Workers workers, const std::vector<const Member*>& leavi
 
 /// Whether the database's status is the only input. All its processes then lack a process group.
 inline bool is_status_only(const Cluster& snapshot) {
-  return contains(snapshot.assumptions, "A-DATABASE-ONLY", &Remark::code);
+  return contains(snapshot.assumptions, "A-DATABASE-ONLY", &CodedText::code);
 }
 
 /// For some seconds after a process has died, the status lists it without any locality.

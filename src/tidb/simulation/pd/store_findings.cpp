@@ -26,7 +26,7 @@ bool needs_replacement(const StoreLoad& store) {
   return store.state != StoreState::Up && store.weight > 0;
 }
 
-plan::CodedText assumed_labels() {
+CodedText assumed_labels() {
   return {"A-LOCATION-LABELS",
           "PD has location-labels, without which it puts replicas of a Region in one zone or on "
           "one host"};
@@ -184,9 +184,7 @@ class StoreCheck {
   }
 
   void add_assumptions() {
-    const auto assume = [&](const plan::CodedText& text) {
-      append_once(outcome_.assumptions, text);
-    };
+    const auto assume = [&](const CodedText& text) { append_once(outcome_.assumptions, text); };
     const bool removes = !changes_.waves.empty();
     if (removes && !changes_.has_sizes) assume(assumed_store_sizes(input_.live));
     if (changes_.are_labels_assumed && changes_.adds() && relies_on_labels())
@@ -430,8 +428,7 @@ class StoreCheck {
     const std::string end = percent(least) == percent(most)
                                 ? std::to_string(percent(most))
                                 : fmt::format("between {} % and {}", percent(least), percent(most));
-    const bool is_resized =
-        is_tikv_ && contains(outcome_.notes, "N-STORE-SPACE", &plan::CodedText::code);
+    const bool is_resized = is_tikv_ && contains(outcome_.notes, "N-STORE-SPACE", &CodedText::code);
     std::string text = fmt::format("{}the fullest {} store {} ({})",
                                    is_resized ? "without the new volume sizes, " : "",
                                    is_tikv_ ? "TiKV" : "TiFlash",
@@ -628,7 +625,7 @@ void check_stores_of(const Input& input, Outcome& outcome, Component component) 
 
 }  // namespace
 
-plan::CodedText assumed_store_sizes(const Live& live) {
+CodedText assumed_store_sizes(const Live& live) {
   if (live.store_labels_known)
     return {"A-STORE-SIZES",
             "the other stores can take the drained data (PD lists no size for some)"};
@@ -636,17 +633,17 @@ plan::CodedText assumed_store_sizes(const Live& live) {
           "the other stores can take the drained data (store sizes are missing)"};
 }
 
-plan::CodedText assumed_replication(const Input& input) {
+CodedText assumed_replication(const Input& input) {
   return {"A-PD-CONFIG",
           fmt::format("max-replicas is {} (PD's configuration was not given)", input.max_replicas)};
 }
 
-plan::CodedText assumed_isolation() {
+CodedText assumed_isolation() {
   return {"A-REGION-PLACEMENT",
           "PD has put the replicas of every Region as far apart as the location labels allow"};
 }
 
-plan::CodedText assumed_rule_groups(const EffectiveRules& rules) {
+CodedText assumed_rule_groups(const EffectiveRules& rules) {
   return {"A-RULE-GROUPS",
           fmt::format("the rules of {} override those of other groups (give pd-ctl config "
                       "placement-rules rule-group show)",

@@ -133,7 +133,7 @@ TiflashReads tiflash_reads_during(const Input& input, const std::vector<Line>& s
 }
 
 void add_tiflash_finding(const TiflashReads& reads, std::vector<plan::Warning>& warnings,
-                         std::vector<plan::CodedText>& assumptions) {
+                         std::vector<CodedText>& assumptions) {
   if (reads.readable == Readable::No) {
     warnings.push_back({"W-TIFLASH-UNREADABLE", Severity::Warning, reads.loss, {}, {}});
   } else if (reads.readable == Readable::Unknown) {

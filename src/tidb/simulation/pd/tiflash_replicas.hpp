@@ -39,6 +39,6 @@ TiflashReads tiflash_reads(const Live& live, const ReplicaLayout& layout, const 
 TiflashReads tiflash_reads_during(const Input& input, const std::vector<Line>& steps);
 
 void add_tiflash_finding(const TiflashReads& reads, std::vector<plan::Warning>& warnings,
-                         std::vector<plan::CodedText>& assumptions);
+                         std::vector<CodedText>& assumptions);
 
 }  // namespace ballast::tidb

@@ -22,13 +22,13 @@ namespace {
 
 std::string existing_file() { return ballast::test::test_file("README.md"); }
 
-static_assert(std::is_constructible_v<TableRow, const char*, const char*, std::string_view, InPlan,
-                                      Binding, const char*>);
-static_assert(!std::is_constructible_v<TableRow, const char*, const char*, std::string_view,
-                                       Binding, const char*>,
+static_assert(std::is_constructible_v<Option, const char*, const char*, std::string_view, InPlan,
+                                      Option, const char*>);
+static_assert(!std::is_constructible_v<Option, const char*, const char*, std::string_view, Option,
+                                       const char*>,
               "a row must say what plans do with its option");
 static_assert(
-    !std::is_constructible_v<TableRow, ballast::cli::Option, const char*, std::string_view>);
+    !std::is_constructible_v<Option, ballast::cli::Option, const char*, std::string_view>);
 
 constexpr auto kGanetiTools = std::to_array<std::string_view>(
     {"hail", "hbal", "hcheck", "hinfo", "hroller", "hscan", "hspace", "hsqueeze"});
@@ -51,7 +51,7 @@ struct AllTables {
 };
 
 TEST_CASE_FIXTURE(AllTables, "every row names known tools, and a recorded row has a value") {
-  for (const TableRow& row : all) {
+  for (const Option& row : all) {
     CAPTURE(row.id);
     for (const std::string_view word : split(row.tools, ' ')) {
       CHECK((contains(kGanetiTools, word.substr(0, word.find(':'))) || word == "hplan" ||
@@ -62,7 +62,7 @@ TEST_CASE_FIXTURE(AllTables, "every row names known tools, and a recorded row ha
 }
 
 TEST_CASE_FIXTURE(AllTables, "only shared rows are reapplied, because hplan reads no others") {
-  for (const TableRow& row : own) {
+  for (const Option& row : own) {
     CAPTURE(row.id);
     CHECK((row.in_plan == InPlan::No || row.in_plan == InPlan::Recorded));
   }
@@ -72,25 +72,14 @@ TEST_CASE_FIXTURE(AllTables, "a tool has each name once, and the positions of ht
   for (const std::string_view tool : kGanetiTools) {
     std::set<std::string> names;
     std::multiset<int> positions;
-    for (const TableRow& row : all) {
+    for (const Option& row : all) {
       CAPTURE(row.id);
-      if (row.is_for(tool)) CHECK(names.insert(row.option.name).second);
+      if (row.is_for(tool)) CHECK(names.insert(row.name).second);
       if (const auto position = row.htools_position(tool)) positions.insert(*position);
     }
     int expected = 0;
     for (const int position : positions) CHECK(position == ++expected);
   }
-}
-
-TEST_CASE("the released rows of a tool still fill its settings") {
-  HbalSettings settings;
-  const auto rows = HbalSettings::own_rows();
-  const auto row = std::ranges::find(rows, "parallel", &OptionRow<HbalSettings>::name);
-  REQUIRE(row != rows.end());
-  CHECK(row->effect(settings, "3").has_value());
-  CHECK(settings.output.parallel == 3);
-  CHECK(settings.tool.by_dependencies);
-  CHECK(HspaceSettings::own_rows().front().is_reference);
 }
 
 Settings reapplied_from(Value options, Settings given = {}) {
@@ -107,10 +96,10 @@ TEST_CASE("a plan file cannot choose a host or a file to write") {
   for (const Value& value : {Value(true), Value("yes"), Value(existing_file())}) {
     Value options = Value::map();
     Value rules = Value::list();
-    for (const TableRow& row : shared_table(unused)) {
-      if (row.option.name == "mond-data") continue;
-      options.set(row.option.name, value);
-      rules.push("--" + row.option.name + " " + existing_file());
+    for (const Option& row : shared_table(unused)) {
+      if (row.name == "mond-data") continue;
+      options.set(row.name, value);
+      rules.push("--" + row.name + " " + existing_file());
     }
     const Settings settings = reapplied_from(options.set(kOwnRulesKey, rules));
     const OutputSettings& out = settings.output;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "ganeti/driver/options.hpp"
 
+#include "core/find.hpp"
+#include "ganeti/driver/option_tables.hpp"
 #include "ganeti/driver/output.hpp"
 #include "ganeti/driver/tables.hpp"
 
@@ -16,24 +18,21 @@ namespace {
 /// Applies one option to fresh settings; the error's message, or an empty text.
 std::string apply(std::string_view name, std::optional<std::string_view> value,
                   Settings& settings) {
-  const std::string_view names[] = {name};
-  const auto options = options_of(names, settings);
-  const Status status = options.front().apply(value);
+  const OptionTable table = shared_table(settings);
+  const Status status = find_by(table, name, &Option::id)->apply(value);
   return status ? "" : status.error().message;
 }
 
 TEST_CASE("catalogue names are unique and values have a name and a completion") {
   std::set<std::string_view> names;
-  for (const auto rows : {input_rows(), output_rows(), search_rows()}) {
-    for (const CatalogueRow& row : rows) {
-      CHECK(names.insert(row.name).second);
-      CHECK(row.value_name.empty() == (row.takes == ballast::cli::Takes::Nothing));
-      CHECK_FALSE(row.completion.empty());
-      CHECK_FALSE(row.help.empty());
-      CHECK(find_row(row.name) == &row);
-    }
+  Settings settings;
+  const OptionTable table = shared_table(settings);
+  for (const Option& row : table) {
+    CHECK(names.insert(row.id).second);
+    CHECK(row.value_name.empty() == (row.takes == ballast::cli::Takes::Nothing));
+    CHECK_FALSE(row.completion.empty());
+    CHECK_FALSE(row.help.empty());
   }
-  CHECK(find_row("no-such-option") == nullptr);
 }
 
 TEST_CASE("reserve reads unit and size") {

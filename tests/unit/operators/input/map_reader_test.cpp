@@ -66,7 +66,7 @@ TEST_CASE("a tool's own errors get the path and the position of the value") {
 
 TEST_CASE("unknown keys are reported if the context asks for either notes or keys") {
   Reading input("{replicas: 1, replcas: 3}");
-  std::vector<Remark> notes;
+  std::vector<CodedText> notes;
   std::vector<operators::UnknownKey> keys;
   for (const bool wants_notes : {true, false}) {
     MapReader reader(
