@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Records what a release adds to the earlier ones, in a new directory under releases/. An existing directory is never changed.
+"""Records a release: replaces current.json, and adds the files that the release stores in a new directory under releases/.
 
-Run it once after each release, with a checkout and a build of that release. It needs libclang's Python bindings (PyPI: libclang)
-and the control plane of tests/kubernetes. Afterwards, add a program.cpp that uses the release's libraries.
+Run it once after each release, with a checkout and a build of that release. It needs the control plane of tests/kubernetes.
 """
 import argparse
 import importlib
@@ -18,7 +17,6 @@ import tempfile
 import unittest
 
 import commands
-import freeze_api
 import observe
 import records
 
@@ -88,9 +86,6 @@ def main():
         sys.exit(f"{release.name} must sort after {observe.RELEASES[-1].name}; give a later date")
     release.mkdir()
     (release / "commit").write_text(f"{args.commit}\n")
-    targets = re.findall(r"^ballast_(?:library|bundle)\((\w+)", (args.source / "src/CMakeLists.txt").read_text(), re.M)
-    (release / "targets.txt").write_text(records.added_targets([f"Ballast::{target}" for target in targets], observe.RELEASES))
-    (release / "api.inc").write_text(records.added_uses(freeze_api.program(args.source / "include"), observe.RELEASES))
     freeze_programs(release, args.bin, args.source)
     records.compress_stored_files(release)
 
