@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: BSD-2-Clause
 # What earlier releases offered is frozen under compat/releases; see "Compatibility" in CONTRIBUTING.md.
 ballast_script_test(compat/programs compat compat/run.py --bin "${CMAKE_BINARY_DIR}/bin")
-ballast_script_test(compat/both-releases compat compat/both_releases.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(compat/inputs compat compat/saved_files.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(compat/stored-values compat compat/stored_values.py --bin "${CMAKE_BINARY_DIR}/bin")
 

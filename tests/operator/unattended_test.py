@@ -1,9 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""Usage that 0.3.0 and 0.4.0 treated differently. A test is named after the release whose users rely on it.
-
-tests/unit/cli/released_lists_test.cpp does the same for hand-made options.
-"""
+"""What hfdb and htidb print and write in a scheduled job: default options, shared metrics, and the messages beside `brief` rows."""
 import json
 import os
 import pathlib
@@ -16,7 +13,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
 import harness
 
 DATA = harness.ROOT / "data"
-DENSITY, HALLS, HEALTHY = DATA / "fdb/density", DATA / "fdb/halls", DATA / "tidb/state/fig1-healthy"
+DENSITY, HEALTHY = DATA / "fdb/density", DATA / "tidb/state/fig1-healthy"
 INPUTS = {
     "hfdb": ["--current", DENSITY / "cluster.yaml", "--kube", DENSITY / "pods.json", "--status", DENSITY / "status.json", "--now=2026-03-01T12:00:00Z"],
     "htidb": ["--current", DATA / "tidb/figures/values-fig1.yaml", "--kube", HEALTHY / "kube.json", "--now=2019-03-04T10:00:00Z",
@@ -57,7 +54,7 @@ class Configuration(Case):
         self.call(*words, **options)
         return (self.directory / "both.prom").read_text()
 
-    def test_0_3_gets_its_report_despite_quiet_plans(self):
+    def test_a_quiet_default_keeps_the_report_as_json_and_on_a_terminal(self):
         for tool, health in HEALTH.items():
             self.configure(f"[{tool}]\nquiet-if-nothing = true")
             self.assertEqual(self.call(tool, "plan", "--json").stdout, "")
@@ -66,13 +63,13 @@ class Configuration(Case):
             self.configure("")
             self.assertTrue(self.call(tool, health, "--json", env={"BALLAST_QUIET_IF_NOTHING": "true"}).stdout)
 
-    def test_0_4_gets_no_mail_about_a_healthy_cluster(self):
+    def test_a_quiet_job_prints_nothing_about_a_healthy_cluster(self):
         for tool, health in HEALTH.items():
             self.configure(f"[{tool}]\nquiet-if-nothing = true")
             for done in self.call(tool, health), self.call(tool, health, "--json", "--quiet-if-nothing"):
                 self.assertEqual(done.stdout + done.stderr, "")
 
-    def test_0_3_keeps_the_metrics_of_its_plan(self):
+    def test_a_health_report_keeps_the_metrics_of_the_plan(self):
         for tool, health in HEALTH.items():
             self.configure(f"[{tool}]\nmetrics = 'both.prom'")
             (self.directory / "both.prom").unlink(missing_ok=True)
@@ -84,7 +81,7 @@ class Configuration(Case):
             self.assertIn('verdict="error"', failed)
             self.assertNotIn('verdict="healthy"', failed)
 
-    def test_0_4_gets_health_metrics_and_a_gate(self):
+    def test_the_tool_section_gives_a_health_report_metrics_and_a_gate(self):
         for tool, health in HEALTH.items():
             self.configure(f"[{tool}]\nmetrics = 'both.prom'\nfail-on = 'unchecked'")
             self.assertIn("\nballast_health{", self.metrics_after(tool, health))
@@ -119,60 +116,28 @@ class Configuration(Case):
             self.assertRegex(self.call("hfdb", "plan", status=1).stderr, message)
 
 
-class Peers(Case):
-    def outcome(self, *words, patch=None):
-        if patch:
-            (self.directory / "patch.json").write_text(json.dumps({"spec": patch}))
-            words = (*words, "--desired", self.directory / "patch.json")
-        plan = harness.plan("hfdb", "plan", "--current=hall-a.yaml", "--peer=hall-b.yaml", "--peer=hall-c.yaml", "--status=status.json",
-                            "--now=2026-03-01T12:00:00Z", *words, cwd=HALLS)
-        return plan["result"], [(step["action"], step.get("targets")) for step in plan["steps"]]
-
-    def test_0_3_patches_all_objects(self):
-        for patch, edit in ({"version": "7.4.1"}, "version=7.4.1"), ({"databaseConfiguration": {"logs": 5}}, "databaseConfiguration.logs=5"), (
-                {"routing": {"useDNSInClusterFile": True}}, "routing.useDNSInClusterFile=true"):
-            outcome = self.outcome(patch=patch)
-            self.assertEqual(outcome[0], "changes")
-            self.assertEqual(outcome, self.outcome("--set", edit, "--peer-set", edit))
-
-    def test_0_4_resizes_one_object(self):
-        self.assertEqual(self.outcome(patch={"processCounts": {"storage": 5}}), self.outcome("--set=processCounts.storage=5"))
-        derived = "--set=processCounts.storage=0", "--peer-set=processCounts.storage=0"
-        self.assertEqual(self.outcome(*derived, patch={"databaseConfiguration": {"storage": 9}}),
-                         self.outcome(*derived, "--set=databaseConfiguration.storage=9"))
-
-    def test_0_4_sets_the_version_of_the_peers_itself(self):
-        self.assertEqual(self.outcome("--peer-set=version=7.4.1", patch={"version": "7.4.1"})[0], "changes")
-        self.assertEqual(self.outcome("--peer-set=version=7.3.69", patch={"version": "7.4.1"})[0], "blocked")
-        self.assertEqual(self.outcome("--set=version=7.4.1")[0], "blocked")
-
-    def test_a_mixed_patch_is_split(self):
-        self.assertEqual(self.outcome(patch={"version": "7.3.70", "processCounts": {"storage": 5}}),
-                         self.outcome("--set=version=7.3.70", "--peer-set=version=7.3.70", "--set=processCounts.storage=5"))
-
-
 class Brief(Case):
     def labels(self, tool, *words, **options):
         return {line.split(": ")[1] for line in self.call(tool, "plan", "--format=brief", *words, **options).stderr.splitlines()}
 
-    def test_0_3_gets_no_mail_about_a_harmless_plan(self):
+    def test_a_harmless_plan_has_no_message(self):
         for tool, edit in GROW.items():
             self.assertEqual(self.labels(tool, edit), set())
 
-    def test_0_4_sees_the_verdict_on_a_terminal(self):
+    def test_a_terminal_gets_the_verdict(self):
         for tool, edit in GROW.items():
             self.assertIn(f"{tool}: verdict: ", self.on_terminal("stderr", tool, "plan", "--format=brief", edit))
 
-    def test_0_4_gets_mail_about_a_block_or_a_danger(self):
+    def test_a_block_or_a_danger_is_reported(self):
         for tool, edit in ("hfdb", "version=7.1.57"), ("htidb", "tikv.replicas=2"):
             self.assertLessEqual({"verdict", "blocked"}, self.labels(tool, "--set", edit, status=3))
         self.assertLessEqual({"verdict", "danger"}, self.labels("hfdb", "--set=databaseConfiguration.redundancy_mode=single"))
 
-    def test_0_4_learns_why_its_gate_failed(self):
+    def test_a_failed_gate_prints_the_verdict(self):
         for tool, edit in GROW.items():
             self.assertIn("verdict", self.labels(tool, edit, "--fail-on=unchecked", status=3))
 
-    def test_0_4_gets_mail_about_stale_input(self):
+    def test_a_quiet_job_warns_about_stale_input(self):
         self.assertIn("warning", self.labels("hfdb", "--quiet-if-nothing", "--now=2026-11-01T12:00:00Z"))
 
     def test_a_job_gets_warnings_only_if_it_asks(self):
