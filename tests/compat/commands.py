@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: BSD-2-Clause
-"""The commands whose results are frozen with each release. They run in a copy of inputs/, with the release's files in stored/."""
+"""The commands whose results are recorded with each release. They run in a copy of inputs/, with the release's files in stored/."""
 
 FDB = "--current fdb/cluster.yaml --kube fdb/pods.json --status fdb/status.json --now 2026-03-01T12:00:00Z"
 TIDB = "--current tidb/values-fig5.yaml --pd tidb/pd-store.json --now 2019-03-04T10:00:00Z"
@@ -37,7 +37,7 @@ PLANS = {
     "tidb-procedure": (f"htidb plan {POOL_TIDB} --set tidb.replicas=3 --then --set pd.replicas=5", POOL_TIDB),
 }
 
-# Run only when a release is frozen: they write the other stored files.
+# Run only when a release is recorded: they write the other stored files.
 WRITERS = [
     "hbal -t two-tiers.data -l 2 -S stored/units",
     f"hfdb plan {FDB} --set storageServersPerPod=2 --stop-after 8 --write-state stored/fdb-state",

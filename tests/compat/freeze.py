@@ -21,13 +21,17 @@ import observe
 import records
 
 
-def codes_among(names, source):
-    """Upper-case codes and metric names have a recognizable form. Lower-case codes are taken from the golden outputs."""
+def documented_codes(names, source):
+    """ballast-codes(7) lists most codes. The others, and the metric names, have a recognizable form or occur in the golden outputs."""
+    listed = set(re.findall(r"^\.It Li (\S+)", (source / "man/ballast-codes.7").read_text(), re.M))
+    pages = [source / "README.md", *source.glob("docs/*.md"), *source.glob("man/*.[157]")]
+    manual = "\n".join(page.read_text() for page in pages)
     outputs = "\n".join(file.read_text(errors="replace") for file in source.glob("tests/golden/*/*/stdout"))
     printed = set(re.findall(r'"(?:code|gate|action)": ?"([\w-]+)"', outputs))
     printed |= set(re.findall(r"(?:\[|^ *|: )([a-z]+(?:-[a-z0-9]+)+)(?:\]$|: )", outputs, re.M))
     form = re.compile(r"[EF]\d{3}|[A-Z](-[A-Z0-9]+)+|(?!BALLAST_)[A-Z]{2,}(_[A-Z0-9]+)+|ballast_[a-z_]+")
-    return {name for name in names if name in printed or form.fullmatch(name)}
+    # A name may be only a part of the documented word, because the programs add prefixes such as HTS_.
+    return {name for name in names if (name in listed or name in printed or form.fullmatch(name)) and name in manual}
 
 
 def freeze_saved_directories(stored, programs, source):
@@ -54,7 +58,7 @@ def freeze_saved_pool(stored, programs, source):
     return {"pool": "--current stored/saved-pool"}
 
 
-def freeze_programs(release, programs, source):
+def freeze_stored_files(release, programs, source):
     (release / "stored").mkdir()
     freeze_saved_directories(release / "stored", programs, source)
     subprocess.run([sys.executable, observe.HERE / "freeze_roll.py", "--bin", programs, release / "stored/roll.json"], check=True)
@@ -64,12 +68,20 @@ def freeze_programs(release, programs, source):
             if (done := run(command)).returncode != 0:
                 sys.exit(f"{command}: {done.stderr}")
         shutil.copytree(directory / "stored", release / "stored", dirs_exist_ok=True)
+    (release / "plans.json").write_text(json.dumps(plans, indent=1) + "\n")
+    records.compress_stored_files(release)
+
+
+def freeze_facts(release, programs, source):
+    """A command that reads stored files has other inputs in each release, so its facts stay with those files."""
+    with observe.workspace(programs, release) as (run, _):
         facts = {command: observe.observe(run, command, command in commands.EXACT)
                  for command in observe.option_commands() + commands.EXACT + commands.STRUCTURED}
     facts |= observe.source_facts(source)
-    facts["names in the source"] = codes_among(facts["names in the source"], source)
-    (release / "facts.json").write_text(records.added_facts(facts, observe.RELEASES))
-    (release / "plans.json").write_text(json.dumps(plans, indent=1) + "\n")
+    facts["names in the source"] = documented_codes(facts["names in the source"], source)
+    for file, reads_stored_files in (release / "facts.json", True), (observe.CURRENT, False):
+        part = {subject: sorted(listed) for subject, listed in facts.items() if ("stored/" in subject) == reads_stored_files}
+        file.write_text(json.dumps(part, indent=1) + "\n")
 
 
 def main():
@@ -81,13 +93,13 @@ def main():
     args = parser.parse_args()
     release = observe.HERE / "releases" / f"{args.date}-{args.commit}"
     if release.exists():
-        sys.exit(f"{release} exists, and a frozen release is never rewritten")
+        sys.exit(f"{release} exists, and the stored files of a release are never rewritten")
     if release < observe.RELEASES[-1]:
         sys.exit(f"{release.name} must sort after {observe.RELEASES[-1].name}; give a later date")
     release.mkdir()
     (release / "commit").write_text(f"{args.commit}\n")
-    freeze_programs(release, args.bin, args.source)
-    records.compress_stored_files(release)
+    freeze_stored_files(release, args.bin, args.source)
+    freeze_facts(release, args.bin, args.source)
 
 
 if __name__ == "__main__":

@@ -13,6 +13,7 @@ import tempfile
 import records
 
 HERE = pathlib.Path(__file__).resolve().parent
+CURRENT = HERE / "current.json"
 RELEASES = sorted((HERE / "releases").iterdir())
 # The values of these keys are identifiers that programs compare.
 CODE_KEYS = {"code", "action", "result", "gate", "rule", "kind", "format", "version", "severity", "system"}
@@ -57,7 +58,7 @@ def json_facts(value, path=""):
 def line_facts(line):
     if metric := re.match(r"(ballast_\w+)(?:\{(.*)\})? \S+$", line):
         labels = re.findall(r'(\w+)="', metric[2] or "")
-        # Labels that say where a series comes from may follow its released ones.
+        # Labels that say where a series comes from may follow its recorded ones.
         while True:
             yield f"metric {metric[1]}({', '.join(labels)})"
             if not labels or labels.pop() not in ("cluster", "group", "namespace", "tool"):

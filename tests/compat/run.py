@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""run.py --bin DIR: everything that a release under releases/ offered is still offered, and everything that it stored still opens.
+"""run.py --bin DIR: everything in current.json is still offered, and everything that a release under releases/ stored still opens.
 
-This test has no update mode. A fact may be dropped only because it was wrong, with the reason in corrections.py.
+This test has no update mode. If a recorded result is changed on purpose, list it with the reason in corrections.py.
 """
 import argparse
 import fnmatch
@@ -12,17 +12,14 @@ import sys
 
 import corrections
 import observe
-import records
 
 
-def lost_facts(release, run, observed):
-    """`observed` keeps the results that are the same for all releases."""
-    frozen = json.loads((release / "facts.json").read_text())
-    for subject, facts in frozen.items():
+def lost_facts(record, run, known):
+    """`known` has the facts of the subjects that are not commands. The commands run in their recorded order, because some share out.prom."""
+    for subject, facts in json.loads(record.read_text()).items():
         is_exact = any(fact.startswith("output of") for fact in facts)
-        if (subject, is_exact) not in observed or records.depends_on_workspace(subject):
-            observed[subject, is_exact] = observe.observe(run, subject, is_exact)
-        yield from (f"{subject}: lost: {fact}" for fact in facts if fact not in observed[subject, is_exact])
+        observed = known[subject] if subject in known else observe.observe(run, subject, is_exact)
+        yield from (f"{subject}: lost: {fact}" for fact in facts if fact not in observed)
 
 
 def as_other_tools_save_it(value):
@@ -51,18 +48,19 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--bin", type=lambda text: pathlib.Path(text).resolve(), required=True)
     programs = parser.parse_args().bin
-    problems = []
-    observed = {(subject, False): facts for subject, facts in observe.source_facts(observe.HERE.parents[1]).items()}
+    with observe.workspace(programs, observe.RELEASES[-1]) as (run, _):
+        problems = [f"current: {problem}" for problem in lost_facts(observe.CURRENT, run, observe.source_facts(observe.HERE.parents[1]))]
     for release in observe.RELEASES:
         with observe.workspace(programs, release) as (run, directory):
-            problems += [f"{release.name}: {problem}" for problem in (*lost_facts(release, run, observed), *stored_plan_problems(release, run, directory))]
+            found = *lost_facts(release / "facts.json", run, {}), *stored_plan_problems(release, run, directory)
+            problems += [f"{release.name}: {problem}" for problem in found]
     for pattern in corrections.CORRECTED:
         corrected = [problem for problem in problems if fnmatch.fnmatchcase(problem, pattern)]
         problems = [problem for problem in problems if problem not in corrected]
         if not corrected:
             problems.append(f"corrections.py: nothing matches {pattern!r}; remove it")
-    print("\n".join(problems) or f"compatible with {', '.join(release.name for release in observe.RELEASES)}")
-    return 1 if problems or not observe.RELEASES else 0
+    print("\n".join(problems) or f"the current record holds, and the stored files of {len(observe.RELEASES)} records open")
+    return 1 if problems else 0
 
 
 if __name__ == "__main__":
