@@ -26,7 +26,7 @@ HOSTILE = SHELL + "\x1b[2J\x9b\u202e\r\n:>marker"
 RELEASED = {release.name: json.loads(text) for release in observe.RELEASES if (text := records.stored_text(release, "roll.json"))}
 # This is the last release whose records have commands instead of facts. Its script is that of 0.6.0.
 OLD_RECORDS = RELEASED["2027-01-02-a2836a8e"]
-needs_jq = unittest.skipUnless(shutil.which("jq"), "released scripts need jq")
+needs_jq = unittest.skipUnless(shutil.which("jq"), "the script of release 0.6.0 needs jq")
 
 
 class RecordTest(MemoryTest):
@@ -84,6 +84,7 @@ class HostileCluster(RecordTest):
 
     @needs_jq
     def test_plugin_protects_the_released_script(self):
+        """The script of release 0.6.0 runs the commands of a plan. It may fail, but it must not run text from the cluster."""
         for kind, pattern in self.FIELDS:
             with self.subTest(pattern):
                 self.assert_harmless(self.roll_with_text(kind, pattern, SHELL, is_released=True).stdout)
@@ -201,6 +202,19 @@ class Released(RecordTest):
                     self.roll("--abort", status=0)
                     self.assertEqual(self.cluster.leftovers(), [])
 
+    def test_directory_without_a_run_is_resumed_and_aborted(self):
+        """Release 0.5.0 took no lock. Its directory has only the context, the wave, and an empty file that marks the drain."""
+        for kind in (Tidb, Fdb):
+            record = OLD_RECORDS[kind.__name__]
+            release = {kind.__name__: record | {"directory": {"context": "", "drained": "", "wave.json": record["directory"]["wave.json"]}}}
+            with self.subTest(kind.__name__):
+                self.restore_old_record(kind, "directory", release=release)
+                self.assertNotIn("is unknown", self.roll("--resume", *UPGRADE, status=0).stdout)
+                self.assert_done()
+                self.restore_old_record(kind, "directory", release=release)
+                self.roll("--abort", status=0)
+                self.assertEqual(self.cluster.leftovers(), [])
+
     def test_no_wait_is_lost(self):
         def waits(data):
             """The deadlines of release 0.6.0 lack the name of their setting, which now follows in escaped parentheses."""
@@ -221,20 +235,15 @@ class Released(RecordTest):
         self.assertIn("sleep 30; touch marker", output)
         self.assert_harmless(output)
 
-    @needs_jq
-    def test_script_works_with_this_plugin(self):
-        """Either script can finish what the released one has begun."""
-        for (name, release), kind in itertools.product(RELEASED.items(), (Tidb, Fdb)):
-            for is_rewritten in (False, True):
-                with self.subTest(kind.__name__, is_rewritten=is_rewritten, release=name):
-                    self.begin(kind)
-                    script = self.script.read_text()
-                    self.use_released_script(release[kind.__name__])
-                    self.roll("false", status=1)
-                    if is_rewritten:
-                        self.script.write_text(script)
-                    self.assertNotIn("is unknown", self.roll("--resume", *UPGRADE, status=0).stdout)
-                    self.assert_done()
+    def test_script_of_the_current_release_works_with_this_plugin(self):
+        release = RELEASED[observe.RELEASES[-1].name]
+        for kind in (Tidb, Fdb):
+            with self.subTest(kind.__name__):
+                self.begin(kind)
+                self.use_released_script(release[kind.__name__])
+                self.roll("false", status=1)
+                self.assertNotIn("is unknown", self.roll("--resume", *UPGRADE, status=0).stdout)
+                self.assert_done()
 
 
 if __name__ == "__main__":

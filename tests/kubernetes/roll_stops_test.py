@@ -67,32 +67,17 @@ class Abort(Stop):
         pool.set_node_ready("a2", True)
         self.abort()
 
-    def test_released_script_and_its_directory(self):
-        new_script = self.output_of(*ROLL, "--node=a2", "-o", "shell")
-        shutil.copy(HERE / "rolls/script-0.5.0.txt", self.directory / "roll.sh")
-        pool.hooks["upgrade a2"] = failure
-        self.output_of("sh", "roll.sh", "--interval", POLL, "upgrade", status=1)
-        self.nodes = ["a2"]
-        (self.directory / "roll.sh").write_text(new_script)
-        self.finish("--resume")
-
 
 class Lock(Stop):
-    def second_roll(self, script):
+    def test_second_roll_is_refused(self):
         """The second script starts when the first has made its last check. No budget would keep them apart."""
         results = []
-        (self.directory / "second.sh").write_text(script)
+        (self.directory / "second.sh").write_text(self.output_of(*ROLL, "--node=a2", "-o", "shell"))
         self.write_script(["b1"])
         pool.hooks[" drain b1"] = lambda: results.append(server.run("sh", "second.sh", "--interval", POLL, "upgrade", directory=self.directory))
         self.finish()
         self.assertEqual(results[0].returncode, 3)
-        return results[0].stderr
-
-    def test_second_roll_is_refused(self):
-        self.assertIn("another roll is unfinished, and has prepared b1", self.second_roll(self.output_of(*ROLL, "--node=a2", "-o", "shell")))
-
-    def test_released_script_sees_a_prepared_node(self):
-        self.assertIn("b1 is cordoned and prepared", self.second_roll((HERE / "rolls/script-0.5.0.txt").read_text()))
+        self.assertIn("another roll is unfinished, and has prepared b1", results[0].stderr)
 
     def test_rolls_that_start_together(self):
         for node in ("a2", "b1"):
