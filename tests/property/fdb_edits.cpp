@@ -160,7 +160,7 @@ int main(int argc, char** argv) {
         continue;
       }
       ++planned;
-      // Warnings and remedies take most of the time, so only one edit of each cluster gets them.
+      // Warnings take most of the time, so only one edit of each cluster gets them.
       const Simulation simulation = i == 0
                                         ? make_plan(loaded.snapshot, desired, options, 1).simulation
                                         : simulate(loaded.snapshot, desired, options);

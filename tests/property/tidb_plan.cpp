@@ -5,6 +5,7 @@
 #include "plan/replay.hpp"
 #include "support/seeds.hpp"
 #include "support/tidb_cluster.hpp"
+#include "support/tidb_fixes.hpp"
 #include "support/tidb_pairs.hpp"
 #include "tidb/backend/writers.hpp"
 #include "tidb/checks/replay.hpp"
@@ -22,9 +23,12 @@ using ballast::Random;
 /// What is printed as --set must do what was tried when it is given.
 std::string stuck_remedy(const LoadRequest& request, const PlanOptions& options,
                          const Outcome& outcome) {
-  for (const Remedy& remedy : outcome.remedies) {
+  if (outcome.first_block() == nullptr) return "";
+  const auto printed = first_block_of(request, {}, options);
+  if (!printed) return "the engine finds no block";
+  for (const ballast::plan::Remedy& remedy : printed->remedies) {
     // What needs a repair or a machine besides cannot be tried by --set alone.
-    if (remedy.set.empty() || !remedy.stuck_at.empty() || !remedy.commands.empty()) continue;
+    if (remedy.set.empty() || !remedy.blocked_by.empty() || !remedy.commands.empty()) continue;
     LoadRequest tried = request;
     for (const std::string& set : remedy.set) tried.sets.push_back(set);
     if (const std::string errors = errors_of(tried); !errors.empty())
@@ -42,14 +46,11 @@ std::string stuck_remedy(const LoadRequest& request, const PlanOptions& options,
   return "";
 }
 
-/// What holds of every way out: ordered by what it loses, named with its cost, and never the data
-/// of a store.
+/// Every proposed fix names its cost, and none gives away the data of a store.
 std::string harmful_remedy(const Input& input, const Outcome& outcome) {
   const Line* block = outcome.first_block();
-  if (block == nullptr) return outcome.remedies.empty() ? "" : "a remedy without a block";
-  if (!std::ranges::is_sorted(outcome.remedies, {}, &Remedy::loss))
-    return "remedies are not in the order of what they lose";
-  for (const Remedy& remedy : outcome.remedies) {
+  if (block == nullptr) return outcome.fix ? "a remedy without a block" : "";
+  for (const ballast::engine::Proposal& remedy : fixes_for(input, *block)) {
     if (remedy.cost.empty() && remedy.loss != ballast::plan::Loss::None &&
         remedy.loss != ballast::plan::Loss::Effort)
       return "no cost is named: " + remedy.text;
@@ -61,7 +62,7 @@ std::string harmful_remedy(const Input& input, const Outcome& outcome) {
         return "it gives away the data of a store: " + command;
     }
     for (const std::string& set : remedy.set) {
-      const bool is_alone = remedy.snippet.empty() && remedy.set.size() == 1;  // no set instead
+      const bool is_alone = remedy.set.size() == 1;  // no set instead
       if (is_alone && set.ends_with("replicas=0") && remedy.loss < ballast::plan::Loss::Redundancy)
         return "it takes all pods away for nothing: " + set;
     }

@@ -11,7 +11,6 @@
 #include "core/numbers.hpp"
 #include "core/terminal_text.hpp"
 #include "fdb/checks/planner.hpp"
-#include "fdb/checks/remedies.hpp"
 #include "fdb/model/counts.hpp"
 #include "fdb/model/names.hpp"
 #include "fdb/simulation/database/distributor.hpp"
@@ -182,8 +181,7 @@ void add_exposures(const Cluster& snapshot, const CopiesDown& copies, plan::Plan
   }
 }
 
-plan::Blocked block_of(const Cluster& snapshot, const ClusterSpec& desired,
-                       const PlanOptions& options, const Simulation& simulation,
+plan::Blocked block_of(const Cluster& snapshot, const Simulation& simulation,
                        const TraceStep& step) {
   operators::Block block{step.gate, {"cluster", snapshot.name, ""}};
   // These causes lie in the database or the spec, not in the process groups that they hold up.
@@ -198,8 +196,6 @@ plan::Blocked block_of(const Cluster& snapshot, const ClusterSpec& desired,
   plan::Blocked blocked = operators::to_blocked(std::move(block));
   blocked.text = step.observed;
   blocked.cycle = find_cycle(simulation.world, step);
-  if (!options.skips_remedies)
-    blocked.remedies = find_remedies(snapshot, desired, options, simulation, step);
   return blocked;
 }
 

@@ -109,8 +109,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   WaitNames wait_names;
   std::size_t wave = 0;
   const auto describe = [&](const TraceStep& step, int number) -> operators::Event {
-    if (step.action == Action::Blocked)
-      return {block_of(snapshot, desired, options, simulation, step)};
+    if (step.action == Action::Blocked) return {block_of(snapshot, simulation, step)};
     const auto i = static_cast<std::size_t>(&step - simulation.steps.data());
     while (waves[wave].last <= i) ++wave;
     plan::Step out = plan_step(snapshot, classes, simulation.steps, i, static_cast<int>(wave) + 1);

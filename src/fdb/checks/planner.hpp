@@ -18,7 +18,7 @@
 
 namespace ballast::fdb {
 
-// Snapshot and wish to a plan: simulation, warnings, remedies, totals.
+// Snapshot and wish to a plan: simulation, warnings, totals.
 
 struct Planned {
   Simulation simulation;
@@ -105,9 +105,8 @@ void add_exposures(const Cluster& snapshot, const CopiesDown& copies, plan::Plan
 /// Groups (several that stand alike are joined by ", ") of which each waits for the next and the
 /// last for the first. Empty where the dead end is no cycle of groups.
 std::vector<std::string> find_cycle(const World& world, const TraceStep& dead_end);
-/// A block with its cycle and its remedies.
-plan::Blocked block_of(const Cluster& snapshot, const ClusterSpec& desired,
-                       const PlanOptions& options, const Simulation& simulation,
+/// A block with its cycle.
+plan::Blocked block_of(const Cluster& snapshot, const Simulation& simulation,
                        const TraceStep& step);
 
 plan::Totals totals_of(const Cluster& snapshot, const ClusterSpec& desired,

@@ -36,7 +36,7 @@ class Table : RemedyContext {
   explicit Table(const RemedyContext& context)
       : RemedyContext(context), edits_(database_remedies(context)) {}
 
-  std::vector<RemedyEdit> edits() {
+  std::vector<engine::Proposal> edits() {
     struct Line {
       std::string_view gate;
       void (Table::*collect)();
@@ -80,78 +80,72 @@ class Table : RemedyContext {
     edits_.back().loss = loss;
     edits_.back().cost = std::move(text);
   }
-  void add(std::string text, std::string set, std::function<void(ClusterSpec&)> apply) {
-    edits_.push_back(
-        spec_edit(std::move(text), Loss::None, "", {std::move(set)}, std::move(apply)));
+  void add(std::string text, std::string set) {
+    edits_.push_back(spec_edit(std::move(text), Loss::None, "", {std::move(set)}));
   }
 
   void advise(std::string text) { edits_.push_back(advice(std::move(text))); }
-  template <class Apply>
-  void count(const std::string& path, std::string text, int from, Apply apply) {
-    RemedyEdit edit = advice(std::move(text), Loss::Effort);
-    edit.set = {path + "={}"};
-    edit.apply = [apply](Trial& trial, int n) { apply(trial.spec, n); };
-    edit.counts = true;
-    edit.from = from;
-    edit.most = std::min(from + kMostTries, from + 1 + static_cast<int>(snapshot.groups.size()));
-    edits_.push_back(std::move(edit));
+  /// Proposes `fix_with(first)`, and the numbers up to `last` as its stronger forms.
+  void add_numbered(int first, int last, const std::function<engine::Proposal(int)>& fix_with) {
+    engine::Proposal& fix = edits_.emplace_back(fix_with(first));
+    for (int number = first + 1; number <= last; ++number) fix.stronger.push_back(fix_with(number));
   }
-  void count_class(ProcessClass c, std::string text) {
-    count(fmt::format("processCounts.{}", name(c)), std::move(text), wanted_pods(desired)[index(c)],
-          [c](ClusterSpec& s, int n) { s.counts[index(c)] = n; });
-    costs(Loss::Effort, "more pods, and capacity for them");
+  /// Proposes the numbers above `from` for the field.
+  void count(const std::string& path, const std::string& text, const std::string& cost, int from,
+             Loss loss = Loss::Effort) {
+    const int tries = std::min(kMostTries, 1 + static_cast<int>(snapshot.groups.size()));
+    add_numbered(from + 1, from + tries, [&](int number) {
+      return spec_edit(text, loss, cost, {fmt::format("{}={}", path, number)});
+    });
+  }
+  void count_class(ProcessClass c, const std::string& text) {
+    count(fmt::format("processCounts.{}", name(c)), text, "more pods, and capacity for them",
+          wanted_pods(desired)[index(c)]);
   }
   void count_classes(const std::string& text) {
     for (std::size_t i = 0; i < kClassCount; ++i) {
       if ((dead_end.classes & class_bit(class_at(i))) != 0) count_class(class_at(i), text);
     }
   }
-  void remove_groups(std::string text, std::string_view field, std::vector<std::string> ids,
-                     std::vector<std::string> ClusterSpec::*list) {
-    add(std::move(text), fmt::format("{}=[{}]", field, fmt::join(ids, ",")),
-        [ids, list](ClusterSpec& s) { append_all(s.*list, ids); });
+  void remove_groups(std::string text, std::string_view field,
+                     const std::vector<std::string>& ids) {
+    add(std::move(text), fmt::format("{}=[{}]", field, fmt::join(ids, ",")));
   }
   void replace_groups(std::string text, const std::vector<std::string>& ids) {
     if (ids.empty()) return;
-    remove_groups(std::move(text), "processGroupsToRemove", ids, &ClusterSpec::groups_to_remove);
+    remove_groups(std::move(text), "processGroupsToRemove", ids);
     costs(Loss::Effort, "their data is copied to other processes");
   }
 
-  void count_failed(std::string text) {
-    count("automationOptions.replacements.maxConcurrentReplacements", std::move(text),
-          desired.automation.replacements.max_concurrent,
-          [](ClusterSpec& s, int n) { s.automation.replacements.max_concurrent = n; });
+  void count_failed(const std::string& text, const std::string& cost) {
+    count("automationOptions.replacements.maxConcurrentReplacements", text, cost,
+          desired.automation.replacements.max_concurrent);
   }
-  void count_replacements(std::string text) {
-    count("automationOptions.maxConcurrentReplacements", std::move(text),
-          desired.automation.max_concurrent_replacements.value_or(0),
-          [](ClusterSpec& s, int n) { s.automation.max_concurrent_replacements = n; });
+  void count_replacements(const std::string& text, const std::string& cost) {
+    count("automationOptions.maxConcurrentReplacements", text, cost,
+          desired.automation.max_concurrent_replacements.value_or(0));
   }
 
   void budget() {
-    count_failed("replace more failed process groups at once");
-    costs(Loss::Effort, "more data is copied at the same time");
-    if (desired.automation.max_concurrent_replacements) {
-      count_replacements("replace more process groups at once");
-      costs(Loss::Effort, "more data is copied at the same time");
-    }
+    const std::string cost = "more data is copied at the same time";
+    count_failed("replace more failed process groups at once", cost);
+    if (desired.automation.max_concurrent_replacements)
+      count_replacements("replace more process groups at once", cost);
     count_classes("add process groups of the class first");
   }
 
   void replacement_budget() {
-    count_replacements("allow a few replacements at a time");
-    costs(Loss::Effort, "their data is copied");
+    count_replacements("allow a few replacements at a time", "their data is copied");
   }
 
   void unhealthy() {
     const Replacements& rules = desired.automation.replacements;
     if (!rules.enabled) {
       add("let the operator replace failed process groups",
-          "automationOptions.replacements.enabled=true",
-          [](ClusterSpec& s) { s.automation.replacements.enabled = true; });
+          "automationOptions.replacements.enabled=true");
       costs(Loss::Effort, "the data of failed process groups is re-replicated");
     } else if (rules.max_concurrent <= 0) {
-      count_failed("let the operator replace failed process groups");
+      count_failed("let the operator replace failed process groups", "");
     }
     replace_groups("replace the process groups now", dead_end.targets);
     wait();
@@ -170,8 +164,7 @@ class Table : RemedyContext {
     if (contains(simulation.steps, Action::MarkForRemoval, &TraceStep::action) &&
         desired.automation.max_concurrent_replacements != 1) {
       add("replace one pod at a time, so that fewer pods run at once",
-          "automationOptions.maxConcurrentReplacements=1",
-          [](ClusterSpec& s) { s.automation.max_concurrent_replacements = 1; });
+          "automationOptions.maxConcurrentReplacements=1");
     }
     const ProcessGroup* peer = find_where(snapshot.groups, [&](const ProcessGroup& one) {
       return pending != nullptr && one.process_class == pending->process_class &&
@@ -182,15 +175,18 @@ class Table : RemedyContext {
             ? nullptr
             : find_by(snapshot.scheduling->nodes, host_of(*peer), &kube::Machine::name);
     if (model != nullptr) {
-      RemedyEdit& edit = edits_.emplace_back(
-          advice("add capacity: {} more of the nodes like " + model->name, Loss::Effort));
-      edit.apply = [node = *model](Trial& trial, int count) {
-        add_new_nodes(kube::nodes_like(node, *trial.snapshot.scheduling,
-                                       {{kube::availability_zone(node.labels), count}}),
-                      trial.snapshot);
-      };
-      edit.counts = edit.is_alternative = true;
-      edit.most = std::min(kMostTries, static_cast<int>(simulation.world.groups.size()));
+      const int most = std::min(kMostTries, static_cast<int>(simulation.world.groups.size()));
+      add_numbered(1, most, [&](int count) {
+        const FixEffect add_nodes = [node = *model, count](Cluster& cluster, PlanOptions&) {
+          add_new_nodes(kube::nodes_like(node, *cluster.scheduling,
+                                         {{kube::availability_zone(node.labels), count}}),
+                        cluster);
+        };
+        return engine::Proposal{
+            .text = fmt::format("add capacity: {} more of the nodes like {}", count, model->name),
+            .loss = Loss::Effort,
+            .effect = add_nodes};
+      });
     }
     edits_.push_back(
         advice("add or free nodes that match the pod template, or relax its requests and rules",
@@ -217,10 +213,9 @@ class Table : RemedyContext {
                           "tolerance is {}",
                           tolerance)
             : "remove without exclusion, but only if you know that the data is fully replicated",
-        "processGroupsToRemoveWithoutExclusion", dead_end.targets,
-        &ClusterSpec::groups_to_remove_without_exclusion);
+        "processGroupsToRemoveWithoutExclusion", dead_end.targets);
     costs(Loss::Redundancy, "their data has one replica fewer until it is re-replicated");
-    edits_.back().is_alternative = true;
+    edits_.back().yields_to.reset();
   }
 
   [[nodiscard]] std::set<std::string> zone_names() const {
@@ -241,8 +236,7 @@ class Table : RemedyContext {
       count_class(ProcessClass::Storage, "add storage pods, each in its own zone");
     }
     if (!desired.coordinator_selection.empty()) {
-      add("allow coordinators in every class that has a volume", "coordinatorSelection=null",
-          [](ClusterSpec& s) { s.coordinator_selection.clear(); });
+      add("allow coordinators in every class that has a volume", "coordinatorSelection=null");
       costs(Loss::Wish, "coordinatorSelection no longer applies");
     }
     if (desired.database.redundancy_mode != "triple") return;
@@ -250,11 +244,10 @@ class Table : RemedyContext {
     add(fmt::format("use double redundancy, which needs 3 coordinators in 3 zones (three_data_hall "
                     "with hosts as fault domains needs {} hosts: {} available, {} spare)",
                     kHallHosts, available, std::max(0, available - kHallHosts)),
-        "databaseConfiguration.redundancy_mode=double",
-        [](ClusterSpec& s) { s.database.redundancy_mode = "double"; });
+        "databaseConfiguration.redundancy_mode=double");
     costs(Loss::Redundancy,
           "2 replicas instead of 3, so the database survives the loss of 1 zone instead of 2");
-    edits_.back().is_alternative = true;
+    edits_.back().yields_to.reset();
     if (available >= kHallHosts && zone_names().size() >= kHalls) edits_.push_back(data_halls());
   }
 
@@ -265,8 +258,7 @@ class Table : RemedyContext {
         std::ranges::count(snapshot.groups, ProcessClass::Storage, &ProcessGroup::process_class));
     if (wanted_pods(desired)[index(ProcessClass::Storage)] < groups) {
       add("keep the current number of storage pods",
-          fmt::format("processCounts.storage={}", groups),
-          [groups](ClusterSpec& s) { s.counts[index(ProcessClass::Storage)] = groups; });
+          fmt::format("processCounts.storage={}", groups));
       costs(Loss::Wish, "the number of pods does not fall");
     }
   }
@@ -279,16 +271,7 @@ class Table : RemedyContext {
       const std::int64_t bytes = now.volume.bytes << i;
       add("use larger volumes, which replaces the pods",
           fmt::format("processes.{}.volumeClaimTemplate.spec.resources.requests.storage={}", scope,
-                      kube::format_bytes(bytes)),
-          [bytes, is_general = now.volume_is_general](ClusterSpec& s) {
-            for (std::size_t c = 0; c < kClassCount; ++c) {
-              const bool is_meant = is_general ? s.processes[c].volume_is_general
-                                               : class_at(c) == ProcessClass::Storage;
-              if (!is_meant) continue;
-              s.processes[c].volume.bytes = bytes;
-              s.processes[c].volume.hash += " larger";
-            }
-          });
+                      kube::format_bytes(bytes)));
       costs(Loss::Effort, "all data of these pods is copied");
     }
   }
@@ -296,40 +279,33 @@ class Table : RemedyContext {
   void zones() {
     if (desired.uses_distribution()) {
       count("faultDomain.distribution.desiredFaultDomains", "use more fault domains",
-            desired.fault_domain.distribution.domains,
-            [](ClusterSpec& s, int n) { s.fault_domain.distribution.domains = n; });
-      costs(Loss::Effort, "pods are replaced, and their data is copied");
+            "pods are replaced, and their data is copied",
+            desired.fault_domain.distribution.domains);
     }
     count_classes("ask for more pods of this class");
   }
 
   void modes() {
-    add("remove one zone at a time", "automationOptions.removalMode=Zone",
-        [](ClusterSpec& s) { s.automation.removal_mode = Mode::Zone; });
-    add("recreate one zone at a time", "automationOptions.deletionMode=Zone",
-        [](ClusterSpec& s) { s.automation.deletion_mode = Mode::Zone; });
+    add("remove one zone at a time", "automationOptions.removalMode=Zone");
+    add("recreate one zone at a time", "automationOptions.deletionMode=Zone");
   }
 
   void disabled() {
-    add("let the operator configure the database", "automationOptions.configureDatabase=true",
-        [](ClusterSpec& s) { s.automation.configure_database = true; });
-    add("let the operator restart processes", "automationOptions.killProcesses=true",
-        [](ClusterSpec& s) { s.automation.kill_processes = true; });
+    add("let the operator configure the database", "automationOptions.configureDatabase=true");
+    add("let the operator restart processes", "automationOptions.killProcesses=true");
     costs(Loss::Service, "clients see a recovery when the processes restart");
   }
 
   void unavailable_zones() {
     count("maxZonesWithUnavailablePods", "accept more zones with unavailable pods",
-          desired.max_unavailable_zones.value_or(0),
-          [](ClusterSpec& s, int n) { s.max_unavailable_zones = n; });
-    costs(Loss::Redundancy,
-          "the operator continues while more zones are down, and another one could fail");
+          "the operator continues while more zones are down, and another one could fail",
+          desired.max_unavailable_zones.value_or(0), Loss::Redundancy);
   }
 
   /// A command for each pod of the dead end, and what it makes of the pod.
   template <class Apply>
   void change_pods(std::string text, std::string_view command, std::string cost, Apply apply) {
-    RemedyEdit edit = advice(std::move(text));
+    engine::Proposal edit = advice(std::move(text));
     for (const std::string& id : dead_end.targets) {
       const ProcessGroup* group = snapshot.find(id);
       if (group == nullptr || !group->pod) continue;
@@ -337,11 +313,11 @@ class Table : RemedyContext {
                                           shell_word(group->pod->name)));
     }
     if (edit.commands.empty()) return;
-    edit.apply = [ids = dead_end.targets, apply](Trial& trial, int) {
-      for (ProcessGroup& group : trial.snapshot.groups) {
+    edit.effect = FixEffect([ids = dead_end.targets, apply](Cluster& cluster, PlanOptions&) {
+      for (ProcessGroup& group : cluster.groups) {
         if (group.pod && contains(ids, group.id)) apply(*group.pod);
       }
-    };
+    });
     edit.cost = std::move(cost);
     edits_.push_back(std::move(edit));
   }
@@ -361,15 +337,13 @@ class Table : RemedyContext {
   }
 
   void block_removal() {
-    add("allow the removal of the process groups", "buggify.blockRemoval=null",
-        [](ClusterSpec& s) { s.buggify.block_removal.clear(); });
+    add("allow the removal of the process groups", "buggify.blockRemoval=null");
     costs(Loss::Wish, "the process groups that buggify.blockRemoval protected are removed");
   }
 
   void maintenance() {
     add("end the maintenance mode",
-        "automationOptions.maintenanceModeOptions.resetMaintenanceMode=true",
-        [](ClusterSpec& s) { s.automation.reset_maintenance = true; });
+        "automationOptions.maintenanceModeOptions.resetMaintenanceMode=true");
   }
 
   void clients() {
@@ -384,15 +358,13 @@ class Table : RemedyContext {
       has_agent = has_agent || is_agent;
       has_application = has_application || (!is_agent && pod_of_client(world, client).empty());
     }
-    const std::vector<std::string> list(names.begin(), names.end());
     // An agent has a single library, so it cannot be upgraded before the database.
     add(has_application
             ? "upgrade these clients first, or ignore them if you know that they are not needed"
         : has_agent ? "ignore their log group, and set the version of the FoundationDBBackup right "
                       "after the restart"
                     : "end the fdbcli sessions in these pods, or ignore their log group",
-        fmt::format("automationOptions.ignoreLogGroupsForUpgrade=[{}]", fmt::join(list, ",")),
-        [list](ClusterSpec& s) { s.automation.ignored_log_groups = list; });
+        fmt::format("automationOptions.ignoreLogGroupsForUpgrade=[{}]", fmt::join(names, ",")));
     if (has_application) {
       costs(Loss::Service, "these clients cannot reach the database after the upgrade");
     } else if (has_agent) {
@@ -402,26 +374,23 @@ class Table : RemedyContext {
 
   void downgrade() {
     const Version running = snapshot.status.running_version;
-    add("stay on the running version", "version=" + to_string(running),
-        [running](ClusterSpec& s) { s.version = running; });
+    add("stay on the running version", "version=" + to_string(running));
     costs(Loss::Wish, "the version does not change");
   }
 
   void separate_upgrade() {
     const Version running = snapshot.status.running_version;
     add("make the other changes first, and upgrade in a second edit",
-        "version=" + to_string(running), [running](ClusterSpec& s) { s.version = running; });
+        "version=" + to_string(running));
   }
 
   void passes() {
-    RemedyEdit edit = advice("allow more reconciles");
-    edit.commands = {"hfdb plan --max-passes {}"};
-    const int done = std::max(1, simulation.world.passes);
-    edit.apply = [](Trial& trial, int n) { trial.options.max_passes = n; };
     for (int i = 1; i <= kDoublings; ++i) {
-      edit.from = (done << i) - 1;
-      edit.most = done << i;
-      edits_.push_back(edit);
+      const int most = std::max(1, simulation.world.passes) << i;
+      engine::Proposal& edit = edits_.emplace_back(advice("allow more reconciles"));
+      edit.commands = {fmt::format("hfdb plan --max-passes {}", most)};
+      edit.effect =
+          FixEffect([most](Cluster&, PlanOptions& changed) { changed.max_passes = most; });
     }
   }
 
@@ -442,15 +411,15 @@ class Table : RemedyContext {
         "the output of status details in fdbcli");
   }
 
-  std::vector<RemedyEdit> edits_;
+  std::vector<engine::Proposal> edits_;
 };
 
 }  // namespace
 
-std::vector<RemedyEdit> remedy_edits(const RemedyContext& context) {
+std::vector<engine::Proposal> fixes_for(const RemedyContext& context) {
   if (needs_quorum(context)) return database_remedies(context);
-  std::vector<RemedyEdit> edits = Table(context).edits();
-  std::ranges::stable_sort(edits, {}, &RemedyEdit::loss);
+  std::vector<engine::Proposal> edits = Table(context).edits();
+  std::ranges::stable_sort(edits, {}, &engine::Proposal::loss);
   return edits;
 }
 

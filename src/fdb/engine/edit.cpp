@@ -208,10 +208,9 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
   end.rejected_fields.clear();
   // The status is simulated too, so it is not stale.
   if (end.database.timestamp) end.database.timestamp = end.now;
-  ClusterSpec original = loaded.snapshot.spec;
   PlanOptions unused = options;
-  apply_effects(cluster.request, end, original, unused);
-  auto back = replayed_plan(cluster, end, original);
+  apply_effects(cluster.request, end, unused);
+  auto back = replayed_plan(cluster, end, loaded.snapshot.spec);
   if (!back) return tl::unexpected(back.error());
 
   engine::EditFacts facts{.proposals =

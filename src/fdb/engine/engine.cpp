@@ -52,7 +52,6 @@ void apply_request(const engine::Request& request, PlannerOptions& options) {
 
   options.plan.assume_healthy = request.assume_healthy;
   options.plan.allow_unsafe = request.allow_unsafe;
-  options.plan.skips_remedies = true;  // The engine tries them.
   options.plan.rate_mib = request.rate_mib;
   options.plan.parallel = static_cast<int>(request.parallel);
   if (request.saved == nullptr || undo != nullptr) return;
@@ -89,8 +88,7 @@ engine::Answer simulate_question(const engine::InputSet& inputs, const engine::R
 
   Cluster& snapshot = cluster->loaded.snapshot;
   // An undo applies them to the state from which it starts.
-  if (!request.asks<engine::Undo>())
-    apply_effects(request, snapshot, cluster->loaded.desired, cluster->options.plan);
+  if (!request.asks<engine::Undo>()) apply_effects(request, snapshot, cluster->options.plan);
   const std::optional<Time> collected = cluster->loaded.collected;
   if (const auto doubt =
           engine::old_input_warning(inputs, request, collected, snapshot.given.status))

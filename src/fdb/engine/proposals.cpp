@@ -17,28 +17,17 @@ namespace ballast::fdb {
 namespace {
 
 using Proposals = std::vector<engine::Proposal>;
-using Effect = std::function<void(Trial&)>;
-
-engine::Proposal proposal_of(const RemedyEdit& edit, int number) {
-  engine::Proposal proposal{.fix = numbered(edit, number)};
-  if (!edit.is_alternative) proposal.yields_to = plan::Loss::Data;
-  if (edit.apply && edit.set.empty())
-    proposal.effect = Effect([apply = edit.apply, number](Trial& trial) { apply(trial, number); });
-  return proposal;
-}
 
 void propose_fixes(const LoadedCluster& cluster, const RemedyContext& context,
                    Proposals& proposals) {
-  for (const RemedyEdit& edit : remedy_edits(context)) {
+  for (engine::Proposal& fix : fixes_for(context)) {
     // After a stage of a route, the process groups can have IDs that the operator will never draw.
     const bool names_groups =
-        !edit.set.empty() && edit.set.back().starts_with("processGroupsToRemove");
+        !fix.set.empty() && fix.set.back().starts_with("processGroupsToRemove");
     if (names_groups && cluster.inputs.is_predicted && cluster.request.is_trial) continue;
 
-    engine::Proposal& proposal = proposals.emplace_back(proposal_of(edit, edit.from + 1));
-    proposal.block = context.dead_end.gate;
-    for (int number = edit.from + 2; number <= edit.most; ++number)
-      proposal.stronger.push_back(proposal_of(edit, number));
+    fix.block = context.dead_end.gate;
+    proposals.push_back(std::move(fix));
   }
 }
 
@@ -128,14 +117,14 @@ void propose_data_center(const Loaded& loaded, Proposals& proposals) {
 
   engine::Proposal proposal{.paths = {"dataCenter", "databaseConfiguration.regions",
                                       "databaseConfiguration.usable_regions"}};
-  proposal.fix.set = {engine::assignment_of("dataCenter", doc::Tree::string(id))};
+  proposal.set = {engine::assignment_of("dataCenter", doc::Tree::string(id))};
   if (is_implied) proposal.end = "dataCenter is that of the first region";
 
   engine::Assignments& first = proposal.before.emplace_back();
   for (const ParameterList& list : with_parameter(loaded, "locality_dcid=" + id)) {
     proposal.paths.push_back(list.path);
     first.push_back(engine::assignment_of(list.path, list.extended));
-    proposal.fix.set.push_back(engine::assignment_of(list.path, list.desired));
+    proposal.set.push_back(engine::assignment_of(list.path, list.desired));
   }
   proposals.push_back(std::move(proposal));
 }
@@ -150,7 +139,7 @@ std::string restored_option(const Loaded& loaded, const std::string& option) {
 void propose_single_deletions(const Loaded& loaded, const plan::Plan& plan, Proposals& proposals) {
   engine::Proposal proposal;
   if (contains(plan.warnings, "operator-ignores-zones", &plan::Warning::code)) {
-    proposal.fix.set = {"automationOptions.deletionMode=ProcessGroup"};
+    proposal.set = {"automationOptions.deletionMode=ProcessGroup"};
     proposal.after = {{restored_option(loaded, "deletionMode")}};
   }
 
@@ -229,9 +218,8 @@ void propose_replacement_limits(const Loaded& loaded, const plan::Plan& plan,
     limit = std::min<std::int64_t>(limit, *own);
   while (limit > 1) {
     limit = (limit + 2) / 3;
-    proposals.push_back({.fix = {.text = "", .set = {fmt::format("{}={}", path, limit)}},
-                         .after = {{restored}},
-                         .avoids = kPending});
+    proposals.push_back(
+        {.set = {fmt::format("{}={}", path, limit)}, .after = {{restored}}, .avoids = kPending});
   }
 }
 
@@ -283,14 +271,9 @@ std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster,
   return proposals;
 }
 
-void apply_effects(const engine::Request& request, Cluster& snapshot, ClusterSpec& desired,
-                   PlanOptions& options) {
-  if (request.effects.empty()) return;
-  Trial trial{std::move(snapshot), std::move(desired), std::move(options)};
-  for (const std::any& effect : request.effects) std::any_cast<const Effect&>(effect)(trial);
-  snapshot = std::move(trial.snapshot);
-  desired = std::move(trial.spec);
-  options = std::move(trial.options);
+void apply_effects(const engine::Request& request, Cluster& snapshot, PlanOptions& options) {
+  for (const std::any& effect : request.effects)
+    std::any_cast<const FixEffect&>(effect)(snapshot, options);
 }
 
 }  // namespace ballast::fdb

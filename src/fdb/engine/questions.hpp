@@ -44,8 +44,7 @@ std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster,
                                             std::span<const engine::EditedObject> objects);
 
 /// Applies what the fixes of a trial change outside the spec.
-void apply_effects(const engine::Request& request, Cluster& snapshot, ClusterSpec& desired,
-                   PlanOptions& options);
+void apply_effects(const engine::Request& request, Cluster& snapshot, PlanOptions& options);
 
 /// What a process can substitute for the availability zone of its node, after node_label_access().
 inline constexpr std::string_view kZoneVariable = "$NODE_LABEL_TOPOLOGY_KUBERNETES_IO_ZONE";

@@ -238,8 +238,7 @@ struct PlanOptions {
   bool spreads_by_class{};    ///< the anti-affinity of logical fault domains covers one class
   bool assumes_recoveries{};  ///< after every exclusion and inclusion, whatever the roles
   std::uint64_t scheduler_strategy{};  ///< see kube::Scheduler::follow
-  bool skips_remedies{};  ///< nobody reads them, and their trials take most of the time
-  bool reuses_ids{};      ///< a new group may get the ID of a removed one, as in plans up to 0.7.0
+  bool reuses_ids{};  ///< a new group may get the ID of a removed one, as in plans up to 0.7.0
 };
 
 }  // namespace ballast::fdb

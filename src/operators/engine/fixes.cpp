@@ -15,23 +15,24 @@ using report::Level;
 
 /// Each component that moves to new nodes can have a block of its own.
 constexpr int kMostPrerequisites = 2;
+/// A longer list does not help a reader who must act quickly.
+constexpr std::size_t kMostFixes = 4;
 
 bool is_accepted(const TriedFix& fix) { return fix.response && fix.level < Level::Unsafe; }
 
 /// Commands have no effect that the engine could plan, unless the database describes it.
 bool is_advice(const Proposal& proposal) {
   if (proposal.effect.has_value() || proposal.new_nodes.count > 0) return false;
-  return proposal.fix.set.empty() || !proposal.fix.commands.empty();
+  return proposal.set.empty() || !proposal.commands.empty();
 }
 
 Proposal combined(Proposal first, const Proposal& second) {
-  operators::Remedy& fix = first.fix;
-  fix.text += ", and also " + second.fix.text;
-  fix.loss = std::max(fix.loss, second.fix.loss);
-  if (!fix.cost.empty() && !second.fix.cost.empty()) fix.cost += "; ";
-  fix.cost += second.fix.cost;
-  append_all(fix.set, second.fix.set);
-  append_all(fix.commands, second.fix.commands);
+  first.text += ", and also " + second.text;
+  first.loss = std::max(first.loss, second.loss);
+  if (!first.cost.empty() && !second.cost.empty()) first.cost += "; ";
+  first.cost += second.cost;
+  append_all(first.set, second.set);
+  append_all(first.commands, second.commands);
   first.new_nodes.append(second.new_nodes);
   return first;
 }
@@ -39,7 +40,7 @@ Proposal combined(Proposal first, const Proposal& second) {
 /// The fixes that a block has already come from the same place as the block itself.
 std::vector<Proposal> proposals_for(const plan::Blocked& block, const Response& response) {
   std::vector<Proposal> proposals = mapped(block.remedies, [](const plan::Remedy& remedy) {
-    return Proposal{.fix = {.text = remedy.text, .set = remedy.set, .commands = remedy.commands}};
+    return Proposal{.text = remedy.text, .set = remedy.set, .commands = remedy.commands};
   });
   const std::vector<plan::Blocked>& blocks = response.plan.value().blocked;
   for (const Proposal& proposal : response.edit.proposals) {
@@ -74,7 +75,7 @@ struct FixSearch {
     std::vector<TriedFix> tried;
     const auto is_superseded = [&](const Proposal& proposal) {
       return std::ranges::any_of(tried, [&](const TriedFix& fix) {
-        return is_accepted(fix) && (wants_only_one || fix.proposal.fix.loss <= proposal.yields_to);
+        return is_accepted(fix) && (wants_only_one || fix.proposal.loss <= proposal.yields_to);
       });
     };
     for (const Proposal& proposal : proposals_for(block, rejected)) {
@@ -92,7 +93,7 @@ struct FixSearch {
       // A program may apply the assignments of a fix, so these must be all that it needs.
       const FixSearch search{planner, [&](const Proposal& next) {
                                return admits(next) &&
-                                      next.fix.set.empty() == further->proposal.fix.set.empty();
+                                      next.set.empty() == further->proposal.set.empty();
                              }};
       if (auto second = search.first_accepted(query.with_fix(further->proposal), depth + 1)) {
         second->proposal = combined(further->proposal, second->proposal);
@@ -179,7 +180,10 @@ struct FixSearch {
 };
 
 plan::Remedy remedy_of(const TriedFix& fix) {
-  plan::Remedy remedy = operators::worded(fix.proposal.fix);
+  const Proposal& proposal = fix.proposal;
+  plan::Remedy remedy{proposal.text, proposal.set, proposal.commands};
+  if (!proposal.cost.empty()) remedy.text += "; cost: " + proposal.cost;
+
   if (fix.level == Level::Blocked) {
     const std::vector<plan::Blocked>& blocks = fix.response->plan.value().blocked;
     remedy.blocked_by = blocks.empty() ? fix.flaw_code : blocks.front().code;
@@ -207,8 +211,7 @@ void prove_spread_rules(const Query& query, const Planner& planner, Response& re
                .with_edit({query.inputs.desired, assignments, query.request.peer_sets});
   }
 
-  const Answer tried =
-      planner(edit.as_trial().with_fix({.fix = {.text = "", .set = advice.rules}}));
+  const Answer tried = planner(edit.as_trial().with_fix({.set = advice.rules}));
   if (!tried || report::is_rejected(tried->plan.value()) ||
       contains(tried->plan->warnings, warning->code, &plan::Warning::code))
     return;
@@ -222,7 +225,7 @@ void prove_spread_rules(const Query& query, const Planner& planner, Response& re
 std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner,
                                     Response& response) {
   const auto rank_of = [](const TriedFix& fix) {
-    return std::tuple(std::max(fix.level, Level::Caution), fix.proposal.fix.loss);
+    return std::tuple(std::max(fix.level, Level::Caution), fix.proposal.loss);
   };
   std::optional<plan::Loss> least;
   for (plan::Blocked& block : response.plan.value().blocked) {
@@ -230,10 +233,9 @@ std::optional<plan::Loss> add_fixes(const Query& query, const Planner& planner,
     std::ranges::stable_sort(fixes, {}, rank_of);
     block.remedies.clear();
     for (const TriedFix& fix : fixes) {
-      if (block.remedies.size() < operators::kMostRemedies)
-        append_once(block.remedies, remedy_of(fix));
+      if (block.remedies.size() < kMostFixes) append_once(block.remedies, remedy_of(fix));
       if (fix.response && fix.level < Level::Caution)
-        least = std::min(least.value_or(plan::Loss::Data), fix.proposal.fix.loss);
+        least = std::min(least.value_or(plan::Loss::Data), fix.proposal.loss);
     }
   }
 

@@ -145,7 +145,7 @@ Query Query::with_edit(const StageEdit& edit) const {
 Query Query::with_fix(const Proposal& proposal) const {
   Query query = *this;
   // The assignments of an undo describe the edit that it reverts, so no such fix can help it.
-  if (!request.asks<Undo>()) append_all(query.request.sets, proposal.fix.set);
+  if (!request.asks<Undo>()) append_all(query.request.sets, proposal.set);
   if (proposal.effect.has_value()) query.request.effects.push_back(proposal.effect);
   append_all(query.inputs.nodes, proposal.new_nodes.nodes);
   append_all(query.inputs.volumes, proposal.new_nodes.volumes);

@@ -6,6 +6,8 @@
 // that plan like any other. An accepted proposal with one stage is printed as a fix (fixes.hpp),
 // and one with several stages as a route (route.hpp). A stage of a route can have a fix as its
 // prerequisite, and so can another fix.
+//
+// A database may simulate to find out what to propose, such as how many nodes are missing.
 #pragma once
 
 #include <any>
@@ -15,9 +17,9 @@
 #include <string_view>
 #include <vector>
 
+#include "ballast/plan.hpp"
 #include "core/collect.hpp"
 #include "operators/input/sources.hpp"
-#include "operators/plan/journal.hpp"
 
 namespace ballast::engine {
 
@@ -37,10 +39,13 @@ struct NewNodes {
 };
 
 struct Proposal {
-  /// Its assignments join the stage that has the user's changes. Only a fix prints its text.
-  operators::Remedy fix{};
+  std::string text{};  ///< only a fix prints it
+  plan::Loss loss = plan::Loss::None;
+  std::string cost{};  ///< in words; empty if there is none
+  Assignments set{};   ///< they join the stage that has the user's changes
+  std::vector<std::string> commands{};
   std::string block{};  ///< the code of the block that the fix is for; empty for the first block
-  /// What the fix changes outside the spec, as a function of the database's own model. Only that
+  /// What a fix without assignments changes, as a function of the database's own model. Only that
   /// database reads it, from Request::effects.
   std::any effect{};
   NewNodes new_nodes{};

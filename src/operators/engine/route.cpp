@@ -107,7 +107,7 @@ std::string stage_text(const Division& division, PartSet stage, const Proposal& 
   for (std::size_t i = 0; i < division.parts.size(); ++i) {
     if ((stage >> i & 1U) != 0) parts.push_back(division.parts[i]);
   }
-  parts.push_back(inserted_part(prerequisite.fix.set, PartKind::Prerequisite));
+  parts.push_back(inserted_part(prerequisite.set, PartKind::Prerequisite));
 
   std::vector<std::string> clauses;
   std::vector<std::string> objects;
@@ -224,7 +224,7 @@ class RouteSearch {
       reached_.insert(child.done);
     }
     StageEdit edit = division.stage(node.done, next);
-    append_all(edit.sets, stage.proposal.fix.set);
+    append_all(edit.sets, stage.proposal.set);
     std::string text = stage_text(division, next, stage.proposal, response.edit);
     child.legs.push_back(
         {std::move(edit), std::move(text), review.level,
@@ -257,8 +257,8 @@ class RouteSearch {
         return overlap(assigned_path(assignment), path, facts);
       });
     };
-    return proposal.fix.loss <= plan::Loss::Effort && !proposal.effect.has_value() &&
-           std::ranges::none_of(proposal.fix.set, overrules);
+    return proposal.loss <= plan::Loss::Effort && !proposal.effect.has_value() &&
+           std::ranges::none_of(proposal.set, overrules);
   }
 
   /// A stage must be better than the edit. It must not pass because the operator skips it, or
@@ -287,7 +287,7 @@ class RouteSearch {
     FoundRoute route{end.legs, division.ends};
     if (route.ends.empty()) route.ends = other_values(route.legs.back().stage->edit);
     for (const RouteLeg& leg : route.legs) {
-      const operators::Remedy& fix = leg.stage->prerequisite.fix;
+      const Proposal& fix = leg.stage->prerequisite;
       if (!fix.set.empty()) route.ends.push_back("it includes a fix (" + fix.text + ")");
     }
     return route;
@@ -327,7 +327,7 @@ std::string route_text(const FoundRoute& route) {
 
   const auto nodes = filtered(
       route.legs, [](const RouteLeg& leg) { return leg.stage->prerequisite.new_nodes.count > 0; },
-      [](const RouteLeg& leg) { return leg.stage->prerequisite.fix.text; });
+      [](const RouteLeg& leg) { return leg.stage->prerequisite.text; });
   if (!nodes.empty()) text = fmt::format("{}. With those nodes, {}", join(nodes, ", and "), text);
   text += fmt::format(" (verdict: {})", report::verdict_label(level));
   if (!route.ends.empty()) text += ". The result differs from your edit: " + join(route.ends, "; ");

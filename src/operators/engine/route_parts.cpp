@@ -216,9 +216,9 @@ class Divider {
       changes = {.kind = is_upgrade ? PartKind::Upgrade : PartKind::Reduction,
                  .holds = changes.holds};
     std::erase_if(changes.sets, [&](const std::string& own) {
-      return contains(proposal.fix.set, assigned_path(own), assigned_path);
+      return contains(proposal.set, assigned_path(own), assigned_path);
     });
-    absorb(inserted_part(proposal.fix.set, changes.kind), changes);
+    absorb(inserted_part(proposal.set, changes.kind), changes);
     // No input shows whether the switch relies on the other changes, as a CA does on the
     // certificates. If it needs a stage of preparation anyway, it waits for them too.
     for (std::size_t i = 0; i < division.parts.size(); ++i) {

@@ -17,7 +17,7 @@ std::string manual_steps(const PlannedStage& stage) {
   std::string text;
   if (stage.prerequisite.new_nodes.count > 0)
     text += fmt::format("# Before you apply this file, {}.\n",
-                        report::one_line(stage.prerequisite.fix.text));
+                        report::one_line(stage.prerequisite.text));
   for (const EditedObject& object : stage.edit.objects) {
     if (object.manifest.is_null())
       text += fmt::format("# kubectl apply deletes nothing. Delete {} yourself.\n",

@@ -116,12 +116,4 @@ void Trace::finish() { set_totals(plan_); }
 
 std::string Fingerprint::hex() const { return sha256_hex(text_); }
 
-plan::Remedy worded(const Remedy& remedy) {
-  std::string text = remedy.text;
-  if (!remedy.stuck_at.empty())
-    text += fmt::format(" (tried: the plan gets further, then is blocked by {})", remedy.stuck_at);
-  if (!remedy.cost.empty()) text += "; cost: " + remedy.cost;
-  return {std::move(text), remedy.set, remedy.commands, remedy.stuck_at};
-}
-
 }  // namespace ballast::operators

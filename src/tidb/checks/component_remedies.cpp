@@ -22,21 +22,22 @@ constexpr std::string_view kForce = "tidb.pingcap.com/force-upgrade=true";
 void quorum(Candidates& into, const Input& input, const Line& block) {
   const std::vector<std::string> sick = sick_members(input);
   if (!sick.empty()) {
-    into.add(fmt::format("apply the same edit after {} {} repaired or replaced", join(sick, ", "),
-                         of_count(sick.size(), "is", "are")),
-             {}, {}, {}, heal_members);
+    into.add_action(fmt::format("apply the same edit after {} {} repaired or replaced",
+                                join(sick, ", "), of_count(sick.size(), "is", "are")),
+                    {}, {}, heal_members);
     add_slots(into, input, block, sick, "remove the unhealthy members instead");
   }
   if (input.options.profile == Profile::V2) {
-    into.add(fmt::format("change one PD group at a time: {} first, and the others in later edits",
-                         block.set),
-             {Loss::Effort, "two edits"}, {}, {},
-             [c = component_of(block), set = block.set](Input& changed) {
-               for (SetSpec& other : changed.desired.of(c)) {
-                 const LiveSet* live = changed.live.find(c, other.name);
-                 if (other.name != set && live != nullptr) other = live->spec;
-               }
-             });
+    into.add_action(
+        fmt::format("change one PD group at a time: {} first, and the others in later edits",
+                    block.set),
+        {Loss::Effort, "two edits"}, {},
+        [c = component_of(block), set = block.set](Input& changed) {
+          for (SetSpec& other : changed.desired.of(c)) {
+            const LiveSet* live = changed.live.find(c, other.name);
+            if (other.name != set && live != nullptr) other = live->spec;
+          }
+        });
   }
   add_old_replicas(into, input, block);
 }
@@ -56,18 +57,18 @@ void no_quorum(Candidates& into, const Input& input, const Line& block) {
   const bool template_helps =
       template_is_the_cause(input, component_of(block)) && !input.desired.force_upgrade;
 
-  into.add(fmt::format("{}bring back {}", template_helps ? "" : "no edit can fix this; ",
-                       join(sick_members(input), ", ")),
-           {Loss::None, ""}, {}, {}, heal_members);
+  into.add_action(fmt::format("{}bring back {}", template_helps ? "" : "no edit can fix this; ",
+                              join(sick_members(input), ", ")),
+                  {Loss::None, ""}, {}, heal_members);
   if (template_helps) {
-    into.add("if the template is the cause, correct it and set the force-upgrade annotation",
-             {Loss::Service, "all PD pods of the set may restart at once"}, {},
-             {annotate(input, std::string(kForce))},
-             [](Input& changed) { changed.desired.force_upgrade = true; });
+    into.add_action("if the template is the cause, correct it and set the force-upgrade annotation",
+                    {Loss::Service, "all PD pods of the set may restart at once"},
+                    {annotate(input, std::string(kForce))},
+                    [](Input& changed) { changed.desired.force_upgrade = true; });
   }
-  into.add("if their data is lost, rebuild PD with pd-recover",
-           {Loss::Service, "PD is unavailable meanwhile, and its settings are reset"}, {}, {},
-           heal_members);
+  into.add_action("if their data is lost, rebuild PD with pd-recover",
+                  {Loss::Service, "PD is unavailable meanwhile, and its settings are reset"}, {},
+                  heal_members);
 }
 
 void in_use(Candidates& into, const Input& input, const Line& block) {
@@ -79,26 +80,22 @@ void in_use(Candidates& into, const Input& input, const Line& block) {
       if (set.replicas > 0) keys.push_back(set_key(input.desired, c, set.name, "replicas") + "=0");
     }
   }
-  into.add("scale the other components to 0 first, and PD in a second edit",
-           {Loss::Data, "the cluster and all its data are lost"}, std::move(keys), {},
-           [pd = component_of(block)](Input& changed) {
-             for (SetSpec& set : changed.desired.of(pd)) {
-               const LiveSet* live = changed.live.find(pd, set.name);
-               if (live != nullptr) set.replicas = live->replicas;
-             }
-             for (const Component c : kAllComponents) {
-               if (!row_of(c).depends_on.contains(pd)) continue;
-               for (SetSpec& set : changed.desired.of(c)) set.replicas = 0;
-             }
-           });
+  into.add_edit_or("scale the other components to 0 first, and PD in a second edit",
+                   {Loss::Data, "the cluster and all its data are lost"}, std::move(keys),
+                   [pd = component_of(block)](Input& changed) {
+                     for (SetSpec& set : changed.desired.of(pd)) {
+                       const LiveSet* live = changed.live.find(pd, set.name);
+                       if (live != nullptr) set.replicas = live->replicas;
+                     }
+                   });
 }
 
 void check(Candidates& into, const Input& input) {
-  into.add("remove the check annotation",
-           {Loss::Redundancy, "PD tolerates no further failure during a restart"}, {},
-           {annotate(input, "tidb.pingcap.com/pd-check-quorum-before-upgrade-")},
-           [](Input& changed) { changed.desired.check_pd_quorum = false; });
-  into.add("repair the member", {}, {}, {}, heal_members);
+  into.add_action("remove the check annotation",
+                  {Loss::Redundancy, "PD tolerates no further failure during a restart"},
+                  {annotate(input, "tidb.pingcap.com/pd-check-quorum-before-upgrade-")},
+                  [](Input& changed) { changed.desired.check_pd_quorum = false; });
+  into.add_action("repair the member", {}, {}, heal_members);
 }
 
 }  // namespace
@@ -108,14 +105,16 @@ void member_remedies(Candidates& into, const Input& input, const Line& block) {
   if (code == "U-PD-QUORUM") quorum(into, input, block);
   if (code == "B-PD-NO-QUORUM") no_quorum(into, input, block);
   if (code == "B-PD-IN-USE") in_use(into, input, block);
-  if (code == "B-PD-UNHEALTHY") into.add("repair the named member first", {}, {}, {}, heal_members);
+  if (code == "B-PD-UNHEALTHY")
+    into.add_action("repair the named member first", {}, {}, heal_members);
   if (code == "B-PD-CHECK") check(into, input);
   if (code == "B-NOT-SYNCED") {
-    into.add("plan again with current output of pd-ctl, or wait until the operator has synced", {},
-             {}, {}, [](Input& changed) {
-               changed.live.synced = {};
-               changed.live.optional_synced = {};
-             });
+    into.add_action(
+        "plan again with current output of pd-ctl, or wait until the operator has synced", {}, {},
+        [](Input& changed) {
+          changed.live.synced = {};
+          changed.live.optional_synced = {};
+        });
   }
 }
 
@@ -162,7 +161,7 @@ void make_well(Input& changed, Component c, const std::string& set, const std::s
 }
 
 /// A change of the input in which the blocked pod has recovered.
-std::function<void(Input&)> recovery(const BlockedSet& at) {
+FixEffect recovery(const BlockedSet& at) {
   return [c = at.component, set = at.block.set, name = at.block.object](Input& changed) {
     make_well(changed, c, set, name);
   };
@@ -170,19 +169,16 @@ std::function<void(Input&)> recovery(const BlockedSet& at) {
 
 /// A pod that finds no node: room for it, or nobody who wants it any longer.
 void without_node(Candidates& into, const BlockedSet& at) {
-  into.add(fmt::format("add a node that fits {} ({} cpu, {} memory)", at.block.object,
-                       kube::format_cpu(at.spec->placement.cpu_milli),
-                       kube::format_bytes(at.spec->placement.memory_bytes)),
-           {Loss::Effort, "more hardware"}, {}, {}, recovery(at));
+  into.add_action(fmt::format("add a node that fits {} ({} cpu, {} memory)", at.block.object,
+                              kube::format_cpu(at.spec->placement.cpu_milli),
+                              kube::format_bytes(at.spec->placement.memory_bytes)),
+                  {Loss::Effort, "more hardware"}, {}, recovery(at));
   if (!row_of(at.component).is_store() || at.live->failures.empty() || at.spec->recover_failover)
     return;
-  into.add("repair the failed stores and set recoverFailover, so that the failover pod is removed",
-           {Loss::Effort, "the operator removes it only when all desired pods are healthy"},
-           {at.assignment("recoverFailover", true)}, {},
-           [c = at.component, set = at.block.set, failures = at.live->failures](Input& changed) {
-             for (const Failure& failure : failures) make_well(changed, c, set, failure.pod);
-             if (SetSpec* wished = wished_set(changed, c, set)) wished->recover_failover = true;
-           });
+  into.add_edit(
+      "repair the failed stores and set recoverFailover, so that the failover pod is removed",
+      {Loss::Effort, "the operator removes it only when all desired pods are healthy"},
+      {at.assignment("recoverFailover", true)});
 }
 
 void not_well(Candidates& into, const BlockedSet& at) {
@@ -194,28 +190,28 @@ void not_well(Candidates& into, const BlockedSet& at) {
   if (at.before != nullptr && !fields.empty()) {
     SetSpec reverted = *at.before;
     reverted.replicas = at.spec->replicas;
-    into.add(fmt::format("revert the last change ({})", join(fields, ", ")),
-             {Loss::Wish, "the change is not applied"}, old_values(at, *at.before, *at.spec), {},
-             at.edit([reverted](SetSpec& set) { set = reverted; }));
+    into.add_edit_or(fmt::format("revert the last change ({})", join(fields, ", ")),
+                     {Loss::Wish, "the change is not applied"},
+                     old_values(at, *at.before, *at.spec),
+                     at.edit([reverted](SetSpec& set) { set = reverted; }));
   }
   if (!pod->scheduled) return;
   // Any other template makes the stuck pod an outdated one, which is restarted in its turn.
-  into.add("correct the template, so that the operator restarts the pod again",
-           {Loss::Effort, "you must find the cause first"}, {}, {},
-           at.edit([](SetSpec& set) { set.pod_template["image"] = "corrected"; }));
+  into.add_action("correct the template, so that the operator restarts the pod again",
+                  {Loss::Effort, "you must find the cause first"}, {},
+                  at.edit([](SetSpec& set) { set.pod_template["image"] = "corrected"; }));
   // The same template again: only where it is not the template that keeps the pod down.
   if (pod->waiting_reason.empty()) {
-    into.add("if the template is correct, delete the pod so that it is recreated",
-             {Loss::Service, fmt::format("{} stays unavailable meanwhile", pod->name)}, {},
-             {kubectl(at.input, "delete pod " + pod->name)}, recovery(at));
+    into.add_action("if the template is correct, delete the pod so that it is recreated",
+                    {Loss::Service, fmt::format("{} stays unavailable meanwhile", pod->name)},
+                    {kubectl(at.input, "delete pod " + pod->name)}, recovery(at));
   }
 }
 
 void data_sub_dir(Candidates& into, const BlockedSet& at) {
   const std::string old = at.live == nullptr ? "" : at.live->spec.data_sub_dir;
-  into.add("revert dataSubDir", {Loss::Wish, "the data directory does not change"},
-           {at.assignment("dataSubDir", old.empty() ? "null" : old)}, {},
-           at.edit([old](SetSpec& set) { set.data_sub_dir = old; }));
+  into.add_edit("revert dataSubDir", {Loss::Wish, "the data directory does not change"},
+                {at.assignment("dataSubDir", old.empty() ? "null" : old)});
 }
 
 /// Groups: an older component keeps the newer one back.
@@ -233,69 +229,70 @@ void version_gate(Candidates& into, const Input& input, const Line& block) {
                                    held->version));
     }
   }
-  into.add("upgrade the earlier components to the same version",
-           {Loss::Effort, "they are upgraded, too"}, std::move(keys), {},
-           [before = held->component, version = held->version](Input& changed) {
-             for (const Component c : kAllComponents) {
-               if (!row_of(before).group_upgrades_after.contains(c)) continue;
-               for (SetSpec& group : changed.desired.of(c)) {
-                 group.version = version;
-                 group.pod_template["version"] = version;
-               }
-             }
-           });
-  into.add("set the Cluster's spec.upgradePolicy to NoConstraints, which disables the order",
-           {Loss::Service, "incompatible versions may run together"}, {}, {},
-           [](Input& changed) { changed.desired.no_constraints = true; });
+  into.add_edit_or("upgrade the earlier components to the same version",
+                   {Loss::Effort, "they are upgraded, too"}, std::move(keys),
+                   [before = held->component, version = held->version](Input& changed) {
+                     for (const Component c : kAllComponents) {
+                       if (!row_of(before).group_upgrades_after.contains(c)) continue;
+                       for (SetSpec& group : changed.desired.of(c)) {
+                         group.version = version;
+                         group.pod_template["version"] = version;
+                       }
+                     }
+                   });
+  into.add_action("set the Cluster's spec.upgradePolicy to NoConstraints, which disables the order",
+                  {Loss::Service, "incompatible versions may run together"}, {},
+                  [](Input& changed) { changed.desired.no_constraints = true; });
 }
 
 void in_the_way(Candidates& into, const Input& input, const Line& block) {
   if (block.code == "B-GATE" && input.options.profile == Profile::V2)
     return version_gate(into, input, block);
-  into.add("wait until the earlier component has finished, or repair it", {}, {}, {},
-           [blocked = component_of(block)](Input& changed) {
-             heal_members(changed);
-             changed.live.other_phases.clear();
-             for (Store& store : changed.live.stores) {
-               if (has_failed(store.state)) store.state = StoreState::Up;
-             }
-             for (const Component c : kAllComponents) {
-               if (!row_of(blocked).depends_on.contains(c)) continue;
-               for (LivePod& pod : all_pods(changed.live, c)) pod.ready = true;
-             }
-           });
+  into.add_action("wait until the earlier component has finished, or repair it", {}, {},
+                  [blocked = component_of(block)](Input& changed) {
+                    heal_members(changed);
+                    changed.live.other_phases.clear();
+                    for (Store& store : changed.live.stores) {
+                      if (has_failed(store.state)) store.state = StoreState::Up;
+                    }
+                    for (const Component c : kAllComponents) {
+                      if (!row_of(blocked).depends_on.contains(c)) continue;
+                      for (LivePod& pod : all_pods(changed.live, c)) pod.ready = true;
+                    }
+                  });
 }
 
 void drain_before_deletion(Candidates& into, const Input& input, const Line& block) {
   SetSpec empty = input.live.find(component_of(block), block.set)->spec;
   empty.replicas = 0;
-  into.add(fmt::format("keep {} and scale it to 0, wait until its pods are gone, and only then "
-                       "delete it; --stages writes this order",
-                       block.set),
-           {Loss::Effort, "a second edit"}, {}, {},
-           [empty](Input& changed) { changed.desired.of(empty.component).push_back(empty); });
+  into.add_action(
+      fmt::format("keep {} and scale it to 0, wait until its pods are gone, and only then "
+                  "delete it; --stages writes this order",
+                  block.set),
+      {Loss::Effort, "a second edit"}, {},
+      [empty](Input& changed) { changed.desired.of(empty.component).push_back(empty); });
 }
 
 void repair_template(Candidates& into, const BlockedSet& at) {
   if (at.spec->group->overlay_lacks_spec) {
-    into.add("give overlay.pod a spec", {},
-             {at.assignment("template.spec.overlay.pod.spec", "{containers: []}")}, {},
-             at.edit([](SetSpec& set) { set.group->overlay_lacks_spec = false; }));
+    into.add_edit("give overlay.pod a spec", {},
+                  {at.assignment("template.spec.overlay.pod.spec", "{containers: []}")});
   }
   if (at.live == nullptr || !at.live->spec.group) return;
   if (at.live->spec.group->volume_bytes != at.spec->group->volume_bytes) {
-    into.add("keep the sizes of the volumes", {Loss::Wish, ""}, {}, {},
-             at.edit([was = at.live->spec](SetSpec& set) {
-               set.group->volume_bytes = was.group->volume_bytes;
-               set.storage_bytes = was.storage_bytes;
-             }));
+    into.add_action("keep the sizes of the volumes", {Loss::Wish, ""}, {},
+                    at.edit([was = at.live->spec](SetSpec& set) {
+                      set.group->volume_bytes = was.group->volume_bytes;
+                      set.storage_bytes = was.storage_bytes;
+                    }));
   }
   if (at.live->spec.group->gates != at.spec->group->gates) {
-    into.add("enable only FeatureModification first, and the other gates when all groups have it",
-             {Loss::Effort, "a second edit"}, {}, {},
-             [c = at.component, set = at.block.set](Input& changed) {
-               changed.live.find(c, set)->spec.group->can_modify_gates = true;
-             });
+    into.add_action(
+        "enable only FeatureModification first, and the other gates when all groups have it",
+        {Loss::Effort, "a second edit"}, {},
+        [c = at.component, set = at.block.set](Input& changed) {
+          changed.live.find(c, set)->spec.group->can_modify_gates = true;
+        });
   }
 }
 
@@ -322,10 +319,10 @@ void more_stores(Candidates& into, const BlockedSet& at) {
       tried.desired.of(beside.component).push_back(beside);
     };
     if (n < at.live->replicas && !block_after(at.input, apply).empty()) continue;
-    into.add(fmt::format("first add {} in a new {}, {}", counted(n, "store"),
-                         new_set_noun(at.input.desired), beside.name),
-             {Loss::Effort, "additional pods and volumes"}, set_first_extra(at.input, beside), {},
-             apply);
+    into.add_edit_or(fmt::format("first add {} in a new {}, {}", counted(n, "store"),
+                                 new_set_noun(at.input.desired), beside.name),
+                     {Loss::Effort, "additional pods and volumes"},
+                     set_first_extra(at.input, beside), apply);
     return;
   }
 }
@@ -354,11 +351,11 @@ void fewer_copies(Candidates& into, const Input& input) {
     const auto apply = [copies](Input& tried) { set_max_replicas(copies, tried); };
     if (!block_after(input, apply).empty()) continue;
     const std::int64_t lost = (copies - 1) / 2;
-    into.add(fmt::format("lower max-replicas to {}", copies),
-             {Loss::Redundancy,
-              fmt::format("with {} replicas, a Region tolerates {}", copies,
-                          lost == 0 ? "no store failure" : counted(lost, "store failure"))},
-             {}, {pdctl(input, fmt::format("config set max-replicas {}", copies))}, apply);
+    into.add_action(fmt::format("lower max-replicas to {}", copies),
+                    {Loss::Redundancy,
+                     fmt::format("with {} replicas, a Region tolerates {}", copies,
+                                 lost == 0 ? "no store failure" : counted(lost, "store failure"))},
+                    {pdctl(input, fmt::format("config set max-replicas {}", copies))}, apply);
     return;
   }
 }
@@ -414,14 +411,15 @@ void set_for_new_pods(Candidates& into, const BlockedSet& at) {
   const SetSpec beside = set_beside(at.input, *at.spec, at.spec->replicas - stay);
   std::vector<std::string> set = set_first_extra(at.input, beside);
   if (!set.empty()) set.push_back(at.assignment("replicas", stay));
-  into.add(fmt::format("add the new pods as a separate {}, {} with {}; {} stays at {}",
-                       new_set_noun(at.input.desired), beside.name,
-                       counted(beside.replicas, "replica"), at.block.set, stay),
-           {Loss::Effort, "one more object to maintain; the PVC and its volume stay"},
-           std::move(set), {}, [name = at.block.set, stay, beside](Input& tried) {
-             if (SetSpec* old = wished_set(tried, beside.component, name)) old->replicas = stay;
-             tried.desired.of(beside.component).push_back(beside);
-           });
+  into.add_edit_or(fmt::format("add the new pods as a separate {}, {} with {}; {} stays at {}",
+                               new_set_noun(at.input.desired), beside.name,
+                               counted(beside.replicas, "replica"), at.block.set, stay),
+                   {Loss::Effort, "one more object to maintain; the PVC and its volume stay"},
+                   std::move(set), [name = at.block.set, stay, beside](Input& tried) {
+                     if (SetSpec* old = wished_set(tried, beside.component, name))
+                       old->replicas = stay;
+                     tried.desired.of(beside.component).push_back(beside);
+                   });
 }
 
 void stale_claim(Candidates& into, const Input& input, const Line& block) {
@@ -449,11 +447,10 @@ void stale_claim(Candidates& into, const Input& input, const Line& block) {
   add_old_replicas(into, input, block);
   // What may be the data of a store is never given away.
   if (holds_a_store) return;
-  into.add(
+  into.add_action(
       "PD lists no store for the pod: check that the data is not needed, then delete the leftover "
       "PVC or mark it with tidb.pingcap.com/pvc-defer-deleting",
-      {Loss::Data, "the data on the PVC is lost"}, {}, std::move(commands),
-      [claims](Input& changed) {
+      {Loss::Data, "the data on the PVC is lost"}, std::move(commands), [claims](Input& changed) {
         std::erase_if(changed.live.claims,
                       [&](const Claim& claim) { return contains(claims, claim.name); });
       });
@@ -463,23 +460,23 @@ void store_unknown(Candidates& into, const Input& input, const Line& block) {
   const BlockedSet at{input, block};
   const LivePod* pod = at.pod();
   const std::uint64_t id = pod == nullptr ? 0 : pod->store_label.value_or(0);
-  into.add(
+  into.add_action(
       "wait until the pod has been unready, or has had the no-active-store annotation, for 150 s",
-      {}, {}, {}, [c = at.component, name = block.object](Input& changed) {
+      {}, {}, [c = at.component, name = block.object](Input& changed) {
         for (LivePod& one : all_pods(changed.live, c)) {
           if (one.name == name) one.no_store_since = changed.options.now - 1000;
         }
       });
   if (const Store* store = input.live.store_of(block.object);
       store != nullptr && pod != nullptr && !pod->store_label) {
-    into.add("label the pod with the ID of its Tombstone store", {}, {},
-             {kubectl(input, fmt::format("label pod {} tidb.pingcap.com/store-id={}", block.object,
-                                         store->id))},
-             [c = at.component, name = block.object, label = store->id](Input& changed) {
-               for (LivePod& one : all_pods(changed.live, c)) {
-                 if (one.name == name) one.store_label = label;
-               }
-             });
+    into.add_action("label the pod with the ID of its Tombstone store", {},
+                    {kubectl(input, fmt::format("label pod {} tidb.pingcap.com/store-id={}",
+                                                block.object, store->id))},
+                    [c = at.component, name = block.object, label = store->id](Input& changed) {
+                      for (LivePod& one : all_pods(changed.live, c)) {
+                        if (one.name == name) one.store_label = label;
+                      }
+                    });
   }
   // A store that nobody knows cannot be deleted; v1.0 waits for it for ever, so there it is looked
   // for.
@@ -489,40 +486,40 @@ void store_unknown(Candidates& into, const Input& input, const Line& block) {
     return s.id == id && s.pod == block.object && s.state != StoreState::Tombstone;
   });
   if (id != 0 && input.live.stores_known && !is_its_own) return;
-  into.add(id == 0 ? "find the store of the pod by its address, and delete it by hand"
-                   : "delete the store by hand",
-           {Loss::Redundancy, "its Regions lack one replica until PD restores it"}, {},
-           {pdctl(input, id == 0 ? "store" : fmt::format("store delete {}", id))},
-           [c = at.component, name = block.object, id](Input& changed) {
-             std::erase_if(changed.live.stores, [&](const Store& s) { return s.pod == name; });
-             Store& store = changed.live.add_store(c, name);
-             store.id = id;
-             store.state = StoreState::Tombstone;
-           });
+  into.add_action(id == 0 ? "find the store of the pod by its address, and delete it by hand"
+                          : "delete the store by hand",
+                  {Loss::Redundancy, "its Regions lack one replica until PD restores it"},
+                  {pdctl(input, id == 0 ? "store" : fmt::format("store delete {}", id))},
+                  [c = at.component, name = block.object, id](Input& changed) {
+                    std::erase_if(changed.live.stores,
+                                  [&](const Store& s) { return s.pod == name; });
+                    Store& store = changed.live.add_store(c, name);
+                    store.id = id;
+                    store.state = StoreState::Tombstone;
+                  });
 }
 
 void more_spares(Candidates& into, const BlockedSet& at) {
   if (at.spec == nullptr) return;
   const std::int64_t needed = row_of(at.component).is_store() ? at.input.max_replicas : 1;
   const std::int64_t spares = std::max(at.spec->spare_replicas, needed - at.spec->replicas) + 1;
-  into.add("replace the volumes with " + counted(spares, "spare pod"), {},
-           {at.assignment("spareVolReplaceReplicas", spares)}, {},
-           at.edit([spares](SetSpec& set) { set.spare_replicas = spares; }));
+  into.add_edit("replace the volumes with " + counted(spares, "spare pod"), {},
+                {at.assignment("spareVolReplaceReplicas", spares)});
 }
 
 void repair_for_replacement(Candidates& into, const BlockedSet& at) {
-  into.add("repair the unhealthy pods first", {}, {}, {}, [c = at.component](Input& changed) {
+  into.add_action("repair the unhealthy pods first", {}, {}, [c = at.component](Input& changed) {
     for (LivePod& pod : all_pods(changed.live, c)) changed.live.mark_healthy(c, pod);
   });
 }
 
 void stores_not_up(Candidates& into, const Input& input) {
-  into.add("remove the check annotation",
-           {Loss::Redundancy,
-            "pods restart while a store is down, so some Regions lose two replicas at once"},
-           {}, {annotate(input, "tidb.pingcap.com/tikv-check-all-stores-up-before-upgrade-")},
-           [](Input& changed) { changed.desired.check_stores_up = false; });
-  into.add("repair the store", {}, {}, {}, [](Input& changed) {
+  into.add_action("remove the check annotation",
+                  {Loss::Redundancy,
+                   "pods restart while a store is down, so some Regions lose two replicas at once"},
+                  {annotate(input, "tidb.pingcap.com/tikv-check-all-stores-up-before-upgrade-")},
+                  [](Input& changed) { changed.desired.check_stores_up = false; });
+  into.add_action("repair the store", {}, {}, [](Input& changed) {
     for (Store& store : changed.live.stores) {
       if (store.state != StoreState::Tombstone) store.state = StoreState::Up;
     }

@@ -48,7 +48,7 @@ std::string name_beside(const ClusterSpec& spec, Component component, const std:
   }
 }
 
-std::vector<Candidate> candidates_for(const Input& input, const Line& block) {
+std::vector<engine::Proposal> fixes_for(const Input& input, const Line& block) {
   Candidates candidates;
   store_remedies(candidates, input, block);
   member_remedies(candidates, input, block);
@@ -57,38 +57,23 @@ std::vector<Candidate> candidates_for(const Input& input, const Line& block) {
   return candidates.take();
 }
 
-namespace {
-
-std::optional<operators::DeadEnd> dead_end_of(const Outcome& outcome) {
-  const Line* stuck = outcome.first_block();
-  if (stuck == nullptr) return std::nullopt;
-  return operators::DeadEnd{stuck->code, stuck->object};
+void Candidates::add_edit(std::string text, Price price, engine::Assignments set) {
+  list_.push_back({.text = std::move(text),
+                   .loss = price.loss,
+                   .cost = std::move(price.text),
+                   .set = std::move(set)});
 }
 
-}  // namespace
-
-void add_cycles(const Input& input, Outcome& outcome) {
-  for (Line& step : outcome.steps) {
-    if (step.action == Action::Blocked) step.cycle = cycle_of(input, step);
-  }
+void Candidates::add_action(std::string text, Price price, std::vector<std::string> commands,
+                            FixEffect effect) {
+  add_edit_or(std::move(text), std::move(price), {}, std::move(effect));
+  list_.back().commands = std::move(commands);
 }
 
-// The programs leave the choice among the candidates to the engine. This released function has
-// only the model, so it keeps those with which the simulation gets further.
-void add_remedies(const Input& input, Outcome& outcome) {
-  add_cycles(input, outcome);
-  const Line* block = outcome.first_block();
-  if (block == nullptr) return;
-  outcome.remedies =
-      operators::tried_out(input, *dead_end_of(outcome), candidates_for(input, *block),
-                           [](const Input& changed) { return dead_end_of(plan_steps(changed)); });
-}
-
-Remedy& Candidates::add(std::string text, Price price, std::vector<std::string> set,
-                        std::vector<std::string> commands, std::function<void(Input&)> apply) {
-  Remedy remedy{std::move(text), price.loss,         std::move(price.text), "",
-                std::move(set),  std::move(commands)};
-  return list_.emplace_back(Candidate{std::move(remedy), std::move(apply)}).remedy;
+void Candidates::add_edit_or(std::string text, Price price, engine::Assignments set,
+                             FixEffect effect) {
+  add_edit(std::move(text), std::move(price), std::move(set));
+  if (list_.back().set.empty()) list_.back().effect = std::move(effect);
 }
 
 Component component_of(const Line& block) { return block.component.value_or(Component{}); }
@@ -97,7 +82,7 @@ SetSpec* wished_set(Input& input, Component c, const std::string& set) {
   return find_by(input.desired.of(c), set, &SetSpec::name);
 }
 
-std::string block_after(const Input& input, const std::function<void(Input&)>& apply) {
+std::string block_after(const Input& input, const FixEffect& apply) {
   Input tried = input;
   apply(tried);
   const Outcome outcome = plan_steps(tried);
@@ -174,11 +159,10 @@ void add_slots_of(Candidates& into, const Input& input, const Line& block,
   if (spec == nullptr || slots == spec->slots) return;
   const std::string annotation =
       fmt::format("{}.tidb.pingcap.com/delete-slots='[{}]'", name_of(c), joined(slots, ","));
-  into.add(
+  into.add_action(
       fmt::format("{}: annotation {} with replicas {}{}", why, annotation, spec->replicas,
                   input.options.advanced_statefulset() ? "" : " (feature AdvancedStatefulSet)"),
-      std::move(price), {}, {annotate(input, annotation)},
-      [c, set = block.set, slots](Input& tried) {
+      std::move(price), {annotate(input, annotation)}, [c, set = block.set, slots](Input& tried) {
         tried.options.features.insert("AdvancedStatefulSet");
         if (SetSpec* changed = wished_set(tried, c, set)) changed->slots = slots;
       });
@@ -212,10 +196,9 @@ void add_old_replicas(Candidates& into, const Input& input, const Line& block) {
   const bool by_copies = block.code.ends_with("-TIKV-MAXREPLICAS") && up > input.max_replicas;
   if (by_copies) replicas = std::max(at.spec->replicas + 1, replicas - (up - input.max_replicas));
   if (replicas == 0) return;  // nothing is no way out
-  into.add("stay at " + counted(replicas, "pod"),
-           {Loss::Wish, "the desired replica count is not reached"},
-           {at.assignment("replicas", replicas)}, {},
-           at.edit([replicas](SetSpec& set) { set.replicas = replicas; }));
+  into.add_edit("stay at " + counted(replicas, "pod"),
+                {Loss::Wish, "the desired replica count is not reached"},
+                {at.assignment("replicas", replicas)});
 }
 
 namespace {
@@ -295,7 +278,9 @@ std::vector<std::string> cycle_of(const Input& input, const Line& block) {
 
 Outcome plan_cluster(const Input& input) {
   Outcome outcome = plan_steps(input);
-  add_remedies(input, outcome);
+  for (Line& step : outcome.steps) {
+    if (step.action == Action::Blocked) step.cycle = cycle_of(input, step);
+  }
   review(input, outcome);
   return outcome;
 }
@@ -333,9 +318,9 @@ void fewer_pods(Candidates& into, const BlockedSet& at) {
   for (std::int64_t n = spec.replicas - 1; n >= least && n > spec.replicas - kMostReplicas; --n) {
     const auto apply = at.edit([n](SetSpec& set) { set.replicas = n; });
     if (!block_after(at.input, apply).empty()) continue;
-    into.add(fmt::format("use {} of {}, which {}", counted(n, "replica"), spec.statefulset,
-                         of_count(n, "fits", "fit")),
-             price_of_fewer(at.input, spec, n), {at.assignment("replicas", n)}, {}, apply);
+    into.add_edit(fmt::format("use {} of {}, which {}", counted(n, "replica"), spec.statefulset,
+                              of_count(n, "fits", "fit")),
+                  price_of_fewer(at.input, spec, n), {at.assignment("replicas", n)});
     return;
   }
 }
@@ -361,12 +346,8 @@ void smaller_requests(Candidates& into, const BlockedSet& at) {
     lowered.push_back(at.assignment(at.requests_key() + ".cpu", kube::format_cpu(cpu)));
   if (memory < spec.placement.memory_bytes)
     lowered.push_back(at.assignment(at.requests_key() + ".memory", kube::format_bytes(memory)));
-  into.add(fmt::format("lower the requests to fit the smallest node, {}", smallest->name),
-           {Loss::Wish, "the pods get fewer resources than desired"}, std::move(lowered), {},
-           at.edit([cpu, memory](SetSpec& set) {
-             set.placement.cpu_milli = cpu;
-             set.placement.memory_bytes = memory;
-           }));
+  into.add_edit(fmt::format("lower the requests to fit the smallest node, {}", smallest->name),
+                {Loss::Wish, "the pods get fewer resources than desired"}, std::move(lowered));
 }
 
 /// For each zone in which the set can get pods, the nodes that have a pod of its component now.
@@ -449,6 +430,13 @@ std::string zones_text(const std::vector<Machine>& nodes) {
                 [](const auto& zone) { return fmt::format("{} in {}", zone.second, zone.first); });
 }
 
+bool stop_alike(const Outcome& first, const Outcome& second) {
+  const Line* one = first.first_block();
+  const Line* other = second.first_block();
+  if (one == nullptr || other == nullptr) return one == other;
+  return one->code == other->code && one->object == other->object;
+}
+
 /// Offers the scheduler a node for each pod, and returns those that it needs.
 std::vector<Machine> missing_nodes(const Input& input, const SetSpec& spec) {
   const auto outcome_with = [&](const std::vector<Machine>& nodes) {
@@ -470,8 +458,7 @@ std::vector<Machine> missing_nodes(const Input& input, const SetSpec& spec) {
     std::vector<Machine> fewer = nodes;
     fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
     const Outcome with_fewer = outcome_with(fewer);
-    if (dead_end_of(with_fewer) == dead_end_of(outcome) &&
-        with_fewer.warnings.size() <= outcome.warnings.size())
+    if (stop_alike(with_fewer, outcome) && with_fewer.warnings.size() <= outcome.warnings.size())
       nodes = std::move(fewer);
   }
   return nodes;
@@ -493,8 +480,8 @@ void more_nodes(Candidates& into, const Input& input, const SetSpec& spec) {
   }
   text += fmt::format("{} for {}", of_count(nodes.size(), "", " each"), spec.statefulset);
   if (const std::string zones = zones_text(nodes); !zones.empty()) text += " (" + zones + ")";
-  into.add(std::move(text), {Loss::Effort, "more hardware"}, {}, {},
-           [spec, nodes](Input& changed) { add_nodes(changed, spec, nodes); });
+  into.add_action(std::move(text), {Loss::Effort, "more hardware"}, {},
+                  [spec, nodes](Input& changed) { add_nodes(changed, spec, nodes); });
 }
 
 /// Nodes that are kept free of pods: the first that helps alone, else all of them.
@@ -516,9 +503,9 @@ void uncordoned(Candidates& into, const Input& input) {
   }
   auto commands =
       mapped(cordoned, [](const std::string& name) { return "kubectl uncordon " + name; });
-  into.add(fmt::format("uncordon {}, if the maintenance of {} has finished", join(cordoned, ", "),
-                       of_count(cordoned.size(), "it", "them")),
-           {Loss::Effort, ""}, {}, std::move(commands), apply(cordoned));
+  into.add_action(fmt::format("uncordon {}, if the maintenance of {} has finished",
+                              join(cordoned, ", "), of_count(cordoned.size(), "it", "them")),
+                  {Loss::Effort, ""}, std::move(commands), apply(cordoned));
 }
 
 }  // namespace
@@ -529,7 +516,7 @@ void capacity_remedies(Candidates& into, const Input& input, const Line& block) 
   const auto& cluster = input.live.scheduling;
   if (const std::string& name = at.spec->storage_class;
       cluster && kube::is_missing_class(*cluster, name)) {
-    into.add(kube::missing_class_advice(*cluster, name), {}, {}, {}, [name](Input& tried) {
+    into.add_action(kube::missing_class_advice(*cluster, name), {}, {}, [name](Input& tried) {
       auto objects = std::make_shared<kube::SchedulingState>(*tried.live.scheduling);
       objects->classes.push_back({name, false, true});
       tried.live.scheduling = std::move(objects);

@@ -8,20 +8,17 @@
 #include <vector>
 
 #include "core/find.hpp"
+#include "operators/engine/proposal.hpp"
 #include "tidb/simulation/engine.hpp"
 #include "tidb/simulation/input.hpp"
 
 namespace ballast::tidb {
 
-using Candidate = operators::WayOut<Input>;
+/// The type of engine::Proposal::effect.
+using FixEffect = std::function<void(Input&)>;
 
-/// The ways out of a block that are worth a try, in no order.
-std::vector<Candidate> candidates_for(const Input& input, const Line& block);
-
-/// Names the cycle of each block, and adds the remedies of the first one: each is planned again,
-/// and only what gets through is told, the least harmful first; where nothing does, what gets past
-/// the block at least. What changes nothing is no remedy.
-void add_remedies(const Input& input, Outcome& outcome);
+/// The fixes that may end a block. The engine tries them; see operators/engine/proposal.hpp.
+std::vector<engine::Proposal> fixes_for(const Input& input, const Line& block);
 
 /// "tikv.replicas", "tikv.extra[big].replicas" or "tikv[big].replicas": how --set names a key of a
 /// set; for a group its name and the key.
@@ -45,18 +42,22 @@ struct Price {
 /// Collects candidates.
 class Candidates {
  public:
-  Remedy& add(std::string text, Price price, std::vector<std::string> set,
-              std::vector<std::string> commands, std::function<void(Input&)> apply);
-  std::vector<Candidate> take() { return std::move(list_); }
+  void add_edit(std::string text, Price price, engine::Assignments set);
+  /// A fix that --set cannot express. The engine plans it with `effect`.
+  void add_action(std::string text, Price price, std::vector<std::string> commands,
+                  FixEffect effect);
+  /// An edit that --set can express only for some inputs. `effect` stands in if `set` is empty.
+  void add_edit_or(std::string text, Price price, engine::Assignments set, FixEffect effect);
+  std::vector<engine::Proposal> take() { return std::move(list_); }
 
  private:
-  std::vector<Candidate> list_;
+  std::vector<engine::Proposal> list_;
 };
 
 Component component_of(const Line& block);
 SetSpec* wished_set(Input& input, Component c, const std::string& set);
 /// The code of the first block in the plan for a changed copy of the input; empty if there is none.
-std::string block_after(const Input& input, const std::function<void(Input&)>& apply);
+std::string block_after(const Input& input, const FixEffect& apply);
 /// "kubectl -n NS annotate tc NAME WHAT --overwrite".
 std::string annotate(const Input& input, const std::string& what);
 
@@ -88,8 +89,8 @@ void member_remedies(Candidates& into, const Input& input, const Line& block);
 void rollout_remedies(Candidates& into, const Input& input, const Line& block);
 void capacity_remedies(Candidates& into, const Input& input, const Line& block);
 
-/// The steps that the operator of the profile would take, with blocks, their cycles and remedies.
-/// Pure: the same input gives the same outcome.
+/// The steps that the operator of the profile would take, with their review and the cycle of each
+/// block. Pure: the same input gives the same outcome.
 Outcome plan_cluster(const Input& input);
 
 /// The compact form: number, component/set, object, action, detail, separated by tabs; one line a
@@ -123,14 +124,11 @@ struct BlockedSet {
   }
 
   /// A change of the input that applies `change` to the desired set, if there is one.
-  [[nodiscard]] std::function<void(Input&)> edit(std::function<void(SetSpec&)> change) const {
+  [[nodiscard]] FixEffect edit(std::function<void(SetSpec&)> change) const {
     return [c = component, set = block.set, change = std::move(change)](Input& tried) {
       if (SetSpec* desired = wished_set(tried, c, set)) change(*desired);
     };
   }
 };
-
-/// Names the cycle of each block.
-void add_cycles(const Input& input, Outcome& outcome);
 
 }  // namespace ballast::tidb

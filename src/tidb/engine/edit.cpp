@@ -77,7 +77,7 @@ void assume_expansion(const LoadedCluster& cluster, Outcome& outcome) {
       {"A-NO-REPLACEMENT", "the operator's feature gate VolumeReplacing is off"});
 }
 
-/// The plan of a changed input, without remedies.
+/// The plan of a changed input.
 plan::Plan trial_plan(const Input& input) {
   Outcome outcome = plan_steps(input);
   review(input, outcome);
@@ -114,9 +114,7 @@ engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& inpu
 }  // namespace
 
 engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input& input) {
-  Outcome outcome = plan_steps(input);
-  add_cycles(input, outcome);
-  review(input, outcome);
+  Outcome outcome = plan_cluster(input);
   append_all(outcome.assumptions, cluster.assumptions);
   assume_expansion(cluster, outcome);
   plan::ReplayReport report = replay(input, outcome);

@@ -6,6 +6,7 @@
 #include "tidb/backend/load.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/operator_flags.hpp"
+#include "tidb/checks/remedies.hpp"
 #include "tidb/engine/questions.hpp"
 #include <algorithm>
 #include <fmt/format.h>

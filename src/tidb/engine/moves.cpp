@@ -75,9 +75,10 @@ std::optional<SetMove> move_of(const SetSpec& set, const Input& input, const Pla
 }
 
 engine::Proposal modification() {
-  return {.fix = {.text = "turn on the operator's feature gate VolumeModifying, so that it "
-                          "modifies the volumes in place; --features=VolumeModifying shows that "
-                          "plan"},
+  return {.text =
+              "turn on the operator's feature gate VolumeModifying, so that it "
+              "modifies the volumes in place; --features=VolumeModifying shows that "
+              "plan",
           .effect = FixEffect(
               [](Input& changed) { changed.options.features.insert("VolumeModifying"); })};
 }
@@ -85,9 +86,9 @@ engine::Proposal modification() {
 engine::Proposal replacement(const Loaded& loaded, const Input& input,
                              const std::vector<SetMove>& moves) {
   engine::Proposal proposal{
-      .fix = {.text = "let the operator replace the volumes, an alpha feature that needs review",
-              .loss = Loss::Effort,
-              .cost = "all their data is copied, and the spare pods need volumes of the old kind"}};
+      .text = "let the operator replace the volumes, an alpha feature that needs review",
+      .loss = Loss::Effort,
+      .cost = "all their data is copied, and the spare pods need volumes of the old kind"};
 
   std::set<std::string> zones;
   for (const LivePod& pod : all_pods(input.live, Component::Tikv)) {
@@ -97,10 +98,10 @@ engine::Proposal replacement(const Loaded& loaded, const Input& input,
   for (const auto& [set, changes_volumes] : moves) {
     const doc::Tree* owner = object_of_set(loaded.desired_documents, loaded.desired, *set);
     if (owner == nullptr || !changes_volumes) continue;
-    append_once(proposal.fix.set, path_prefix(*owner, loaded.desired) + "enablePVCReplace=true");
+    append_once(proposal.set, path_prefix(*owner, loaded.desired) + "enablePVCReplace=true");
     // The replicas of a store stay in its zone, so each zone needs a spare store.
     if (set->component == Component::Tikv && std::ssize(zones) > set->spare_replicas)
-      proposal.fix.set.push_back(fmt::format(
+      proposal.set.push_back(fmt::format(
           "{}={}", set_key(loaded.desired, set->component, set->name, "spareVolReplaceReplicas"),
           zones.size()));
   }
@@ -228,7 +229,7 @@ engine::Proposal new_sets(const Loaded& loaded, const std::vector<SetMove>& move
 
     append_all(proposal.before.front(), addition);
     proposal.paths.push_back(set_key(cluster, set.component, set.name, ""));
-    proposal.fix.set.push_back(proposal.paths.back() + "replicas=0");
+    proposal.set.push_back(proposal.paths.back() + "replicas=0");
     ends.push_back(fmt::format("the {} of {} move to the new {} {}",
                                row_of(set.component).is_store() ? "stores" : "pods",
                                set.statefulset, new_set_noun(cluster), name));
@@ -238,11 +239,11 @@ engine::Proposal new_sets(const Loaded& loaded, const std::vector<SetMove>& move
 
   // The operator itself orders the sets of one object, so they need only one stage.
   engine::Assignments sets = std::move(proposal.before.front());
-  append_all(sets, proposal.fix.set);
-  return {.fix = {.text = "add a set with the desired spec, so that " + proposal.end,
-                  .loss = Loss::Effort,
-                  .cost = "all their data is copied",
-                  .set = std::move(sets)}};
+  append_all(sets, proposal.set);
+  return {.text = "add a set with the desired spec, so that " + proposal.end,
+          .loss = Loss::Effort,
+          .cost = "all their data is copied",
+          .set = std::move(sets)};
 }
 
 /// Adds a copy of the TidbCluster that has PD, and empties the original one component at a time.
@@ -266,7 +267,7 @@ engine::Proposal clone(const Loaded& loaded, const SetSpec& pd) {
     return engine::Assignments{set_key(cluster, set->component, set->name, "replicas=0")};
   });
   return {
-      .fix = {.text = "", .set = stages.front()},
+      .set = stages.front(),
       .before = {addition},
       .after = {stages.begin() + 1, stages.end()},
       .drops_changes = true,
@@ -305,7 +306,7 @@ std::vector<engine::Proposal> moves_for(const Loaded& loaded, const Input& input
       needs_clone ? clone(loaded, *pd->set) : new_sets(loaded, moves, objects.front());
   // A new set is the manual's way for stores, so only a fix that copies nothing makes it needless.
   route.yields_to = changes_volumes && !needs_clone ? Loss::None : Loss::Effort;
-  if (!route.fix.set.empty()) proposals.push_back(std::move(route));
+  if (!route.set.empty()) proposals.push_back(std::move(route));
   return proposals;
 }
 

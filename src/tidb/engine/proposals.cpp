@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The candidates for a block, and the stages of an upgrade, as proposals for the engine; see
+// The fixes for a block, and the stages of an upgrade, as proposals for the engine; see
 // operators/engine/proposal.hpp. The ways to move a set are in moves.cpp.
 #include "core/collect.hpp"
 #include "core/contains.hpp"
@@ -69,15 +69,15 @@ engine::NewNodes added_nodes(const Live& before, const Live& after) {
   return added;
 }
 
-engine::Proposal proposal_of(const Candidate& candidate, const Input& input) {
-  engine::Proposal proposal{.fix = candidate.remedy};
-  if (!candidate.remedy.set.empty()) return proposal;
+/// New nodes must be inputs, so that the later stages of a route have them.
+engine::Proposal with_nodes_as_inputs(engine::Proposal fix, const Input& input) {
+  if (!fix.effect.has_value()) return fix;
 
   Input changed = input;
-  candidate.apply(changed);
-  proposal.new_nodes = added_nodes(input.live, changed.live);
-  if (proposal.new_nodes.count == 0) proposal.effect = FixEffect(candidate.apply);
-  return proposal;
+  std::any_cast<const FixEffect&>(fix.effect)(changed);
+  fix.new_nodes = added_nodes(input.live, changed.live);
+  if (fix.new_nodes.count > 0) fix.effect.reset();
+  return fix;
 }
 
 /// Components of one TidbCluster that are upgraded one after the other.
@@ -162,7 +162,7 @@ engine::Proposal ordered_upgrade(const Loaded& loaded,
   releases.push_back(version);
   for (const std::string& release : releases)
     append_all(proposal.before, upgrade_stages(turns, release));
-  proposal.fix.set = std::move(proposal.before.back());
+  proposal.set = std::move(proposal.before.back());
   proposal.before.pop_back();
 
   std::vector<std::string> ends;
@@ -185,10 +185,9 @@ std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster, const 
                                             std::span<const engine::EditedObject> objects) {
   std::vector<engine::Proposal> proposals;
   // A block that the review has added comes with its own fix.
-  if (const Line* block = planned.outcome.first_block();
-      block != nullptr && planned.outcome.remedies.empty()) {
-    for (const Candidate& candidate : candidates_for(input, *block))
-      proposals.push_back(proposal_of(candidate, input));
+  if (const Line* block = planned.outcome.first_block(); block != nullptr && !planned.outcome.fix) {
+    for (engine::Proposal& fix : fixes_for(input, *block))
+      proposals.push_back(with_nodes_as_inputs(std::move(fix), input));
   }
   if (cluster.request.asks<engine::Undo>()) return proposals;
 

@@ -4,7 +4,6 @@
 
 #include "tidb/engine/engine.hpp"
 #include "tidb/engine/to_plan.hpp"
-#include <functional>
 #include <vector>
 
 namespace ballast::tidb {
@@ -36,9 +35,6 @@ engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input
 
 engine::EditFacts edit_facts(const LoadedCluster& cluster, const Input& input,
                              const Planned& planned);
-
-/// The type of engine::Proposal::effect.
-using FixEffect = std::function<void(Input&)>;
 
 std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster, const Input& input,
                                             const Planned& planned,

@@ -176,9 +176,7 @@ void add_events(const Input& input, const Outcome& outcome, plan::Plan& plan) {
     return {std::move(step), is_concurrent};
   };
   operators::to_plan(outcome.steps, outcome.warnings, describe, plan);
-  if (plan.blocked.empty()) return;
-  for (const Remedy& remedy : outcome.remedies)
-    plan.blocked.front().remedies.push_back(worded(remedy));
+  if (outcome.fix && !plan.blocked.empty()) plan.blocked.front().remedies = {*outcome.fix};
 }
 
 /// A plan without steps must not say "No changes" if the desired state differs.

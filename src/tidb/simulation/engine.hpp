@@ -36,8 +36,8 @@ class Engine {
   const Input& input_;
 };
 
-/// The steps that the operator of the profile would take, without remedies: what a remedy is tried
-/// with. Pure: the same input gives the same outcome.
+/// The steps that the operator of the profile would take. Pure: the same input gives the same
+/// outcome.
 Outcome plan_steps(const Input& input);
 
 }  // namespace ballast::tidb

@@ -164,7 +164,6 @@ bool is_scaling(const Line& step);
 /// batch.
 bool is_beside(const Line& before, const Line& step);
 
-using operators::Remedy;
 using plan::Loss;
 
 /// Danger: what may cost service or data while the plan runs, and every refusal that was waved
@@ -185,10 +184,9 @@ struct Outcome {
   std::vector<CodedText> notes;
   std::vector<plan::Warning> warnings;  // of lines, by their numbers
   std::vector<CodedText> later;
-  std::vector<Remedy> remedies;
+  std::optional<plan::Remedy> fix{};  ///< of the first block, if the review has added that
   std::vector<SetSummary> summary;
   std::vector<std::string> leftovers;                  // free room per node at the end
-  std::string snippet;                                 // a values snippet that leads round a block
   std::shared_ptr<const kube::Scheduler> scheduler{};  ///< at the end; null without nodes
 
   /// The lines that become steps, in the order and with the numbers (from 1) of the plan.

@@ -173,8 +173,8 @@ void block_empty_rollout(const Input& input, Outcome& outcome) {
               fmt::format("{} has none, so the operator stays in the phase Upgrade, and no "
                           "longer reconciles the later components of this TidbCluster",
                           step->object));
-  Remedy remedy{fmt::format("remove the empty block {} from the spec", path)};
-  remedy.set = {path + "=null"};
+  plan::Remedy remedy{
+      fmt::format("remove the empty block {} from the spec", path), {path + "=null"}, {}};
   block_at(outcome, static_cast<std::size_t>(step - outcome.steps.begin()) + 1, std::move(block),
            std::move(remedy));
 }

@@ -241,7 +241,7 @@ plan::Warning warning_of(const Edit& edit) {
 
 }  // namespace
 
-void block_at(Outcome& outcome, std::size_t index, Line block, Remedy remedy) {
+void block_at(Outcome& outcome, std::size_t index, Line block, plan::Remedy remedy) {
   outcome.steps.resize(index);
   outcome.steps.push_back(std::move(block));
   for (plan::Warning& warning : outcome.warnings) {
@@ -255,7 +255,7 @@ void block_at(Outcome& outcome, std::size_t index, Line block, Remedy remedy) {
     return warning.code.empty() || (index == 0 && is_about_removal);
   });
   if (outcome.first_block() != &outcome.steps.back()) return;
-  outcome.remedies = {std::move(remedy)};
+  outcome.fix = std::move(remedy);
 }
 
 void review(const Input& input, Outcome& outcome) {
@@ -277,8 +277,8 @@ void review(const Input& input, Outcome& outcome) {
     block.object = edit.path;
     block.code = block.detail = edit.code;
     block.reason = edit.text;
-    Remedy remedy{edit.workaround.empty() ? "revert " + edit.path : edit.workaround};
-    remedy.set = edit.set;
+    plan::Remedy remedy{
+        edit.workaround.empty() ? "revert " + edit.path : edit.workaround, edit.set, {}};
     block_at(outcome, is_blocked ? outcome.steps.size() : 0, std::move(block), std::move(remedy));
     is_blocked = true;
   }

@@ -13,6 +13,7 @@ using namespace ballast::fdb;
 
 namespace {
 
+using ballast::engine::Proposal;
 using Sets = std::vector<std::vector<std::string>>;
 
 struct RemedyScene {
@@ -45,13 +46,13 @@ struct RemedyScene {
     cluster.groups.push_back(std::move(group));
   }
 
-  std::vector<RemedyEdit> edits(std::string gate) {
+  std::vector<Proposal> edits(std::string gate) {
     dead_end.gate = std::move(gate);
-    return remedy_edits({cluster, wish, PlanOptions{}, simulation, dead_end});
+    return fixes_for({cluster, wish, PlanOptions{}, simulation, dead_end});
   }
   Sets sets(std::string gate) {
     Sets sets;
-    for (const RemedyEdit& edit : edits(std::move(gate))) sets.push_back(edit.set);
+    for (const Proposal& edit : edits(std::move(gate))) sets.push_back(edit.set);
     return sets;
   }
 };
@@ -66,25 +67,26 @@ TEST_CASE("remedies of a lag, an unavailable database and many generations: wait
     // The cause is printed just above, so the remedy does not repeat it.
     CHECK(edits[0].text.find("why") == std::string::npos);
     CHECK(edits[0].text.find("then plan again") != std::string::npos);
-    CHECK_FALSE(edits[0].apply);
+    CHECK(edits[0].set.empty());
+    CHECK_FALSE(edits[0].effect.has_value());
   }
 }
 
 TEST_CASE("remedies of an exclusion budget: more replacements at once, then more groups") {
   RemedyScene scene;
   CHECK(scene.sets("exclude-budget") ==
-        Sets{{"automationOptions.replacements.maxConcurrentReplacements={}"},
-             {"processCounts.storage={}"}});
+        Sets{{"automationOptions.replacements.maxConcurrentReplacements=2"},
+             {"processCounts.storage=1"}});
   scene.wish.automation.max_concurrent_replacements = 2;
   scene.dead_end.classes |= class_bit(ProcessClass::Log);
   const auto edits = scene.edits("exclude-budget");
   REQUIRE(edits.size() == 4);
-  CHECK(edits[1].set.front() == "automationOptions.maxConcurrentReplacements={}");
-  CHECK(edits[1].from == 2);
-  Trial trial{scene.cluster, scene.wish, {}};
-  edits[1].apply(trial, 3);
-  CHECK(trial.spec.automation.max_concurrent_replacements == 3);
-  CHECK(edits[3].set.front() == "processCounts.log={}");
+  CHECK(edits[1].set.front() == "automationOptions.maxConcurrentReplacements=3");
+  CHECK(edits[3].set.front() == "processCounts.log=1");
+
+  scene.group(1, "zone-1", "node-1");
+  CHECK(scene.edits("exclude-budget")[1].stronger.at(0).set.front() ==
+        "automationOptions.maxConcurrentReplacements=4");
 }
 
 TEST_CASE(
@@ -111,23 +113,19 @@ TEST_CASE("the remedy of held pods: take the finalizers off") {
   CHECK(edits[0].commands ==
         std::vector<std::string>{"kubectl -n db patch pod demo-storage-2 --type=merge -p "
                                  "'{\"metadata\":{\"finalizers\":null}}'"});
-  Trial trial{scene.cluster, scene.wish, {}};
-  edits[0].apply(trial, 1);
-  CHECK(trial.snapshot.groups[0].pod->is_held);
-  CHECK_FALSE(trial.snapshot.groups[1].pod->is_held);
+  PlanOptions options;
+  std::any_cast<FixEffect>(edits[0].effect)(scene.cluster, options);
+  CHECK(scene.cluster.groups[0].pod->is_held);
+  CHECK_FALSE(scene.cluster.groups[1].pod->is_held);
 }
 
 TEST_CASE("remedies of a zone shortage: more fault domains only where the packing makes them") {
   RemedyScene scene;
-  CHECK(scene.sets("zone-shortage") == Sets{{"processCounts.storage={}"}});
+  CHECK(scene.sets("zone-shortage") == Sets{{"processCounts.storage=1"}});
   scene.wish.fault_domain.distribution = {true, 3, false};
   const auto edits = scene.edits("zone-shortage");
   REQUIRE(edits.size() == 2);
-  CHECK(edits[0].set.front() == "faultDomain.distribution.desiredFaultDomains={}");
-  CHECK(edits[0].from == 3);
-  Trial trial{scene.cluster, scene.wish, {}};
-  edits[0].apply(trial, 5);
-  CHECK(trial.spec.fault_domain.distribution.domains == 5);
+  CHECK(edits[0].set.front() == "faultDomain.distribution.desiredFaultDomains=4");
 }
 
 TEST_CASE("remedies of coordinators: three data halls need nine hosts and three zones") {
@@ -144,14 +142,8 @@ TEST_CASE("remedies of coordinators: three data halls need nine hosts and three 
       edits,
       std::vector<std::string>{"databaseConfiguration.redundancy_mode=three_data_hall",
                                "faultDomain.key=kubernetes.io/hostname"},
-      &RemedyEdit::set);
-  REQUIRE(halls != edits.end());
-  Trial trial{scene.cluster, scene.wish, {}};
-  halls->apply(trial, 1);
-  CHECK(trial.spec.database.redundancy_mode == "three_data_hall");
-  const Process& process = trial.snapshot.groups.front().processes.front();
-  CHECK(process.zone == "node-1");
-  CHECK(process.data_hall == "zone-1");
+      &Proposal::set);
+  CHECK(halls != edits.end());
 }
 
 TEST_CASE("remedies of a group without address: by locality where the version can, and without") {

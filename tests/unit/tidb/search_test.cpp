@@ -3,6 +3,7 @@
 #include "tidb/simulation/scheduling.hpp"
 
 #include "support/tidb_cluster.hpp"
+#include "support/tidb_fixes.hpp"
 
 #include <doctest/doctest.h>
 
@@ -47,8 +48,8 @@ TEST_CASE("a guard that blocks names the cycle and a way out that gets through")
   CHECK(block->code == "B-TIKV-MAXREPLICAS");
   CHECK(block->cycle.front() == "scale-in of " + block->object);
   CHECK(block->cycle.size() == 4);
-  REQUIRE(!outcome.remedies.empty());
-  CHECK(outcome.remedies.front().stuck_at.empty());
+  CHECK(
+      first_block_of(request_for(values(3), values(2))).value().remedies.at(0).blocked_by.empty());
 }
 
 TEST_CASE("a sick member makes a smaller PD wait for its repair") {
@@ -57,12 +58,12 @@ TEST_CASE("a sick member makes a smaller PD wait for its repair") {
       "{pd: {members: {demo-pd-0: {name: demo-pd-0, health: false}, demo-pd-1: {name: demo-pd-1, "
       "health: true}, "
       "demo-pd-2: {name: demo-pd-2, health: true}}}}";
-  const Outcome outcome =
-      plan_cluster(input_from(request_for(object(spec, status), object("{pd: {replicas: 2}}"))));
-  REQUIRE(outcome.first_block() != nullptr);
-  CHECK(outcome.first_block()->code == "U-PD-QUORUM");
-  REQUIRE(outcome.remedies.size() == 3);
-  CHECK(outcome.remedies.front().text ==
+  const auto block =
+      first_block_of(request_for(object(spec, status), object("{pd: {replicas: 2}}")));
+  REQUIRE(block.has_value());
+  CHECK(block->code == "U-PD-QUORUM");
+  REQUIRE(block->remedies.size() == 3);
+  CHECK(block->remedies.front().text ==
         "apply the same edit after demo-pd-0 is repaired or replaced");
 }
 

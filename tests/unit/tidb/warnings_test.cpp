@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // One smallest case for each warning and note.
 #include "support/tidb_cluster.hpp"
+#include "support/tidb_fixes.hpp"
 
 #include <doctest/doctest.h>
 
@@ -195,13 +196,13 @@ TEST_CASE("what failover does not do") {
   LoadRequest joins = request_for(values(3), values(3));
   joins.profile = Profile::V10;
   joins.sets = {"pd.replicas=4"};
-  Input old = input_from(joins);
-  old.live.members[0].healthy = false;
-  old.live.members_known = true;
-  const Outcome outcome = plan_cluster(old);
-  REQUIRE(outcome.first_block() != nullptr);
-  CHECK(outcome.first_block()->code == "B-PD-UNHEALTHY");
-  CHECK(outcome.remedies.front().stuck_at.empty());
+  const auto block = first_block_of(joins, [](Input& old) {
+    old.live.members[0].healthy = false;
+    old.live.members_known = true;
+  });
+  REQUIRE(block.has_value());
+  CHECK(block->code == "B-PD-UNHEALTHY");
+  CHECK(block->remedies.at(0).blocked_by.empty());
 }
 
 TEST_CASE("errors of objects and options") {

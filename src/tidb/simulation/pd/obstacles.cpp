@@ -97,8 +97,7 @@ void check_pd_obstacles(const Input& input, Outcome& outcome) {
     removed.insert(line.object);
     const Obstacle evicted = evicted_from_all(input, removed);
     if (!is_tikv || has_new_store || evicted.cause.empty()) continue;
-    Remedy remedy{"end the eviction on a store that stays"};
-    remedy.commands = {evicted.fix};
+    plan::Remedy remedy{"end the eviction on a store that stays", {}, {evicted.fix}};
     return block_at(
         outcome, i,
         blocked(line, "B-NO-LEADER-STORE",

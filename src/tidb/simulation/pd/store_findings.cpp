@@ -69,9 +69,10 @@ class StoreCheck {
       outcome_.warnings.push_back(danger_of(block, index));
       return false;
     }
-    Remedy remedy{fmt::format("add a store that matches rule {}, or change the rule{}",
-                              stuck.rule->name, slots_advice(input_, outcome_, changes_))};
-    remedy.commands = {pdctl(input_, "config placement-rules show")};
+    plan::Remedy remedy{fmt::format("add a store that matches rule {}, or change the rule{}",
+                                    stuck.rule->name, slots_advice(input_, outcome_, changes_)),
+                        {},
+                        {pdctl(input_, "config placement-rules show")}};
     block_at(outcome_, index, std::move(block), std::move(remedy));
     return true;
   }

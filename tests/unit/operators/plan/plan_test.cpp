@@ -46,28 +46,6 @@ TEST_CASE("a refusal blocks, or is a danger once it is waved through") {
   CHECK(gate_of("exclude-budget") == "exclude-budget");
 }
 
-TEST_CASE("of the ways out those that get through are told, the least harmful first") {
-  using Way = WayOut<int>;
-  const auto stuck_below = [](int wanted) {
-    return [wanted](int value) -> std::optional<DeadEnd> {
-      if (value >= wanted) return std::nullopt;
-      return DeadEnd{value == 0 ? "FIRST" : "SECOND", ""};
-    };
-  };
-  const auto ways = [] {
-    return std::vector<Way>{{{"two", plan::Loss::Data}, [](int& value) { value = 2; }},
-                            {{"one", plan::Loss::Effort}, [](int& value) { value = 1; }},
-                            {{"nothing", plan::Loss::None}, [](int&) {}}};
-  };
-  const auto both = tried_out(0, {"FIRST", ""}, ways(), stuck_below(1));
-  REQUIRE(both.size() == 2);
-  CHECK(both[0].text == "one");
-  CHECK(both[1].text == "two");
-  const auto further = tried_out(0, {"FIRST", ""}, ways(), stuck_below(3));
-  REQUIRE(further.size() == 2);
-  CHECK(worded(further[0]).text == "one (tried: the plan gets further, then is blocked by SECOND)");
-}
-
 TEST_CASE("replay of pods refuses what is not there and sees the pod that restarts") {
   plan::Plan plan;
   Trace trace(plan);
