@@ -193,48 +193,16 @@ Budget read_budget(const Tree& object) {
           text_at(object, {"spec", "minAvailable"}), text_at(object, {"spec", "maxUnavailable"})};
 }
 
-bool Budget::covers(const std::map<std::string, std::string>& labels) const {
-  return std::ranges::all_of(match_labels, [&](const auto& wanted) {
-    const auto found = labels.find(wanted.first);
-    return found != labels.end() && found->second == wanted.second;
-  });
-}
-
 std::int64_t Budget::least_of(std::int64_t all) const {
   if (const auto least = share_of(min_available, all)) return *least;
   const auto away = share_of(max_unavailable, all);
   return away ? std::max<std::int64_t>(all - *away, 0) : 0;
 }
 
-std::int64_t least_of(const std::vector<Budget>& budgets, std::int64_t all) {
-  std::int64_t most = 0;
-  for (const Budget& budget : budgets) most = std::max(most, budget.least_of(all));
-  return most;
-}
-
 std::optional<std::int64_t> ordinal_of(std::string_view pod) {
   const std::size_t dash = pod.rfind('-');
   return dash == std::string_view::npos ? std::nullopt
                                         : parse_count<std::int64_t>(pod.substr(dash + 1));
-}
-
-Objects read_objects(const std::vector<Tree>& objects, const Complain& complain) {
-  Objects result;
-  for (const Tree& object : objects) {
-    const std::string kind = text_of(object.find("kind"));
-    if (kind == "Pod") {
-      result.pods.push_back(read_pod(object, complain));
-    } else if (kind == "PersistentVolumeClaim") {
-      result.claims.push_back(read_claim(object, complain));
-    } else if (kind == "Node") {
-      result.machines.push_back(read_machine(object, complain));
-    } else if (kind == "PodDisruptionBudget") {
-      result.budgets.push_back(read_budget(object));
-    } else {
-      result.others.push_back(object);
-    }
-  }
-  return result;
 }
 
 namespace {

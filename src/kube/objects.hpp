@@ -96,21 +96,8 @@ struct Budget {
   std::string min_available;    ///< as it is written; empty: not set
   std::string max_unavailable;  ///< the same
 
-  [[nodiscard]] bool covers(const std::map<std::string, std::string>& labels) const;
   /// How many of `all` pods it wants to be there.
   [[nodiscard]] std::int64_t least_of(std::int64_t all) const;
-};
-
-/// Of all pods that the budgets cover: what the strictest one wants to be there.
-std::int64_t least_of(const std::vector<Budget>& budgets, std::int64_t all);
-
-/// Objects by kind, in the order of the documents; what is of no such kind is in `others`.
-struct Objects {
-  std::vector<Pod> pods;
-  std::vector<Claim> claims;
-  std::vector<Machine> machines;
-  std::vector<Budget> budgets;
-  std::vector<doc::Tree> others;
 };
 
 std::vector<Condition> read_conditions(const doc::Tree* list);
@@ -126,8 +113,6 @@ Budget read_budget(const doc::Tree& object);
 
 /// The number at the end of the name of a StatefulSet's pod.
 std::optional<std::int64_t> ordinal_of(std::string_view pod);
-
-Objects read_objects(const std::vector<doc::Tree>& objects, const Complain& complain);
 
 // Files of Kubernetes objects.
 

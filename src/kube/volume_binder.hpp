@@ -39,7 +39,6 @@ class VolumeBinder {
   /// Deletes a claim. True if its volume becomes available again, which depends on the reclaim
   /// policy.
   bool release(const std::string& name_space, const std::string& claim);
-  void set_available(std::size_t volume, bool available) { available_[volume] = available; }
 
   /// The only node that can mount the pod's bound volumes, if one of them is local.
   [[nodiscard]] std::optional<std::size_t> bound_node(const PodRules& pod) const;

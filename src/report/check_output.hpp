@@ -11,7 +11,7 @@
 
 namespace ballast::report {
 
-/// The parts of check_to_text() after its first line, and the document of check_to_json().
+/// The drift, the steps that are no longer valid and the lowest margins, as text and for JSON.
 std::string check_details(const plan::Plan& plan, const PlanCheck& check);
 Value check_value(const plan::Plan& plan, const PlanCheck& check);
 

@@ -96,10 +96,6 @@ void add_plan(const plan::Plan& plan, Metrics& metrics);
 /// of their rows as labels.
 void add_document(const Document& document, Metrics& metrics);
 
-/// Written beside its final name and renamed.
-Status write_plan_metrics(const plan::Plan& plan, const std::string& file);
-Status write_document_metrics(const Document& document, const std::string& file);
-
 /// Safe as text and within double-quoted attributes; invalid UTF-8 becomes U+FFFD, control
 /// characters blanks.
 std::string html_text(std::string_view text);
@@ -128,11 +124,7 @@ std::string sync_unknown_text(const std::vector<int>& steps);
 /// The plan held against the one that its planner makes today.
 PlanCheck check_against(const plan::Plan& planned, const plan::Plan& today);
 
-/// Drift, the steps that no longer hold, the weakest moments, and a last line that sums up.
-std::string check_to_text(const plan::Plan& plan, const PlanCheck& check);
-/// {"kind": "report", "format": "ballast-check", ...}
-std::string check_to_json(const plan::Plan& plan, const PlanCheck& check);
-/// The same for an HTML page, which check_summary() heads.
+/// The result of a check for an HTML page, which check_summary() heads.
 Document check_document(const plan::Plan& plan, const PlanCheck& check);
 /// "4 of 15 steps are done (steps 1, 2, 3, 4), 11 hold."
 std::string check_summary(const plan::Plan& plan, const PlanCheck& check);

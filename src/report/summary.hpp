@@ -32,8 +32,6 @@ struct Outline {
   std::vector<OutlineItem> items;  ///< in the order of their first steps
   std::size_t bookkeeping = 0;     ///< steps that are only counted: status and ConfigMap updates
   std::size_t waits = 0;           ///< likewise
-  /// Always empty, because the items show the steps' own numbers.
-  std::vector<int> shown_numbers{};
 
   /// The number or range that stands before an item.
   [[nodiscard]] std::string label(std::size_t item) const;

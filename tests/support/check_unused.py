@@ -20,7 +20,6 @@ FIELD = re.compile(r"^ {2}(?!return |using |friend |static |typedef |case |else 
 DEFINITION = re.compile(r"^[\w:<\[][\w:<>,&*\[\] ]*?[ :&*](\w+)\(", re.M)
 ONLY_TESTS = {
     "missing_defaults": "finds the gaps in data/settings/defaults.tsv with the evaluator that the product uses",
-    "worst_moment_text": "a released function; the verdict of a plan now says this",
     "chance": "random numbers of the property tests",
     "balance_plainly": "the search candidate by candidate, which property tests hold the fast one against",
     "doctor_checks": "the list that the unit tests of the doctor's checks go through",

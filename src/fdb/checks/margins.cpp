@@ -153,14 +153,6 @@ std::optional<plan::Weakest> least_space(const std::vector<TraceStep>& steps) {
   return least;
 }
 
-/// The smaller, the worse.
-int rank(const plan::Weakest& moment) {
-  const auto* left = moment.left.get<std::int64_t>();
-  if (moment.what == "redundancy") return left != nullptr && *left < 0 ? 0 : 2;
-  if (moment.what == "availability") return 1;
-  return moment.what == "quorum" ? 3 : 4;
-}
-
 }  // namespace
 
 std::string zone_of_group(const ProcessGroup& group) {
@@ -185,26 +177,6 @@ std::vector<plan::Weakest> weakest_moments(const Cluster& cluster, const CopiesD
     if (moment) moments.push_back(*moment);
   }
   return moments;
-}
-
-std::string worst_moment_text(const std::vector<plan::Weakest>& moments) {
-  const auto worst = std::ranges::min_element(moments, {}, rank);
-  if (worst == moments.end()) return {};
-  const auto figure = [](const Value& value) {
-    const auto* number = value.get<std::int64_t>();
-    return number == nullptr ? std::int64_t{0} : *number;
-  };
-  const std::int64_t left = figure(worst->left);
-  std::string text = worst->where;
-  if (worst->what == "redundancy") {
-    text += left < 0 ? " down, more than may fail"
-                     : fmt::format(" down, {} may fail", counted(left, "more fault domain"));
-  } else if (worst->what == "quorum") {
-    text = fmt::format("{} of {} left, {} needed", left, worst->where, figure(worst->required));
-  } else if (worst->what == "free space") {
-    text = fmt::format("{} free on {}", size_text(left), worst->where);
-  }
-  return text + (worst->step ? fmt::format(" (step {})", *worst->step) : " (from the start)");
 }
 
 // Coordinators and their addresses, followed through a trace.

@@ -58,7 +58,4 @@ std::vector<ReachableCoordinators> reachable_coordinators(const Cluster& cluster
 std::vector<plan::Weakest> weakest_moments(const Cluster& cluster, const CopiesDown& copies,
                                            const std::vector<TraceStep>& steps);
 
-/// The worst of them in a few words, with the step; empty where there is none.
-std::string worst_moment_text(const std::vector<plan::Weakest>& moments);
-
 }  // namespace ballast::fdb

@@ -55,11 +55,6 @@ operators::Registry own_rules() {
   return rules;
 }
 
-std::vector<plan::Warning> find_warnings(const Cluster& snapshot, const ClusterSpec& desired,
-                                         const PlanOptions& options, const Simulation& simulation) {
-  return plan_of(snapshot, desired, options, snapshot.generation, simulation).warnings;
-}
-
 std::vector<plan::Warning> all_warnings(WarningList& list) {
   warn_of_destruction(list);
   warn_of_removals(list);

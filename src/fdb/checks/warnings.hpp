@@ -78,9 +78,6 @@ class WarningList {
   std::vector<plan::Warning> found_;
 };
 
-std::vector<plan::Warning> find_warnings(const Cluster& snapshot, const ClusterSpec& desired,
-                                         const PlanOptions& options, const Simulation& simulation);
-
 /// A group whose resources are deleted although no exclusion came before.
 struct UnemptiedRemoval {
   std::string id;
@@ -154,7 +151,6 @@ bool has_official_images(const ClusterSpec& spec);
 /// The certificates in trustedCAs, without white space. An entry may hold several.
 std::set<std::string> trusted_certificates(const ClusterSpec& spec);
 
-/// find_warnings() for a caller that also needs WarningList::start(), which is costly to build.
 std::vector<plan::Warning> all_warnings(WarningList& list);
 
 }  // namespace ballast::fdb

@@ -73,7 +73,6 @@ Diagnostic no_groups_error(const engine::InputSet& inputs);
 Diagnostic no_pods_error(const engine::InputSet& inputs, std::string option,
                          std::string_view missing);
 
-// The released drain_to_text() and drain_notes() describe these two.
 std::string drained_groups_table(const Drain& drain);
 std::vector<CodedText> tolerance_notes(const Drain& drain);
 

@@ -29,9 +29,6 @@ Changes metadata_changes(const World& world, const std::vector<std::string>& gro
                          bool of_volumes);
 /// Start commands that the groups' servers run with, against the wanted ones.
 Changes command_changes(World& world, const std::vector<std::string>& groups);
-/// One key of the config map; its text is a list of arguments or a value.
-void add_text_changes(Changes& changes, const std::string& path, std::string_view before,
-                      std::string_view after);
 Changes configuration_changes(const DatabaseConfiguration& before,
                               const DatabaseConfiguration& after);
 

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -37,34 +36,6 @@ bool is_refusal(std::string_view code);
 /// Gates of all operators are named in one style, small words with hyphens: "B-PD-IN-USE" stops at
 /// "pd-in-use". A code in that style is its gate.
 std::string gate_of(std::string_view code);
-
-/// Writes events straight into a plan. It is kept for released programs; new code uses Journal.
-class Trace {
- public:
-  explicit Trace(plan::Plan& plan) : plan_(plan) {}
-
-  /// A step after all before it, or beside a step before it of the same action.
-  plan::Step& emit(std::string action, plan::Subject subject, CodedText reason,
-                   bool is_beside = false);
-  /// A step that is worded already: numbered, and in a phase of its own or, `is_beside`, in that of
-  /// the step before it.
-  plan::Step& emit(plan::Step step, bool is_beside);
-  /// What the newest step waits for before the next one may begin; before any step, an assumption.
-  void wait(std::string text);
-  /// The plan ends here.
-  plan::Blocked& block(Block block);
-  /// A refusal of the planner: ends the plan, or is a danger of it where the user insists.
-  void refuse(Block block, bool is_waved_through);
-  [[nodiscard]] bool is_blocked() const { return !plan_.blocked.empty(); }
-  /// Result and totals (steps create-..., delete-..., restart-...), once all is said.
-  void finish();
-
- private:
-  plan::Plan& plan_;
-};
-
-/// "blocked by the operator's rules: CODE", "refused by the planner: CODE".
-std::string block_text(std::string_view code);
 
 // What a simulated operator does, in terms that do not depend on the system, and the conversion of
 // a simulation to a plan.

@@ -86,7 +86,8 @@ std::string sentence(std::string_view start, std::vector<std::string> clauses,
   return clauses.empty() ? "" : fmt::format("{}{}.", start, join(clauses, "; "));
 }
 
-/// The key `needs` is frozen, but a reader cannot know which command its placeholders stand for.
+/// Scripts read the key `needs` as it is, but a reader cannot know which command its placeholders
+/// stand for.
 std::string input_words(std::span<const std::string_view> inputs) {
   constexpr auto kPdCommands = std::to_array<std::pair<std::string_view, std::string_view>>({
       {"--pd CONFIG", "config show"},

@@ -44,9 +44,6 @@ std::optional<std::int64_t> time_of(const doc::Tree* node);
 /// An unsigned 64-bit number from text or an integer; never through a double.
 std::optional<std::uint64_t> id_of(const doc::Tree* node);
 
-/// What a pod spec (or the same keys of a component) asks of a node; requests are not part of it.
-Placement read_placement(const doc::Tree& pod_spec);
-
 /// Puts the value at `path`, or those inside of it at "path.key" and "path[0]".
 void flatten(const doc::Tree& node, const std::string& path,
              std::map<std::string, std::string>& into);

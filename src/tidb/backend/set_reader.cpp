@@ -373,10 +373,6 @@ bool is_enabled(const Sidecar& sidecar, const Tree& block) {
   return sidecar.is_default ? text_of(value) != "false" : doc::is_true(value);
 }
 
-Placement read_placement(const Tree& pod_spec) {
-  return placement_from(kube::read_pod_rules(pod_spec));
-}
-
 void set_main_requests(Placement& placement, std::int64_t cpu_milli, std::int64_t memory_bytes) {
   placement.cpu_milli = cpu_milli;
   placement.memory_bytes = memory_bytes;

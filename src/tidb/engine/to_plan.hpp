@@ -18,7 +18,6 @@
 
 namespace ballast::tidb {
 
-// The released to_plan() and fingerprint() describe these two.
 plan::Plan plan_of(const Input& input, const Outcome& outcome, std::vector<plan::Weakest> weakest,
                    Value options);
 std::string fingerprint_of(const Input& input);

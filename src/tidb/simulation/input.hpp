@@ -193,9 +193,6 @@ struct Outcome {
   [[nodiscard]] std::vector<std::reference_wrapper<const Line>> made() const;
   /// The first blocked line, or nullptr.
   const Line* first_block() const;
-  /// A refusal of the planner that the user waves through: a danger of the line to come.
-  void wave_through(const std::string& code, const std::string& object, const std::string& required,
-                    const std::string& observed);
 };
 
 /// The line as one that is blocked.

@@ -36,7 +36,6 @@ TEST_CASE("weak moments: none while data and coordinators leave before their pod
                step(Action::ChangeCoordinators, {"storage-2", "storage-3", "storage-4"}),
                step(Action::DeleteResources, {"storage-1"}), step(Action::Include, {"storage-1"})});
   CHECK(moments.empty());
-  CHECK(worst_moment_text(moments).empty());
 }
 
 TEST_CASE("weak moments: a pod that is made anew costs a zone, and its coordinator for good") {
@@ -47,10 +46,9 @@ TEST_CASE("weak moments: a pod that is made anew costs a zone, and its coordinat
   REQUIRE(moments.size() == 2);
   CHECK(moments[0] == Weakest{1, "redundancy", "storage-1", 0, 0});
   CHECK(moments[1] == Weakest{3, "quorum", "3 coordinators", 1, 2});
-  CHECK(worst_moment_text(moments) == "storage-1 down, 0 more fault domains may fail (step 1)");
 }
 
-TEST_CASE("weak moments: the worst of several is told, beyond the tolerance before a pause") {
+TEST_CASE("weak moments: a pause, and more pods down than the tolerance allows") {
   std::vector<TraceStep> steps = {
       step(Action::KillProcesses, {"storage-1", "storage-2", "storage-3"}),
       step(Action::DeletePod, {"storage-1"})};
@@ -61,12 +59,10 @@ TEST_CASE("weak moments: the worst of several is told, beyond the tolerance befo
                               "the processes of 3 groups restart at once",
                               "a pause of a few seconds",
                               {}});
-  CHECK(worst_moment_text(moments) == "the processes of 3 groups restart at once (step 1)");
   steps.push_back(step(Action::DeletePod, {"storage-2"}));
   moments = weakest(three_zones(), steps);
   CHECK(moments[0] == Weakest{3, "redundancy", "storage-1, storage-2", -1, 0});
   CHECK(moments[1] == Weakest{3, "quorum", "3 coordinators", 1, 2});
-  CHECK(worst_moment_text(moments) == "storage-1, storage-2 down, more than may fail (step 3)");
 }
 
 TEST_CASE("weak moments: what is down from the start is told even if no step takes more away") {
@@ -75,8 +71,6 @@ TEST_CASE("weak moments: what is down from the start is told even if no step tak
   const auto moments = weakest(cluster, {step(Action::SetStatus, {})});
   REQUIRE(moments.size() == 1);
   CHECK(moments[0] == Weakest{std::nullopt, "redundancy", "storage-2", 0, 0});
-  CHECK(worst_moment_text(moments) ==
-        "storage-2 down, 0 more fault domains may fail (from the start)");
   CHECK(weakest(cluster, {}).empty());
   cluster.groups[1].addresses.clear();  // it never ran, so it never held a copy
   CHECK(weakest(cluster, {step(Action::SetStatus, {})}).empty());
@@ -95,7 +89,6 @@ TEST_CASE("weak moments: the least free space in bytes") {
   REQUIRE(moments.size() == 1);
   CHECK(moments[0] ==
         Weakest{2, "free space", "storage disks", std::int64_t{30} << 30, std::int64_t{10} << 30});
-  CHECK(worst_moment_text(moments) == "30.0 GiB free on storage disks (step 2)");
 }
 
 TEST_CASE("exposures: from the step that takes a pod away until it is made again") {

@@ -157,7 +157,6 @@ TEST_CASE("the outline folds similar steps, counts bookkeeping and keeps unknown
   CHECK(outline.bookkeeping == 1);
   CHECK(outline.waits == 2);
   CHECK(outline.label(1) == "8");
-  CHECK(outline.shown_numbers.empty());
 }
 
 TEST_CASE("repeated warnings are counted, and lines are wrapped at 100 columns") {

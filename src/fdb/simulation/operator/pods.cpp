@@ -513,12 +513,6 @@ Changes command_changes(World& world, const std::vector<std::string>& groups) {
   });
 }
 
-void add_text_changes(Changes& changes, const std::string& path, std::string_view before,
-                      std::string_view after) {
-  compare_texts(changes, {path.substr(0, path.find_last_not_of(". ") + 1), {}, {}}, path,
-                plan::ChangeKind::Field, before, after);
-}
-
 void add_file_changes(Changes& changes, const std::string& file, std::string_view before,
                       std::string_view after) {
   const plan::Change whole{"data." + file, {}, {}, plan::ChangeKind::File, file};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// This directory simulates the reconcilers of the FoundationDB operator. The released header of
-// this name declares them, and this one has what those that exclude and remove groups share.
+// This directory simulates the reconcilers of the FoundationDB operator. ../reconcilers.hpp
+// declares them, and this header has what those that exclude and remove groups share.
 #pragma once
 
 #include <vector>

@@ -2,7 +2,6 @@
 #include <doctest/doctest.h>
 
 #include "operators/plan/journal.hpp"
-#include "operators/plan/kube_gates.hpp"
 
 using namespace ballast;
 using namespace ballast::operators;
@@ -11,15 +10,21 @@ namespace {
 
 plan::Subject pod(const std::string& name) { return {"pod", name, ""}; }
 
+plan::Step step_of(const std::string& action, const std::string& name) {
+  plan::Step step;
+  step.action = action;
+  step.subject = pod(name);
+  return step;
+}
+
 }  // namespace
 
-TEST_CASE("a trace numbers steps, and puts those beside each other into one phase") {
+TEST_CASE("steps are numbered, and concurrent ones share a phase") {
   plan::Plan plan;
-  Trace trace(plan);
-  trace.emit("create-pod", pod("a-0"), {});
-  trace.emit("create-pod", pod("a-1"), {}, true);
-  trace.emit("restart-pod", pod("a-0"), {}, true);  // another action: no company
-  trace.finish();
+  append(plan, {step_of("create-pod", "a-0")});
+  append(plan, {.what = step_of("create-pod", "a-1"), .is_concurrent = true});
+  append(plan, {step_of("restart-pod", "a-0")});
+  set_totals(plan);
   CHECK(plan.steps[1].n == 2);
   CHECK(plan.steps[0].phase == plan.steps[1].phase);
   CHECK(plan.steps[2].phase == 2);
@@ -29,35 +34,12 @@ TEST_CASE("a trace numbers steps, and puts those beside each other into one phas
   CHECK(plan.result == plan::Outcome::Changes);
 }
 
-TEST_CASE("a refusal blocks, or is a danger once it is waved through") {
-  plan::Plan plan;
-  Trace trace(plan);
-  trace.refuse({"U-BUDGET", pod("a-0"), "two pods are there"}, true);
-  CHECK_FALSE(trace.is_blocked());
-  REQUIRE(plan.warnings.size() == 1);
-  CHECK(plan.warnings.front().severity == plan::Severity::Danger);
-  trace.refuse({"U-BUDGET", pod("a-0"), "two pods are there"}, false);
-  CHECK(plan.blocked.front().text ==
-        "rejected by the planner as unsafe: U-BUDGET: two pods are there");
-  CHECK(plan.blocked.front().gate == "budget");
-  trace.block({"B-NOT-READY", pod("a-0"), "Ready"});
-  CHECK(plan.blocked.back().text == "the operator does not proceed: B-NOT-READY: Ready");
-  CHECK(plan.blocked.back().gate == "not-ready");
+TEST_CASE("a block says whether the planner or the operator stops, and names its gate") {
+  const plan::Blocked rejected = to_blocked({"U-BUDGET", pod("a-0"), "two pods are there"});
+  CHECK(rejected.text == "rejected by the planner as unsafe: U-BUDGET: two pods are there");
+  CHECK(rejected.gate == "budget");
+  const plan::Blocked stopped = to_blocked({"B-NOT-READY", pod("a-0"), "Ready"});
+  CHECK(stopped.text == "the operator does not proceed: B-NOT-READY: Ready");
+  CHECK(stopped.gate == "not-ready");
   CHECK(gate_of("exclude-budget") == "exclude-budget");
-}
-
-TEST_CASE("replay of pods refuses what is not there and sees the pod that restarts") {
-  plan::Plan plan;
-  Trace trace(plan);
-  trace.emit("restart-pod", pod("a-1"), {});
-  trace.emit("delete-pod", pod("a-7"), {});
-  trace.emit("create-pod", pod("a-0"), {});
-  PodState state({{"a-0", true}, {"a-1", true}}, 1);
-  const plan::ReplayReport report = plan::replay(plan, state);
-  REQUIRE(report.problems.size() == 2);
-  CHECK(report.problems[0].problem.text == "there is no pod a-7");
-  CHECK(report.problems[1].problem.text == "pod a-0 already exists");
-  REQUIRE(report.weakest.size() == 1);
-  CHECK(report.weakest.front().step == 1);
-  CHECK(report.weakest.front().left == Value(1));
 }
