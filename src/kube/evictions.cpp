@@ -48,8 +48,16 @@ std::optional<Requirement> parse_requirement(std::string_view text) {
 
 bool is_serving(const PodPointer& pod) { return pod->is_ready && !pod->is_terminating; }
 
+/// "2", or a percentage of `all`, rounded up.
+std::optional<std::int64_t> share_of(std::string_view text, std::int64_t all) {
+  if (!text.ends_with('%')) return parse_count<std::int64_t>(text);
+  const auto percent = parse_count<std::int64_t>(text.substr(0, text.size() - 1));
+  if (!percent || *percent > 100) return std::nullopt;
+  return (*percent * all + 99) / 100;
+}
+
 /// A budget without exactly one valid limit allows no eviction.
-bool is_readable(const Budget& budget) {
+bool is_readable(const DisruptionBudget& budget) {
   std::string limit = budget.min_available + budget.max_unavailable;
   const bool is_share = limit.ends_with('%');
   if (is_share) limit.pop_back();
@@ -90,8 +98,16 @@ bool uses_up(const Allowance& allowance, const PodPointer& pod) {
 
 }  // namespace
 
+std::int64_t DisruptionBudget::least_of(std::int64_t all) const {
+  if (const auto least = share_of(min_available, all)) return *least;
+  const auto away = share_of(max_unavailable, all);
+  return away ? std::max<std::int64_t>(all - *away, 0) : 0;
+}
+
 DisruptionBudget read_disruption_budget(const doc::Tree& object) {
-  DisruptionBudget budget{read_budget(object), read_selector(object.at({"spec", "selector"})),
+  DisruptionBudget budget{meta_of(object), text_at(object, {"spec", "minAvailable"}),
+                          text_at(object, {"spec", "maxUnavailable"}),
+                          read_selector(object.at({"spec", "selector"})),
                           text_at(object, {"spec", "unhealthyPodEvictionPolicy"}) == "AlwaysAllow"};
   if (budget.meta.name_space.empty()) budget.meta.name_space = "default";
   const auto number = [&](const char* key) {

@@ -24,21 +24,6 @@ namespace {
 
 using doc::Tree;
 
-/// Metadata, as much of it as can be read.
-ObjectMeta meta_of(const Tree& object) {
-  if (auto whole = read_metadata(object)) return std::move(*whole);
-  ObjectMeta meta;
-  meta.kind = text_of(object.find("kind"));
-  meta.name = text_at(object, {"metadata", "name"});
-  meta.name_space = text_at(object, {"metadata", "namespace"});
-  meta.uid = text_at(object, {"metadata", "uid"});
-  meta.labels = read_texts(object.at({"metadata", "labels"}));
-  meta.annotations = read_texts(object.at({"metadata", "annotations"}));
-  meta.creation_timestamp = text_at(object, {"metadata", "creationTimestamp"});
-  meta.deletion_timestamp = text_at(object, {"metadata", "deletionTimestamp"});
-  return meta;
-}
-
 /// Reads quantities of one object.
 class Amounts {
  public:
@@ -76,14 +61,6 @@ class Amounts {
   const ObjectMeta& meta_;
   const Complain& complain_;
 };
-
-/// "2", or a percentage of `all`, rounded up.
-std::optional<std::int64_t> share_of(std::string_view text, std::int64_t all) {
-  if (!text.ends_with('%')) return parse_count<std::int64_t>(text);
-  const auto percent = parse_count<std::int64_t>(text.substr(0, text.size() - 1));
-  if (!percent || *percent > 100) return std::nullopt;
-  return (*percent * all + 99) / 100;
-}
 
 void read_containers(const Tree& object, Pod& pod, const Complain& complain) {
   const Amounts amounts(pod.meta, complain);
@@ -163,6 +140,20 @@ Claim read_claim(const Tree& object, const Complain& complain) {
   return claim;
 }
 
+ObjectMeta meta_of(const Tree& object) {
+  if (auto whole = read_metadata(object)) return std::move(*whole);
+  ObjectMeta meta;
+  meta.kind = text_of(object.find("kind"));
+  meta.name = text_at(object, {"metadata", "name"});
+  meta.name_space = text_at(object, {"metadata", "namespace"});
+  meta.uid = text_at(object, {"metadata", "uid"});
+  meta.labels = read_texts(object.at({"metadata", "labels"}));
+  meta.annotations = read_texts(object.at({"metadata", "annotations"}));
+  meta.creation_timestamp = text_at(object, {"metadata", "creationTimestamp"});
+  meta.deletion_timestamp = text_at(object, {"metadata", "deletionTimestamp"});
+  return meta;
+}
+
 Machine read_machine(const Tree& object, const Complain& complain) {
   const ObjectMeta meta = meta_of(object);
   Machine machine;
@@ -186,17 +177,6 @@ Machine read_machine(const Tree& object, const Complain& complain) {
   }
   machine.is_deleted = object.at({"metadata", "deletionTimestamp"}) != nullptr;
   return machine;
-}
-
-Budget read_budget(const Tree& object) {
-  return {meta_of(object), read_texts(object.at({"spec", "selector", "matchLabels"})),
-          text_at(object, {"spec", "minAvailable"}), text_at(object, {"spec", "maxUnavailable"})};
-}
-
-std::int64_t Budget::least_of(std::int64_t all) const {
-  if (const auto least = share_of(min_available, all)) return *least;
-  const auto away = share_of(max_unavailable, all);
-  return away ? std::max<std::int64_t>(all - *away, 0) : 0;
 }
 
 std::optional<std::int64_t> ordinal_of(std::string_view pod) {

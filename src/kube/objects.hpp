@@ -89,27 +89,18 @@ struct Machine {
       pressure{};  ///< a condition such as DiskPressure, under which the kubelet evicts pods
 };
 
-/// A PodDisruptionBudget: a number of pods, or a percentage of all, which rounds up.
-struct Budget {
-  ObjectMeta meta;
-  std::map<std::string, std::string> match_labels;
-  std::string min_available;    ///< as it is written; empty: not set
-  std::string max_unavailable;  ///< the same
-
-  /// How many of `all` pods it wants to be there.
-  [[nodiscard]] std::int64_t least_of(std::int64_t all) const;
-};
-
 std::vector<Condition> read_conditions(const doc::Tree* list);
 std::vector<Taint> read_taints(const doc::Tree* list);
 /// Texts of a mapping; empty where there is none.
 std::map<std::string, std::string> read_texts(const doc::Tree* map);
 
+/// As much of the metadata as can be read.
+ObjectMeta meta_of(const doc::Tree& object);
+
 // `object` is of that kind.
 Pod read_pod(const doc::Tree& object, const Complain& complain);
 Claim read_claim(const doc::Tree& object, const Complain& complain);
 Machine read_machine(const doc::Tree& object, const Complain& complain);
-Budget read_budget(const doc::Tree& object);
 
 /// The number at the end of the name of a StatefulSet's pod.
 std::optional<std::int64_t> ordinal_of(std::string_view pod);

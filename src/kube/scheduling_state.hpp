@@ -41,13 +41,20 @@ struct StorageClass {
   std::string created{};  ///< of several default classes, the newest applies
 };
 
-/// A Budget with all that decides about an eviction.
-struct DisruptionBudget : Budget {
+/// A PodDisruptionBudget.
+struct DisruptionBudget {
+  ObjectMeta meta;
+  // Each is a number of pods or a percentage, as it is written. It is empty if it is not set.
+  std::string min_available;
+  std::string max_unavailable;
   std::optional<Selector> selector;  ///< none: it selects no pod
   bool evicts_unhealthy = false;     ///< its unhealthyPodEvictionPolicy is AlwaysAllow
   // These two come from the status, unless that is missing or outdated.
   std::optional<std::int64_t> allowed{};
   std::optional<std::int64_t> expected_pods{};
+
+  /// How many of `all` pods must be available.
+  [[nodiscard]] std::int64_t least_of(std::int64_t all) const;
 };
 
 struct SchedulingState {

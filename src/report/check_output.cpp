@@ -442,9 +442,9 @@ std::string diff_to_json(const plan::Diff& diff, const plan::Plan& first,
 namespace {
 
 /// Null if the plan does not make the check relevant.
-const Judged* worst_result(const Review& review, std::string_view code) {
-  const Judged* worst = nullptr;
-  for (const Judged& check : review.checks) {
+const Check* worst_result(const Review& review, std::string_view code) {
+  const Check* worst = nullptr;
+  for (const Check& check : review.checks) {
     if (check.code == code && (worst == nullptr || check_level(check) > check_level(*worst)))
       worst = &check;
   }
@@ -453,7 +453,7 @@ const Judged* worst_result(const Review& review, std::string_view code) {
 
 /// Whether one of the `made` steps can be behind a danger. If the plan names no step, any can that
 /// does more than keep the operator's records.
-bool has_begun(const Judged& danger, const plan::Plan& saved, const std::vector<int>& made) {
+bool has_begun(const Check& danger, const plan::Plan& saved, const std::vector<int>& made) {
   std::vector<int> steps;
   for (const plan::Warning& warning : saved.warnings) {
     if (warning.code == danger.cause) append_all(steps, warning.steps);
@@ -471,7 +471,7 @@ bool has_begun(const Judged& danger, const plan::Plan& saved, const std::vector<
 }  // namespace
 
 plan::Plan with_past_harm(const plan::Plan& saved, const std::vector<int>& made, plan::Plan rest) {
-  for (const Judged& check : review_of(saved).checks) {
+  for (const Check& check : review_of(saved).checks) {
     if (check_level(check) != Level::Unsafe || !has_begun(check, saved, made)) continue;
     rest.warnings.push_back(
         {"HARM_DONE",
@@ -494,12 +494,12 @@ Recheck::Recheck(const plan::Plan& saved, const PlanCheck& steps, const plan::Pl
       verdict_(lone_verdict(rest, now_)) {
   std::vector<std::string_view> codes;
   for (const Review* review : {&now_, &before_}) {
-    for (const Judged& check : review->checks) append_once(codes, check.code);
+    for (const Check& check : review->checks) append_once(codes, check.code);
   }
   for (const std::string_view code : codes) {
     ChangedCheck change{code, Level::Safe, Level::Safe, ""};
-    if (const Judged* before = worst_result(before_, code)) change.before = check_level(*before);
-    if (const Judged* now = worst_result(now_, code)) {
+    if (const Check* before = worst_result(before_, code)) change.before = check_level(*before);
+    if (const Check* now = worst_result(now_, code)) {
       change.now = check_level(*now);
       change.text = now->text;
     }

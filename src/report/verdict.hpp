@@ -25,7 +25,7 @@ struct Verdict {
   std::string effort;                ///< counts, data and time; empty if there are no steps
 };
 
-/// Derived from checks_of(), so a stored plan gets the same verdict as a fresh one.
+/// Derived from review_of(), so a stored plan gets the same verdict as a fresh one.
 Verdict verdict_of(const plan::Plan& plan);
 
 /// `nodes` is Plan::before or Plan::after of a Ganeti plan. Offline nodes are left out.

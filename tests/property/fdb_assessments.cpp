@@ -17,6 +17,7 @@
 #include "fdb/simulation/database/assessment.hpp"
 #include "report/checks.hpp"
 
+#include "report/verdict/checks.hpp"
 #include "support/fdb_files.hpp"
 
 namespace {
@@ -91,7 +92,7 @@ std::string problem_in(const World& state, const Loaded& again, const World& end
   if (auto text = disagreement(planned, report); !text.empty()) return text;
   const plan::Plan plan = make_plan(again.snapshot, again.desired, {}, 1).plan;
   const auto reports = [&](std::string_view code) {
-    return std::ranges::any_of(report::checks_of(plan), [&](const report::Check& check) {
+    return std::ranges::any_of(report::review_of(plan).checks, [&](const report::Check& check) {
       return check.code == code && check.is_danger &&
              (!check.is_preexisting || !planned.is_readable);
     });

@@ -6,6 +6,7 @@
 // shows that PD is not done with it. And a failover ends in the middle: its pods go, which the
 // first plan could not know. In the middle of a phase of groups one group is ahead of the others,
 // and what they do next may fall together. A failure prints its seed and a smaller pair.
+#include "core/strings.hpp"
 #include "support/seeds.hpp"
 #include "support/tidb_cluster.hpp"
 #include "support/tidb_pairs.hpp"
@@ -20,6 +21,23 @@ namespace {
 using namespace ballast::tidb;
 using namespace ballast::tidb::test;
 using ballast::Random;
+
+/// What a plan leaves of a cluster, in a form that can be compared.
+std::string end_of(const Input& input) {
+  std::string text;
+  for (const Component c : kAllComponents) {
+    std::vector<std::string> lines;
+    for (const LiveSet& set : input.live.of(c)) {
+      lines.push_back(
+          fmt::format("{} {} pods, {} updated, {} records\n", set.statefulset, set.pods.size(),
+                      std::ranges::count_if(set.pods, &LivePod::updated), set.failures.size()));
+    }
+    std::ranges::sort(lines);
+    text += ballast::joined(lines, "");
+  }
+  return text + fmt::format("{} stores Up, {} members\n", input.live.up_stores(),
+                            input.live.members.size());
+}
 
 std::set<std::string> blocks_of(const Outcome& outcome) {
   std::set<std::string> codes;

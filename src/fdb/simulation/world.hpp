@@ -282,7 +282,7 @@ struct World : operators::Journal<operators::Log<TraceStep>> {
   /// Servers that the group should have.
   [[nodiscard]] int expected_processes(const Member& group) const;
 
-  // Only World calls these. They stay public for released programs.
+ private:
   void clear_signature_cache() {
     command_cache_.clear();
     config_cache_.clear();
@@ -299,7 +299,6 @@ struct World : operators::Journal<operators::Log<TraceStep>> {
     forget_awake();
   }
 
- private:
   int epoch_ = 1;
   std::optional<std::vector<std::size_t>> departing_;
   Counts counts_;  ///< of the time when `departing_` was put together

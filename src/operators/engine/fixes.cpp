@@ -54,12 +54,12 @@ std::vector<Proposal> proposals_for(const plan::Blocked& block, const Response& 
 
 /// The gravest failure for which the fix is to blame, or that rejects its plan. Null if it has
 /// none.
-const report::Judged* flaw_of(const report::Review& with_fix, const report::Review& without) {
-  return find_where(with_fix.by_cause, [&](const report::Judged& check) {
+const report::Check* flaw_of(const report::Review& with_fix, const report::Review& without) {
+  return find_where(with_fix.by_cause, [&](const report::Check& check) {
     if (with_fix.level < Level::Caution || report::check_level(check) != with_fix.level)
       return false;
     return with_fix.level > Level::Caution ||
-           !contains(without.by_cause, check.cause, &report::Judged::cause);
+           !contains(without.by_cause, check.cause, &report::Check::cause);
   });
 }
 
@@ -130,7 +130,7 @@ struct FixSearch {
     TriedFix fix{std::move(proposal), std::make_shared<Response>(std::move(*answer))};
 
     const report::Review review = report::review_of(fix.response->plan.value());
-    if (const report::Judged* flaw = flaw_of(review, without)) {
+    if (const report::Check* flaw = flaw_of(review, without)) {
       fix.flaw = flaw->moment.empty() ? flaw->text : flaw->moment;
       fix.flaw_code = flaw->cause;
     }

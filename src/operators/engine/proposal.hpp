@@ -17,9 +17,9 @@
 #include <string_view>
 #include <vector>
 
-#include "ballast/plan.hpp"
 #include "core/collect.hpp"
 #include "operators/input/sources.hpp"
+#include "plan/effects.hpp"
 
 namespace ballast::engine {
 

@@ -266,10 +266,10 @@ class RouteSearch {
   [[nodiscard]] bool is_acceptable(const Division& division, const plan::Plan& stage,
                                    const report::Review& review) const {
     const bool may_need_review = is_rejected_ || !division.avoids.empty();
-    const auto is_new_failure = [&](const report::Judged& check) {
+    const auto is_new_failure = [&](const report::Check& check) {
       const bool counts =
           may_need_review ? check.is_danger : check.result == report::CheckResult::Failed;
-      return counts && std::ranges::none_of(review_.by_cause, [&](const report::Judged& known) {
+      return counts && std::ranges::none_of(review_.by_cause, [&](const report::Check& known) {
                return known.cause == check.cause && (known.is_preexisting || known.is_worsened);
              });
     };

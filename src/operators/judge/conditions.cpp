@@ -332,7 +332,7 @@ class SharedKinds {
 
   /// What the operator's remaining work runs into is a problem of the cluster too.
   void find_ahead(const plan::Plan& rest) {
-    for (const report::Judged& check : report::review_of(rest).checks) {
+    for (const report::Check& check : report::review_of(rest).checks) {
       if (report::check_level(check) == report::Level::Blocked)
         add(Kind::ChangeBlocked, {"the change is blocked: " + check.text});
     }

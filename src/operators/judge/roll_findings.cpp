@@ -19,7 +19,7 @@ namespace {
 
 /// What ends by itself is worth a wait, so the script starts no wave with it, whatever was
 /// reviewed.
-bool passes_by_itself(const report::Judged& check) {
+bool passes_by_itself(const report::Check& check) {
   const auto kind = judge::kind_named(check.rule);
   if (!kind) return check.cause == "A-QUERY-FAILED";
   return grade_of(*kind) == judge::Grade::Progress || grade_of(*kind) == judge::Grade::Strain;
@@ -115,7 +115,7 @@ void RollFindings::add_drain(const std::string& database, const plan::Plan& drai
     if (note.code == "status-message")
       append_once(plan_.notes, {note.code, fmt::format("in {}, {}", database, note.text)});
   }
-  for (const report::Judged& check : report::review_of(drain).by_cause) {
+  for (const report::Check& check : report::review_of(drain).by_cause) {
     if (check.result == report::CheckResult::Passed || check.code == report::kCompletion) continue;
     // The script's account may never see this, so the plan that was reviewed cannot differ by it.
     if (!check.is_denied && report::is_optional(check)) continue;

@@ -61,12 +61,12 @@ bool may_hide_loss(const SurvivalChange& change, bool may_have_zones) {
 }
 
 /// The gravest result of at least `level` whose cause `other` lacks. Null if there is none.
-const report::Judged* own_finding(const report::Review& review, const report::Review& other,
-                                  report::Level level) {
-  const report::Judged* gravest = nullptr;
-  for (const report::Judged& check : review.by_cause) {
+const report::Check* own_finding(const report::Review& review, const report::Review& other,
+                                 report::Level level) {
+  const report::Check* gravest = nullptr;
+  for (const report::Check& check : review.by_cause) {
     const report::Level own = report::check_level(check);
-    const auto is_same = [&](const report::Judged& known) {
+    const auto is_same = [&](const report::Check& known) {
       return known.code == check.code && known.cause == check.cause &&
              report::check_level(known) >= own;
     };
@@ -137,7 +137,7 @@ SpreadAdvice judge_placements(const Placements& placements, plan::Plan& plan) {
     const report::Review other = report::review_of(other_plan);
     const bool is_better = planned.level >= report::Level::Caution && other.level < planned.level;
     if (!is_better && other.level <= planned.level) continue;
-    const report::Judged* finding =
+    const report::Check* finding =
         is_better ? own_finding(planned, other, level) : own_finding(other, planned, level);
     if (finding == nullptr) continue;
 

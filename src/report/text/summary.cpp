@@ -295,7 +295,7 @@ class Summariser {
 
   /// A code without a clause of its own gives the verdict the text of its warning.
   [[nodiscard]] bool is_quoted_by_verdict(const plan::Warning& warning) const {
-    const auto quotes = [&](const Judged& check) {
+    const auto quotes = [&](const Check& check) {
       return check.is_preexisting && check.text == warning.text;
     };
     // The verdict shortens a longer list.
@@ -354,7 +354,7 @@ class Summariser {
   void add_blocks() {
     Groups groups;
     bool has_unsafe_block = false;
-    const Judged* completion = find_by(review_.checks, kCompletion, &Check::code);
+    const Check* completion = find_by(review_.checks, kCompletion, &Check::code);
     const bool quotes_cause = completion != nullptr && completion->brief.empty();
     for (auto& [blocked, peers] : distinct_blocks(plan_)) {
       // If the verdict ends with the requirement of the first block, only its finding is new here.

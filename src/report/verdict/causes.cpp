@@ -49,11 +49,11 @@ void check_completion(Findings& found) {
   const plan::Subject subject = unnamed_subject(plan, first);
   const bool is_about_subject = subject.kind == "instance" || subject.kind == "process_group" ||
                                 (subject.kind == "pod" && first.required != Value(first.cause));
-  Judged& check = found.fail(plan.system != plan::System::Pool && is_unsafe_block(first) &&
-                                     row != nullptr && !row->clause.empty()
-                                 ? fmt::format("with this change, {}", row->clause)
-                                 : (is_about_subject ? subject.name + ": " : "") +
-                                       first_clause(cause_of(first)));
+  Check& check = found.fail(plan.system != plan::System::Pool && is_unsafe_block(first) &&
+                                    row != nullptr && !row->clause.empty()
+                                ? fmt::format("with this change, {}", row->clause)
+                                : (is_about_subject ? subject.name + ": " : "") +
+                                      first_clause(cause_of(first)));
   if (row != nullptr) check.brief = row->block;
 }
 

@@ -119,7 +119,7 @@ void add_failure(const Mention& mention, Findings& found) {
   const std::string_view clause = clauses.empty()     ? ""
                                   : mention.is_danger ? clauses.back()
                                                       : clauses.front();
-  Judged& check =
+  Check& check =
       found.fail(clause.empty() ? first_clause(std::string(mention.text)) : std::string(clause));
   check.is_danger = mention.is_danger;
   check.is_implied = mention.is_block;
@@ -160,10 +160,10 @@ void apply_mention(const Mention& mention, Findings& found, Review& review) {
   if (found.results.empty()) return;
   if (row.effect == Effect::Doubts) return leave_open("");
   const bool is_of_status = row.checks == "database" || row.checks == "replication";
-  if (is_of_status && std::ranges::all_of(found.results, &Judged::needs_no_status)) return;
-  const auto asks = [](const Judged& check) { return !check.inputs.empty(); };
+  if (is_of_status && std::ranges::all_of(found.results, &Check::needs_no_status)) return;
+  const auto asks = [](const Check& check) { return !check.inputs.empty(); };
   if (row.effect == Effect::Lacks) {
-    std::erase_if(found.results, [&](const Judged& check) {
+    std::erase_if(found.results, [&](const Check& check) {
       return contains(check.inputs, row.needs) || contains(check.inputs, option_in(row.needs));
     });
   } else if (row.effect != Effect::Assumes) {
@@ -191,7 +191,7 @@ const Mention* premise_in(const std::vector<Mention>& mentions) {
 /// A premise stands for missing evidence, but not for a particular doubt, which has its own clause.
 void apply_premise(const Mention& premise, const CheckRow& row, Findings& found) {
   const bool is_covered = contains(split(premise.row.checks, ' '), row.code);
-  for (Judged& one : found.results) {
+  for (Check& one : found.results) {
     if (one.result != CheckResult::NotChecked) continue;
     one.is_premised = is_covered && (one.is_denied || one.is_whole);
     one.inputs.clear();
@@ -200,9 +200,9 @@ void apply_premise(const Mention& premise, const CheckRow& row, Findings& found)
 
 /// A problem counts as cured only if nothing else keeps its check from passing.
 void apply_cures(Findings& found) {
-  const auto is_curable = [](const Judged& one) { return !one.cure.empty(); };
-  const Judged* cured = find_where(found.results, is_curable);
-  if (cured == nullptr || !std::ranges::all_of(found.results, [&](const Judged& one) {
+  const auto is_curable = [](const Check& one) { return !one.cure.empty(); };
+  const Check* cured = find_where(found.results, is_curable);
+  if (cured == nullptr || !std::ranges::all_of(found.results, [&](const Check& one) {
         return is_curable(one) || one.result == CheckResult::Passed;
       }))
     return;
@@ -212,11 +212,11 @@ void apply_cures(Findings& found) {
 }
 
 /// Appends the distinct results of one check. It has passed only if it has no other result.
-void settle(std::vector<Judged> results, std::vector<Judged>& checks) {
+void settle(std::vector<Check> results, std::vector<Check>& checks) {
   const auto has_passed = [](const Check& check) { return check.result == CheckResult::Passed; };
   if (!std::ranges::all_of(results, has_passed)) std::erase_if(results, has_passed);
-  for (Judged& result : results) {
-    Judged* same = find_where(checks, [&](const Check& check) {
+  for (Check& result : results) {
+    Check* same = find_where(checks, [&](const Check& check) {
       return std::tie(check.code, check.result, check.text, check.is_danger) ==
              std::tie(result.code, result.result, result.text, result.is_danger);
     });
@@ -236,34 +236,34 @@ void settle(std::vector<Judged> results, std::vector<Judged>& checks) {
 }
 
 /// Any input that another check lacks could show a reason for which the operator never finishes.
-void doubt_completion(const SystemTable& table, std::vector<Judged>& checks) {
-  Judged* completion = find_by(checks, kCompletion, &Check::code);
-  const Judged* open = find_where(checks, [](const Judged& check) { return !check.needs.empty(); });
+void doubt_completion(const SystemTable& table, std::vector<Check>& checks) {
+  Check* completion = find_by(checks, kCompletion, &Check::code);
+  const Check* open = find_where(checks, [](const Check& check) { return !check.needs.empty(); });
   if (open == nullptr)
-    open = find_where(checks, [](const Judged& one) { return one.is_denied || one.is_premised; });
+    open = find_where(checks, [](const Check& one) { return one.is_denied || one.is_premised; });
   if (completion == nullptr || completion->result != CheckResult::Passed || open == nullptr) return;
-  *completion = {{kCompletion, CheckResult::NotChecked, std::string(table.checks.front().subject),
-                  open->needs}};
+  *completion = {kCompletion, CheckResult::NotChecked, std::string(table.checks.front().subject),
+                 open->needs};
   completion->is_implied = true;
   completion->is_premised = open->is_premised;
 }
 
 /// Without the inputs for scheduling, the simulation starts every pod, which may not happen.
-void doubt_started_pods(const SystemTable& table, std::vector<Judged>& checks) {
-  const Judged* open = find_where(checks, [](const Judged& one) {
+void doubt_started_pods(const SystemTable& table, std::vector<Check>& checks) {
+  const Check* open = find_where(checks, [](const Check& one) {
     return one.code == "scheduling" && (!one.needs.empty() || one.is_denied);
   });
   // A premise already states that the pods are assumed to fit.
   if (open == nullptr || open->is_premised) return;
 
-  for (Judged& check : checks) {
+  for (Check& check : checks) {
     const CheckRow* row = find_by(table.checks, check.code, &CheckRow::code);
     // review_of() withdraws a cure, so that the existing problem is reported.
     if (row == nullptr || !row->needs_scheduling || check.result != CheckResult::Passed ||
         check.needs_no_status || check.origin() == Origin::Cured)
       continue;
     std::string clause = check.is_implied ? "" : check.text;
-    check = {{row->code, CheckResult::NotChecked, std::string(row->subject), open->needs}};
+    check = {row->code, CheckResult::NotChecked, std::string(row->subject), open->needs};
     check.is_implied = true;
     check.if_scheduled = std::move(clause);
   }
@@ -293,7 +293,7 @@ Review reviewed(const plan::Plan& plan, bool counts_cures) {
       }
       if (premise != nullptr) apply_premise(*premise, row, found);
       if (counts_cures) apply_cures(found);
-      for (Judged& one : found.results) one.needs = joined(one.inputs, " and ");
+      for (Check& one : found.results) one.needs = joined(one.inputs, " and ");
       append_all(review.by_cause, found.results);
       settle(std::move(found.results), review.checks);
       append_all(review.side_effects, found.side_effects);
@@ -319,12 +319,12 @@ std::vector<Mention> mentions_outside_stages(const plan::Plan& procedure) {
 /// Each stage is judged alone, so that a later one can neither confirm nor cure an earlier one.
 Review reviewed_in_stages(const plan::Plan& procedure) {
   Review review;
-  std::vector<Judged> results;
+  std::vector<Check> results;
   int number = 0;
   for (const plan::Plan& stage : procedure.stages) {
     Review own = review_of(stage);
     const std::string suffix = fmt::format(" (stage {})", ++number);
-    for (Judged& check : own.checks) {
+    for (Check& check : own.checks) {
       if (check.result != CheckResult::NotChecked && !check.is_preexisting) check.text += suffix;
       if (!check.moment.empty()) check.moment += suffix;
       if (!check.brief.empty()) check.brief += suffix;
@@ -343,8 +343,7 @@ Review reviewed_in_stages(const plan::Plan& procedure) {
        {table_of(procedure.system).checks, std::span<const CheckRow>(kGeneralChecks)}) {
     for (const CheckRow& row : rows) {
       Findings found(procedure, row);
-      found.results =
-          filtered(results, [&](const Judged& check) { return check.code == row.code; });
+      found.results = filtered(results, [&](const Check& check) { return check.code == row.code; });
       for (const Mention& mention : mentions) {
         if (affects(mention.row, procedure.system, row.code)) apply_mention(mention, found, review);
       }
@@ -367,7 +366,7 @@ Review review_of(const plan::Plan& plan) {
   if (!plan.stages.empty()) return reviewed_in_stages(plan);
   Review review = reviewed(plan, true);
   // A problem is cured only if the operator is known to finish.
-  const auto is_cured = [](const Judged& check) { return check.origin() == Origin::Cured; };
+  const auto is_cured = [](const Check& check) { return check.origin() == Origin::Cured; };
   const Check* completion = find_by(review.checks, kCompletion, &Check::code);
   if (completion != nullptr && completion->result == CheckResult::NotChecked &&
       std::ranges::any_of(review.checks, is_cured))
@@ -376,7 +375,7 @@ Review review_of(const plan::Plan& plan) {
 }
 
 Level shown_level(const Review& review) {
-  const auto is_for_review = [](const Judged& check) {
+  const auto is_for_review = [](const Check& check) {
     if (check.result != CheckResult::NotChecked) return check.result == CheckResult::Failed;
     if (has_effect(check.cause, Effect::Doubts)) return true;
     return !check.lacks_input && check.inputs.empty() && !check.is_premised && !check.is_implied;
@@ -401,13 +400,13 @@ bool stops_early(const plan::Plan& plan) {
   return std::ranges::any_of(plan.blocked, [](const auto& one) { return one.gate != kGoalGate; });
 }
 
-bool is_optional(const Judged& check) {
+bool is_optional(const Check& check) {
   return check.result == CheckResult::NotChecked &&
          severity_in_table(check.cause) == plan::Severity::Note;
 }
 
 bool needs_attention(const plan::Plan& plan, const Review& review) {
-  const auto is_finding = [](const Judged& check) {
+  const auto is_finding = [](const Check& check) {
     return check_level(check) > Level::NoDanger && !is_optional(check);
   };
   // With one of these, "nothing to do" is not what the edit was meant to do.
@@ -428,18 +427,13 @@ bool needs_attention(const plan::Plan& plan, const Review& review) {
           contains(*plan.differences, plan::Coverage::Reported, &plan::Difference::coverage));
 }
 
-std::vector<Check> checks_of(const plan::Plan& plan) {
-  const Review review = review_of(plan);
-  return {review.checks.begin(), review.checks.end()};
-}
-
 std::string_view origin_word(Origin origin) {
   return std::to_array<std::string_view>({"introduced", "worsened", "inherited", "cured"})
       .at(static_cast<std::size_t>(origin));
 }
 
-Value checks_value(const std::vector<Judged>& checks) {
-  return value_list(checks, [](const Judged& check) {
+Value checks_value(const std::vector<Check>& checks) {
+  return value_list(checks, [](const Check& check) {
     Value item = Value::map();
     item.set("code", check.code).set("result", to_string(check.result)).set("text", check.text);
     if (!check.needs.empty()) item.set("needs", check.needs);

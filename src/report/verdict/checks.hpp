@@ -35,19 +35,20 @@ std::string_view origin_word(Origin origin);
 std::string_view verdict_label(Level level);
 
 /// The verdict of a plan that has only this result.
-Level check_level(const Judged& check);
-Level level_from(const plan::Plan& plan, const std::vector<Judged>& checks);
+Level check_level(const Check& check);
+Level level_from(const plan::Plan& plan, const std::vector<Check>& checks);
 
 struct Review {
   Level level = Level::Unchanged;
-  std::vector<Judged> checks;
+  std::vector<Check> checks;
   std::vector<std::string> side_effects;
   std::set<std::string_view> reported;  ///< the codes of assumptions that a check stands for
   std::set<std::string_view> premised;  ///< the codes that the plan's premise stands for
-  std::vector<Judged> by_cause;         ///< `checks` before equal results are merged
+  std::vector<Check> by_cause;          ///< `checks` before equal results are merged
   std::string premise{};  ///< the clause that says what is assumed; empty without a premise
 };
 
+/// The checks follow from codes and numbers alone, so a stored plan has the same as a fresh one.
 Review review_of(const plan::Plan& plan);
 
 /// Whether --fail-on danger rejects the plan.
@@ -65,7 +66,7 @@ bool stops_early(const plan::Plan& plan);
 bool is_harmful_block(const plan::Plan& plan, const plan::Blocked& blocked);
 
 /// Whether the check was not made for lack of something that a read-only account may never have.
-bool is_optional(const Judged& check);
+bool is_optional(const Check& check);
 /// Whether cron sends a mail for the plan: it has work to do, a finding, or a doubt.
 bool needs_attention(const plan::Plan& plan, const Review& review);
 
@@ -89,6 +90,6 @@ std::string short_verdict(const plan::Plan& plan);
 std::string assessment_text(const Verdict& verdict);
 
 /// The list that JSON documents have under the key `checks`.
-Value checks_value(const std::vector<Judged>& checks);
+Value checks_value(const std::vector<Check>& checks);
 
 }  // namespace ballast::report

@@ -34,7 +34,7 @@ std::vector<ConsequenceRow> applying_rows(const plan::Plan& plan) {
 std::string outage_clause(const plan::Plan& plan, const Review& review) {
   std::vector<std::string> parts;
   if (contains(plan.blocked, "outage", &plan::Blocked::code)) parts.emplace_back(kWholeDatabase);
-  for (const Judged& check : review.checks) {
+  for (const Check& check : review.checks) {
     if (!check.outage.empty()) append_once(parts, check.outage);
   }
   std::vector<std::string> pods;
@@ -59,7 +59,7 @@ Consequences known_consequences(const plan::Plan& plan, const Review& review) {
 }
 
 /// Whether the failure is a block at which the operator waits, and the database keeps running.
-bool only_stalls(const Judged& check) {
+bool only_stalls(const Check& check) {
   return check.is_implied && (check.code == "free-space" || check.code == "clients" ||
                               check.cause == "U-CAPACITY" || check.cause == "downgrade");
 }
@@ -70,7 +70,7 @@ bool has_danger(const plan::Plan& plan, const Review& review) {
   return std::ranges::any_of(plan.blocked, is_harmful) ||
          contains(plan.blocked, "outage", &plan::Blocked::code) ||
          std::ranges::any_of(review.checks,
-                             [](const Judged& one) { return one.is_danger && !only_stalls(one); });
+                             [](const Check& one) { return one.is_danger && !only_stalls(one); });
 }
 
 /// None if the plan cannot tell.
@@ -110,7 +110,7 @@ std::optional<Remark> ganeti_undo_remark(const plan::Plan& plan) {
 bool is_understood(const plan::Plan& plan, const Review& review) {
   constexpr auto kOfChange = std::to_array<std::string_view>(
       {"settings", "operator", "version", "clients", "data", "input", "other"});
-  const auto is_open = [&](const Judged& check) {
+  const auto is_open = [&](const Check& check) {
     return check.result != CheckResult::Passed && !only_stalls(check) &&
            contains(kOfChange, check.code);
   };
@@ -178,7 +178,7 @@ std::vector<Remark> consequences_of(const plan::Plan& plan, const Review& review
   if (const auto undo = undo_remark(plan, review, found, is_complete); undo && has_effects)
     remarks.push_back(*undo);
   if (const auto undo = ganeti_undo_remark(plan)) remarks.push_back(*undo);
-  const auto has_failed = [](const Judged& one) {
+  const auto has_failed = [](const Check& one) {
     return one.result == CheckResult::Failed && one.code != kCompletion && !only_stalls(one);
   };
   if (!found.clients.empty()) {

@@ -134,7 +134,7 @@ std::vector<std::string> blocked_lines(const plan::Blocked& blocked) {
 std::vector<Section> sections_of(const plan::Plan& plan) {
   std::vector<Section> sections;
   std::vector<std::string> checks;
-  for (const Judged& check : review_of(plan).checks) {
+  for (const Check& check : review_of(plan).checks) {
     // The verdict and the warnings already say why a check failed.
     std::string line = fmt::format("{}: {}", check.code, key_in_words(to_string(check.result)));
     if (check.result != CheckResult::Failed) line += ": " + check.text;

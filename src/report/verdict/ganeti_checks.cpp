@@ -253,12 +253,12 @@ void check_headroom(Findings& found) {
     found.fail("a storage unit is nearly full").is_preexisting = true;
   for (const Fullest& one : fullest) {
     if (one.after.percent < kNearlyFull) {
-      Judged& passed = found.pass(fmt::format("no node is {} % full afterwards", kNearlyFull));
+      Check& passed = found.pass(fmt::format("no node is {} % full afterwards", kNearlyFull));
       passed.is_implied = true;
       passed.is_preexisting = one.before.percent >= kNearlyFull;
     } else {
-      Judged& failed = found.fail(fmt::format("{} is {} % full on {} afterwards", one.resource,
-                                              one.after.percent, one.after.node));
+      Check& failed = found.fail(fmt::format("{} is {} % full on {} afterwards", one.resource,
+                                             one.after.percent, one.after.node));
       failed.is_preexisting = one.before.percent >= one.after.percent;
       failed.is_worsened = one.before.percent >= kNearlyFull;
     }

@@ -161,7 +161,7 @@ bool ends_without(const plan::Plan& plan, const std::string& component) {
 /// Only hfdb and htidb have a scheduling model, so no input would help here.
 void skip_scheduling(Findings& found) {
   check_scheduling(found);
-  for (Judged& check : found.results) check.inputs.clear();
+  for (Check& check : found.results) check.inputs.clear();
 }
 
 constexpr auto kKubernetesChecks = std::to_array<CheckRow>({
@@ -225,7 +225,7 @@ void check_service(Findings& found) {
     const std::string outage =
         contains(kEssential, margin.where) ? std::string(kWholeDatabase) : "every " + noun;
     if (left == 0 && margin.step && ends_without(found.plan, margin.where)) {
-      Judged& check = found.fail(fmt::format(
+      Check& check = found.fail(fmt::format(
           "no {} remains{}", noun, margin.where == "tidb" ? ", so clients cannot connect" : ""));
       check.outage = outage;
       check.is_danger = outage == kWholeDatabase;

@@ -167,63 +167,30 @@ bool fails_completion(std::string_view code);
 
 // Collects the results of one check.
 
-/// How a finding relates to the change.
-enum class Origin : std::uint8_t { Introduced, Worsened, Inherited, Cured };
-
-/// A result of a check with the facts that the released struct has no place for.
-struct Judged : Check {
-  bool is_worsened = false;  ///< the cluster already has the problem, and the change adds to it
-  std::string_view cure{};   ///< of an existing problem that the plan ends: the clause that says so
-  bool is_denied = false;    ///< not made, because the kubectl plugin could not read its evidence
-  bool is_whole = false;     ///< not made at all, as opposed to one particular doubt
-  bool is_premised = false;  ///< not made, and a premise of the plan says what is assumed instead
-  std::string_view cause{};  ///< the code behind it, in the plan; empty if the steps show it
-  std::string_view rule{};   ///< the rule that emitted this code, if any
-  std::vector<std::string_view> inputs{};  ///< the parts of `needs`, which point into the tables
-  std::string moment{};                    ///< of a failure at one step: `text` without that step
-  std::string outage{};                    ///< what the failure makes unavailable, if anything
-  bool lacks_input = false;                ///< not made only because an input is missing
-  bool needs_no_status = false;  ///< passed, whatever the database's own status would show
-  std::string brief{};           ///< of a block: replaces `text` if the output also has the cause
-  /// Set if the check is open only because scheduling is. It is what holds if the pods can start,
-  /// and empty if another result says as much.
-  std::optional<std::string> if_scheduled{};
-
-  /// Empty if the result is not a finding: the check was not made, or there never was a problem.
-  [[nodiscard]] std::optional<Origin> origin() const {
-    if (result == CheckResult::Failed) {
-      if (is_preexisting) return Origin::Inherited;
-      return is_worsened ? Origin::Worsened : Origin::Introduced;
-    }
-    const bool is_cured = result == CheckResult::Passed && is_preexisting;
-    return is_cured ? std::optional(Origin::Cured) : std::nullopt;
-  }
-};
-
 inline std::int64_t number_in(const Value& value) {
   const auto* number = value.get<std::int64_t>();
   return number == nullptr ? 0 : *number;
 }
 
-/// The value of Judged::outage if no client is served.
+/// The value of Check::outage if no client is served.
 inline constexpr std::string_view kWholeDatabase = "the database";
 
 class Findings {
  public:
   Findings(const plan::Plan& of, const CheckRow& row) : plan(of), row_(row) {}
 
-  Judged& add(CheckResult result, std::string text) {
-    return results.emplace_back(Judged{{row_.code, result, std::move(text)}});
+  Check& add(CheckResult result, std::string text) {
+    return results.emplace_back(Check{row_.code, result, std::move(text)});
   }
-  Judged& pass(std::string text) { return add(CheckResult::Passed, std::move(text)); }
-  Judged& fail(std::string text) { return add(CheckResult::Failed, std::move(text)); }
+  Check& pass(std::string text) { return add(CheckResult::Passed, std::move(text)); }
+  Check& fail(std::string text) { return add(CheckResult::Failed, std::move(text)); }
   /// The cluster fails the check now, and passes it after the plan.
   void cure(std::string text) { pass(std::move(text)).is_preexisting = true; }
 
   /// A margin without a step is that of the cluster as it is.
-  Judged& fail_at(const plan::Weakest& margin, const std::string& text,
-                  std::string_view outage = kWholeDatabase) {
-    Judged& check = fail(margin.step ? fmt::format("{} {}", text, at(*margin.step)) : text);
+  Check& fail_at(const plan::Weakest& margin, const std::string& text,
+                 std::string_view outage = kWholeDatabase) {
+    Check& check = fail(margin.step ? fmt::format("{} {}", text, at(*margin.step)) : text);
     check.is_preexisting = !margin.step;
     if (margin.step && has_operator(plan.system)) {
       check.moment = text;
@@ -234,7 +201,7 @@ class Findings {
 
   /// Without `what`, the whole check was not made.
   void unknown(std::string_view needs, std::string_view what = "") {
-    Judged& check = add(CheckResult::NotChecked, std::string(what.empty() ? row_.subject : what));
+    Check& check = add(CheckResult::NotChecked, std::string(what.empty() ? row_.subject : what));
     check.is_whole = what.empty();
     if (!needs.empty()) check.inputs = {needs};
   }
@@ -244,7 +211,7 @@ class Findings {
   static std::string at(int step) { return fmt::format("at step {}", step); }
 
   const plan::Plan& plan;
-  std::vector<Judged> results;
+  std::vector<Check> results;
   std::vector<std::string> side_effects;  ///< full sentences about effects that are not failures
 
  private:

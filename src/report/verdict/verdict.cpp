@@ -31,7 +31,7 @@ constexpr std::string_view kEditedCode = "PLAN_EDITED";
 enum class Beside : std::uint8_t { Findings, Nothing };
 
 /// Every format shows the warnings, so a graver verdict does not list them again.
-bool is_left_to_warning(const plan::Plan& plan, const Review& review, const Judged& check) {
+bool is_left_to_warning(const plan::Plan& plan, const Review& review, const Check& check) {
   const Level level = check_level(check);
   const bool is_lesser = level == Level::ExistingProblem
                              ? leaves_problems_to_warnings(review) && !check.is_danger
@@ -50,7 +50,7 @@ struct Clauses {
   Clauses(const plan::Plan& plan, const Review& review, Beside beside) {
     const bool is_alone = beside == Beside::Nothing;
     std::vector<std::string> moments;
-    for (const Judged& check : review.checks) {
+    for (const Check& check : review.checks) {
       if (!check.if_scheduled.value_or("").empty()) if_scheduled.push_back(*check.if_scheduled);
       if (check.is_implied || check.is_premised) continue;
       if (!is_alone && is_left_to_warning(plan, review, check)) continue;
@@ -67,7 +67,7 @@ struct Clauses {
     std::erase_if(cautions, [&](const std::string& text) { return contains(blocks, text); });
   }
 
-  std::vector<std::string>& list_of(const Judged& check) {
+  std::vector<std::string>& list_of(const Check& check) {
     if (check.result == CheckResult::Passed) return passed;
     if (check.result == CheckResult::NotChecked) return check.inputs.empty() ? unknown : lacking;
     if (check.code == kCompletion) return blocks;
@@ -181,7 +181,7 @@ std::string_view zone_clause(const plan::Plan& plan, const plan::FaultTolerance&
 
 /// Empty if the inputs leave the number open, or if a danger that it does not count may lower it.
 std::string tolerance_clause(const plan::Plan& plan, const Review& review) {
-  const auto is_in_doubt = [](const Judged& check) {
+  const auto is_in_doubt = [](const Check& check) {
     return check.result == CheckResult::NotChecked && check.cause != "A-DATABASE-ONLY" &&
            !check.if_scheduled &&
            (check.code == "fault-tolerance" || check.code == "replicas" || check.code == "input");
@@ -267,7 +267,7 @@ void add_judgement(const plan::Plan& plan, const Review& review, Beside beside, 
   if (review.level == Level::Safe && !tolerance.empty())
     found.passed.insert(found.passed.begin(), std::exchange(tolerance, ""));
   if (!shows_passes) found.if_scheduled.clear();
-  if (!tolerance.empty() && std::ranges::any_of(review.checks, [](const Judged& check) {
+  if (!tolerance.empty() && std::ranges::any_of(review.checks, [](const Check& check) {
         return check.code == "fault-tolerance" && check.if_scheduled;
       }))
     found.if_scheduled.insert(found.if_scheduled.begin(), std::exchange(tolerance, ""));
@@ -336,7 +336,7 @@ std::string_view verdict_label(Level level) {
 
 bool leaves_problems_to_warnings(const Review& review) { return review.level >= Level::Caution; }
 
-Level check_level(const Judged& check) {
+Level check_level(const Check& check) {
   if (check.result == CheckResult::Passed) return Level::Safe;
   if (check.result == CheckResult::NotChecked)
     return check.is_premised ? Level::NoDanger : Level::Unchecked;
@@ -345,10 +345,10 @@ Level check_level(const Judged& check) {
   return check.is_danger ? Level::Unsafe : Level::Caution;
 }
 
-Level level_from(const plan::Plan& plan, const std::vector<Judged>& checks) {
+Level level_from(const plan::Plan& plan, const std::vector<Check>& checks) {
   const bool is_empty = plan.steps.empty() && plan.result != plan::Outcome::Changes;
   Level worst = is_empty ? Level::Unchanged : Level::Safe;
-  for (const Judged& check : checks) {
+  for (const Check& check : checks) {
     if (check.result != CheckResult::Passed) worst = std::max(worst, check_level(check));
   }
   return worst;
@@ -371,7 +371,7 @@ Verdict lone_verdict(const plan::Plan& plan, const Review& review) {
 
 std::string short_verdict(const plan::Plan& plan) {
   const Review review = review_of(plan);
-  const Judged* worst = find_by(review.checks, review.level, check_level);
+  const Check* worst = find_by(review.checks, review.level, check_level);
   std::string reason = worst != nullptr && worst->result == CheckResult::Failed
                            ? worst->text
                            : effort_of(plan, false);

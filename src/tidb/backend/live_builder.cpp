@@ -149,7 +149,6 @@ class Builder {
 
   void replication() {
     live_.max_replicas = from_.pd.max_replicas;
-    live_.placement_rules = from_.pd.placement_rules;
     live_.pd_scheduling = std::make_shared<PdScheduling>(from_.pd.scheduling);
     live_.placement_rules_enabled = from_.pd.placement_rules_enabled;
     live_.placement_rules_off = from_.pd.are_rules_off && !from_.pd.placement_rules_enabled;

@@ -68,7 +68,7 @@ struct Loaded {
   NameStyle style;
   Profile profile = Profile::V16;
   std::int64_t max_replicas = 3;
-  std::array<std::vector<std::string>, kComponentCount> order;
+  PerComponent<std::vector<std::string>> order;
   std::vector<CodedText> assumptions = {};  ///< about invalid values in stored files
   /// When the inputs were collected. None if no input has a clock or a heartbeat.
   std::optional<Time> collected{};

@@ -108,7 +108,6 @@ class PdReader {
   PdOutput take() {
     std::ranges::sort(data_.stores, {}, &Store::id);
     std::ranges::sort(data_.members, {}, &Member::name);
-    data_.placement_rules.assign(data_.scheduling.rules.begin(), data_.scheduling.rules.end());
     return std::move(data_);
   }
 
@@ -432,7 +431,7 @@ bool is_limit_list(const Tree& node) {
 
 void read_rule(const Tree& item, PdScheduling& into, Diagnostics& errors) {
   FieldReader fields(&item, "", errors);
-  RangedRule rule;
+  PlacementRule rule;
   rule.group = fields.string("group_id");
   if (const Tree* bundle = fields.find("rules")) {
     into.groups[rule.group] = {fields.number("group_index").value_or(0),
@@ -458,7 +457,7 @@ void read_rule(const Tree& item, PdScheduling& into, Diagnostics& errors) {
                       "op must be in, notIn, exists or notExists");
     }
   }
-  std::erase_if(into.rules, [&](const RangedRule& copy) { return copy.name == rule.name; });
+  std::erase_if(into.rules, [&](const PlacementRule& copy) { return copy.name == rule.name; });
   into.rules.push_back(std::move(rule));
 }
 

@@ -20,31 +20,6 @@
 
 namespace ballast::tidb {
 
-/// What pd-ctl printed, all files together.
-struct PdData {
-  std::vector<Store> stores;  // ascending id
-  bool has_stores = false;
-  std::vector<Member> members;  // by name
-  bool has_members = false;     // `member`
-  bool has_health = false;      // `health`
-  std::string leader;
-  std::optional<std::int64_t> max_replicas;
-  std::vector<std::string> location_labels;
-  std::optional<double> low_space_ratio;
-  std::optional<std::int64_t> max_store_down_s;  // without a heartbeat, until a store is Down
-  std::vector<Remark> remarks;
-  Time newest = 0;
-  std::vector<PlacementRule> placement_rules;
-  bool placement_rules_enabled = false;
-  Isolation isolation{};
-};
-
-/// Each text is told apart by its content: `store`, `member`, `health`, `config show`,
-/// `config placement-rules show`. Anything
-/// else is E015, and so are two texts that contradict each other. A member without a name
-/// (one that was added and has not started) is left out with a remark.
-PdData read_pd(const std::vector<SourceText>& sources, Diagnostics& errors);
-
 /// Bytes of a size as PD prints it: "200GiB", "9.98 GiB".
 std::optional<std::int64_t> pd_size(std::string_view text);
 
@@ -80,7 +55,7 @@ struct RawCluster {
   const doc::Tree* root = nullptr;    // values, or spec of the main object
   const doc::Tree* object = nullptr;  // the main object; nullptr for values
   std::vector<RawSet> sets;
-  std::array<bool, kComponentCount> given{};
+  PerComponent<bool> given{};
 };
 RawCluster resolve_sets(const Documents& side, const SpecOptions& options, Diagnostics& errors,
                         std::vector<Remark>& remarks);
@@ -143,7 +118,21 @@ struct PdResponse {
 };
 
 /// What pd-ctl printed, and where and when.
-struct PdOutput : PdData {
+struct PdOutput {
+  std::vector<Store> stores;  // ascending id
+  bool has_stores = false;
+  std::vector<Member> members;  // by name
+  bool has_members = false;     // `member`
+  bool has_health = false;      // `health`
+  std::string leader;
+  std::optional<std::int64_t> max_replicas;
+  std::vector<std::string> location_labels;
+  std::optional<double> low_space_ratio;
+  std::optional<std::int64_t> max_store_down_s;  // without a heartbeat, until a store is Down
+  std::vector<Remark> remarks;
+  Time newest = 0;
+  bool placement_rules_enabled = false;
+  Isolation isolation{};
   std::vector<PdResponse> responses;
   std::map<std::uint64_t, operators::Statement> store_statements;
   operators::Statement absent_store;  ///< what the newest store list says about any other store
@@ -155,7 +144,8 @@ struct PdOutput : PdData {
   std::string client_url;                           ///< of the first member that has one
 };
 
-/// read_pd, which also reports its times. If two outputs disagree, `evidence` chooses.
+/// Recognizes each response by its content; anything else is E015. If two outputs disagree,
+/// `evidence` chooses. A member that was added and has not started is left out with a remark.
 PdOutput read_pd_output(const operators::Sources& sources, operators::InputEvidence& evidence,
                         Diagnostics& errors);
 

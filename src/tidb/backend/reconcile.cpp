@@ -147,7 +147,7 @@ Statement as_copy(Statement statement, std::optional<Time> since) {
 }
 
 /// PD calls a store Down some time after its last heartbeat; the status tells when it did.
-void fill_from_status(Store& store, const Store* known, const PdData& pd) {
+void fill_from_status(Store& store, const Store* known, const PdOutput& pd) {
   constexpr std::int64_t kMaxStoreDown = 30L * 60;  // PD's own default, in seconds
   const bool dated = known != nullptr && known->since;
   if (store.state == StoreState::Down && store.since && !dated)
@@ -169,10 +169,10 @@ Component component_of_store(const Store& store) {
 }
 
 /// PD rejects rules that leave any key without a voter, so a list with such a gap is an excerpt.
-bool covers_all_keys(std::vector<RangedRule> rules) {
-  std::ranges::sort(rules, {}, &RangedRule::start_key);
+bool covers_all_keys(std::vector<PlacementRule> rules) {
+  std::ranges::sort(rules, {}, &PlacementRule::start_key);
   std::string covered;
-  for (const RangedRule& rule : rules) {
+  for (const PlacementRule& rule : rules) {
     if (!rule.is_voter || rule.start_key > covered) continue;
     if (rule.end_key.empty()) return true;
     covered = std::max(covered, rule.end_key);

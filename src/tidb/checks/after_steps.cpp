@@ -511,20 +511,4 @@ Input after_steps(const Input& input, const Outcome& outcome, std::size_t count)
   return applier.take();
 }
 
-std::string end_of(const Input& input) {
-  std::string text;
-  for (const Component c : kAllComponents) {
-    std::vector<std::string> lines;
-    for (const LiveSet& set : input.live.of(c)) {
-      lines.push_back(
-          fmt::format("{} {} pods, {} updated, {} records\n", set.statefulset, set.pods.size(),
-                      std::ranges::count_if(set.pods, &LivePod::updated), set.failures.size()));
-    }
-    std::ranges::sort(lines);
-    text += joined(lines, "");
-  }
-  return text + fmt::format("{} stores Up, {} members\n", input.live.up_stores(),
-                            input.live.members.size());
-}
-
 }  // namespace ballast::tidb

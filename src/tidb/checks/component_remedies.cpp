@@ -111,10 +111,7 @@ void member_remedies(Candidates& into, const Input& input, const Line& block) {
   if (code == "B-NOT-SYNCED") {
     into.add_action(
         "plan again with current output of pd-ctl, or wait until the operator has synced", {}, {},
-        [](Input& changed) {
-          changed.live.synced = {};
-          changed.live.optional_synced = {};
-        });
+        [](Input& changed) { changed.live.synced = {}; });
   }
 }
 
@@ -329,24 +326,21 @@ void more_stores(Candidates& into, const BlockedSet& at) {
 
 /// PD gives its default rule the same count.
 void set_max_replicas(std::int64_t copies, Input& input) {
-  const auto follow = [&](auto& rules) {
-    if (auto* rule = find_by(rules, "pd/default", &PlacementRule::name)) rule->count = copies;
-  };
   input.max_replicas = copies;
-  follow(input.live.placement_rules);
   if (!input.live.pd_scheduling) return;
 
   auto scheduling = std::make_shared<PdScheduling>(*input.live.pd_scheduling);
-  follow(scheduling->rules);
+  if (auto* rule = find_by(scheduling->rules, "pd/default", &PlacementRule::name))
+    rule->count = copies;
   input.live.pd_scheduling = std::move(scheduling);
 }
 
 /// The most copies that let the plan through; fewer are only worse, and one is none.
 void fewer_copies(Candidates& into, const Input& input) {
   // PD rejects a new max-replicas unless its default rule still has the old one.
-  const auto* rule = find_by(input.live.placement_rules, "pd/default", &PlacementRule::name);
-  if (!input.live.placement_rules.empty() && (rule == nullptr || rule->count != input.max_replicas))
-    return;
+  const std::vector<PlacementRule>& rules = pd_scheduling_of(input.live).rules;
+  const auto* rule = find_by(rules, "pd/default", &PlacementRule::name);
+  if (!rules.empty() && (rule == nullptr || rule->count != input.max_replicas)) return;
   for (std::int64_t copies = input.max_replicas - 1; copies >= 2; --copies) {
     const auto apply = [copies](Input& tried) { set_max_replicas(copies, tried); };
     if (!block_after(input, apply).empty()) continue;

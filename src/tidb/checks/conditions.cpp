@@ -335,7 +335,7 @@ void find_stopped_balancing(const Examined& at, judge::Conditions& found) {
 void find_stores_without_leaders(const Examined& at, judge::Conditions& found) {
   // With few Regions, or with rules beyond those for TiKV and TiFlash, a store may have no leader.
   const auto has_many = [](const Store& store) { return store.leaders >= 100; };
-  if (at.is_changing || at.live.placement_rules.size() > 2 ||
+  if (at.is_changing || pd_scheduling_of(at.live).rules.size() > 2 ||
       std::ranges::none_of(at.live.stores, has_many))
     return;
   for (const Store& store : at.live.stores) {

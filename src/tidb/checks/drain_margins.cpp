@@ -122,7 +122,7 @@ class DrainMargins {
     if (!changes.rules.guessed_groups.empty())
       plan_.assumptions.push_back(assumed_rule_groups(changes.rules));
     if (!changes.are_rules_known &&
-        (live_.placement_rules_enabled || !live_.placement_rules.empty())) {
+        (live_.placement_rules_enabled || !pd_scheduling_of(live_).rules.empty())) {
       plan_.assumptions.push_back(
           {"A-REGION-PLACEMENT",
            fmt::format("placement rules give every Region at least {}", counted(voters, "voter"))});

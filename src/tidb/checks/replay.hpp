@@ -30,10 +30,6 @@ plan::ReplayReport replay(const Input& input, const Outcome& outcome);
 /// are.
 Input after_steps(const Input& input, const Outcome& outcome, std::size_t count);
 
-/// What a plan leaves of a cluster in short: per set its pods, how many are on the newest template,
-/// and its failure records. For comparing ends.
-std::string end_of(const Input& input);
-
 /// How few healthy PD members, Up stores and Ready TiDB pods are left while steps run. Only a
 /// wait for a restarted pod makes anything healthy.
 class Peers {

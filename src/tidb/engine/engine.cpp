@@ -57,11 +57,10 @@ void apply_flags(const OperatorFlags& flags, PlanOptions& options) {
   }
 
   options.auto_failover = lookup(flags.switches, "auto-failover", options.auto_failover);
-  const auto apply_period = [&](Component c, std::int64_t& seconds) {
+  for (const Component c : {Component::Pd, Component::Tikv, Component::Tidb, Component::Tiflash}) {
+    std::int64_t& seconds = options.failover_period_s[index_of(c)];
     seconds = lookup(flags.periods_s, fmt::format("{}-failover-period", name_of(c)), seconds);
-  };
-  for (const Component c : kComponents) apply_period(c, options.failover_period_s[index_of(c)]);
-  apply_period(Component::Tiflash, options.tiflash_failover_period_s);
+  }
 
   if (lookup(flags.switches, "cluster-scoped", true)) return;
   options.reads_nodes = lookup(flags.switches, "cluster-permission-node");

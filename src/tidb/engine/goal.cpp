@@ -211,7 +211,7 @@ class ComponentEdits {
     const StoreChanges stores = tikv_stores(input_, input_.live);
     std::vector<GoalChoice> choices(1);
     if (stores.rules.sets.size() != 1 || stores.rules.sets[0].size() != 1) return choices;
-    const RangedRule& rule = stores.rules.sets[0][0];
+    const PlacementRule& rule = stores.rules.sets[0][0];
     if (!rule.name.empty() && rule.name != "pd/default") return choices;
     const std::int64_t failures = std::max<std::int64_t>(goal_.hosts, goal_.survives_zone ? 1 : 0);
     if (rule.count <= 2 * failures)
@@ -291,7 +291,7 @@ void apply_replication(const std::map<std::string, std::string>& settings, Store
   if (settings.empty() || stores.stores.empty() || stores.rules.sets.empty() ||
       stores.rules.sets[0].empty())
     return;
-  RangedRule& rule = stores.rules.sets.at(0).at(0);
+  PlacementRule& rule = stores.rules.sets.at(0).at(0);
   if (settings.contains("location-labels")) rule.location_labels = stores.labels;
   const std::int64_t before = rule.count;
   rule.count = parse_number<std::int64_t>(lookup(settings, "max-replicas")).value_or(before);

@@ -257,10 +257,11 @@ plan::Plan plan_of(const Input& input, const Outcome& outcome, std::vector<plan:
   plan.headline = outcome.steps.empty() ? unsettled : goal_text(input, outcome, plan);
   if (plan.headline.empty()) {
     // htidb(1) promises the first two words.
-    plan.headline =
-        fmt::format("No changes. Nothing to do: the cluster {}.",
-                    contains(input.live.suspended, true) ? "is suspended, as its spec says"
-                                                         : "matches the desired state");
+    plan.headline = fmt::format(
+        "No changes. Nothing to do: the cluster {}.",
+        std::ranges::any_of(kComponents, [&](Component c) { return input.live.suspended_of(c); })
+            ? "is suspended, as its spec says"
+            : "matches the desired state");
   }
   flag_edits(input, outcome, unsettled, plan);
   plan.weakest = std::move(weakest);

@@ -12,8 +12,9 @@
 
 namespace ballast::tidb {
 
-/// Append new enumerators. The values are array indices, and element_for() needs PD, TiKV and TiDB
-/// to come first. Use reconcile_rank() for the order in which the operator reconciles components.
+/// Append new enumerators. The values are array indices, and options index PD, TiKV and TiDB by
+/// number, so those come first. Use reconcile_rank() for the order in which the operator reconciles
+/// components.
 enum class Component : std::uint8_t {
   Pd,
   Tikv,
@@ -230,19 +231,6 @@ inline constexpr auto kAllComponents = [] {
 
 /// The three components that every cluster has.
 inline constexpr std::array kComponents{Component::Pd, Component::Tikv, Component::Tidb};
-inline constexpr std::size_t kComponentCount = kComponents.size();
-
-/// Released structs have arrays with one element for each of kComponents, and their types must not
-/// change. They keep the values of the other components in a second array of this type.
-template <class T>
-using PerOptionalComponent = std::array<T, kAllComponents.size() - kComponentCount>;
-
-/// The element of such a pair of arrays that belongs to the component.
-template <class Core, class Optional>
-constexpr auto& element_for(Component component, Core& core, Optional& optional) {
-  const std::size_t index = index_of(component);
-  return index < kComponentCount ? core[index] : optional[index - kComponentCount];
-}
 
 /// The position of the component in the table.
 constexpr std::size_t reconcile_rank(Component component) {

@@ -198,14 +198,14 @@ bool satisfies(const StoreLabels& labels, const Requirement& constraint) {
   return is_in == (constraint.op == Requirement::Op::In);
 }
 
-bool is_for_tiflash(const RangedRule& rule) {
+bool is_for_tiflash(const PlacementRule& rule) {
   return std::ranges::any_of(rule.constraints, [](const Requirement& one) {
     return one.key == "engine" && one.op == Requirement::Op::In && contains(one.values, "tiflash");
   });
 }
 
 /// Rules with the same signature place their replicas in the same way.
-std::string signature_of(const RangedRule& rule) {
+std::string signature_of(const PlacementRule& rule) {
   const auto text_of = [](const Requirement& one) {
     return fmt::format("{} {} {}", one.key, static_cast<int>(one.op), joined(one.values, ","));
   };
@@ -215,7 +215,7 @@ std::string signature_of(const RangedRule& rule) {
 }
 
 struct GroupedRule {
-  RangedRule rule;
+  PlacementRule rule;
   RuleGroup group;
   bool is_guessed = false;
 };
@@ -223,19 +223,15 @@ struct GroupedRule {
 /// The rules in the order in which PD applies them.
 std::vector<GroupedRule> ordered_rules(const Live& live) {
   const PdScheduling& pd = pd_scheduling_of(live);
-  std::vector<RangedRule> rules = pd.rules;
-  // A program that builds its own Live can give only rules for the whole key space.
-  if (rules.empty()) {
-    for (const PlacementRule& rule : live.placement_rules) rules.push_back({rule, rule.isolation});
-  }
+  std::vector<PlacementRule> rules = pd.rules;
   // The list of the rules and that of the bundles can both have a rule.
   std::set<std::string> names;
-  std::erase_if(rules, [&](const RangedRule& rule) { return !names.insert(rule.name).second; });
+  std::erase_if(rules, [&](const PlacementRule& rule) { return !names.insert(rule.name).second; });
   std::set<std::string> with_voters;
-  for (const RangedRule& rule : rules) {
+  for (const PlacementRule& rule : rules) {
     if (rule.is_voter) with_voters.insert(rule.group);
   }
-  auto ordered = mapped(rules, [&](const RangedRule& rule) -> GroupedRule {
+  auto ordered = mapped(rules, [&](const PlacementRule& rule) -> GroupedRule {
     if (pd.are_groups_known || pd.groups.contains(rule.group))
       return {rule, lookup(pd.groups, rule.group)};
     // TiDB gives its groups the index of their rules, and makes those of its policies override.
@@ -253,11 +249,11 @@ std::vector<GroupedRule> ordered_rules(const Live& live) {
 }
 
 /// Drops the rules that a later rule of their group, or a later group, overrides.
-std::vector<const RangedRule*> applied(const std::vector<const GroupedRule*>& rules,
-                                       std::set<std::string>& guessed_groups) {
-  std::vector<const RangedRule*> kept;
+std::vector<const PlacementRule*> applied(const std::vector<const GroupedRule*>& rules,
+                                          std::set<std::string>& guessed_groups) {
+  std::vector<const PlacementRule*> kept;
   for (const GroupedRule* one : rules) {
-    const auto dropped = std::erase_if(kept, [&](const RangedRule* earlier) {
+    const auto dropped = std::erase_if(kept, [&](const PlacementRule* earlier) {
       return earlier->group == one->rule.group ? one->rule.overrides : one->group.overrides;
     });
     if (one->is_guessed && dropped > 0) guessed_groups.insert(one->rule.group);
@@ -329,7 +325,8 @@ EffectiveRules effective_rules(const Live& live, bool for_tiflash) {
     }
     RuleSet set;
     std::multiset<std::string> signatures;
-    for (const RangedRule* rule : applied({active.begin(), active.end()}, result.guessed_groups)) {
+    for (const PlacementRule* rule :
+         applied({active.begin(), active.end()}, result.guessed_groups)) {
       if (rule->count <= 0 || is_for_tiflash(*rule) != for_tiflash) continue;
       set.push_back(*rule);
       signatures.insert(signature_of(*rule));
@@ -340,7 +337,7 @@ EffectiveRules effective_rules(const Live& live, bool for_tiflash) {
 }
 
 std::int64_t voters_of(const RuleSet& rules) {
-  return sum_of(rules, [](const RangedRule& rule) { return rule.is_voter ? rule.count : 0; });
+  return sum_of(rules, [](const PlacementRule& rule) { return rule.is_voter ? rule.count : 0; });
 }
 
 std::int64_t fewest_voters(const Live& live, std::int64_t max_replicas) {

@@ -62,6 +62,14 @@ struct PlacementRule {
   std::int64_t count = 0;
   std::vector<Requirement> constraints;
   Isolation isolation{};
+  std::vector<std::string> location_labels{};
+  bool is_voter = true;
+  bool may_lead = true;
+  std::string group{};
+  std::int64_t index = 0;
+  bool overrides = false;
+  std::string start_key{};  ///< in lower-case hexadecimal, which sorts like the bytes
+  std::string end_key{};    ///< exclusive; empty for the end of the key space
 };
 
 /// A PD member.
@@ -218,13 +226,12 @@ struct PdScheduling;
 struct Live {
   bool exists = false;  // false: a new cluster
   std::string ns;
-  std::array<std::vector<LiveSet>, kComponentCount> sets;
-  std::array<std::string, kComponentCount> phase;
-  std::array<std::optional<bool>, kComponentCount>
-      synced;                   // status.<c>.synced, unless pd-ctl replaces it
-  std::vector<Store> stores;    // ascending id
-  std::vector<Member> members;  // by name
-  std::string leader;           // name of the PD leader; empty: not known
+  PerComponent<std::vector<LiveSet>> sets;
+  PerComponent<std::string> phase;
+  PerComponent<std::optional<bool>> synced;  // status.<c>.synced, unless pd-ctl replaces it
+  std::vector<Store> stores;                 // ascending id
+  std::vector<Member> members;               // by name
+  std::string leader;                        // name of the PD leader; empty: not known
   bool stores_known = false;
   bool members_known = false;
   bool bootstrapped = true;  // TiKV
@@ -234,7 +241,7 @@ struct Live {
   bool pods_known = false;
   std::map<std::string, std::string> other_phases;  // tiflash, pump, ...
   /// Suspended: it has no StatefulSets, its volumes and the rest of its objects are there.
-  std::array<bool, kComponentCount> suspended{};
+  PerComponent<bool> suspended{};
   std::optional<std::int64_t> max_replicas;
   std::vector<std::string> location_labels;
   double low_space_ratio = 0.8;
@@ -248,18 +255,10 @@ struct Live {
   std::vector<Remark> remarks;
   /// The scheduling details of the pods, claims and volumes above; may be null.
   std::shared_ptr<const kube::SchedulingState> scheduling;
-  std::vector<PlacementRule> placement_rules;
   bool placement_rules_enabled = false;  // PD's configuration says so
   bool store_labels_known = false;       // the stores come from pd-ctl, not from a status
 
   std::string tiflash_failover_uid;
-
-  // The arrays above cover kComponents and these cover the rest. Use the accessors below for any
-  // component.
-  PerOptionalComponent<std::vector<LiveSet>> optional_sets{};
-  PerOptionalComponent<std::string> optional_phase{};
-  PerOptionalComponent<std::optional<bool>> optional_synced{};
-  PerOptionalComponent<bool> optional_suspended{};
 
   Isolation isolation{};           // of PD's configuration; placement rules have their own
   std::string operator_version{};  // the image tag of the discovery pod; empty: not known
@@ -278,18 +277,14 @@ struct Live {
   std::shared_ptr<const operators::ObjectHealth> object_health{};  // may be null
   std::vector<VolumeClass> classes{};                              // empty: not known
 
-  const std::vector<LiveSet>& of(Component c) const { return element_for(c, sets, optional_sets); }
-  std::vector<LiveSet>& of(Component c) { return element_for(c, sets, optional_sets); }
-  const std::string& phase_of(Component c) const { return element_for(c, phase, optional_phase); }
-  std::string& phase_of(Component c) { return element_for(c, phase, optional_phase); }
-  const std::optional<bool>& synced_of(Component c) const {
-    return element_for(c, synced, optional_synced);
-  }
-  std::optional<bool>& synced_of(Component c) { return element_for(c, synced, optional_synced); }
-  const bool& suspended_of(Component c) const {
-    return element_for(c, suspended, optional_suspended);
-  }
-  bool& suspended_of(Component c) { return element_for(c, suspended, optional_suspended); }
+  const std::vector<LiveSet>& of(Component c) const { return sets[index_of(c)]; }
+  std::vector<LiveSet>& of(Component c) { return sets[index_of(c)]; }
+  const std::string& phase_of(Component c) const { return phase[index_of(c)]; }
+  std::string& phase_of(Component c) { return phase[index_of(c)]; }
+  const std::optional<bool>& synced_of(Component c) const { return synced[index_of(c)]; }
+  std::optional<bool>& synced_of(Component c) { return synced[index_of(c)]; }
+  const bool& suspended_of(Component c) const { return suspended[index_of(c)]; }
+  bool& suspended_of(Component c) { return suspended[index_of(c)]; }
   LiveSet* find(Component component, std::string_view set);
   const LiveSet* find(Component component, std::string_view set) const;
   /// Adds a set without pods that runs `spec`.
@@ -337,18 +332,6 @@ std::optional<std::pair<std::string, std::int64_t>> split_pod_name(std::string_v
 
 using StoreLabels = std::map<std::string, std::string>;
 
-/// A placement rule with the fields that decide where it applies.
-struct RangedRule : PlacementRule {
-  std::vector<std::string> location_labels{};
-  bool is_voter = true;
-  bool may_lead = true;
-  std::string group{};
-  std::int64_t index = 0;
-  bool overrides = false;
-  std::string start_key{};  ///< in lower-case hexadecimal, which sorts like the bytes
-  std::string end_key{};    ///< exclusive; empty for the end of the key space
-};
-
 struct RuleGroup {
   std::int64_t index = 0;
   bool overrides = false;
@@ -371,7 +354,7 @@ struct BalancerSettings {
 };
 
 struct PdScheduling {
-  std::vector<RangedRule> rules;
+  std::vector<PlacementRule> rules;
   std::map<std::string, RuleGroup> groups;
   bool are_groups_known = false;
   std::map<std::uint64_t, double> add_peer_limits;  ///< new replicas per minute, by store ID
@@ -421,7 +404,7 @@ std::int64_t leader_priority(const Live& live, const Member& member);
 bool matches(const PlacementRule& rule, const StoreLabels& labels);
 
 /// The rules that apply together to some Regions. Each of their replicas needs its own store.
-using RuleSet = std::vector<RangedRule>;
+using RuleSet = std::vector<PlacementRule>;
 
 struct EffectiveRules {
   std::vector<RuleSet> sets;  ///< distinct and not empty, in the order of their first keys

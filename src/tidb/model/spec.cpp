@@ -90,9 +90,9 @@ bool is_reloaded(const SetSpec& now, const SetSpec& desired) {
 }
 
 bool adds_tidb_cluster(const ClusterSpec& spec) {
-  const auto is_single = [](const auto& sets) { return sets.size() <= 1; };
+  const auto is_single = [&](Component c) { return spec.of(c).size() <= 1; };
   return spec.form == Form::Hetero ||
-         (spec.form == Form::Single && std::ranges::all_of(spec.sets, is_single));
+         (spec.form == Form::Single && std::ranges::all_of(kComponents, is_single));
 }
 
 std::string_view new_set_noun(const ClusterSpec& spec) {

@@ -179,9 +179,9 @@ struct ClusterSpec {
   std::string name;
   std::string ns;  // empty: not said
   Form form = Form::Values;
-  std::array<std::vector<SetSpec>, kComponentCount> sets;  // default first, then file order
-  std::array<bool, kComponentCount> given{};               // named in the file
-  std::array<std::int64_t, kComponentCount> min_ready_s{};
+  PerComponent<std::vector<SetSpec>> sets;  // default first, then file order
+  PerComponent<bool> given{};               // named in the file
+  PerComponent<std::int64_t> min_ready_s{};
   bool paused = false;
   bool force_upgrade = false;
   bool check_pd_quorum = false;
@@ -210,27 +210,17 @@ struct ClusterSpec {
   std::vector<Edit> edits;
   std::vector<AppliedValue> applied;
 
-  // The arrays above cover kComponents and these cover the rest. Use the accessors below for any
-  // component.
-  PerOptionalComponent<std::vector<SetSpec>> optional_sets{};
-  PerOptionalComponent<bool> optional_given{};
-  PerOptionalComponent<std::int64_t> optional_min_ready_s{};
-
   bool awaits_restore = false;  // recoveryMode is on, and the restore has not prepared the volumes
   /// The fields that belong to no set, by the path of each object's spec. Null if there are none.
   std::shared_ptr<const doc::Tree> shared_fields{};
   bool is_part = false;  ///< the database has, or may have, TidbClusters that the input lacks
 
-  const std::vector<SetSpec>& of(Component c) const { return element_for(c, sets, optional_sets); }
-  std::vector<SetSpec>& of(Component c) { return element_for(c, sets, optional_sets); }
-  const bool& given_of(Component c) const { return element_for(c, given, optional_given); }
-  bool& given_of(Component c) { return element_for(c, given, optional_given); }
-  const std::int64_t& min_ready_of(Component c) const {
-    return element_for(c, min_ready_s, optional_min_ready_s);
-  }
-  std::int64_t& min_ready_of(Component c) {
-    return element_for(c, min_ready_s, optional_min_ready_s);
-  }
+  const std::vector<SetSpec>& of(Component c) const { return sets[index_of(c)]; }
+  std::vector<SetSpec>& of(Component c) { return sets[index_of(c)]; }
+  const bool& given_of(Component c) const { return given[index_of(c)]; }
+  bool& given_of(Component c) { return given[index_of(c)]; }
+  const std::int64_t& min_ready_of(Component c) const { return min_ready_s[index_of(c)]; }
+  std::int64_t& min_ready_of(Component c) { return min_ready_s[index_of(c)]; }
   const SetSpec* find(Component component, std::string_view set) const;
 };
 

@@ -28,7 +28,11 @@ struct PlanOptions {
   bool set_order = false;  // scale set by set; else out first
   bool ramp = false;       // create new sets with 0 replicas
   bool auto_failover = true;
-  std::array<std::int64_t, 3> failover_period_s{300, 300, 300};
+  PerComponent<std::int64_t> failover_period_s = [] {
+    PerComponent<std::int64_t> periods{};
+    periods.fill(300);
+    return periods;
+  }();
   std::int64_t stuck_after_s = 600;
   std::map<Component, std::vector<std::string>> order;
   std::set<std::string> features;
@@ -36,7 +40,6 @@ struct PlanOptions {
   std::optional<double> rate_mib;
   std::int64_t parallel = 1;
   std::string pd_url;  // empty: the address of PD's Service
-  std::int64_t tiflash_failover_period_s = 300;
   /// An operator with -cluster-scoped=false can lack these two permissions.
   bool reads_nodes = true;
   bool reads_storage_classes = true;

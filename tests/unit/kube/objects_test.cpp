@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "kube/objects.hpp"
+#include "kube/evictions.hpp"
 
 #include <doctest/doctest.h>
 
@@ -42,9 +43,9 @@ TEST_CASE("objects are read by kind, and amounts that are none are told with the
 }
 
 TEST_CASE("a budget of a share rounds up") {
-  const kube::Budget budget = kube::read_budget(documents("spec: {minAvailable: 51%}").front());
+  const auto budget = kube::read_disruption_budget(documents("spec: {minAvailable: 51%}").front());
   CHECK(budget.least_of(3) == 2);
-  const kube::Budget away = kube::read_budget(documents("spec: {maxUnavailable: 1}").front());
+  const auto away = kube::read_disruption_budget(documents("spec: {maxUnavailable: 1}").front());
   CHECK(away.least_of(3) == 2);
   CHECK(away.least_of(0) == 0);
   CHECK(kube::ordinal_of("web-12") == 12);

@@ -57,7 +57,7 @@ TEST_CASE("the required components come first, and no two rows share an index or
   for (const ComponentRow& row : kComponentTable) {
     CAPTURE(row.name);
     CHECK(index_of(row.component) < kComponentTable.size());
-    CHECK(row.is_optional == (index_of(row.component) >= kComponentCount));
+    CHECK(row.is_optional == (index_of(row.component) >= kComponents.size()));
     CHECK(indices.insert(index_of(row.component)).second);
     CHECK(suspend_ranks.insert(row.suspend_rank).second);
   }

@@ -164,7 +164,9 @@ class StoreRules : public ComponentRules {
  protected:
   /// Deletes the store in PD and waits until it is Tombstone.
   virtual void drain(const Store& store, const LivePod& pod, Line& step);
-  [[nodiscard]] virtual std::int64_t failover_period_s() const = 0;
+  [[nodiscard]] std::int64_t failover_period_s() const {
+    return input_.options.failover_period_s[index_of(component_)];
+  }
   /// Whether failover.recoverByUID names the current failover.
   [[nodiscard]] virtual bool is_recovery_requested(const SetSpec& spec) const = 0;
 
@@ -263,9 +265,6 @@ class TikvRules final : public StoreRules {
 
  private:
   void drain(const Store& store, const LivePod& pod, Line& step) override;
-  [[nodiscard]] std::int64_t failover_period_s() const override {
-    return input_.options.failover_period_s[index_of(component_)];
-  }
   /// A status from before operator v1.3 has no UID, which matches a spec that has none.
   [[nodiscard]] bool is_recovery_requested(const SetSpec& spec) const override {
     return spec.recover_by_uid == live_.failover_uid;

@@ -416,10 +416,6 @@ class TiflashRules final : public StoreRules {
   }
 
  private:
-  [[nodiscard]] std::int64_t failover_period_s() const override {
-    return input_.options.tiflash_failover_period_s;
-  }
-
   [[nodiscard]] bool is_recovery_requested(const SetSpec& spec) const override {
     return !spec.recover_by_uid.empty() && spec.recover_by_uid == live_.tiflash_failover_uid;
   }

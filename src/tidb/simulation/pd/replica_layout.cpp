@@ -182,7 +182,7 @@ ReplicaLayout::ReplicaLayout(std::vector<StoreLoad> stores, const std::vector<Ru
   for (std::size_t i = 0; i < sets.size(); ++i) {
     assert(!sets[i].empty());
     BoundSet& set = sets_[i];
-    set.rules = mapped(sets[i], [&](const RangedRule& rule) { return bind(rule); });
+    set.rules = mapped(sets[i], [&](const PlacementRule& rule) { return bind(rule); });
     std::ranges::stable_sort(set.rules, {}, [](const BoundRule& rule) {
       return std::pair(!rule.is_voter, rule.holders.size());
     });
@@ -204,7 +204,7 @@ ReplicaLayout::ReplicaLayout(std::vector<StoreLoad> stores, const std::vector<Ru
   is_isolated_ = misplaced <= kCountNoise;
 }
 
-BoundRule ReplicaLayout::bind(const RangedRule& rule) const {
+BoundRule ReplicaLayout::bind(const PlacementRule& rule) const {
   BoundRule bound{rule};
   const auto reported = mapped(stores_, [](const StoreLoad& store) {
     StoreLabels labels = store.labels;

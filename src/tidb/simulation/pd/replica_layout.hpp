@@ -80,7 +80,7 @@ struct RegionGroup {
 using Locations = std::vector<std::vector<int>>;
 
 /// A rule, with what it means for each store.
-struct BoundRule : RangedRule {
+struct BoundRule : PlacementRule {
   std::vector<bool> matching{};
   Locations locations{};               ///< of its location labels
   std::vector<std::size_t> holders{};  ///< the matching stores that have replicas, by location
@@ -135,7 +135,7 @@ class ReplicaLayout {
     std::vector<const BoundRule*> replicas;
   };
 
-  [[nodiscard]] BoundRule bind(const RangedRule& rule) const;
+  [[nodiscard]] BoundRule bind(const PlacementRule& rule) const;
   /// For each store, the share of the rule's Regions that have a replica on it.
   [[nodiscard]] std::vector<double> shares(const BoundRule& rule,
                                            const std::vector<double>& weights) const;

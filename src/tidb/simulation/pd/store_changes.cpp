@@ -101,7 +101,7 @@ class ChangeReader {
     };
     std::erase_if(labels, is_dropped);
     for (RuleSet& set : changes_.rules.sets) {
-      for (RangedRule& rule : set)
+      for (PlacementRule& rule : set)
         std::erase_if(rule.location_labels, [&](const auto& label) {
           return is_dropped(label) && !contains(rule.isolation, label);
         });
@@ -117,9 +117,14 @@ class ChangeReader {
         labels.empty() && !live_.max_replicas && !changes_.are_rules_known;
     if (changes_.are_labels_assumed) labels = {"zone", "host"};
     if (!changes_.are_rules_known && !is_tiflash()) {
-      const PlacementRule rule{"", fewest_voters(live_, input_.max_replicas), {}, live_.isolation};
-      changes_.rules.sets = {
-          {{rule, labels.size() < rule.isolation.size() ? rule.isolation : labels}}};
+      const Isolation& isolation = live_.isolation;
+      const PlacementRule rule{
+          .name = "",
+          .count = fewest_voters(live_, input_.max_replicas),
+          .constraints = {},
+          .isolation = isolation,
+          .location_labels = labels.size() < isolation.size() ? isolation : labels};
+      changes_.rules.sets = {{rule}};
     }
     if (changes_.are_rules_known && !changes_.rules.sets[0][0].location_labels.empty())
       labels = changes_.rules.sets[0][0].location_labels;
@@ -134,7 +139,7 @@ class ChangeReader {
     changes_.labels = std::move(labels);
 
     for (const RuleSet& set : changes_.rules.sets) {
-      for (const RangedRule& rule : set) {
+      for (const PlacementRule& rule : set) {
         // If neither PD's settings nor a store name a label, an open check already covers it.
         for (const std::string& label : rule.location_labels) {
           if (!changes_.are_labels_assumed || !is_absent(label)) append_once(rule_labels_, label);
@@ -328,7 +333,7 @@ class ChangeReader {
   void complete_labels() {
     std::set<std::string> isolating;
     for (const RuleSet& set : changes_.rules.sets) {
-      for (const RangedRule& rule : set) {
+      for (const PlacementRule& rule : set) {
         if (!rule.isolation.empty()) isolating.insert(rule.isolation.back());
       }
     }

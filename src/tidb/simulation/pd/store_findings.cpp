@@ -514,7 +514,7 @@ class StoreCheck {
 void assume_rules(const Live& live, Outcome& outcome) {
   if (live.placement_rules_off) return;
   // Without the stores of pd-ctl, the plan already says that free space was not checked.
-  if (!live.placement_rules.empty() && !live.store_labels_known) {
+  if (!pd_scheduling_of(live).rules.empty() && !live.store_labels_known) {
     append_once(outcome.assumptions, assumed_store_sizes(live));
   } else if (live.store_labels_known || live.placement_rules_enabled) {
     append_once(outcome.assumptions,

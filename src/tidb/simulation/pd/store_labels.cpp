@@ -22,7 +22,7 @@ std::string first_label(const Machine* node, const std::vector<std::string>& key
 /// Those of PD's configuration, and then those that only its placement rules have.
 std::vector<std::string> reported_location_labels(const Live& live) {
   std::vector<std::string> labels = live.location_labels;
-  for (const RangedRule& rule : pd_scheduling_of(live).rules) {
+  for (const PlacementRule& rule : pd_scheduling_of(live).rules) {
     for (const std::string& label : rule.location_labels) append_once(labels, label);
   }
   return labels;

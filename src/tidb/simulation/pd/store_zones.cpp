@@ -159,7 +159,7 @@ bool could_survive_zone(StoreChanges changes) {
   for (StoreLoad& store : changes.stores) store.unreported_labels.clear();
   std::vector<RuleSet> sets = changes.rules.sets;
   for (RuleSet& set : sets) {
-    for (RangedRule& rule : set) {
+    for (PlacementRule& rule : set) {
       rule.location_labels = {changes.zone_label};
       rule.isolation.clear();
     }
@@ -197,7 +197,7 @@ std::string labels_advice(const Input& input, const StoreChanges& changes, std::
   if (const auto pods = unlabelled_stores(changes, level); !pods.empty())
     return missing_label_advice(level, "lists " + listed(pods, 3) + " without it");
 
-  const RangedRule* rule = find_where(changes.rules.sets[set], [&](const RangedRule& one) {
+  const PlacementRule* rule = find_where(changes.rules.sets[set], [&](const PlacementRule& one) {
     return one.is_voter && one.count > 1 && !contains(one.location_labels, level);
   });
   if (rule == nullptr || !contains(changes.labels, level)) return "";

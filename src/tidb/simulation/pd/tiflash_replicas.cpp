@@ -24,7 +24,7 @@ PodNames failed_tiflash_pods(const Live& live) {
 bool shows_all_tables(const Live& live) {
   return live.store_labels_known &&
          (live.placement_rules_off ||
-          (!live.placement_rules.empty() &&
+          (!pd_scheduling_of(live).rules.empty() &&
            !contains(live.assumptions, "A-RULES-NOT-LISTED", &Remark::code)));
 }
 
