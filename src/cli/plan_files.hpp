@@ -22,8 +22,6 @@ struct PlanFiles {
 /// --save-plan, --metrics, --quiet-if-nothing. `files` must outlive the parsing.
 std::vector<Option> plan_file_options(PlanFiles& files);
 
-Status write_plan_files(const plan::Plan& plan, const PlanFiles& files);
-
 /// Nothing to do and nothing in the way: what --quiet-if-nothing is silent about.
 bool is_nothing(const plan::Plan& plan);
 

@@ -29,14 +29,6 @@ std::vector<Option> plan_file_options(PlanFiles& files) {
   return subcommand_options(plan_file_rows(files, "all", "all"));
 }
 
-Status write_plan_files(const plan::Plan& plan, const PlanFiles& files) {
-  if (!files.plan.empty()) {
-    if (auto written = write_file(files.plan, report::plan_to_json(plan)); !written) return written;
-  }
-  if (files.metrics.empty()) return {};
-  return report::write_plan_metrics(plan, files.metrics);
-}
-
 std::vector<std::string> planner_words(const plan::Plan& plan,
                                        const std::vector<std::string>& given) {
   std::vector<std::string> words;

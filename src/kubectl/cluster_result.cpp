@@ -87,7 +87,7 @@ bool may_lack_nodes(const engine::Answer& answer) {
   const auto is_doubt = [](const CodedText& one) { return one.code == "A-SCHEDULER-CHOICE"; };
   return std::ranges::any_of(plan.assumptions, is_doubt) ||
          contains(plan.warnings, "zones-unchecked", &plan::Warning::code) ||
-         std::ranges::any_of(report::checks_of(plan), [](const report::Check& check) {
+         std::ranges::any_of(report::review_of(plan).checks, [](const report::Check& check) {
            return check.result == report::CheckResult::Failed && !check.is_preexisting &&
                   check.code != "settings";
          });

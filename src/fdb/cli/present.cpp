@@ -44,9 +44,9 @@ std::string spread_verdict(const plan::Plan& plan) {
   report::Review review = report::review_of(plan);
   std::string text;
   if (review.level != report::Level::Unchecked ||
-      !contains(review.checks, "proposal", &report::Judged::cause)) {
+      !contains(review.checks, "proposal", &report::Check::cause)) {
     std::erase_if(review.checks,
-                  [](const report::Judged& check) { return check.cause == "proposal"; });
+                  [](const report::Check& check) { return check.cause == "proposal"; });
     text = spread_proposal() + "\n";
   }
 

@@ -40,7 +40,7 @@ void add_block_findings(const plan::Plan& plan, std::vector<NamedFinding>& found
   }
 }
 
-void add_check_findings(const plan::Plan& plan, const report::Judged& check,
+void add_check_findings(const plan::Plan& plan, const report::Check& check,
                         std::vector<NamedFinding>& found) {
   const Level level = report::check_level(check);
   NamedFinding whole{
@@ -69,7 +69,7 @@ std::vector<NamedFinding> named_findings(const plan::Plan& plan) {
   std::vector<NamedFinding> found;
   add_block_findings(plan, found);
   const report::Review review = report::review_of(plan);
-  const auto is_finding = [&](const report::Judged& check) {
+  const auto is_finding = [&](const report::Check& check) {
     const Level level = report::check_level(check);
     const bool is_block =
         check.cause.empty()
@@ -77,7 +77,7 @@ std::vector<NamedFinding> named_findings(const plan::Plan& plan) {
             : check.is_implied || engine::repeats_block(plan, check.cause, check.rule);
     return level >= Level::Unchecked && !is_block;
   };
-  for (const report::Judged& check : review.by_cause | ranges::views::filter(is_finding))
+  for (const report::Check& check : review.by_cause | ranges::views::filter(is_finding))
     add_check_findings(plan, check, found);
   // The plan's own verdict also accepts lesser findings, but never a danger.
   for (NamedFinding& one : found) {

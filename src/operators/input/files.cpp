@@ -11,7 +11,6 @@
 #include "doc/access.hpp"
 #include "kube/objects.hpp"
 #include "operators/input/evidence.hpp"
-#include "operators/input/stored_values.hpp"
 #include <algorithm>
 #include <array>
 #include <ctime>
@@ -686,16 +685,6 @@ Result<InputSet> InputReader::read_capture(const InputFiles& given, SavedInput i
   InputSet inputs = with_options(std::move(captured), std::move(index), given);
   inputs.is_live = true;
   return with_peers(std::move(inputs), given);
-}
-
-bool StoredValues::accept(const Diagnostic& error, const std::string& assignment) {
-  const std::string& file = assignment.empty() ? error.place.file : manifest_;
-  const InputSet inputs{.current = {stored_manifest(file)}};
-
-  StoredInputs stored(inputs, manifest_);
-  if (!stored.accept(error, assignment)) return false;
-  append_once(assumptions_, stored.assumptions().front());
-  return true;
 }
 
 }  // namespace ballast::operators

@@ -22,7 +22,7 @@
 
 namespace ballast::operators {
 
-/// What the files beside a manifest say about its origin. See stored_values.hpp.
+/// What the files beside a manifest say about its origin. See StoredInputs.
 struct Provenance {
   bool is_regular_file = false;
   bool is_in_early_save = false;  ///< an index without checksums lists it
@@ -128,12 +128,17 @@ bool is_cluster_object(const doc::Tree& object);
 bool is_fdb_state(const Source& source);
 bool is_tidb_state(const Source& source);
 
-/// Like StoredValues, but it reads no file. The inputs must outlive it.
+/// Releases up to 0.2.0 did not compare manifests with the CRDs, so the files that they stored can
+/// hold invalid values, such as the string "yes" in a boolean field. This turns those schema errors
+/// into assumptions. The values stay in the documents, so the readers give them the meaning that
+/// they had when they were stored. The inputs must outlive it.
 class StoredInputs {
  public:
   StoredInputs(const InputSet& inputs, std::string manifest)
       : inputs_(inputs), manifest_(std::move(manifest)) {}
 
+  /// Whether Ballast stored the value that `error` rejects. `assignment` is the --set that caused
+  /// the error, or empty.
   bool accept(const Diagnostic& error, const std::string& assignment);
   [[nodiscard]] const std::vector<CodedText>& assumptions() const { return assumptions_; }
 

@@ -45,14 +45,6 @@ Documents read_desired_documents(const std::vector<SourceText>& sources, Diagnos
   return read_side(sources_of(sources), true, errors);
 }
 
-PdData read_pd(const std::vector<SourceText>& sources, Diagnostics& errors) {
-  operators::InputEvidence evidence("", false);
-  const PdOutput output = read_pd_output(sources_of(sources), evidence, errors);
-  // This interface has no other way to report that two outputs disagree.
-  for (const CodedText& doubt : evidence.doubts()) errors.add("E015", "-", doubt.text);
-  return static_cast<const PdData&>(output);
-}
-
 tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request) {
   return load_inputs(inputs_in(request), request);
 }
