@@ -24,21 +24,6 @@ namespace {
 
 using doc::Tree;
 
-/// Metadata, as much of it as can be read.
-ObjectMeta meta_of(const Tree& object) {
-  if (auto whole = read_metadata(object)) return std::move(*whole);
-  ObjectMeta meta;
-  meta.kind = text_of(object.find("kind"));
-  meta.name = text_at(object, {"metadata", "name"});
-  meta.name_space = text_at(object, {"metadata", "namespace"});
-  meta.uid = text_at(object, {"metadata", "uid"});
-  meta.labels = read_texts(object.at({"metadata", "labels"}));
-  meta.annotations = read_texts(object.at({"metadata", "annotations"}));
-  meta.creation_timestamp = text_at(object, {"metadata", "creationTimestamp"});
-  meta.deletion_timestamp = text_at(object, {"metadata", "deletionTimestamp"});
-  return meta;
-}
-
 /// Reads quantities of one object.
 class Amounts {
  public:
@@ -76,14 +61,6 @@ class Amounts {
   const ObjectMeta& meta_;
   const Complain& complain_;
 };
-
-/// "2", or a percentage of `all`, rounded up.
-std::optional<std::int64_t> share_of(std::string_view text, std::int64_t all) {
-  if (!text.ends_with('%')) return parse_count<std::int64_t>(text);
-  const auto percent = parse_count<std::int64_t>(text.substr(0, text.size() - 1));
-  if (!percent || *percent > 100) return std::nullopt;
-  return (*percent * all + 99) / 100;
-}
 
 void read_containers(const Tree& object, Pod& pod, const Complain& complain) {
   const Amounts amounts(pod.meta, complain);
@@ -163,6 +140,20 @@ Claim read_claim(const Tree& object, const Complain& complain) {
   return claim;
 }
 
+ObjectMeta meta_of(const Tree& object) {
+  if (auto whole = read_metadata(object)) return std::move(*whole);
+  ObjectMeta meta;
+  meta.kind = text_of(object.find("kind"));
+  meta.name = text_at(object, {"metadata", "name"});
+  meta.name_space = text_at(object, {"metadata", "namespace"});
+  meta.uid = text_at(object, {"metadata", "uid"});
+  meta.labels = read_texts(object.at({"metadata", "labels"}));
+  meta.annotations = read_texts(object.at({"metadata", "annotations"}));
+  meta.creation_timestamp = text_at(object, {"metadata", "creationTimestamp"});
+  meta.deletion_timestamp = text_at(object, {"metadata", "deletionTimestamp"});
+  return meta;
+}
+
 Machine read_machine(const Tree& object, const Complain& complain) {
   const ObjectMeta meta = meta_of(object);
   Machine machine;
@@ -188,53 +179,10 @@ Machine read_machine(const Tree& object, const Complain& complain) {
   return machine;
 }
 
-Budget read_budget(const Tree& object) {
-  return {meta_of(object), read_texts(object.at({"spec", "selector", "matchLabels"})),
-          text_at(object, {"spec", "minAvailable"}), text_at(object, {"spec", "maxUnavailable"})};
-}
-
-bool Budget::covers(const std::map<std::string, std::string>& labels) const {
-  return std::ranges::all_of(match_labels, [&](const auto& wanted) {
-    const auto found = labels.find(wanted.first);
-    return found != labels.end() && found->second == wanted.second;
-  });
-}
-
-std::int64_t Budget::least_of(std::int64_t all) const {
-  if (const auto least = share_of(min_available, all)) return *least;
-  const auto away = share_of(max_unavailable, all);
-  return away ? std::max<std::int64_t>(all - *away, 0) : 0;
-}
-
-std::int64_t least_of(const std::vector<Budget>& budgets, std::int64_t all) {
-  std::int64_t most = 0;
-  for (const Budget& budget : budgets) most = std::max(most, budget.least_of(all));
-  return most;
-}
-
 std::optional<std::int64_t> ordinal_of(std::string_view pod) {
   const std::size_t dash = pod.rfind('-');
   return dash == std::string_view::npos ? std::nullopt
                                         : parse_count<std::int64_t>(pod.substr(dash + 1));
-}
-
-Objects read_objects(const std::vector<Tree>& objects, const Complain& complain) {
-  Objects result;
-  for (const Tree& object : objects) {
-    const std::string kind = text_of(object.find("kind"));
-    if (kind == "Pod") {
-      result.pods.push_back(read_pod(object, complain));
-    } else if (kind == "PersistentVolumeClaim") {
-      result.claims.push_back(read_claim(object, complain));
-    } else if (kind == "Node") {
-      result.machines.push_back(read_machine(object, complain));
-    } else if (kind == "PodDisruptionBudget") {
-      result.budgets.push_back(read_budget(object));
-    } else {
-      result.others.push_back(object);
-    }
-  }
-  return result;
 }
 
 namespace {

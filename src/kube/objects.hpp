@@ -89,45 +89,21 @@ struct Machine {
       pressure{};  ///< a condition such as DiskPressure, under which the kubelet evicts pods
 };
 
-/// A PodDisruptionBudget: a number of pods, or a percentage of all, which rounds up.
-struct Budget {
-  ObjectMeta meta;
-  std::map<std::string, std::string> match_labels;
-  std::string min_available;    ///< as it is written; empty: not set
-  std::string max_unavailable;  ///< the same
-
-  [[nodiscard]] bool covers(const std::map<std::string, std::string>& labels) const;
-  /// How many of `all` pods it wants to be there.
-  [[nodiscard]] std::int64_t least_of(std::int64_t all) const;
-};
-
-/// Of all pods that the budgets cover: what the strictest one wants to be there.
-std::int64_t least_of(const std::vector<Budget>& budgets, std::int64_t all);
-
-/// Objects by kind, in the order of the documents; what is of no such kind is in `others`.
-struct Objects {
-  std::vector<Pod> pods;
-  std::vector<Claim> claims;
-  std::vector<Machine> machines;
-  std::vector<Budget> budgets;
-  std::vector<doc::Tree> others;
-};
-
 std::vector<Condition> read_conditions(const doc::Tree* list);
 std::vector<Taint> read_taints(const doc::Tree* list);
 /// Texts of a mapping; empty where there is none.
 std::map<std::string, std::string> read_texts(const doc::Tree* map);
 
+/// As much of the metadata as can be read.
+ObjectMeta meta_of(const doc::Tree& object);
+
 // `object` is of that kind.
 Pod read_pod(const doc::Tree& object, const Complain& complain);
 Claim read_claim(const doc::Tree& object, const Complain& complain);
 Machine read_machine(const doc::Tree& object, const Complain& complain);
-Budget read_budget(const doc::Tree& object);
 
 /// The number at the end of the name of a StatefulSet's pod.
 std::optional<std::int64_t> ordinal_of(std::string_view pod);
-
-Objects read_objects(const std::vector<doc::Tree>& objects, const Complain& complain);
 
 // Files of Kubernetes objects.
 

@@ -28,7 +28,11 @@ struct PlanOptions {
   bool set_order = false;  // scale set by set; else out first
   bool ramp = false;       // create new sets with 0 replicas
   bool auto_failover = true;
-  std::array<std::int64_t, 3> failover_period_s{300, 300, 300};
+  PerComponent<std::int64_t> failover_period_s = [] {
+    PerComponent<std::int64_t> periods{};
+    periods.fill(300);
+    return periods;
+  }();
   std::int64_t stuck_after_s = 600;
   std::map<Component, std::vector<std::string>> order;
   std::set<std::string> features;
@@ -36,7 +40,6 @@ struct PlanOptions {
   std::optional<double> rate_mib;
   std::int64_t parallel = 1;
   std::string pd_url;  // empty: the address of PD's Service
-  std::int64_t tiflash_failover_period_s = 300;
   /// An operator with -cluster-scoped=false can lack these two permissions.
   bool reads_nodes = true;
   bool reads_storage_classes = true;
@@ -164,7 +167,6 @@ bool is_scaling(const Line& step);
 /// batch.
 bool is_beside(const Line& before, const Line& step);
 
-using operators::Remedy;
 using plan::Loss;
 
 /// Danger: what may cost service or data while the plan runs, and every refusal that was waved
@@ -185,19 +187,15 @@ struct Outcome {
   std::vector<CodedText> notes;
   std::vector<plan::Warning> warnings;  // of lines, by their numbers
   std::vector<CodedText> later;
-  std::vector<Remedy> remedies;
+  std::optional<plan::Remedy> fix{};  ///< of the first block, if the review has added that
   std::vector<SetSummary> summary;
   std::vector<std::string> leftovers;                  // free room per node at the end
-  std::string snippet;                                 // a values snippet that leads round a block
   std::shared_ptr<const kube::Scheduler> scheduler{};  ///< at the end; null without nodes
 
   /// The lines that become steps, in the order and with the numbers (from 1) of the plan.
   [[nodiscard]] std::vector<std::reference_wrapper<const Line>> made() const;
   /// The first blocked line, or nullptr.
   const Line* first_block() const;
-  /// A refusal of the planner that the user waves through: a danger of the line to come.
-  void wave_through(const std::string& code, const std::string& object, const std::string& required,
-                    const std::string& observed);
 };
 
 /// The line as one that is blocked.

@@ -69,9 +69,10 @@ class StoreCheck {
       outcome_.warnings.push_back(danger_of(block, index));
       return false;
     }
-    Remedy remedy{fmt::format("add a store that matches rule {}, or change the rule{}",
-                              stuck.rule->name, slots_advice(input_, outcome_, changes_))};
-    remedy.commands = {pdctl(input_, "config placement-rules show")};
+    plan::Remedy remedy{fmt::format("add a store that matches rule {}, or change the rule{}",
+                                    stuck.rule->name, slots_advice(input_, outcome_, changes_)),
+                        {},
+                        {pdctl(input_, "config placement-rules show")}};
     block_at(outcome_, index, std::move(block), std::move(remedy));
     return true;
   }
@@ -513,7 +514,7 @@ class StoreCheck {
 void assume_rules(const Live& live, Outcome& outcome) {
   if (live.placement_rules_off) return;
   // Without the stores of pd-ctl, the plan already says that free space was not checked.
-  if (!live.placement_rules.empty() && !live.store_labels_known) {
+  if (!pd_scheduling_of(live).rules.empty() && !live.store_labels_known) {
     append_once(outcome.assumptions, assumed_store_sizes(live));
   } else if (live.store_labels_known || live.placement_rules_enabled) {
     append_once(outcome.assumptions,
