@@ -89,24 +89,6 @@ Status apply_value(const Usage& usage, const Found& found) {
   return fail(Error{value_error(usage, *found.option, applied.error()), {}, fault});
 }
 
-/// Programs that were written before Option::list existed rely on these names to take a list.
-/// The names are frozen: a new option sets Option::list.
-ListKind implied_list_kind(std::string_view name) {
-  constexpr auto kJoined = std::to_array<std::string_view>(
-      {"dates", "exclude-instances", "exclude-nodes", "exclusion-tags", "features", "make-room",
-       "node-tags", "only-above", "print-nodes", "restrict-allocation-to", "select-instances",
-       "standard-alloc", "tiered-alloc"});
-  constexpr auto kRepeated = std::to_array<std::string_view>(
-      {"add-node", "default-storage", "dynu-file", "forbid-unit", "kube", "node-label",
-       "operator-flag", "order", "pd", "peer", "peer-set", "quiet", "reserve", "rules", "set",
-       "simulate", "since", "verbose", "what-if"});
-  constexpr auto kCommaFree = std::to_array<std::string_view>(
-      {"apart", "class", "condition", "node", "offline", "pin", "together", "zone"});
-  if (contains(kJoined, name)) return ListKind::Joined;
-  if (contains(kRepeated, name)) return ListKind::Repeated;
-  return contains(kCommaFree, name) ? ListKind::Names : ListKind::None;
-}
-
 /// The value of each use of the option, as on a command line.
 std::vector<std::string> uses_of(const Setting& setting, ListKind kind) {
   if (kind == ListKind::Joined) return {join(setting.values, ",")};
@@ -191,14 +173,6 @@ Status apply_site(const Usage& usage, const std::vector<Option>& table, const Sc
     }
   }
   return {};
-}
-
-std::vector<Option> table_with_lists(const std::vector<Option>& options) {
-  std::vector<Option> table = complete_table(options);
-  for (Option& option : table) {
-    if (option.list == ListKind::None) option.list = implied_list_kind(option.name);
-  }
-  return table;
 }
 
 Status check_syntax(const Usage& usage, const Scan& scan) {
@@ -326,7 +300,7 @@ Result<ParsedLine> parse_command_line(const Usage& usage, const std::vector<Opti
 Result<ParsedLine> parse_with_origins(const Usage& usage, const std::vector<Option>& options,
                                       const std::vector<std::string>& words,
                                       std::vector<std::string>& inherited) {
-  const std::vector<Option> table = table_with_lists(options);
+  const std::vector<Option> table = complete_table(options);
   return apply_scan(
       usage, table,
       usage.commands.empty() ? scan_words(table, words) : parse_subcommands(usage, table, words),
@@ -336,7 +310,7 @@ Result<ParsedLine> parse_with_origins(const Usage& usage, const std::vector<Opti
 Result<GivenOptions> scan_options(const Usage& usage, const std::vector<Option>& options,
                                   const std::vector<std::string>& words,
                                   std::vector<std::string>& arguments) {
-  const std::vector<Option> table = table_with_lists(options);
+  const std::vector<Option> table = complete_table(options);
   const Scan scan = parse_subcommands(usage, table, words);
   if (Status valid = check_syntax(usage, scan); !valid) return fail(valid.error());
 
@@ -349,7 +323,7 @@ Result<GivenOptions> scan_options(const Usage& usage, const std::vector<Option>&
 Result<ParsedLine> apply_options(const Usage& usage, const std::vector<Option>& options,
                                  const std::string& command, const GivenOptions& given,
                                  std::vector<std::string>& inherited) {
-  const std::vector<Option> table = table_with_lists(options);
+  const std::vector<Option> table = complete_table(options);
   Scan scan;
   scan.arguments = {command};
 
