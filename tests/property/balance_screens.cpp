@@ -200,7 +200,7 @@ bool check(std::uint64_t seed, std::size_t& steps) {
   BalanceResult expected;
   expected.state = snapshot->state;
   ExhaustiveFinder finder(cluster, expected.state, part, options);
-  balance_with(finder, cluster, part, options, {}, expected);
+  balance_with(finder, cluster, part, options, {}, {}, expected);
   steps += expected.steps.size();
   for (const Screen screen : {Screen::Chords, Screen::GainCache, Screen::Automatic}) {
     const std::size_t step = first_difference(

@@ -31,10 +31,11 @@ bool lacks_secondary(const ScopedCluster& scope, const Record& record) {
 
 }  // namespace
 
-/// The failure check on a scope, and what it has found without a candidate.
-class CapacitySummary::Impl {
+/// The failure check on a scope, and what it has found without a candidate. Most nodes can be
+/// evacuated wherever the new instance goes, so they are not examined again for each candidate.
+class CapacitySummary {
  public:
-  explicit Impl(const ScopedCluster& scope)
+  explicit CapacitySummary(const ScopedCluster& scope)
       : scope_(scope),
         records_(scope.instances),
         key_(scope.instances.count()),
@@ -67,23 +68,6 @@ class CapacitySummary::Impl {
   [[nodiscard]] bool surely_fails(const Record& record) const {
     return covers(record) && (is_hopeless_ || limits::demands_of(*record.instance)[limits::Memory] >
                                                   least_left_[record.placement.primary.index()]);
-  }
-
-  /// What counting says about the failure of the record's primary.
-  Verdict judge_primary(const Record& record) {
-    const std::lock_guard lock(mutex_);
-    const NodeId primary = record.placement.primary;
-    const NodeId secondary = record.placement.secondary;
-    const InstanceRef ref{record.own_id, record.instance, record.placement};
-    NodeState first = scope_[primary];
-    add_primary(*scope_.cluster, primary, first, ref, Checks::None);
-    std::vector<ChangedNode> changes{{primary, &first}};
-    NodeState second = secondary.is_none() ? NodeState() : scope_[secondary];
-    if (!secondary.is_none()) {
-      add_secondary(*scope_.cluster, secondary, second, ref, primary, Checks::None);
-      changes.push_back({secondary, &second});
-    }
-    return with({changes, &record}, [&] { return check_.simulator().count(primary); });
   }
 
   /// Precondition: covers().
@@ -169,24 +153,6 @@ class CapacitySummary::Impl {
   std::vector<std::pair<NodeId, NodeState>> states_;  ///< kept to reuse its memory
 };
 
-CapacitySummary::CapacitySummary(const ScopedCluster& scope)
-    : impl_(std::make_shared<Impl>(scope)) {}
-
-bool CapacitySummary::is_usable() const { return impl_->is_usable; }
-
-const std::vector<NodeId>& CapacitySummary::unsure_nodes() const { return impl_->unsure; }
-
-bool CapacitySummary::is_primary_unsure(const Record& record) const {
-  return impl_->judge_primary(record) != Verdict::Holds;
-}
-
-Verdict CapacitySummary::judge(const Record& record) const {
-  if (!impl_->covers(record)) return Verdict::Unknown;
-  if (impl_->surely_fails(record)) return Verdict::Fails;
-  const Verdict verdict = impl_->judge_primary(record);
-  return verdict == Verdict::Holds && !impl_->unsure.empty() ? Verdict::Unknown : verdict;
-}
-
 CapacityTest::CapacityTest(const ScopedCluster& scope) : CapacityTest(scope, std::nullopt) {}
 
 CapacityTest::CapacityTest(const ScopedCluster& scope, std::optional<std::vector<NodeId>> tested)
@@ -194,15 +160,15 @@ CapacityTest::CapacityTest(const ScopedCluster& scope, std::optional<std::vector
 CapacityTest::~CapacityTest() = default;
 
 std::optional<StuckNode> CapacityTest::first_stuck(const Candidate& candidate) const {
-  return summary_->impl_->first_stuck(candidate, tested_, false);
+  return summary_->first_stuck(candidate, tested_, false);
 }
 
 bool CapacityTest::surely_fails(const Record& record) const {
-  return !tested_ && summary_->impl_->surely_fails(record);
+  return !tested_ && summary_->surely_fails(record);
 }
 
 bool CapacityTest::holds(const Candidate& candidate) const {
-  CapacitySummary::Impl& check = *summary_->impl_;
+  CapacitySummary& check = *summary_;
   if (tested_ || !check.covers(*candidate.record))
     return !check.first_stuck(candidate, tested_, true);
   return !check.surely_fails(*candidate.record) && check.holds(candidate);

@@ -160,12 +160,6 @@ class Overlay {
     }
     return (*scope_)[node];
   }
-  /// Of a node that was changed before.
-  [[nodiscard]] NodeState& changed_state(NodeId node) {
-    return std::find_if(changed_.begin(), changed_.end(),
-                        [node](const auto& one) { return one.first == node; })
-        ->second;
-  }
   void put(NodeId node, NodeState state) {
     for (auto& [id, old] : changed_) {
       if (id == node) {

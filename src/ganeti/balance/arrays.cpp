@@ -30,22 +30,6 @@ using limits::kUnlimited;
 /// The allowance of a target that takes nothing, and of the padding. It is below every demand.
 constexpr double kClosed = -2 * kUnlimited;
 
-/// The released names of the resources.
-struct NamedResource {
-  limits::Resource resource;
-  double Limits::*limit;
-  std::vector<double> Arrays::Room::*row;
-};
-constexpr auto kNamedResources = std::to_array<NamedResource>({
-    {limits::Memory, &Limits::memory, &Arrays::Room::memory},
-    {limits::ForthcomingMemory, &Limits::forth_memory, &Arrays::Room::forth_memory},
-    {limits::NodeDisk, &Limits::disk, &Arrays::Room::disk},
-    {limits::SpindleUse, &Limits::spindles, &Arrays::Room::spindles},
-    {limits::Vcpus, &Limits::cpus, &Arrays::Room::cpus},
-    {limits::PeerMemory, &Limits::reserve, &Arrays::Room::reserve},
-    {limits::StandbyMemory, &Limits::own_reserve, &Arrays::Room::own_reserve},
-});
-
 // Limits on what a unit may give; the model takes and checks disk by disk, so their sum must fit.
 double unit_limit(const Capacity& capacity, bool force) {
   return capacity.is_shared ? kUnlimited : as_double(most_to_take(capacity, force));
@@ -76,14 +60,6 @@ Deviation deviation_from(double count, double weight, double centre, const Exten
 
 }  // namespace
 
-Limits limits_of(const Cluster& cluster, NodeId id, const NodeState& state, bool force) {
-  const limits::Headroom allowed = limits::allowances_of({cluster, id, state});
-  Limits named;
-  for (const NamedResource& one : kNamedResources)
-    named.*one.limit = allowed.of(one.resource, force);
-  return named;
-}
-
 ArrayBuilder::ArrayBuilder(const Cluster& cluster, const State& state, const Layout& layout)
     : cluster_(cluster), state_(state), layout_(layout) {
   Arrays& a = arrays_;
@@ -103,7 +79,6 @@ ArrayBuilder::ArrayBuilder(const Cluster& cluster, const State& state, const Lay
   a.reserved_lean.resize(a.stride + 1);
   a.reserved_scale.resize(a.stride + 1);
   for (Arrays::Room* room : {&a.strict, &a.hard}) {
-    for (const NamedResource& one : kNamedResources) (room->*one.row).assign(a.stride, kClosed);
     room->resources.assign(limits::ResourceCount * a.stride, kClosed);
     room->units.resize(layout.units.size() * a.stride, -1);
   }
@@ -167,13 +142,8 @@ void ArrayBuilder::update_room(NodeId id, std::size_t target) {
   const bool is_closed = layout_.is_for_screens && cluster_[id].takes_nothing;
   for (const bool force : {false, true}) {
     Arrays::Room& room = force ? arrays_.hard : arrays_.strict;
-    const auto cell = [&](std::size_t r) -> double& {
-      return room.resources[r * arrays_.stride + target];
-    };
     for (std::size_t r = 0; r < limits::ResourceCount; ++r)
-      cell(r) = is_closed ? kClosed : allowed.of(r, force);
-    for (const NamedResource& one : kNamedResources) (room.*one.row)[target] = cell(one.resource);
-    if (layout_.counts_spindles()) room.spindles[target] = cell(limits::Spindles);
+      room.resources[r * arrays_.stride + target] = is_closed ? kClosed : allowed.of(r, force);
     for (std::size_t u = 0; u < layout_.units.size(); ++u) {
       const StorageUnit* held = find_unit(cluster_[id], layout_.units[u]);
       room.units[u * arrays_.stride + target] =

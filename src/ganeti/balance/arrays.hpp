@@ -125,18 +125,6 @@ struct Deviation {
   double drift = 0;    ///< no move changes S by more
 };
 
-/// Limits of one node as an integer (in doubles): a demand that is not above the limit passes the
-/// check.
-struct Limits {
-  double memory = 0;        ///< new primary's memory (strict: N+1 too)
-  double forth_memory = 0;  ///< new primary's or secondary's memory, shadow figures
-  double disk = 0;
-  double spindles = 0;
-  double cpus = 0;
-  double reserve = 0;      ///< peer entry that a new secondary makes (strict: N+1)
-  double own_reserve = 0;  ///< memory that a new secondary alone reserves
-};
-
 struct Arrays {
   std::size_t count = 0;  ///< of targets
   std::size_t stride =
@@ -161,10 +149,10 @@ struct Arrays {
   std::vector<double> reserved_scale;  ///< 1 / total memory
   // Room, by target.
   struct Room {
-    std::vector<double> memory, forth_memory, disk, spindles, cpus, reserve, own_reserve;
     std::vector<double> units;  ///< [unit][target]; -1: no such unit
-    /// [resource][target], for every resource in the table of limits. The searches read this.
-    std::vector<double> resources{};
+    /// [resource][target], for every resource in the table of limits. A demand that is not above
+    /// its cell passes the check.
+    std::vector<double> resources;
   };
   Room strict;
   Room hard;  ///< where the soft checks are lifted
@@ -209,9 +197,6 @@ class ArrayBuilder {
   std::vector<std::size_t> updated_;  ///< targets
   Arrays arrays_;
 };
-
-/// The limits that the checks of the model put on a node in this state.
-Limits limits_of(const Cluster& cluster, NodeId node, const NodeState& state, bool force);
 
 // How the searches see a metric that is the deviation of a sum: a node's value is `sign` times what
 // it holds, as a share of its total, plus a constant. The model computes the value itself

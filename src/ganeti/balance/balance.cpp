@@ -97,11 +97,6 @@ std::int64_t steps_left(const BalanceResult& result, const BalanceOptions& optio
 }  // namespace
 
 void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
-                  const BalanceOptions& options, const StepSeen& seen, BalanceResult& result) {
-  balance_with(finder, cluster, part, options, seen, {}, result);
-}
-
-void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
                   const BalanceOptions& options, const StepSeen& seen,
                   const Cancelled& is_cancelled, BalanceResult& result) {
   result.score_before = full_score(cluster, result.state, part.nodes);
@@ -224,7 +219,7 @@ BalanceResult balance_plainly(const Cluster& cluster, const State& state, const 
   BalanceResult result;
   result.state = state;
   PlainFinder finder(cluster, result.state, part, options, nullptr);
-  balance_with(finder, cluster, part, options, seen, result);
+  balance_with(finder, cluster, part, options, seen, {}, result);
   return result;
 }
 

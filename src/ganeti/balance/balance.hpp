@@ -102,12 +102,10 @@ class StepFinder {
   virtual void get_ready_during(const std::function<void()>& task) { task(); }
 };
 
-/// The loop around a finder that reads `result.state`. `result` holds the state at the start.
-void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
-                  const BalanceOptions& options, const StepSeen& seen, BalanceResult& result);
-
 /// Asked before each step. If it returns true, the search ends with BalanceStop::LengthLimit.
 using Cancelled = std::function<bool()>;
+
+/// The loop around a finder that reads `result.state`. `result` holds the state at the start.
 void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
                   const BalanceOptions& options, const StepSeen& seen,
                   const Cancelled& is_cancelled, BalanceResult& result);

@@ -50,7 +50,7 @@ class WayFinder {
             std::int64_t& work)
       : scope_(scope), trial_(trial), aim_(aim), limit_(limit), work_(work) {}
 
-  std::optional<Way> run() {
+  std::optional<MoveSequence> run() {
     for (const WayPass& pass : kWayPasses) {
       pass_ = pass;
       spared_ = work_ / 2;
@@ -147,13 +147,13 @@ class WayFinder {
   std::int64_t& work_;
   std::int64_t spared_ = 0;  ///< work for later passes, whatever this one would take
   WayPass pass_{};
-  Way way_;
-  std::optional<Way> best_;
+  MoveSequence way_;
+  std::optional<MoveSequence> best_;
 };
 
 }  // namespace
 
-WayCost cost_of(const Cluster& cluster, const Way& way) {
+WayCost cost_of(const Cluster& cluster, const MoveSequence& way) {
   WayCost cost{way.size(), 0, 0};
   for (const InstanceMove& one : way) cost = cost_with(cluster, cost, one);
   return cost;
@@ -165,13 +165,13 @@ std::int64_t usual_work(const Part& part) {
   return std::min(kMost, kPerPlace * std::ssize(part.nodes) * std::ssize(part.instances));
 }
 
-std::optional<Way> short_way(const WayScope& scope, TrialState& state, WayAim& aim, WayCost limit,
-                             std::int64_t& work) {
+std::optional<MoveSequence> short_way(const WayScope& scope, TrialState& state, WayAim& aim,
+                                      WayCost limit, std::int64_t& work) {
   return WayFinder(scope, state, aim, limit, work).run();
 }
 
 BalanceResult plan_of_way(const Cluster& cluster, const State& start, const Part& part,
-                          const BalanceOptions& options, const Way& way) {
+                          const BalanceOptions& options, const MoveSequence& way) {
   WorkState work(cluster, start, part, options);
   BalanceResult plan;
   plan.score_before = work.score();
@@ -244,14 +244,14 @@ constexpr std::size_t kMostTargets = 24;    // at a time
 /// An order of moves in which the model and the aim allow each.
 class WayOrder {
  public:
-  WayOrder(const WayScope& scope, TrialState& trial, WayAim& aim, const Way& moves)
+  WayOrder(const WayScope& scope, TrialState& trial, WayAim& aim, const MoveSequence& moves)
       : scope_(scope),
         trial_(trial),
         aim_(aim),
         moves_(moves),
         is_seen_(std::size_t{1} << moves.size()) {}
 
-  std::optional<Way> find() { return goes_on(0) ? std::optional(order_) : std::nullopt; }
+  std::optional<MoveSequence> find() { return goes_on(0) ? std::optional(order_) : std::nullopt; }
   [[nodiscard]] std::int64_t evaluated() const { return evaluated_; }
 
  private:
@@ -289,9 +289,9 @@ class WayOrder {
   const WayScope& scope_;
   TrialState& trial_;
   WayAim& aim_;
-  const Way& moves_;
+  const MoveSequence& moves_;
   std::vector<bool> is_seen_;  ///< sets of moves that were made
-  Way order_;
+  MoveSequence order_;
   std::int64_t evaluated_ = 0;
 };
 
@@ -319,7 +319,7 @@ class EndSeeker {
     }
   }
 
-  std::optional<Way> run(const std::int64_t& work) {
+  std::optional<MoveSequence> run(const std::int64_t& work) {
     if (has_guest_) place_guest();
     while (++looks_ < kLooksPerWork * work && WayCost{kLeastByEnd - 1, 0, 0} < limit_) {
       if (2 * looks_ > kLooksPerWork * work) for_data_ = kLastForData;
@@ -474,15 +474,16 @@ class EndSeeker {
   double for_data_ = kFirstForData;
   Random rnd_{1};
   std::int64_t looks_ = 0;
-  Way moves_;  ///< that lead to `end_`, in no order
+  MoveSequence moves_;  ///< that lead to `end_`, in no order
   std::set<std::uint64_t> tried_;
-  std::optional<Way> best_;
+  std::optional<MoveSequence> best_;
 };
 
 }  // namespace
 
-std::optional<Way> way_by_end(const WayScope& scope, TrialState& state, WayAim& aim,
-                              const EndWish& wish, WayCost limit, const std::int64_t& work) {
+std::optional<MoveSequence> way_by_end(const WayScope& scope, TrialState& state, WayAim& aim,
+                                       const EndWish& wish, WayCost limit,
+                                       const std::int64_t& work) {
   if (limit <= WayCost{kLeastByEnd, 0, 0} || scope.targets.size() < 2) return std::nullopt;
   return EndSeeker(scope, state, aim, wish, std::min(limit, {kMostByEnd + 1, 0, 0})).run(work);
 }

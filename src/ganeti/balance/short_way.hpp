@@ -20,14 +20,6 @@ struct InstanceMove {
 };
 using MoveSequence = std::vector<InstanceMove>;
 
-// ganeti/optimizer/end_state.hpp also has a released type named Way. A program that includes only
-// one of the two headers sees that header's Way. With both, ganeti::Way is the type of
-// ganeti/optimizer/end_state.hpp.
-namespace move_sequence {
-using Way = MoveSequence;
-}  // namespace move_sequence
-using namespace move_sequence;
-
 /// Less is better, in this order.
 struct WayCost {
   std::size_t steps = 0;

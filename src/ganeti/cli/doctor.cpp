@@ -49,14 +49,6 @@ std::vector<Finding> examine(const Patient& patient) {
 }
 
 namespace doctor {
-namespace {
-
-template <class IdType>
-std::vector<std::string> names_of_ids(const Cluster& cluster, const std::vector<IdType>& ids) {
-  return mapped(ids, [&](IdType id) { return cluster[id].name; });
-}
-
-}  // namespace
 
 std::vector<InstanceId> each_once(const std::vector<InstanceId>& ids) {
   std::vector<InstanceId> once;
@@ -67,11 +59,7 @@ std::vector<InstanceId> each_once(const std::vector<InstanceId>& ids) {
 }
 
 std::vector<std::string> names_of(const Cluster& cluster, const std::vector<InstanceId>& ids) {
-  return names_of_ids(cluster, ids);
-}
-
-std::vector<std::string> names_of(const Cluster& cluster, const std::vector<NodeId>& ids) {
-  return names_of_ids(cluster, ids);
+  return mapped(ids, [&](InstanceId id) { return cluster[id].name; });
 }
 
 }  // namespace doctor

@@ -80,6 +80,5 @@ void look_at_missing_storage(const Patient& patient, Findings& findings);
 /// In their order, without those that came before: an allocator request attaches instances twice.
 std::vector<InstanceId> each_once(const std::vector<InstanceId>& ids);
 std::vector<std::string> names_of(const Cluster& cluster, const std::vector<InstanceId>& ids);
-std::vector<std::string> names_of(const Cluster& cluster, const std::vector<NodeId>& ids);
 
 }  // namespace ballast::ganeti::doctor

@@ -38,9 +38,6 @@ struct PlanWish {
   std::optional<std::string> explanation_file;  ///< of --save-explanation
 };
 
-/// --plan and --save-explanation; `wish` must outlive the parsing.
-std::vector<ballast::cli::Option> plan_options(PlanWish& wish);
-
 /// How the options have requests answered.
 AllocatorOptions allocator_options(const HailSettings& settings);
 

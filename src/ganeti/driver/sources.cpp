@@ -172,12 +172,6 @@ Result<Snapshot> load_rapi(const std::string& address, const HttpOptions& option
   return read_rapi(fetch_rapi(address, options), load.ignore_storage, load.state_of_record);
 }
 
-Result<Snapshot> load_luxi(const Settings& settings) {
-  auto client = connect_luxi(settings.source);
-  if (!client) return fail(std::move(client.error()));
-  return load_luxi(*client, settings.load);
-}
-
 Result<Snapshot> load_luxi(LuxiClient& client, const LoadSettings& load) {
   auto answers = fetch_luxi(client, load.ignore_storage);
   if (!answers) return fail(std::move(answers.error()));

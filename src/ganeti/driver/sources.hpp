@@ -35,7 +35,6 @@ std::string password_warning(const std::string& address, const HttpOptions& opti
 
 Result<Snapshot> load_rapi(const std::string& address, const HttpOptions& options,
                            const LoadSettings& load);
-Result<Snapshot> load_luxi(const Settings& settings);
 Result<Snapshot> load_luxi(LuxiClient& client, const LoadSettings& load);
 
 /// What to check if connect_luxi fails.

@@ -121,8 +121,6 @@ struct Blockers {
   std::vector<std::string> changes;  ///< what would have to change, one for each
   bool is_all = false;
 };
-Blockers blockers_of(const Cluster& cluster, const State& state, InstanceId instance, Move move,
-                     bool force);
 
 /// "8193 MiB more memory on tgt", "--max-cpu=4.25", "without tag service:dns on dns1"
 std::string change_for(const Cluster& cluster, const NodeState& state, const Instance& instance,

@@ -113,7 +113,7 @@ struct WayMade {
 std::optional<WayMade> make_way(const Cluster& cluster, const State& state, const Part& part,
                                 const BalanceOptions& options, const Wish& wish);
 
-// blockers_of() for many moves, with one copy of the cluster instead of one for each move.
+// Finds the blockers of many moves, with one copy of the cluster instead of one for each move.
 
 class BlockerSearch {
  public:

@@ -345,16 +345,6 @@ std::string replaced_mirrors(const Cluster& cluster, const std::vector<TierMove>
   return texts.empty() ? "" : fmt::format(" The secondary node changes for {}.", listed(texts, 3));
 }
 
-std::vector<TierMove> with_tiers(const Cluster& cluster, const TierWish& wish,
-                                 std::vector<TierMove> moves) {
-  for (TierMove& move : moves) {
-    if (!move.tier)
-      move.tier = with_metadata_units(cluster, cluster[move.instance], move.before,
-                                      move.after.secondary, wish.tier);
-  }
-  return moves;
-}
-
 /// Takes ",disk=N" and ",from=UNIT" off the end of `text`.
 Status read_selectors(const Cluster& cluster, std::string_view& text, TierRequest& request) {
   for (std::size_t comma = text.rfind(','); comma != std::string_view::npos;
@@ -423,11 +413,6 @@ Status check_selection(const Cluster& cluster, const TierRequest& request) {
 
 }  // namespace
 
-std::string tier_name(const Cluster& cluster, const Tier& tier) {
-  return tier.unit.is_none() ? std::string(text_of(tier.disk_template))
-                             : to_string(cluster[tier.unit]);
-}
-
 Result<TierRequest> read_tier_request(const Cluster& cluster, std::string_view text) {
   const auto wrong = [&](std::string_view why) {
     return fail(fmt::format("{}: {}", quoted(text), why));
@@ -455,39 +440,10 @@ Result<TierRequest> read_tier_request(const Cluster& cluster, std::string_view t
       "the snapshot with hscan --storage, or use --storage-from");
 }
 
-Result<TierWish> read_tier_wish(const Cluster& cluster, std::string_view text) {
-  const auto request = read_tier_request(cluster, text);
-  if (!request) return fail(request.error());
-  if (const auto tier = tier_named(cluster, text.substr(request->names.size() + 1)))
-    return TierWish{request->names, *tier};
-  return fail(fmt::format("{}: expected NAMES:TYPE/KEY. The storage units are {}", quoted(text),
-                          unit_names(cluster)));
-}
-
 std::vector<TierMove> requested_moves(const Cluster& cluster, const State& state,
                                       const TierRequest& request) {
   return TierMover(cluster, state, std::bind_front(requested_tier, std::cref(cluster), request))
       .run(std::bind_front(selects, request));
-}
-
-std::vector<TierMove> tier_moves(const Cluster& cluster, const State& state, const TierWish& wish) {
-  const auto target = [&](const Instance& instance, const Placement& before, NodeId secondary) {
-    return with_metadata_units(cluster, instance, before, secondary, wish.tier);
-  };
-  return TierMover(cluster, state, target).run([&](const Instance& one) {
-    return is_named(wish.names, one.name, one.tags);
-  });
-}
-
-std::vector<plan::Warning> tier_warnings(const Cluster& cluster, const State& state,
-                                         const TierWish& wish, const std::vector<TierMove>& moves) {
-  return requested_warnings(cluster, state, {}, with_tiers(cluster, wish, moves));
-}
-
-plan::Plan tier_plan(const Cluster& cluster, const State& state, const TierWish& wish,
-                     const std::vector<TierMove>& moves) {
-  return requested_plan(cluster, state, {wish.names, tier_name(cluster, wish.tier)},
-                        with_tiers(cluster, wish, moves));
 }
 
 std::vector<plan::Warning> requested_warnings(const Cluster& cluster, const State& state,

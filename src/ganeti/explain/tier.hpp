@@ -15,17 +15,6 @@
 
 namespace ballast::ganeti {
 
-/// "NAMES:TYPE/KEY" or, without storage units, "NAMES:TEMPLATE"; NAMES is a name or a glob.
-struct TierWish {
-  std::string names;
-  Tier tier;
-};
-/// Errors quote the text and say what was expected, or which units there are.
-Result<TierWish> read_tier_wish(const Cluster& cluster, std::string_view text);
-
-/// "drbd8/ssd", or the template where storage does not count.
-std::string tier_name(const Cluster& cluster, const Tier& tier);
-
 struct TierMove {
   InstanceId instance;
   Placement before;
@@ -35,28 +24,12 @@ struct TierMove {
   std::string why;                    ///< either of them in words; empty where it can go
   std::vector<std::string> commands;  ///< in order, complete
   TierCost cost;
-  std::optional<Tier> tier{};  ///< where each disk ends; none: on the tier of the wish
+  std::optional<Tier> tier{};  ///< where each disk ends; none: it cannot go
 };
-
-/// For each instance that is meant and not there yet, in index order, each on the cluster with
-/// those before it moved. The old disks stay until the new ones are there, so there must be room
-/// for both.
-std::vector<TierMove> tier_moves(const Cluster& cluster, const State& state, const TierWish& wish);
-
-/// What the user should know although the moves are possible: free space that could not be
-/// checked, and nodes that can no longer be evacuated afterwards.
-std::vector<plan::Warning> tier_warnings(const Cluster& cluster, const State& state,
-                                         const TierWish& wish, const std::vector<TierMove>& moves);
-
-/// The same as the value that all renderers print, without what the tool knows: tool, version,
-/// options, fingerprint. What cannot go is blocked (code NO_ROOM, or NOT_CONVERTED where Ganeti
-/// cannot do it).
-plan::Plan tier_plan(const Cluster& cluster, const State& state, const TierWish& wish,
-                     const std::vector<TierMove>& moves);
 
 // Which disks a tier move selects, and where each of them goes.
 
-/// "NAMES:TARGET[,disk=N][,from=UNIT]". Unlike a TierWish, it gives each instance its own Tier.
+/// "NAMES:TARGET[,disk=N][,from=UNIT]". NAMES is a name or a glob.
 struct TierRequest {
   std::string names;
   std::string target;                           ///< for messages
@@ -70,12 +43,21 @@ struct TierRequest {
 /// Errors quote the text, and say what was expected.
 Result<TierRequest> read_tier_request(const Cluster& cluster, std::string_view text);
 
-// These work like tier_moves(), tier_warnings() and tier_plan().
+/// For each instance that is meant and not there yet, in index order, each on the cluster with
+/// those before it moved. The old disks stay until the new ones are there, so there must be room
+/// for both.
 std::vector<TierMove> requested_moves(const Cluster& cluster, const State& state,
                                       const TierRequest& request);
+
+/// What the user should know although the moves are possible: free space that could not be
+/// checked, and nodes that can no longer be evacuated afterwards.
 std::vector<plan::Warning> requested_warnings(const Cluster& cluster, const State& state,
                                               const TierRequest& request,
                                               const std::vector<TierMove>& moves);
+
+/// The same as the value that all renderers print, without what the tool knows: tool, version,
+/// options, fingerprint. What cannot go is blocked (code NO_ROOM, or NOT_CONVERTED where Ganeti
+/// cannot do it).
 plan::Plan requested_plan(const Cluster& cluster, const State& state, const TierRequest& request,
                           const std::vector<TierMove>& moves);
 

@@ -488,11 +488,6 @@ Blockers BlockerSearch::of(InstanceId id, Move move, bool force) {
   return found;
 }
 
-Blockers blockers_of(const Cluster& cluster, const State& state, InstanceId id, Move move,
-                     bool force) {
-  return BlockerSearch(cluster, state).of(id, move, force);
-}
-
 }  // namespace ballast::ganeti
 
 namespace ballast::ganeti::alloc {

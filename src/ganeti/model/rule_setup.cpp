@@ -242,10 +242,6 @@ void warn_of_empty_pins(const Cluster& cluster, std::vector<std::string>& warnin
 
 }  // namespace
 
-bool Rules::has(RuleKind kind) const {
-  return std::ranges::any_of(list, [&](const PlacementRule& rule) { return rule.kind == kind; });
-}
-
 bool Rules::has_prices() const {
   return std::ranges::any_of(list,
                              [](const PlacementRule& rule) { return rule.price.has_value(); });

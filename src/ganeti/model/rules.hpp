@@ -82,7 +82,6 @@ struct Rules {
     return list[static_cast<std::size_t>(id)];
   }
   [[nodiscard]] bool empty() const { return list.empty() && !limits_nodes && !keeps_instances; }
-  [[nodiscard]] bool has(RuleKind kind) const;
   [[nodiscard]] bool has_prices() const;
 };
 

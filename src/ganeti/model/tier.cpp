@@ -142,10 +142,6 @@ bool is_on_tier(const Instance& instance, const Tier& tier) {
   return true;
 }
 
-bool goes_by_backup(const Cluster& cluster, const Instance& instance, const Tier& tier) {
-  return !tier_route(cluster, instance, tier, false).copied_disks.empty();
-}
-
 std::string tier_hindrance(const Instance& instance, const Tier& tier) {
   const auto has_one_place = [](DiskTemplate one) {
     return one == DiskTemplate::Rbd || one == DiskTemplate::Gluster || one == DiskTemplate::File ||
@@ -236,23 +232,6 @@ std::string conversion_volume_group(const Cluster& cluster) {
     if (is_volume_group(key)) groups.insert(key.key);
   }
   return groups.size() == 1 ? *groups.begin() : std::string();
-}
-
-Tier with_metadata_units(const Cluster& cluster, const Instance& instance, const Placement& before,
-                         NodeId secondary, Tier tier) {
-  if (!has_secondary(tier.disk_template) || tier.unit.is_none() || !tier.by_disk.empty())
-    return tier;
-  const StorageKeyId configured = cluster[cluster[before.primary].group].metadata_unit;
-  const DiskHome fresh{tier.unit, configured == tier.unit ? StorageKeyId() : configured};
-  const bool keeps_secondary = !secondary.is_none() && secondary == before.secondary;
-  std::vector<DiskHome> homes;
-  for (const Disk& disk : data_disks(instance)) {
-    const bool stays = keeps_secondary && disk.unit == tier.unit;
-    homes.push_back(stays ? DiskHome{disk.unit, disk.meta_unit} : fresh);
-  }
-  if (std::ranges::all_of(homes, &StorageKeyId::is_none, &DiskHome::meta_unit)) return tier;
-  if (std::ranges::count(homes, homes.front()) == std::ssize(homes)) homes.resize(1);
-  return {tier.disk_template, StorageKeyId(), std::move(homes)};
 }
 
 TierCost tier_cost(const Cluster& cluster, const Instance& instance, const Tier& tier,

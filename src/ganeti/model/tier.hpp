@@ -33,10 +33,6 @@ DiskHome home_of(const Tier& tier, std::size_t disk);
 /// As it will be there: template, units, and what the disks take from them.
 void put_on_tier(Instance& instance, const Tier& tier);
 
-/// Whether Ganeti's conversion cannot reach the tier, so that disks are copied to new ones in
-/// another volume group. Despite the name, no backup is made.
-bool goes_by_backup(const Cluster& cluster, const Instance& instance, const Tier& tier);
-
 bool is_on_tier(const Instance& instance, const Tier& tier);
 
 /// Why Ganeti cannot do it at all; empty where it can.

@@ -28,11 +28,6 @@ struct TierRoute {
 TierRoute tier_route(const Cluster& cluster, const Instance& instance, const Tier& tier,
                      bool keeps_secondary);
 
-/// `tier` with the unit of each disk's DRBD metadata. New metadata goes to the unit of the node
-/// group (drbd:metavg), and a disk that is not replaced keeps its own.
-Tier with_metadata_units(const Cluster& cluster, const Instance& instance, const Placement& before,
-                         NodeId secondary, Tier tier);
-
 /// The volume group that receives converted disks: the one named by --default-storage, or the only
 /// one in the snapshot. Empty if it is unknown.
 std::string conversion_volume_group(const Cluster& cluster);

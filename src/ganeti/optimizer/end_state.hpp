@@ -19,8 +19,7 @@ namespace ballast::ganeti {
 // options allow. It counts steps and copied disks only: whether each step finds room is the model's
 // business.
 
-/// Fewest steps, then fewest copies of the whole disk. Headers must write ganeti::Way, because the
-/// plain name is ambiguous after ganeti/balance/short_way.hpp.
+/// Fewest steps, then fewest copies of the whole disk.
 struct Way {
   static constexpr int kNone = 1 << 20;  ///< steps where there is no way
   int steps = kNone;
@@ -33,7 +32,7 @@ enum class End : std::uint8_t { OldPrimary, OldSecondary, Fresh, OtherFresh };
 inline constexpr std::size_t kEnds = 4;
 
 /// The ways of a mirrored instance to each pair of different ends, [primary][secondary].
-using WayTable = std::array<std::array<ganeti::Way, kEnds>, kEnds>;
+using WayTable = std::array<std::array<Way, kEnds>, kEnds>;
 
 class Reach {
  public:
@@ -43,9 +42,9 @@ class Reach {
     return tables_[(is_primary_online ? 2U : 0U) + (is_secondary_online ? 1U : 0U)];
   }
   /// Of an instance that can be anywhere: one failover, which copies nothing.
-  [[nodiscard]] ganeti::Way shared(bool is_primary_online, bool is_same) const;
-  [[nodiscard]] ganeti::Way way(const Cluster& cluster, InstanceId instance, const Placement& from,
-                                const Placement& to) const;
+  [[nodiscard]] Way shared(bool is_primary_online, bool is_same) const;
+  [[nodiscard]] Way way(const Cluster& cluster, InstanceId instance, const Placement& from,
+                        const Placement& to) const;
 
  private:
   std::array<WayTable, 4> tables_;
@@ -196,7 +195,7 @@ class EndState {
     InstanceId id;
     Spot home;
     const WayTable* ways;  ///< nullptr: not mirrored
-    ganeti::Way away;      ///< not mirrored: to any other node
+    Way away;              ///< not mirrored: to any other node
     Weights weights;
     std::size_t amounts;             ///< class
     double presence;                 ///< 0: forthcoming, only in the shadow figures

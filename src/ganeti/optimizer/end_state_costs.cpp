@@ -23,11 +23,11 @@ Cost EndState::cost(std::size_t i, const Spot& spot) const {
   // A new primary beside the old secondary is reached by way of that secondary.
   const bool passes_through = spot.secondary >= 0 && spot.secondary == home.secondary;
   const int migrations = spot.primary == home.primary ? 0 : 1 + int{passes_through};
-  if (migrations > movable.weights.most_migrations) return {ganeti::Way::kNone, 0};
+  if (migrations > movable.weights.most_migrations) return {Way::kNone, 0};
   const std::int64_t migrated = migrations * movable.weights.migration;
   if (movable.ways == nullptr) return {movable.away.steps, migrated};
   const auto ends = ends_of(home.primary, home.secondary, spot.primary, spot.secondary);
-  const ganeti::Way& way =
+  const Way& way =
       (*movable.ways)[static_cast<std::size_t>(ends[0])][static_cast<std::size_t>(ends[1])];
   return {way.steps, way.copies * movable.weights.copy + migrated};
 }
@@ -73,7 +73,7 @@ bool EndState::keeps_rules(std::size_t i, const Spot& spot) const {
 }
 
 bool EndState::may_be(std::size_t i, const Spot& spot) const {
-  if (spot.primary == spot.secondary || cost(i, spot).steps >= ganeti::Way::kNone) return false;
+  if (spot.primary == spot.secondary || cost(i, spot).steps >= Way::kNone) return false;
   if (!may_be_anywhere(movable_[i].amounts) && spot != home(i) &&
       (is_exclusive(spot.primary) || is_exclusive(spot.secondary)))
     return false;
@@ -182,7 +182,7 @@ class TableMaker {
  private:
   void relax_from(const Pair& from) {
     if (options_.evacuation && online_[from.primary] && online_[from.secondary]) return;
-    const ganeti::Way here = table_[from.primary][from.secondary];
+    const Way here = table_[from.primary][from.secondary];
     const MoveKinds kinds =
         kinds_for(Mirroring::Internal, options_, online_[from.primary], online_[from.secondary]);
     if (kinds.failover) relax(moved(from, MoveKind::Failover, 0), {here.steps + 1, here.copies});
@@ -193,8 +193,8 @@ class TableMaker {
     }
   }
 
-  void relax(const Pair& to, const ganeti::Way& way) {
-    ganeti::Way& known = table_[to.primary][to.secondary];
+  void relax(const Pair& to, const Way& way) {
+    Way& known = table_[to.primary][to.secondary];
     if (std::tie(way.steps, way.copies) >= std::tie(known.steps, known.copies)) return;
     known = way;
     is_changed_ = true;
@@ -214,14 +214,14 @@ Reach::Reach(const BalanceOptions& options)
     tables_[i] = TableMaker(options, (i & 2U) != 0, (i & 1U) != 0).make();
 }
 
-ganeti::Way Reach::shared(bool is_primary_online, bool is_same) const {
+Way Reach::shared(bool is_primary_online, bool is_same) const {
   if (is_same) return {0, 0};
   if (!can_fail_over_ || (only_offline_ && is_primary_online)) return {};
   return {1, 0};
 }
 
-ganeti::Way Reach::way(const Cluster& cluster, InstanceId instance, const Placement& from,
-                       const Placement& to) const {
+Way Reach::way(const Cluster& cluster, InstanceId instance, const Placement& from,
+               const Placement& to) const {
   if (!has_secondary(cluster[instance].disk_template))
     return shared(!cluster[from.primary].is_offline, from.primary == to.primary);
   const auto ends = ends_of(from.primary, from.secondary, to.primary, to.secondary);

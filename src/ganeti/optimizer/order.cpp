@@ -67,7 +67,7 @@ class Orderer {
   /// Steps to the wanted placement; 0 also where there is no way.
   [[nodiscard]] int left(InstanceId id) const { return left_from(id, work_.state()[id]); }
   [[nodiscard]] int left_from(InstanceId id, const Placement& from) const {
-    const ganeti::Way way = reach_.way(task_.cluster, id, from, wanted_[id.index()]);
+    const Way way = reach_.way(task_.cluster, id, from, wanted_[id.index()]);
     return way.exists() ? way.steps : 0;
   }
 
@@ -117,7 +117,7 @@ class Orderer {
     std::optional<Rated> best;
     const auto try_move = [&](Move move) {
       if (!work_.allows(id, move)) return;
-      const ganeti::Way rest = reach_.way(task_.cluster, id, after(from, move), to);
+      const Way rest = reach_.way(task_.cluster, id, after(from, move), to);
       if (!rest.exists() || rest.steps >= now) return;
       const auto score = work_.score_below(best ? best->score : limit, id, move);
       if (score && task_.allows(work_.state(), id, move)) best = Rated{move, *score};

@@ -133,8 +133,6 @@ struct Window {
   bool by_dependencies = false;              ///< instead of job sets
 
   [[nodiscard]] bool is_open() const { return !seconds && !per_node_mib; }
-  /// MiB that can be copied within the time at most; none: no limit, or no rate.
-  [[nodiscard]] std::optional<std::int64_t> most_mib() const;
 };
 
 /// What each command of a step takes besides its transfer.
@@ -153,13 +151,6 @@ std::vector<plan::Task> step_tasks(const Cluster& cluster, const std::vector<Bal
                                    double rate_mib, double step_seconds);
 
 bool is_within(const Cluster& cluster, const std::vector<BalanceStep>& steps, const Window& window);
-
-/// Leaves out the steps that do not fit; those after them are made where they still can be. What
-/// raises the score at the end is left out, too. Moves that are joined stay or go together. The
-/// first `settled` steps stay whatever they take, and count.
-void fit_into(const Cluster& cluster, const State& start, const Part& part,
-              const BalanceOptions& options, const Window& window, BalanceResult& plan,
-              std::size_t settled = 0);
 
 /// The estimated time of the steps.
 std::int64_t seconds_of(const Cluster& cluster, const std::vector<BalanceStep>& steps,

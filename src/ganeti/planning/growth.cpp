@@ -33,7 +33,7 @@ class GrowthSearch {
     const MendTask task{cluster_, part_, options_, *placement};
     const std::size_t most_moves = std::min(kMostMoves, task.steps_left(0));
     std::int64_t work = kBeamWork;
-    const Way way = beam_way(task, start_, aim(), most_moves, work);
+    const MoveSequence way = beam_way(task, start_, aim(), most_moves, work);
     RoomToGrow room{plan_of_way(cluster_, start_, part_, options_, way), {}};
     TrialState trial(room.plan.state);
     if (!obstacles(trial).empty()) {

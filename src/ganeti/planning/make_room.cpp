@@ -114,7 +114,7 @@ constexpr std::size_t kFewHosts = 40;
 constexpr std::size_t kSpared = 4;  // promising nodes that are the last to get something
 
 struct RoomSequence {
-  Way way;
+  MoveSequence way;
   WayCost cost;
   RoomLack::Nearest place;  ///< that it works towards
 };
@@ -139,15 +139,16 @@ class RoomMaker {
   }
 
   MakeRoomResult run() {
-    const std::optional<Way> way = aim_.is_reached() ? Way() : improved(guided_way());
+    const std::optional<MoveSequence> way =
+        aim_.is_reached() ? MoveSequence() : improved(guided_way());
     return {way.has_value(),
-            plan_of_way(cluster_, trial_.state(), part_, options_, way.value_or(Way())),
+            plan_of_way(cluster_, trial_.state(), part_, options_, way.value_or(MoveSequence())),
             aim_.nodes()};
   }
 
  private:
   /// From move to move the sequences go on after which least is lacking.
-  std::optional<Way> guided_way() {
+  std::optional<MoveSequence> guided_way() {
     std::vector<RoomSequence> sequences{{}};
     for (std::size_t length = 1; length <= room_.most_moves; ++length) {
       std::vector<RoomSequence> longer;
@@ -167,7 +168,7 @@ class RoomMaker {
   }
 
   /// That misses ways in which a move only makes way for another, and cheap ones that begin slowly.
-  std::optional<Way> improved(std::optional<Way> known) {
+  std::optional<MoveSequence> improved(std::optional<MoveSequence> known) {
     std::vector<NodeId> nodes = promising_;
     nodes.insert(nodes.end(), part_.nodes.begin(), part_.nodes.end());
     const std::vector<InstanceId> instances = residents(nodes);

@@ -23,7 +23,8 @@ namespace ballast::ganeti {
 /// A way that puts as much right, or all, with fewer steps or less data where one is found within
 /// `work`: each step, the steps off each node, and at last all of them are taken out and sought
 /// anew.
-Way shortened(const MendTask& task, const State& start, Way way, std::int64_t work);
+MoveSequence shortened(const MendTask& task, const State& start, MoveSequence way,
+                       std::int64_t work);
 
 namespace {
 
@@ -51,7 +52,7 @@ void add_purposes(const MendTask& task, State state, std::vector<BalanceStep>& s
 
 BalanceResult mend_allowed(const MendTask& task, const State& start) {
   const std::int64_t work = usual_work(task.part);
-  const Way way = shortened(task, start, mend_greedily(task, start, work), work);
+  const MoveSequence way = shortened(task, start, mend_greedily(task, start, work), work);
   BalanceResult plan = plan_of_way(task.cluster, start, task.part, task.options, way);
   add_purposes(task, start, plan.steps);
   return plan;
@@ -268,10 +269,10 @@ constexpr std::size_t kMostPruned = 200;    // each step costs a replay of all
 
 class WayShortener {
  public:
-  WayShortener(const MendTask& task, const State& start, Way way)
+  WayShortener(const MendTask& task, const State& start, MoveSequence way)
       : task_(task), start_(start), trial_(start), way_(std::move(way)) {}
 
-  Way run(std::int64_t work) {
+  MoveSequence run(std::int64_t work) {
     if (!make(way_)) return std::move(way_);
     reached_ = allowance_of(task_, trial_.state());
     const Deficit left = task_.total(trial_.state());
@@ -301,7 +302,7 @@ class WayShortener {
       32;  // smaller shares of the work are good for nothing
 
   /// From the start; false where a move is not allowed there, or makes a node worse.
-  bool make(const Way& way) {
+  bool make(const MoveSequence& way) {
     trial_.back_to(0);
     return make_moves(task_, trial_, way);
   }
@@ -310,7 +311,7 @@ class WayShortener {
   void prune(const Deficit& left) {
     for (std::size_t i = way_.size(); i-- > 0;) {
       if (way_[i].move.joined > 0) continue;  // a set is made whole or not at all
-      Way fewer = way_;
+      MoveSequence fewer = way_;
       fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
       if (make(fewer) && !is_less(left, task_.total(trial_.state()))) way_ = std::move(fewer);
     }
@@ -319,8 +320,8 @@ class WayShortener {
   /// Something cheaper for the steps of these instances. Returns the work that it took.
   template <class IsMeant>
   std::int64_t seek_anew(IsMeant is_meant, std::int64_t work) {
-    Way kept;
-    Way taken;
+    MoveSequence kept;
+    MoveSequence taken;
     for (const InstanceMove& one : way_)
       (one.move.joined == 0 && is_meant(one.instance) ? taken : kept).push_back(one);
     if (taken.size() < 2 || taken.size() > kMostSoughtAnew) return 0;
@@ -352,7 +353,7 @@ class WayShortener {
     const Allowance reached = allowance_of(task_, trial_.state());
     const std::int64_t left = task_.total(trial_.state()).count;
     trial_.back_to(0);
-    std::optional<Way> other;
+    std::optional<MoveSequence> other;
     if (left > 0)
       other = long_way_within(task_, trial_, nothing(),
                               {std::min(task_.steps_left(0), kMostByEnd) + 1, 0, 0}, work / 4);
@@ -374,13 +375,14 @@ class WayShortener {
   const MendTask& task_;
   const State& start_;
   TrialState trial_;
-  Way way_;
+  MoveSequence way_;
   Allowance reached_;
 };
 
 }  // namespace
 
-Way shortened(const MendTask& task, const State& start, Way way, std::int64_t work) {
+MoveSequence shortened(const MendTask& task, const State& start, MoveSequence way,
+                       std::int64_t work) {
   return WayShortener(task, start, std::move(way)).run(work);
 }
 
@@ -400,21 +402,21 @@ class GoalRepair {
         estimate_(cluster_, hosts_) {}
 
   BalanceResult run(const State& start) {
-    Way way = fix_placement(start);
+    MoveSequence way = fix_placement(start);
     append_all(way, free_space(end_of(start, way), way.size()));
     const std::size_t by_ranks = way.size();
     std::int64_t work = beam_work();
     const bool is_open = needs_beam(end_of(start, way));
     while (is_open && work > 0) {
-      const Way more = beam(end_of(start, way), placing_.steps_left(way.size()), work);
+      const MoveSequence more = beam(end_of(start, way), placing_.steps_left(way.size()), work);
       append_all(way, more);
       if (more.empty() || hosts_.size() <= kFewNodes) break;
     }
     if (is_open && by_ranks > 0 && hosts_.size() <= kFewNodes) {
       // The steps of the first rank may have taken the memory that a takeover needs.
       work = beam_work();
-      const Way other = beam(start, placing_.steps_left(0), work);
-      const auto rank = [&](const Way& one) {
+      const MoveSequence other = beam(start, placing_.steps_left(0), work);
+      const auto rank = [&](const MoveSequence& one) {
         return std::pair(distance(end_of(start, one)), cost_of(cluster_, one));
       };
       if (rank(other) < rank(way)) way = other;
@@ -469,19 +471,19 @@ class GoalRepair {
     apply(state, one.instance, *evaluate_unchecked(cluster_, state, one.instance, one.move));
   }
 
-  [[nodiscard]] State end_of(State state, const Way& way) const {
+  [[nodiscard]] State end_of(State state, const MoveSequence& way) const {
     for (const InstanceMove& one : way) make(state, one);
     return state;
   }
 
-  [[nodiscard]] Way mended(const MendTask& task, const State& start) const {
+  [[nodiscard]] MoveSequence mended(const MendTask& task, const State& start) const {
     if (task.total(start).count == 0) return {};
     const std::int64_t work = usual_work(task.part) / (task_.is_brief ? 16 : 1);
     return shortened(task, start, mend_greedily(task, start, work), work);
   }
 
   /// Ends the way before a move that gives up a takeover, and before those that only prepare it.
-  Way keeping_takeovers(const MendTask& task, State state, Way way) {
+  MoveSequence keeping_takeovers(const MendTask& task, State state, MoveSequence way) {
     if (way.empty()) return way;
     Takeovers takeovers(cluster_, state, hosts_);
     Deficit least = task.total(state);
@@ -503,8 +505,8 @@ class GoalRepair {
   }
 
   /// A unit is filled only if that fixes more.
-  Way fix_placement(const State& start) {
-    Way way = mended(placing_, start);
+  MoveSequence fix_placement(const State& start) {
+    MoveSequence way = mended(placing_, start);
     const State end = end_of(start, way);
     if (is_less(freeing_.total(start), freeing_.total(end))) {
       MendTask sparing = placing_;
@@ -512,7 +514,7 @@ class GoalRepair {
         return !is_less({}, added_fullness(cluster_, state, effect)) &&
                (!placing_.allows || placing_.allows(state, id, effect));
       };
-      Way other = mended(sparing, start);
+      MoveSequence other = mended(sparing, start);
       if (!is_less(placing_.total(end), placing_.total(end_of(start, other))))
         way = std::move(other);
     }
@@ -520,8 +522,8 @@ class GoalRepair {
   }
 
   /// Repairs a goal of a lower rank with the steps that are left, and keeps the goals of `kept`.
-  Way mended_below(const std::vector<const MendTask*>& kept, const Goal& goal, const State& start,
-                   std::size_t made) {
+  MoveSequence mended_below(const std::vector<const MendTask*>& kept, const Goal& goal,
+                            const State& start, std::size_t made) {
     BalanceOptions options = task_.options;
     if (options.max_length >= 0) options.max_length -= static_cast<std::int64_t>(made);
     const auto keeps_them = [&](const State& state, InstanceId id, const MoveEffect& effect) {
@@ -535,15 +537,15 @@ class GoalRepair {
   }
 
   /// A location conflict is accepted only if that frees more.
-  Way free_space(const State& start, std::size_t made) {
-    Way way = mended_below({&placing_}, *space_, start, made);
+  MoveSequence free_space(const State& start, std::size_t made) {
+    MoveSequence way = mended_below({&placing_}, *space_, start, made);
     const State end = end_of(start, way);
     if (!is_less(separating_.total(start), separating_.total(end))) return way;
-    Way other = mended_below({&placing_, &separating_}, *space_, start, made);
+    MoveSequence other = mended_below({&placing_, &separating_}, *space_, start, made);
     return is_less(freeing_.total(end), freeing_.total(end_of(start, other))) ? way : other;
   }
 
-  Way separate_locations(const State& start, std::size_t made) {
+  MoveSequence separate_locations(const State& start, std::size_t made) {
     return mended_below({&placing_, &freeing_}, *locations_, start, made);
   }
 
@@ -553,7 +555,7 @@ class GoalRepair {
            });
   }
 
-  Way beam(const State& start, std::size_t most_moves, std::int64_t& work) {
+  MoveSequence beam(const State& start, std::size_t most_moves, std::int64_t& work) {
     const Takeovers::Stranded known = stranded_in(start);
     BeamAim aim;
     std::vector<NodeId> watched;

@@ -37,7 +37,7 @@ struct MendWorth {
 struct MendChoice {
   MendWorth worth;
   double score = 0;
-  Way way;
+  MoveSequence way;
 
   [[nodiscard]] bool is_before(const std::optional<MendChoice>& other) const {
     if (!other || worth < other->worth) return true;
@@ -56,7 +56,7 @@ class GreedyMender {
         work_(task.cluster, start, task.part, task.options),
         width_(task.part.nodes.size() <= kFewNodes ? kAllTargets : kSomeOfEach) {}
 
-  Way run(std::int64_t work) {
+  MoveSequence run(std::int64_t work) {
     while (steps_left() > 0) {
       targets_ = roomiest_first(task_.cluster, work_.state(), task_.part);
       std::stable_partition(targets_.begin(), targets_.end(),
@@ -282,12 +282,12 @@ class GreedyMender {
   std::vector<NodeId> targets_;
   std::map<InstanceId, MendWorth> worths_;  ///< of those that could help when they were last judged
   std::int64_t in_vain_ = 0;
-  Way way_;
+  MoveSequence way_;
 };
 
 }  // namespace
 
-Way mend_greedily(const MendTask& task, const State& start, std::int64_t work) {
+MoveSequence mend_greedily(const MendTask& task, const State& start, std::int64_t work) {
   return GreedyMender(task, start).run(work);
 }
 
@@ -387,10 +387,11 @@ Allowance allowance_of(const MendTask& task, const State& state) {
   return allowance;
 }
 
-std::optional<Way> way_within(const MendTask& task, TrialState& state, const Allowance& allowance,
-                              WayCost limit, std::int64_t& work) {
+std::optional<MoveSequence> way_within(const MendTask& task, TrialState& state,
+                                       const Allowance& allowance, WayCost limit,
+                                       std::int64_t& work) {
   MendAim aim(task, state.state(), allowance, work);
-  if (aim.is_reached()) return Way();
+  if (aim.is_reached()) return MoveSequence();
   const std::vector<NodeId> targets = roomiest_first(task.cluster, state.state(), task.part);
   work -= std::ssize(targets) / 4;
   // Where the work ends early, what stands on the nodes in question has been tried.
@@ -401,8 +402,8 @@ std::optional<Way> way_within(const MendTask& task, TrialState& state, const All
   return short_way({task.cluster, task.options, instances, targets}, state, aim, limit, work);
 }
 
-std::optional<Way> way_out(const MendTask& task, const State& state, std::size_t most_moves,
-                           std::int64_t& work) {
+std::optional<MoveSequence> way_out(const MendTask& task, const State& state,
+                                    std::size_t most_moves, std::int64_t& work) {
   constexpr std::size_t kLongest = 3;
   constexpr double kAnyLess = 1e-8;
   TrialState trial(state);
@@ -429,8 +430,9 @@ std::optional<Way> way_out(const MendTask& task, const State& state, std::size_t
   return std::nullopt;
 }
 
-std::optional<Way> long_way_within(const MendTask& task, TrialState& state,
-                                   const Allowance& allowance, WayCost limit, std::int64_t work) {
+std::optional<MoveSequence> long_way_within(const MendTask& task, TrialState& state,
+                                            const Allowance& allowance, WayCost limit,
+                                            std::int64_t work) {
   // Only what is wrong with nodes guides that search.
   if (is_less(allowance.whole, task.goal.of_whole(state.state()))) return std::nullopt;
   MendAim aim(task, state.state(), allowance, work);
@@ -452,7 +454,7 @@ class BeamSearch {
   BeamSearch(const MendTask& task, const State& start, const BeamAim& aim, std::int64_t& work)
       : task_(task), start_(start), aim_(aim), work_(work), trial_(start) {}
 
-  Way run(std::size_t most_moves) {
+  MoveSequence run(std::size_t most_moves) {
     const auto at_start = faults_after({});
     if (!at_start) return {};
     fewest_ = *at_start;
@@ -473,25 +475,25 @@ class BeamSearch {
     double estimate;
     std::int64_t interruptions;
     WayCost cost;
-    Way way;
+    MoveSequence way;
   };
 
   [[nodiscard]] bool is_solved() const { return fewest_ <= aim_.least; }
   /// An estimate takes time in proportion to the nodes.
   [[nodiscard]] std::int64_t unit_of_work() const { return 1 + std::ssize(task_.part.nodes) / 16; }
 
-  std::optional<FaultCounts> faults_after(const Way& way) {
+  std::optional<FaultCounts> faults_after(const MoveSequence& way) {
     work_ -= kWorkOfJudging * unit_of_work();
     trial_.back_to(0);
     return make_moves(task_, trial_, way) ? aim_.faults(trial_) : std::nullopt;
   }
 
   void descend(std::size_t width, std::size_t most_moves) {
-    std::vector<Way> beam(1);
+    std::vector<MoveSequence> beam(1);
     double lowest = std::numeric_limits<double>::infinity();
     for (std::size_t moves = 1, idle = 0; moves <= most_moves && idle < kMostIdleMoves; ++moves) {
       std::vector<Branch> branches;
-      for (const Way& way : beam) {
+      for (const MoveSequence& way : beam) {
         if (work_ > 0) expand(way, branches);
       }
       if (branches.empty()) return;
@@ -504,7 +506,7 @@ class BeamSearch {
     }
   }
 
-  void expand(const Way& way, std::vector<Branch>& branches) {
+  void expand(const MoveSequence& way, std::vector<Branch>& branches) {
     trial_.back_to(0);
     [[maybe_unused]] const bool is_valid = make_moves(task_, trial_, way);
     assert(is_valid);
@@ -520,7 +522,7 @@ class BeamSearch {
       const auto visit = [&](Move move, MoveEffect& effect) {
         const auto change = task_.change(state, id, effect);
         if (!change || is_less({}, *change) || task_.price(state, id, effect) > 0) return false;
-        Way longer = way;
+        MoveSequence longer = way;
         longer.push_back({id, move});
         const std::int64_t interruptions = std::ranges::count_if(longer, [&](const auto& one) {
           return cannot_migrate(task_.cluster[one.instance]) &&
@@ -544,7 +546,7 @@ class BeamSearch {
   /// The memory that a way adds to each pair of nodes. Ways that agree in it and in their estimate
   /// differ only in their order, or in instances of the same size.
   using Shifts = std::map<std::pair<NodeId, NodeId>, std::int64_t>;
-  [[nodiscard]] Shifts shifts_of(const Way& way) const {
+  [[nodiscard]] Shifts shifts_of(const MoveSequence& way) const {
     Shifts shifts;
     std::map<InstanceId, Placement> places;
     for (const auto& [id, move] : way) {
@@ -557,8 +559,8 @@ class BeamSearch {
   }
 
   /// The next beam, which is empty once a branch reaches the aim.
-  std::vector<Way> select(const std::vector<Branch>& branches, std::size_t width) {
-    std::vector<Way> beam;
+  std::vector<MoveSequence> select(const std::vector<Branch>& branches, std::size_t width) {
+    std::vector<MoveSequence> beam;
     std::map<double, std::set<Shifts>> seen;
     for (const Branch& branch : branches) {
       // Most moves leave the estimate as it is, and must not crowd out the others.
@@ -580,11 +582,11 @@ class BeamSearch {
   /// Leaves out the moves that only worked towards a fault that remains.
   void prune() {
     for (std::size_t i = best_.size(); i-- > 0 && best_.size() > 1;) {
-      Way fewer = best_;
+      MoveSequence fewer = best_;
       fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
       const auto faults = faults_after(fewer);
       bool is_as_good = faults && *faults <= fewest_;
-      for (Way first = fewer; is_as_good && first.size() > i + 1;) {
+      for (MoveSequence first = fewer; is_as_good && first.size() > i + 1;) {
         first.pop_back();
         is_as_good = faults_after(first).has_value();
       }
@@ -597,18 +599,18 @@ class BeamSearch {
   const BeamAim& aim_;
   std::int64_t& work_;
   TrialState trial_;
-  Way best_;
+  MoveSequence best_;
   FaultCounts fewest_{};
 };
 
 }  // namespace
 
-Way beam_way(const MendTask& task, const State& start, const BeamAim& aim, std::size_t most_moves,
-             std::int64_t& work) {
+MoveSequence beam_way(const MendTask& task, const State& start, const BeamAim& aim,
+                      std::size_t most_moves, std::int64_t& work) {
   return BeamSearch(task, start, aim, work).run(most_moves);
 }
 
-bool make_moves(const MendTask& task, TrialState& trial, const Way& way) {
+bool make_moves(const MendTask& task, TrialState& trial, const MoveSequence& way) {
   const State& state = trial.state();
   JoinedMoves joined;
   for (const InstanceMove& one : way) {

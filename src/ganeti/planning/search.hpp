@@ -8,7 +8,7 @@ namespace ballast::ganeti {
 
 /// Always the move that puts most right, of equals the cheapest, then the one with the best score;
 /// where there is none, a set that is kept together, or a way_out() within `work`.
-Way mend_greedily(const MendTask& task, const State& start, std::int64_t work);
+MoveSequence mend_greedily(const MendTask& task, const State& start, std::int64_t work);
 
 // Ways of a few moves after which no more is wrong than is allowed.
 
@@ -21,16 +21,18 @@ struct Allowance {
 Allowance allowance_of(const MendTask& task, const State& state);
 
 /// As short_way(); empty where nothing has to move. No move makes a node worse or costs a price.
-std::optional<Way> way_within(const MendTask& task, TrialState& state, const Allowance& allowance,
-                              WayCost limit, std::int64_t& work);
+std::optional<MoveSequence> way_within(const MendTask& task, TrialState& state,
+                                       const Allowance& allowance, WayCost limit,
+                                       std::int64_t& work);
 
 /// Where no move helps by itself: others make way for one that does.
-std::optional<Way> way_out(const MendTask& task, const State& state, std::size_t most_moves,
-                           std::int64_t& work);
+std::optional<MoveSequence> way_out(const MendTask& task, const State& state,
+                                    std::size_t most_moves, std::int64_t& work);
 
 /// As way_within(), for ways of more than three moves.
-std::optional<Way> long_way_within(const MendTask& task, TrialState& state,
-                                   const Allowance& allowance, WayCost limit, std::int64_t work);
+std::optional<MoveSequence> long_way_within(const MendTask& task, TrialState& state,
+                                            const Allowance& allowance, WayCost limit,
+                                            std::int64_t work);
 
 // A beam search, for an aim that is no sum over nodes. A cheap estimate ranks all successors of the
 // beam, and only those that enter the next beam are judged exactly. The beam starts narrow, and
@@ -54,10 +56,10 @@ inline constexpr std::int64_t kBeamWork = 150'000;
 
 /// The way to the fewest faults that was found; empty if none has fewer than the start. No move
 /// makes the task's goal worse. The effort is subtracted from `work`.
-Way beam_way(const MendTask& task, const State& start, const BeamAim& aim, std::size_t most_moves,
-             std::int64_t& work);
+MoveSequence beam_way(const MendTask& task, const State& start, const BeamAim& aim,
+                      std::size_t most_moves, std::int64_t& work);
 
 /// Makes the moves; false if the task does not allow one of them.
-bool make_moves(const MendTask& task, TrialState& trial, const Way& way);
+bool make_moves(const MendTask& task, TrialState& trial, const MoveSequence& way);
 
 }  // namespace ballast::ganeti

@@ -31,13 +31,6 @@ bool keeps_traffic(const Cluster& cluster, const std::vector<BalanceStep>& steps
 
 }  // namespace
 
-std::optional<std::int64_t> Window::most_mib() const {
-  if (!seconds || !rate_mib) return std::nullopt;
-  const double mib = static_cast<double>(*seconds) * *rate_mib * static_cast<double>(parallel);
-  constexpr double kMost = 1e15;
-  return static_cast<std::int64_t>(std::min(mib, kMost));
-}
-
 std::vector<std::size_t> resources_of(const Cluster& cluster, const BalanceStep& step) {
   std::vector<std::size_t> resources;
   for (const NodeId node : touched_nodes(step.before, step.after))

@@ -40,29 +40,6 @@ Running::Running(std::shared_ptr<const ScoreColumns> columns, std::vector<Aggreg
       aggregates_(std::move(aggregates)),
       tag_pairs_(std::move(tag_pairs)) {}
 
-Running::Running(const std::shared_ptr<const ScoreColumns>& columns,
-                 std::span<const NodesAlike> nodes)
-    : Running(columns, std::vector<Aggregate>(columns->size()), std::make_shared<TagPairs>()) {
-  for (std::size_t c = 0; c < aggregates_.size(); ++c) {
-    Aggregate& aggregate = aggregates_[c];
-    const auto each = [&](const auto& visit) {
-      for (const NodesAlike& alike : nodes) {
-        const double value = (*alike.values)[c];
-        if (ScoreColumns::counts(c, value, false)) visit(value, alike.count);
-      }
-    };
-    each([&](double value, double count) {
-      aggregate.count += count;
-      aggregate.sum += count * value;
-      widen(aggregate, value);
-    });
-    each([&](double value, double count) {
-      const double off = value - aggregate.sum / aggregate.count;
-      aggregate.variance += count * off * off / aggregate.count;
-    });
-  }
-}
-
 void Running::update(const ColumnValues& before, const ColumnValues& after, bool is_offline) {
   for (std::size_t c = 0; c < aggregates_.size(); ++c) {
     Aggregate& aggregate = aggregates_[c];
@@ -105,13 +82,7 @@ bool Running::is_finite() const {
   });
 }
 
-void Running::expect(const ColumnValues& values) {
-  for (std::size_t c = 0; c < aggregates_.size(); ++c) {
-    if (!std::isnan(values[c])) widen(aggregates_[c], values[c]);
-  }
-}
-
-double Running::error(bool is_one_to_come, const Running* beside) const {
+double Running::error() const {
   // Pairs that no node has any more are still counted, as the reference does.
   if (are_tag_pairs_updated_) return std::numeric_limits<double>::infinity();
   double error = 0;
@@ -119,15 +90,11 @@ double Running::error(bool is_one_to_come, const Running* beside) const {
     const Aggregate& one = aggregates_[c];
     const double weight = columns_->weight_of(c);
     if (!ScoreColumns::is_deviation(c) || weight == 0) continue;
-    if (beside != nullptr && !one.is_updated && !beside->aggregates_[c].is_updated) continue;
-    // One further update changes one value by at most 2M, and the deviation by 2M / sqrt(n).
-    const double fall = is_one_to_come ? 2 * one.largest / std::sqrt(one.count) : 0;
-    error += weight * deviation_error(one, fall);
+    error += weight * deviation_error(one);
   }
   // All other sums are of whole numbers.
   const Aggregate& reserved = (*this)[MetricId::ReservedTotal];
-  if (is_one_to_come || reserved.is_updated)
-    error += weight_of(MetricId::ReservedTotal) * sum_error(reserved);
+  if (reserved.is_updated) error += weight_of(MetricId::ReservedTotal) * sum_error(reserved);
   // The terms are added up in the same order on both sides.
   return error + 4 * kMetricCount * kEpsilon * (std::abs(score()) + 1);
 }

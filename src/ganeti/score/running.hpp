@@ -28,14 +28,6 @@ class Running {
   Running(std::shared_ptr<const ScoreColumns> columns, std::vector<Aggregate> aggregates,
           std::shared_ptr<const TagPairs> tag_pairs);
 
-  /// So many online nodes with the same values.
-  struct NodesAlike {
-    const ColumnValues* values;
-    double count;
-  };
-  /// But for rounding as the nodes one by one would give it; there are no tags.
-  Running(const std::shared_ptr<const ScoreColumns>& columns, std::span<const NodesAlike> nodes);
-
   /// `before` must be the values that the node had when it was counted last.
   void update(const ColumnValues& before, const ColumnValues& after, bool is_offline = false);
   /// The same with the node's tag pairs.
@@ -57,14 +49,7 @@ class Running {
     [[nodiscard]] double least() const { return score - error; }
     [[nodiscard]] double most() const { return score + error; }
   };
-  [[nodiscard]] Estimate estimate() const { return {score(), error(false)}; }
-  /// What of the error counts where the score is compared with that of `other`, which was updated
-  /// from the same sums: a column that neither has changed is off by the same in both.
-  [[nodiscard]] double error_beside(const Running& other) const { return error(false, &other); }
-  /// Values that may be counted later: error_of_next() allows for them.
-  void expect(const ColumnValues& values);
-  /// The error after one further update to expected values.
-  [[nodiscard]] double error_of_next() const { return error(true); }
+  [[nodiscard]] Estimate estimate() const { return {score(), error()}; }
 
   [[nodiscard]] const ScoreColumns& columns() const { return *columns_; }
   [[nodiscard]] std::span<const Aggregate> aggregates() const { return aggregates_; }
@@ -75,14 +60,12 @@ class Running {
   [[nodiscard]] bool has_values() const { return (*this)[MetricId::FreeMem].count > 0; }
   /// Whether each value that counts is a number and finite; else sums of them say nothing.
   [[nodiscard]] bool is_finite() const;
-  /// Tag pairs have no place in columns.
-  [[nodiscard]] bool has_tag_pairs() const { return !tag_pairs_->empty(); }
 
  private:
   [[nodiscard]] Aggregate& of(MetricId metric) {
     return aggregates_[ScoreColumns::column_of(metric)];
   }
-  [[nodiscard]] double error(bool is_one_to_come, const Running* beside = nullptr) const;
+  [[nodiscard]] double error() const;
   void update_tag_pairs(const NodeState& before, const NodeState& after);
 
   std::shared_ptr<const ScoreColumns> columns_;

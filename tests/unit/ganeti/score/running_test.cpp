@@ -143,14 +143,11 @@ TEST_CASE("running sums of a state give its score; updated ones come as close as
     const NodeId node(random.below(s.nodes.size()));
     NodeState after = random_state(random, s.cluster[node].units.size());
     after.location_exclusions = s.state[node].location_exclusions;
-    running.expect(running.columns().values_of(node, after));
-    const double error_before = running.error_of_next();
     running.update(s.cluster, node, s.state[node], after);
     const auto [score, error] = running.estimate();
     s.state[node] = after;
     const double exact = ballast::test::plain_score(s.cluster, s.state, s.nodes).total;
     CHECK(std::abs(score - exact) <= error);
-    CHECK(error <= error_before);
     CHECK(error < 1e-3);
   }
 }
@@ -166,24 +163,6 @@ TEST_CASE("an update to the same values changes nothing, and one of tag pairs ma
   const std::size_t online = s.cluster.nodes.front().is_offline ? 1 : 0;
   running.update(s.cluster, s.nodes[online], s.state.nodes[online], after);
   CHECK(std::isinf(running.estimate().error));
-}
-
-TEST_CASE("equal nodes that are counted at once come to almost the same sums") {
-  RunningSituation s = random_situation(3);
-  for (Node& node : s.cluster.nodes) node.is_offline = false;
-  for (std::size_t n = 1; n < 5; ++n) {
-    s.cluster.nodes[n] = s.cluster.nodes.front();
-    s.state.nodes[n] = s.state.nodes.front();
-  }
-  for (NodeState& node : s.state.nodes) node.location_exclusions.clear();
-  const Running one_by_one = ScoreSheet(s.cluster, s.state, s.nodes).running();
-  const auto columns = std::make_shared<ScoreColumns>(s.cluster, s.nodes);
-  std::vector<ColumnValues> values;
-  for (std::size_t n = 4; n < s.nodes.size(); ++n)
-    values.push_back(columns->values_of(s.nodes[n], s.state.nodes[n]));
-  std::vector<Running::NodesAlike> alike;
-  for (const ColumnValues& one : values) alike.push_back({&one, alike.empty() ? 5.0 : 1.0});
-  CHECK(Running(columns, alike).score() == doctest::Approx(one_by_one.score()));
 }
 
 TEST_CASE("scores of many changes are those of each change alone, to the last bit") {
@@ -230,14 +209,12 @@ TEST_CASE("a sheet follows tag pairs from state to state") {
     const NodeState after = random_state(random, s.cluster[node].units.size());
     const ChangedNode one{node, &after};
     const double promised = sheet.total_with(std::span(&one, 1));
-    const Running kept = sheet.running();
     s.state[node] = after;
     sheet.update(node);
     const double exact = ballast::test::plain_score(s.cluster, s.state, s.nodes).total;
     CHECK(promised == exact);
     CHECK(sheet.total() == exact);
     CHECK(sheet.running().score() == exact);
-    CHECK(kept.has_tag_pairs());
   }
 }
 
