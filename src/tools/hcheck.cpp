@@ -114,9 +114,9 @@ OrExit<Exit> check_health(const Snapshot& snapshot, const HcheckSettings& settin
   if (settings.tool.doctor) {
     const Rebalancing plan = run.rebalancing() ? *run.rebalancing()
                                                : rebalance(snapshot.cluster, snapshot.state,
-                                                           run.parts(), settings.balance);
+                                                           run.parts(), settings.request.options);
     std::vector<Finding> findings =
-        examine({snapshot.cluster, snapshot.state, run.parts(), settings.balance, plan});
+        examine({snapshot.cluster, snapshot.state, run.parts(), settings.request.options, plan});
     ganeti::cli::add_source_findings(snapshot, settings.source, findings);
     const std::vector<Finding> shortened = with_short_names(snapshot.cluster, findings);
     output.say(fitted(ganeti::cli::doctor_text(shortened)));
@@ -174,7 +174,7 @@ Exit answer_spare(const std::string& question, const Snapshot& snapshot,
   report::Document& document = answer.document;
   const auto count = ganeti::cli::asked_to_leave(question);
   const auto spare = count ? ganeti::cli::what_if_leave(document, snapshot.cluster, snapshot.state,
-                                                        *count, settings.balance)
+                                                        *count, settings.request.options)
                            : ganeti::cli::what_if_most(document, snapshot.cluster, snapshot.state);
   // The result of "most" has a line for each group, so no single line is its conclusion.
   if (count || snapshot.cluster.groups.size() == 1) {

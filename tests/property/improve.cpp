@@ -58,7 +58,7 @@ std::size_t on_offline_nodes(const Cluster& cluster, const State& state, const P
 
 std::string broken_rule(const Cluster& cluster, const State& start, const Part& part,
                         const BalanceOptions& options, const ImproveOptions& wish,
-                        const ImproveResult& result) {
+                        const BudgetLimits& limits, const ImproveResult& result) {
   const double none = result.plan.score_before;
   if (none != none) return "";
   State state = start;
@@ -82,7 +82,7 @@ std::string broken_rule(const Cluster& cluster, const State& start, const Part& 
     if (wish.never_worse && step.score > last) return "the score rises although it must not";
     last = step.score;
   }
-  const bool has_limits = wish.max_data_mib || wish.max_steps;
+  const bool has_limits = limits.mib || limits.steps;
   if (!has_limits &&
       on_offline_nodes(cluster, state, part) >
           on_offline_nodes(cluster, balance(cluster, start, part, options).state, part))
@@ -93,9 +93,9 @@ std::string broken_rule(const Cluster& cluster, const State& start, const Part& 
                        result.figures.copied_mib > result.plain.copied_mib))) {
     return "the plan is worse than the step-by-step one";
   }
-  if (wish.max_data_mib && result.figures.copied_mib > *wish.max_data_mib)
+  if (limits.mib && result.figures.copied_mib > *limits.mib)
     return "the plan copies more than it may";
-  if (wish.max_steps && static_cast<std::int64_t>(result.figures.steps) > *wish.max_steps)
+  if (limits.steps && static_cast<std::int64_t>(result.figures.steps) > *limits.steps)
     return "the plan has more steps than it may";
   if (options.max_length >= 0 &&
       static_cast<std::int64_t>(result.figures.steps) > options.max_length)
@@ -105,7 +105,7 @@ std::string broken_rule(const Cluster& cluster, const State& start, const Part& 
   if (result.figures.score < std::max(unaware, result.at_least.score) ||
       none < result.at_least.score)
     return "a score is below the bound";
-  if (none < least_score_within(cluster, start, part, {0, 0}, kBoundWork))
+  if (none < least_score_within(cluster, start, part, {0, 0}, {.work = kBoundWork}))
     return "the score is below the bound of the plan without steps";
   return "";
 }
@@ -129,20 +129,24 @@ std::string check(std::uint64_t seed, std::size_t& better) {
   wish.bound_work = kBoundWork;
   wish.seed = seed;
   wish.never_worse = rnd.chance(20);
-  if (rnd.chance(15)) wish.max_data_mib = 60000;
-  if (rnd.chance(15)) wish.max_steps = 1 + static_cast<std::int64_t>(seed % 9);
+  BudgetLimits limits;
+  if (rnd.chance(15)) limits.mib = 60000;
+  if (rnd.chance(15)) limits.steps = 1 + static_cast<std::int64_t>(seed % 9);
+  wish.uses_step_limit = limits.steps.has_value();
   if (rnd.chance(30)) wish.trials = 20'000;  // enough for drafts
   if (rnd.chance(5)) wish.trials = 130'000;  // long walks are guided by more than the score
   const Clock clock = [] { return 0.0; };
   for (const Part& part : parts_of(snapshot->cluster, snapshot->state)) {
-    const ImproveResult result =
-        improve(snapshot->cluster, snapshot->state, part, options, wish, clock);
-    std::string rule = broken_rule(snapshot->cluster, snapshot->state, part, options, wish, result);
+    MoveProblem problem(snapshot->cluster, snapshot->state, part, options,
+                        Budget(snapshot->cluster, limits));
+    // As in plan_moves(), the limit on the steps does not shorten the greedy plan.
+    problem.options.max_length = options.max_length;
+    const ImproveResult result = improve_within(problem, wish, clock);
+    std::string rule =
+        broken_rule(snapshot->cluster, snapshot->state, part, options, wish, limits, result);
     if (!rule.empty()) return rule + "\n" + cluster_text.text();
-    BalanceOptions on_two = options;
-    on_two.threads = 2;
-    const ImproveResult again =
-        improve(snapshot->cluster, snapshot->state, part, on_two, wish, clock);
+    problem.options.threads = 2;
+    const ImproveResult again = improve_within(problem, wish, clock);
     if (again.plan.steps.size() != result.plan.steps.size())
       return "the same seed gives another plan";
     for (std::size_t i = 0; i < result.plan.steps.size(); ++i) {

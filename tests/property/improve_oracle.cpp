@@ -157,8 +157,9 @@ std::string check(std::uint64_t seed, Counts& counts) {
   wish.bound_work = kBoundWork;
   wish.seed = seed;
   wish.move_price = wish.data_price = 0;
-  const ImproveResult result =
-      improve(snapshot->cluster, snapshot->state, part, {}, wish, [] { return 0.0; });
+  const ImproveResult result = improve_within(
+      {snapshot->cluster, snapshot->state, part, {}, budget_of(snapshot->cluster, {})}, wish,
+      [] { return 0.0; });
   if (!(result.plan.score_before >= 0)) return "";
   const Optimum optimum = Oracle(snapshot->cluster, snapshot->state, part)
                               .run(result.plain.steps, result.plain.copied_mib);
@@ -171,7 +172,7 @@ std::string check(std::uint64_t seed, Counts& counts) {
   // One step is too few for most, so that this bound is all but the optimum itself.
   const PlanLimits tight{1, 4096};
   const double least =
-      least_score_within(snapshot->cluster, snapshot->state, part, tight, kBoundWork);
+      least_score_within(snapshot->cluster, snapshot->state, part, tight, {.work = kBoundWork});
   if (least > Oracle(snapshot->cluster, snapshot->state, part).best_within(1, tight.mib))
     return "the bound of one step is above an achievable score\n" + text;
   counts.sharpened += least > optimum.any ? 1 : 0;

@@ -56,17 +56,15 @@ std::string broken_step(const Cluster& cluster, State& state, const Part& part,
 std::string broken_rule(const Cluster& cluster, const State& start, const Part& part,
                         StorageKeyId unit, Counts& counts) {
   const BalanceOptions options;
-  const LevelResult result = level_unit(cluster, start, part, options, unit);
+  const BalanceResult result =
+      level_within({cluster, start, part, options, budget_of(cluster, options)}, unit);
   State state = start;
-  for (const BalanceStep& step : result.plan.steps) {
+  for (const BalanceStep& step : result.steps) {
     std::string rule = broken_step(cluster, state, part, step);
     if (!rule.empty()) return rule;
   }
   const double before = deviation_of(cluster, start, part, unit);
   const double after = deviation_of(cluster, state, part, unit);
-  if (std::abs(result.deviation_before - before) > kAlike ||
-      std::abs(result.deviation_after - after) > kAlike)
-    return "a deviation is not the one from scratch";
   if (after > before + kAlike) return "the deviation rises";
   const Reach reach(options);
   std::size_t shortest = 0;
@@ -74,13 +72,12 @@ std::string broken_rule(const Cluster& cluster, const State& start, const Part& 
     if (state[id] == start[id]) continue;
     shortest += static_cast<std::size_t>(reach.way(cluster, id, start[id], state[id]).steps);
   }
-  if (result.plan.steps.size() < shortest) return "fewer steps than the shortest ways";
-  counts.levelled += result.plan.steps.empty() ? 0U : 1U;
-  if (result.plan.steps.size() == shortest) return "";
+  if (result.steps.size() < shortest) return "fewer steps than the shortest ways";
+  counts.levelled += result.steps.empty() ? 0U : 1U;
+  if (result.steps.size() == shortest) return "";
   ++counts.longer_than_ways;
-  const OrderTask task{cluster, start,
-                       part,    options,
-                       false,   {static_cast<std::int64_t>(result.plan.steps.size()), 1LL << 60},
+  const OrderTask task{cluster, start, part,
+                       options, false, {static_cast<std::int64_t>(result.steps.size()), 1LL << 60},
                        {}};
   const OrderedPlan ordered = order_steps(task, state.placements);
   return ordered.stuck == 0 && ordered.plan.steps.size() == shortest ? "a plan can be shorter" : "";

@@ -90,7 +90,8 @@ std::string check(std::uint64_t seed, std::size_t& steps) {
     wish.bound_work = 10'000;  // no matter of this property
     if (rnd.chance(30)) wish.move_price = 0.01;
     const ImproveResult found =
-        improve(cluster, snapshot->state, part, options, wish, [] { return 0.0; });
+        improve_within({cluster, snapshot->state, part, options, budget_of(cluster, options)}, wish,
+                       [] { return 0.0; });
     steps += found.plan.steps.size();
     std::string wrong = check_steps(cluster, snapshot->state, specs, found.plan.steps, false);
     const double start = found.plan.score_before + price_by_names(cluster, snapshot->state, specs);

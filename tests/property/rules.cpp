@@ -126,7 +126,9 @@ std::string check_hbal(const Snapshot& snapshot, const std::vector<RuleSpec>& sp
     ImproveOptions wish;
     wish.trials = 500;
     wish.bound_work = 1000;  // the bound is not looked at here
-    const auto better = improve(cluster, snapshot.state, part, options, wish, [] { return 0.0; });
+    const auto better =
+        improve_within({cluster, snapshot.state, part, options, budget_of(cluster, options)}, wish,
+                       [] { return 0.0; });
     wrong = broken_by(cluster, snapshot.state, specs, better.plan.steps, force);
     if (!wrong.empty()) return "search: " + wrong;
     const auto goal = repair_goal(cluster, part);

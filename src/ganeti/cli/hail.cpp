@@ -28,7 +28,7 @@ namespace {
 Status set_soft_errors(HailSettings& settings, MaybeText value) {
   if (value && *value != "all")
     return fail(fmt::format("Invalid choice '{}', pass 'all' or nothing", *value));
-  settings.balance.ignore_soft_errors = true;
+  settings.request.options.ignore_soft_errors = true;
   settings.tool.ignore_all_soft_errors = settings.tool.ignore_all_soft_errors || value.has_value();
   return {};
 }
@@ -39,7 +39,7 @@ Status set_soft_errors(HailSettings& settings, MaybeText value) {
 OptionTable hail_table(HailSettings& s) {
   return {
       {"ignore-soft-errors", "hail:7", kRuleHeading, InPlan::Recorded,
-       field::custom("all", "none", std::bind_front(set_soft_errors, std::ref(s))).with_optional_value().recorded_as([&s] { return s.balance.ignore_soft_errors; }),
+       field::custom("all", "none", std::bind_front(set_soft_errors, std::ref(s))).with_optional_value().recorded_as([&s] { return s.request.options.ignore_soft_errors; }),
        "ignore soft limits: policy ratios, N+1, low disk, tags; =all also ignores them on the secondary nodes of new instances"},
       {"restrict-allocation-to", "hail:9", common(kRuleHeading), InPlan::No,
        comma_separated(s.tool.allocation_nodes, "NODE,...", "manynodes"), "place new instances on these nodes only"},
@@ -93,7 +93,7 @@ OrExit<void> write_files(const plan::Plan& plan, const PlanWish& wish, const Hai
 
 AllocatorOptions allocator_options(const HailSettings& settings) {
   AllocatorOptions options;
-  options.ignore_soft_errors = settings.balance.ignore_soft_errors;
+  options.ignore_soft_errors = settings.request.options.ignore_soft_errors;
   options.ignore_all_soft_errors = settings.tool.ignore_all_soft_errors;
   options.evacuate_in_place = settings.tool.evacuate_in_place;
   options.capacity_checks = settings.capacity_checks;

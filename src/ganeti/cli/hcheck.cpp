@@ -105,7 +105,7 @@ OrExit<void> HealthRun::report(Output& output) {
   if (is_silent() && !is_asked) return {};
   if (needs_rebalancing_ && !no_simulation)
     rebalancing_ =
-        mend_and_rebalance(snapshot_.cluster, snapshot_.state, parts_, settings_.balance);
+        mend_and_rebalance(snapshot_.cluster, snapshot_.state, parts_, settings_.request.options);
   if (rebalancing_ || settings_.output.machine_readable) return say_final(output);
   if (!is_silent()) output.say(unit_tables());
   return {};
@@ -290,10 +290,6 @@ std::string count_lines(std::string_view scope, std::span<const std::int64_t> co
 }
 
 }  // namespace
-
-const HealthCheckWords& words_of(HealthCheck check) {
-  return kCheckWords.at(static_cast<std::size_t>(check));
-}
 
 std::string group_blocks(const Cluster& cluster, std::span<const GroupHealth> groups, Stage stage) {
   std::string text;

@@ -30,7 +30,6 @@ struct HealthCheckWords {
   std::string_view key;
   std::string_view label;
 };
-const HealthCheckWords& words_of(HealthCheck check);
 
 /// The blocks of all groups. They end in the middle of the first group that is incomplete, before
 /// the line that cannot be told.

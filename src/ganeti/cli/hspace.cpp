@@ -38,7 +38,7 @@ CapacityOptions capacity_options(const Cluster& cluster, const HspaceSettings& s
   options.independent_groups = settings.tool.independent_groups;
   options.accept_existing_errors = settings.tool.accept_existing_errors;
   options.no_worse = settings.tool.no_worse;
-  options.max_length = settings.balance.max_length;
+  options.max_length = settings.request.options.max_length;
   options.units = std::move(units);
   options.tests_mirrored = settings.tool.forecast || !repeats_htools(settings, cluster);
   return options;

@@ -300,7 +300,7 @@ Exit answer_tier(const Snapshot& snapshot, const HcheckSettings& settings,
   if (!wish)
     return output.fail_at(Error{"option --what-if: " + wish.error().message, {}, Fault::Input});
   const auto moves = requested_moves(snapshot.cluster, snapshot.state, *wish);
-  output.say(tier_text(snapshot.cluster, *wish, moves, settings.output.rate_mib));
+  output.say(tier_text(snapshot.cluster, *wish, moves, settings.request.limits.window.rate_mib));
   if (output.is_text()) {
     for (const plan::Warning& warning :
          requested_warnings(snapshot.cluster, snapshot.state, *wish, moves))

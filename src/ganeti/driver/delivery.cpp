@@ -59,8 +59,10 @@ void sign(plan::Plan& plan, const Snapshot& snapshot, const Settings& settings, 
                      listed(mapped(added, &Node::name)), of_count(added.size(), "is", "are"))});
   }
   plan::count_traffic(plan);
-  plan::estimate_time(plan, {settings.output.rate_mib, settings.output.parallel});
-  std::string rates = assumed_rates(snapshot.cluster, plan, settings.output.rate_mib.has_value());
+  plan::estimate_time(
+      plan, {settings.request.limits.window.rate_mib, settings.request.limits.window.parallel});
+  std::string rates =
+      assumed_rates(snapshot.cluster, plan, settings.request.limits.window.rate_mib.has_value());
   if (!rates.empty()) plan.assumptions.push_back({"RATES", std::move(rates)});
 }
 

@@ -191,13 +191,13 @@ class Timetable {
  public:
   std::vector<plan::Task> tasks;
 
-  Timetable(const Cluster& cluster, const std::vector<BalanceStep>& steps,
-            const OutputSettings& how)
-      : tasks(move_tasks(cluster, steps, how.rate_mib)),
-        parallel_(how.parallel),
+  Timetable(const Cluster& cluster, const std::vector<BalanceStep>& steps, const Window& window)
+      : tasks(move_tasks(cluster, steps, window.rate_mib)),
+        parallel_(window.parallel),
         copy_seconds_(mapped(steps, [&](const BalanceStep& step) {
           return static_cast<double>(
-              move_time(cluster, step.instance, step.move, step.before, how.rate_mib).copy_seconds);
+              move_time(cluster, step.instance, step.move, step.before, window.rate_mib)
+                  .copy_seconds);
         })) {}
 
   [[nodiscard]] double now() const {
@@ -376,7 +376,7 @@ Status Execution::move(const std::vector<BalanceStep>& steps, bool first_set_onl
 // In a recovery, a failed job is no such error.
 Status Execution::run_by_dependencies(const std::vector<BalanceStep>& steps) {
   const Cluster& cluster = snapshot_.cluster;
-  Timetable timetable(cluster, steps, settings_.output);
+  Timetable timetable(cluster, steps, settings_.request.limits.window);
   std::vector<plan::Task>& tasks = timetable.tasks;
   std::vector<EndedJob> running;
   std::map<std::int64_t, std::size_t> step_of_job;
@@ -403,9 +403,9 @@ Status Execution::run_by_dependencies(const std::vector<BalanceStep>& steps) {
     }
     std::map<plan::Task::State, std::vector<BalanceStep>> by_state;
     for (std::size_t i = 0; i < steps.size(); ++i) by_state[tasks[i].state].push_back(steps[i]);
-    const auto ready = plan::start_tasks(tasks, settings_.output.parallel, [&](std::size_t i) {
-      return errors.empty() && starts_set(may_stop_before(steps, i));
-    });
+    const auto ready = plan::start_tasks(
+        tasks, settings_.request.limits.window.parallel,
+        [&](std::size_t i) { return errors.empty() && starts_set(may_stop_before(steps, i)); });
     const auto jobs = ready.empty()
                           ? std::vector<EndedJob>()
                           : start_moves(mapped(ready, [&](std::size_t i) { return steps[i]; }),
@@ -483,7 +483,7 @@ std::vector<std::string> Execution::outages() const {
     if (needs_recovery(cluster, id, planned_[id]) && !setbacks_.contains(id)) {
       const Part part = part_of(cluster, planned_, home.group);
       lines.push_back(row->first + " " +
-                      why_unrecovered(cluster, planned_, part, settings_.balance, id).text);
+                      why_unrecovered(cluster, planned_, part, settings_.request.options, id).text);
     } else if (has_failed || has_stayed) {
       const char* otherwise =
           has_stayed ? "its step did not run" : "its node is up; try gnt-instance startup";

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -18,7 +17,7 @@
 #include "ganeti/balance/balance.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/driver/output.hpp"
-#include "ganeti/driver/room_spec.hpp"
+#include "ganeti/driver/room_request.hpp"
 #include "ganeti/engine/engine.hpp"
 #include "ganeti/model/cluster.hpp"
 #include "ganeti/model/snapshot.hpp"
@@ -31,17 +30,29 @@ namespace ballast::ganeti::cli {
 
 // The options of hbal that no other tool has.
 
-/// The default of --parallel with --minimize. It is low because the copies share the network.
-inline constexpr std::int64_t kDefaultParallelCopies = 4;
-
 struct HbalSettings : Settings {
+  HbalSettings();
+
+  /// Whether the score does not say if there is anything to do.
+  [[nodiscard]] bool has_other_aim() const;
+
   struct Own {
     bool first_job_group = false;
     std::optional<std::string> explained_instance;
-    bool by_dependencies =
-        false;  ///< steps run by dependencies, `output.parallel` copies at a time
+    /// The given options that choose a task. The request keeps only the last aim.
+    std::vector<std::string_view> tasks;
+
+    // These name things in the snapshot or in files, so only find_plan() can add them to a request.
+    std::optional<RoomRequest> room;
+    std::optional<StorageKey> only_storage;
+    std::vector<std::string> earlier_plans;    ///< --since
+    std::optional<std::int64_t> keep_seconds;  ///< --keep
   } tool;
 };
+
+/// The usage error if the options ask for two tasks, of which one would be left undone. Otherwise,
+/// it is empty.
+std::string conflicting_tasks(const HbalSettings& settings);
 
 // Everything that hbal says, as texts: the tool decides when.
 
@@ -62,37 +73,28 @@ void add_load_assumption(const HbalSettings& settings, plan::Plan& plan);
 /// Our line where the reference dies on a drbd instance without secondary.
 std::string missing_secondary_line(const Cluster& cluster, const State& state, const Part& part);
 
-class InitialScore {
- public:
-  InitialScore(const Snapshot& snapshot, const Part& part);
-  /// "Initial score: ...", or the table in very verbose runs.
-  [[nodiscard]] std::string text(int verbosity) const;
-  [[nodiscard]] bool is_good_enough(const BalanceOptions& options) const;
-  [[nodiscard]] std::string nothing_to_do(const BalanceOptions& options) const;
-  /// The result of a search that never began.
-  [[nodiscard]] BalanceResult unchanged(const Snapshot& snapshot) const;
+/// "Initial score: ...", or the table in very verbose runs.
+std::string initial_score_text(const Snapshot& snapshot, const Part& part, int verbosity);
 
- private:
-  const Cluster& cluster_;
-  ScoreDetail detail_;
-  double lower_bound_;
+/// What the default text has around the steps of a plan.
+struct PlanText {
+  /// Empty if it was printed during the search, and so were the steps.
+  std::string heading = "Trying to minimize the CV...\n";
+  std::string remark{};  ///< the lines after the summary
 };
+
+PlanText text_around(const Snapshot& snapshot, const Part& part, const MoveRequest& request,
+                     const MovePlan& plan);
 
 /// Texts about a finished search. The snapshot, the part and the settings must outlive it.
 class BalanceReport {
  public:
-  BalanceReport(const Snapshot& snapshot, const Part& part, BalanceResult result,
-                const HbalSettings& settings);
+  BalanceReport(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
+                MovePlan found, PlanText text);
 
-  /// Further options that shaped the plan (a map), for the JSON form.
-  void add_options(Value more) { more_options_ = std::move(more); }
-  /// What the search has to say besides its steps, for the JSON form.
-  void add_findings(std::vector<CodedText> notes, std::vector<plan::Blocked> blocked) {
-    notes_ = std::move(notes);
-    blocked_ = std::move(blocked);
-  }
-  void add_warnings(std::vector<plan::Warning> warnings) { warnings_ = std::move(warnings); }
-  [[nodiscard]] const BalanceResult& result() const { return result_; }
+  [[nodiscard]] const MovePlan& found() const { return found_; }
+  [[nodiscard]] const BalanceResult& result() const { return found_.result; }
+  [[nodiscard]] const PlanText& text() const { return text_; }
   /// One text per step, newline included; with storage units verbose runs say which unit was the
   /// reason.
   [[nodiscard]] std::vector<std::string> step_lines() const;
@@ -113,12 +115,9 @@ class BalanceReport {
   const Snapshot& snapshot_;
   const Part& part_;
   const HbalSettings& settings_;
-  BalanceResult result_;
-  Value more_options_ = Value::map();
-  std::vector<CodedText> notes_;
-  std::vector<plan::Blocked> blocked_;
+  MovePlan found_;
+  PlanText text_;
   std::vector<std::vector<std::size_t>> job_sets_;
-  std::vector<plan::Warning> warnings_;
 };
 
 /// What --explain says about one instance of the group; an error names the instance that is not
@@ -134,58 +133,23 @@ plan::Plan empty_plan(const HbalSettings& settings);
 void warn_of_unfinished_drain(const Cluster& cluster, const State& after, const Part& part,
                               const Settings& settings, Output& output);
 
-// hbal --search: a better plan than the step-by-step one, and how the two compare.
+// The run for one node group. `earlier` are the steps of other groups, which count for the limits.
 
-struct SearchWish {
-  bool is_wanted = false;            ///< --search, or an option that only it knows
-  bool is_more_than_limits = false;  ///< one of them is no limit, which mending keeps, too
-  ImproveOptions improve;
-  bool explains_bound = false;                   ///< --explain-bound
-  double stop_at_percent = 100;                  ///< of the default plan too
-  std::optional<RoomSpec> room;                  ///< --make-room: nothing else is searched
-  std::optional<StorageKey> only_storage;        ///< --only-storage: nothing else is searched
-  std::optional<std::int64_t> max_seconds;       ///< --max-time
-  std::optional<std::int64_t> max_per_node_mib;  ///< --max-per-node
-  std::vector<std::string> earlier_plans;        ///< --since
-  std::optional<std::int64_t> keep_seconds;      ///< --keep
-  bool repair = false;                           ///< --repair: nothing else is searched
-  Thresholds only_above;                         ///< --only-above: nothing else is searched
-  std::optional<Minimized> minimized{};          ///< --minimize
-  bool recover = false;                          ///< --recover: nothing else is searched
-  /// The value of --make-room if `room` cannot express it: several disks, or an instance that
-  /// grows.
-  std::string room_text{};
+/// Completes the request of the settings, and gives it to the engine.
+OrExit<BalanceReport> find_plan(const Snapshot& snapshot, const Part& part, const Steps& earlier,
+                                const HbalSettings& settings, const Cancelled& is_cancelled,
+                                Output& output);
 
-  [[nodiscard]] bool asks_for_search() const {
-    return has_other_aim() ? is_more_than_limits : is_wanted;
-  }
-  /// The score does not say whether there is anything to do.
-  [[nodiscard]] bool has_other_aim() const {
-    return room || only_storage || recover || repair || !only_above.empty();
-  }
-};
+/// find_plan(), with all that hbal prints and saves before and after it. With --explain, the run
+/// ends here.
+OrExit<BalanceReport> plan_group(const Snapshot& snapshot, const Part& part, const Steps& earlier,
+                                 const HbalSettings& settings, const Cancelled& is_cancelled,
+                                 Output& output);
 
-/// The options of hbal that shape the search; `wish` must outlive the parsing.
-std::vector<ballast::cli::Option> search_options(SearchWish& wish);
-
-/// Those of them that are not at their defaults, by their long names.
-Value shaping_options(const SearchWish& wish);
-
-struct FoundPlan {
-  BalanceResult result;
-  std::string remark;  ///< lines after the summary: the comparison with the step-by-step plan, or
-                       ///< where the instance fits; may be empty
-  bool is_settled = false;  ///< nothing had to be searched: the remark says it all
-  std::string heading = "Trying to minimize the CV...\n";
-  std::vector<CodedText> notes{};        ///< for the plan
-  std::vector<plan::Blocked> blocked{};  ///< what could not be done
-  bool is_said = false;  ///< heading and steps were replayed and printed as they were found
-  std::vector<plan::Warning> warnings{};  ///< about what follows the steps
-};
-
-/// Searches and replays; a step that breaks a rule is an error, and is never shown.
-OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
-                            const HbalSettings& settings, const SearchWish& wish, Output& output);
+/// --explain starts with its conclusion, unless -v asks for everything.
+inline bool has_preamble(const HbalSettings& settings) {
+  return !settings.tool.explained_instance || settings.output.verbosity > 1;
+}
 
 // hbal --repair and --only-above: plans that put a few things right; and rules of administrators
 // that are broken at the start.
@@ -193,15 +157,6 @@ OrExit<FoundPlan> find_plan(const Snapshot& snapshot, const Part& part,
 /// memory=80%[,cpu=SHARE%][,disk=SHARE%]
 Result<Thresholds> parse_thresholds(std::string_view text);
 std::string to_string(const Thresholds& thresholds);  ///< "memory=80%,cpu=75%"
-
-FoundPlan repair_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings);
-FoundPlan relief_plan(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                      const Thresholds& thresholds);
-
-/// What the step-by-step search and its better kind begin with where rules are broken: the steps
-/// that mend them. None where nothing is broken.
-BalanceResult mended_rules(const Snapshot& snapshot, const Part& part,
-                           const HbalSettings& settings);
 
 /// One line for each rule that is broken; empty where none is.
 std::string breach_lines(std::string_view heading, const Cluster& cluster, const State& state,
@@ -249,19 +204,6 @@ class Progress {
   bool has_share_ = false;
 };
 
-/// find_plan() within what the steps of earlier node groups leave of the limits.
-OrExit<FoundPlan> find_plan_after(const Steps& earlier, const Snapshot& snapshot, const Part& part,
-                                  const HbalSettings& settings, const SearchWish& wish,
-                                  Output& output);
-
-/// The plan for an aim, with its text. The search is silent.
-FoundPlan plan_for(MoveAim aim, const Snapshot& snapshot, const Part& part,
-                   const HbalSettings& settings);
-
-/// Adds the heading and the closing lines of the default text.
-FoundPlan with_text(const Snapshot& snapshot, const Part& part, const MoveRequest& request,
-                    MovePlan plan);
-
 // Stops a search whose output nobody reads any more, as in `hbal | head`.
 
 /// True once standard output is a closed pipe. Empty if the run must finish anyway: it writes a
@@ -272,7 +214,7 @@ Cancelled when_output_closes(const Settings& settings);
 
 /// Names of the instances that the plans of --since move; with --keep only those of files that are
 /// not older than that.
-OrExit<std::vector<std::string>> moved_before(const SearchWish& wish, Output& output);
+OrExit<std::vector<std::string>> moved_before(const HbalSettings& settings, Output& output);
 
 /// `names` must be sorted. Instances on offline nodes are not held.
 std::vector<InstanceId> held_instances(const Snapshot& snapshot, const Part& part,
@@ -282,7 +224,7 @@ std::vector<InstanceId> held_instances(const Snapshot& snapshot, const Part& par
 
 /// Whether the steps of a plan may exceed soft limits.
 inline bool is_forced(const Cluster& cluster, const Settings& settings) {
-  return settings.balance.ignore_soft_errors || cluster.is_recovering;
+  return settings.request.options.ignore_soft_errors || cluster.is_recovering;
 }
 
 /// "Start 3 of 4 instances that are down, and restore 7 of 7 mirrors."
@@ -294,13 +236,10 @@ std::vector<plan::Blocked> unrecovered(const Cluster& cluster, const State& afte
 
 /// Adds what the plan recovers, what it does not, and which soft limits it leaves exceeded.
 void describe_recovery(const Snapshot& snapshot, const Part& part, const BalanceOptions& options,
-                       FoundPlan& found);
+                       MovePlan& found, std::string& remark);
 
 /// Sets Group::measured_mib_per_s if the source is a master and --rate is not given.
 void measure_copy_rates(Snapshot& snapshot, const Settings& settings);
-
-/// How the plan runs, and the limits on its time and on the data of each node.
-Window window_of(const HbalSettings& settings, const SearchWish& wish);
 
 /// The warnings about instances that stay down, or start only after a copy.
 std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& part,
@@ -309,25 +248,8 @@ std::vector<plan::Warning> outage_warnings(const Cluster& cluster, const Part& p
 
 // hbal --make-room: the moves after which the allocator takes a new instance, or one can grow.
 
-struct RoomRequest {
-  struct Amount {
-    std::int64_t value = 0;
-    bool is_added = false;  ///< written with "+"
-  };
-
-  RoomSpec room;
-  std::vector<DiskSpec> disks;  ///< empty: the one disk of `room`
-
-  std::string instance;  ///< that grows; empty: the request is for a new one
-  std::optional<Amount> memory;
-  std::optional<Amount> vcpus;
-  std::map<std::optional<std::size_t>, Amount> grown_disks;  ///< by number; none: the only disk
-};
-
-Result<RoomRequest> parse_room_request(std::string_view text);
-
 /// Fails if the policy forbids such an instance.
 OrExit<MoveAim> room_aim(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                         const SearchWish& wish, Output& output);
+                         Output& output);
 
 }  // namespace ballast::ganeti::cli

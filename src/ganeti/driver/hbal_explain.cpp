@@ -149,19 +149,20 @@ std::optional<OrExit<void>> explain_place(const Snapshot& snapshot, const Part& 
     const bool shows_singles = !is_drain || how.verbosity > 1;
     std::vector<InstanceAtPlace> all;
     if (shows_singles || how.wants_page() || how.metrics_file)
-      all = explain_node(cluster, state, part, settings.balance, *node);
+      all = explain_node(cluster, state, part, settings.request.options, *node);
     std::string answer;
-    if (is_drain) answer = drain_explanation_text(cluster, state, part, settings.balance, *node);
+    if (is_drain)
+      answer = drain_explanation_text(cluster, state, part, settings.request.options, *node);
     if (shows_singles)
       answer += (is_drain ? "\n" : "") + node_explanation_text(cluster, state, *node, all);
     return say_place(snapshot, settings, "node", cluster[*node].name, answer, all, output);
   }
   if (!is_group(cluster, part, text)) return std::nullopt;
-  const auto all = explain_group(cluster, state, part, settings.balance, kMost);
+  const auto all = explain_group(cluster, state, part, settings.request.options, kMost);
   std::string answer = group_explanation_text(cluster, state, part, all);
   // Without this, a single forbidden move would look like the way to a better score.
   if (!starts_with_repair(snapshot, part) && !output.json()) {
-    const BalanceResult plan = balance(cluster, state, part, settings.balance);
+    const BalanceResult plan = balance(cluster, state, part, settings.request.options);
     answer.insert(
         answer.find('\n') + 1,
         plan.steps.empty()
@@ -190,8 +191,8 @@ OrExit<void> explain_instance(const Snapshot& snapshot, const Part& part,
               Fault::Input}));
   }
   Explanation explanation =
-      explain(snapshot.cluster, snapshot.state, part, settings.balance, InstanceId(*index));
-  if (!output.json()) add_fate(snapshot, part, settings.balance, explanation);
+      explain(snapshot.cluster, snapshot.state, part, settings.request.options, InstanceId(*index));
+  if (!output.json()) add_fate(snapshot, part, settings.request.options, explanation);
   output.say(fitted(settings.output.verbosity > 1
                         ? explanation_text(snapshot.cluster, explanation)
                         : explanation_summary(snapshot.cluster, explanation)));

@@ -38,12 +38,11 @@ void append_group(plan::Plan& all, plan::Plan more, const std::string& group) {
 
 }  // namespace
 
-std::vector<Part> groups_to_join(const Snapshot& snapshot, const HbalSettings& settings,
-                                 const SearchWish& wish) {
+std::vector<Part> groups_to_join(const Snapshot& snapshot, const HbalSettings& settings) {
   // The files of -S and -C have the format of htools, and describe one group.
   const std::string script = settings.output.commands_file.value_or("");
-  if (!wish.minimized || settings.group || settings.output.save_file ||
-      (!script.empty() && script != "-"))
+  if (!settings.request.aims_at<aim::LeastEffort, aim::Headroom>() || settings.group ||
+      settings.output.save_file || (!script.empty() && script != "-"))
     return {};
   std::vector<Part> groups = parts_of(snapshot.cluster, snapshot.state);
   if (groups.size() < 2) return {};

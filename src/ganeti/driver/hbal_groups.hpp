@@ -13,8 +13,7 @@ namespace ballast::ganeti::cli {
 
 /// The groups that have instances, the most urgent first, because the first may use up the limits.
 /// Empty if the run is for a single group.
-std::vector<Part> groups_to_join(const Snapshot& snapshot, const HbalSettings& settings,
-                                 const SearchWish& wish);
+std::vector<Part> groups_to_join(const Snapshot& snapshot, const HbalSettings& settings);
 
 /// `plans` has one plan for each of `groups`. The result has no score, which only a group has.
 plan::Plan joined_plan(const Snapshot& snapshot, const std::vector<Part>& groups,

@@ -5,21 +5,30 @@
 #include <array>
 #include <utility>
 
-#include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "ganeti/backend/json.hpp"
 #include "ganeti/backend/simulate.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/option_tables.hpp"
-#include "ganeti/driver/room_spec.hpp"
-#include "ganeti/driver/sources.hpp"
 #include "ganeti/model/storage_units.hpp"
 #include "plan/estimate.hpp"
 
 namespace ballast::ganeti::cli {
 
+HbalSettings::HbalSettings() {
+  // Job sets, as in htools, start all of their transfers at once.
+  request.limits.window.parallel = plan::kAllTransfers;
+}
+
+bool HbalSettings::has_other_aim() const {
+  return tool.room || tool.only_storage ||
+         request.aims_at<aim::Recovery, aim::Repair, aim::Relief>();
+}
+
 // clang-format off
 OptionTable hbal_table(HbalSettings& s) {
+  Window& window = s.request.limits.window;
   return {
       {"first-job-group", "hbal:11", kOutputHeading, InPlan::No,
        field::flag(s.tool.first_job_group), "print or execute only the first job set"},
@@ -27,8 +36,8 @@ OptionTable hbal_table(HbalSettings& s) {
        any_text(s.tool.explained_instance, "NAME", "oneinstance").then([&s] { s.load.speaks_by_name = true; }),
        "explain whether an instance can move, a node (or node=NAME) can be drained, or what limits the balance (group)"},
       {"parallel", "hbal", kOutputHeading, InPlan::Recorded,
-       field::integer(s.output.parallel, "N", {1, plan::kAllTransfers}).then([&s] { s.tool.by_dependencies = true; })
-           .recorded_as([&s] { return s.tool.by_dependencies ? Value(s.output.parallel) : Value(); }),
+       field::integer(window.parallel, "N", {1, plan::kAllTransfers}).then([&window] { window.by_dependencies = true; })
+           .recorded_as([&window] { return window.by_dependencies ? Value(window.parallel) : Value(); }),
        "run steps by dependencies, not job sets, with N copies or live migrations at a time (with --minimize or --recover: 4)"},
   };
 }
@@ -115,61 +124,124 @@ Status set_unit(std::optional<StorageKey>& unit, MaybeText value) {
   return {};
 }
 
-Status set_thresholds(Thresholds& thresholds, MaybeText value) {
-  const auto read = parse_thresholds(value.value_or(""));
-  if (!read) return fail(read.error());
-  thresholds = *read;
-  return {};
+/// The default of --parallel with --minimize. It is low because the copies share the network.
+constexpr std::int64_t kDefaultParallelCopies = 4;
+
+/// htools has none of these tasks, so a run with one of them need not repeat its faults.
+void note_task(HbalSettings& settings, std::string_view option) {
+  settings.tool.tasks.push_back(option);
+  settings.load.counts_once = true;
 }
 
-Status set_room(SearchWish& wish, MaybeText value) {
-  const auto request = parse_room_request(value.value_or(""));
-  if (!request) return fail(request.error());
-  wish.room = request->room;
-  wish.room_text = request->disks.empty() && request->instance.empty() ? "" : value.value_or("");
-  return {};
+/// --recover and --minimize start the instances that are down, and run steps by dependencies.
+void allow_recovery(HbalSettings& settings) {
+  settings.load.recovers = true;
+  Window& window = settings.request.limits.window;
+  if (!window.by_dependencies) window.parallel = kDefaultParallelCopies;
+  window.by_dependencies = true;
+}
+
+/// Makes the search the aim, unless an option has chosen another one.
+void want_search(HbalSettings& settings, bool is_optional) {
+  settings.load.counts_once = true;
+  MoveAim& chosen = settings.request.aim;
+  if (std::holds_alternative<aim::Greedy>(chosen)) chosen = aim::LowerScore{.is_optional = true};
+  if (auto* lower = std::get_if<aim::LowerScore>(&chosen)) lower->is_optional &= is_optional;
+}
+
+template <class Aim>
+Option aim_flag(HbalSettings& settings, std::string_view option) {
+  return field::action([&settings, option] {
+           settings.request.aim = Aim{};
+           note_task(settings, option);
+         })
+      .recorded_as([&settings] { return settings.request.aims_at<Aim>(); });
+}
+
+Option relief_value(HbalSettings& settings) {
+  const auto read = [&settings](MaybeText value) {
+    return parse_thresholds(value.value_or("")).map([&](const Thresholds& levels) {
+      settings.request.aim = aim::Relief{levels};
+      note_task(settings, "--only-above");
+    });
+  };
+  return field::custom("RESOURCE=SHARE%,...", "string", read)
+      .as_list(ListKind::Joined)
+      .recorded_as([&settings] {
+        const auto* relief = std::get_if<aim::Relief>(&settings.request.aim);
+        return relief == nullptr ? Value() : Value(to_string(relief->levels));
+      });
+}
+
+Option room_value(HbalSettings& settings) {
+  std::optional<RoomRequest>& room = settings.tool.room;
+  const auto read = [&room](MaybeText value) {
+    return parse_room(value.value_or("")).map([&](RoomRequest given) { room = std::move(given); });
+  };
+  return field::custom("SPEC", "string", read)
+      .as_list(ListKind::Joined)
+      .then([&settings] { note_task(settings, "--make-room"); })
+      .recorded_as([&room] {
+        if (!room) return Value();
+        return Value(room->is_simple() ? to_string(*room) : room->text);
+      });
+}
+
+Option minimize_value(HbalSettings& settings) {
+  const auto choose = [&settings](std::size_t word) {
+    const auto aims = std::to_array<MoveAim>(
+        {aim::LeastEffort{Minimized::Time}, aim::LeastEffort{Minimized::Data}, aim::Headroom{}});
+    settings.request.aim = aims.at(word);
+    note_task(settings, "--minimize");
+    allow_recovery(settings);
+  };
+  return ballast::cli::choice_option("", {"time", "data", "cost"}, "", choose)
+      .recorded_as([&request = settings.request] {
+        if (const auto* least = std::get_if<aim::LeastEffort>(&request.aim))
+          return Value(least->effort == Minimized::Time ? "time" : "data");
+        return request.aims_at<aim::Headroom>() ? Value("cost") : Value();
+      });
 }
 
 // clang-format off
-OptionTable aim_table(SearchWish& w) {
-  // A limit asks for the search, unless there is another aim.
-  const auto limit = [&w] { w.is_wanted = true; };
+OptionTable aim_table(HbalSettings& s) {
+  Window& window = s.request.limits.window;
   return {
       {"stop-at", "hbal", kLimitHeading, InPlan::Recorded,
-       field::parsed(w.stop_at_percent, "PERCENT", "float", set_share), "stop at this percentage of the full gain (default 100)"},
+       field::parsed(s.request.search.stop_at_percent, "PERCENT", "float", set_share), "stop at this percentage of the full gain (default 100)"},
       {"only-storage", "hbal", kTaskHeading, InPlan::Recorded,
-       field::parsed(w.only_storage, "TYPE/KEY", "string", set_unit), "balance only this storage unit, regardless of the score"},
+       field::parsed(s.tool.only_storage, "TYPE/KEY", "string", set_unit).then([&s] { note_task(s, "--only-storage"); }),
+       "balance only this storage unit, regardless of the score"},
       {"max-time", "hbal", common(kLimitHeading), InPlan::Recorded,
-       field::parsed(w.max_seconds, "TIME", "string", set_time).then(limit), "limit the estimated time (2h, 90m or seconds)"},
+       field::parsed(window.seconds, "TIME", "string", set_time).then([&s] { want_search(s, false); }), "limit the estimated time (2h, 90m or seconds)"},
       {"max-per-node", "hbal", kLimitHeading, InPlan::Recorded,
-       field::parsed(w.max_per_node_mib, "SIZE", "string", set_size).then(limit), "limit the data that each node sends, and that it receives"},
+       field::parsed(window.per_node_mib, "SIZE", "string", set_size).then([&s] { want_search(s, true); }), "limit the data that each node sends, and that it receives"},
       {"since", "hbal", kLimitHeading, InPlan::Recorded,
-       any_texts(w.earlier_plans, "PLAN", "file"), "do not move the instances that this earlier JSON plan moves; repeatable"},
+       any_texts(s.tool.earlier_plans, "PLAN", "file"), "do not move the instances that this earlier JSON plan moves; repeatable"},
       {"keep", "hbal", kLimitHeading, InPlan::Recorded,
-       field::parsed(w.keep_seconds, "TIME", "string", set_time), "with --since: ignore plan files older than TIME (7d, 12h or seconds)"},
+       field::parsed(s.tool.keep_seconds, "TIME", "string", set_time), "with --since: ignore plan files older than TIME (7d, 12h or seconds)"},
       {"repair", "hbal", common(kTaskHeading), InPlan::Recorded,
-       field::flag(w.repair), "only fix violations, with the quickest moves"},
+       aim_flag<aim::Repair>(s, "--repair"), "only fix violations, with the quickest moves"},
       {"recover", "hbal", common(kTaskHeading), InPlan::Recorded,
-       field::flag(w.recover), "after a crash: start the instances that are down, then restore the mirrors"},
+       aim_flag<aim::Recovery>(s, "--recover").then([&s] { allow_recovery(s); }), "after a crash: start the instances that are down, then restore the mirrors"},
       {"only-above", "hbal", kTaskHeading, InPlan::Recorded,
-       field::custom("RESOURCE=SHARE%,...", "string", std::bind_front(set_thresholds, std::ref(w.only_above)))
-           .as_list(ListKind::Joined).recorded_as([&w] { return to_string(w.only_above); }),
-       "make only the moves that bring nodes below these levels of memory, disk or cpu"},
+       relief_value(s), "make only the moves that bring nodes below these levels of memory, disk or cpu"},
       {"make-room", "hbal", kTaskHeading, InPlan::Recorded,
-       field::custom("SPEC", "string", std::bind_front(set_room, std::ref(w))).as_list(ListKind::Joined)
-           .recorded_as([&w] { return w.room && w.room_text.empty() ? to_string(*w.room) : w.room_text; }),
-       "find the fewest moves after which a new instance fits, as in memory=8g,disk=20g@ssd+1t@hdd,vcpus=2,template=drbd, or one can grow, as in instance=db,memory=+8g,disk1=2t"},
+       room_value(s), "find the fewest moves after which a new instance fits, as in memory=8g,disk=20g@ssd+1t@hdd,vcpus=2,template=drbd, or one can grow, as in instance=db,memory=+8g,disk1=2t"},
   };
 }
 
-OptionTable improvement_table(SearchWish& w) {
-  ImproveOptions& improve = w.improve;
-  const auto limit = [&w] { w.is_wanted = true; };
-  const auto search = [&w] { w.is_wanted = w.is_more_than_limits = true; };
-  const auto seconds = [&w] { return w.asks_for_search() && !w.minimized ? Value(w.improve.seconds) : Value(); };
+OptionTable improvement_table(HbalSettings& s) {
+  ImproveOptions& improve = s.request.search;
+  BudgetLimits& limits = s.request.limits;
+  // Every aim takes a limit, but only --minimize can be combined with the other options here.
+  const auto limit = [&s] { want_search(s, false); };
+  const auto search = [&s] { want_search(s, false); note_task(s, "--search"); };
+  const auto explain_bound = [&s] { if (auto* lower = std::get_if<aim::LowerScore>(&s.request.aim)) lower->explains_bound = true; };
+  const auto seconds = [&s] { return s.request.aims_at<aim::LowerScore>() && !s.has_other_aim() ? Value(s.request.search.seconds) : Value(); };
   return {
       Option{"minimize", "hbal", common(kTaskHeading), InPlan::Recorded,
-       field::choice(w.minimized, {{"time", Minimized::Time}, {"data", Minimized::Data}, {"cost", Minimized::Cost}}).then(search),
+       minimize_value(s),
        "cost: give every node as much free capacity as cheap moves can; time or data: reach the greedy score in the least time, or with the least data"}
           // Each of these would trade the score for something else, or make the plan depend on the clock.
           .excluding({"search", "explain-bound", "move-price", "data-price", "never-worse", "stop-at"}),
@@ -182,15 +254,15 @@ OptionTable improvement_table(SearchWish& w) {
       {"seed", "hbal", kTuneHeading, InPlan::Recorded,
        field::parsed(improve.seed, "N", "integer", set_count<std::uint64_t>).then(search), "random seed of the search (default 1)"},
       {"explain-bound", "hbal", kTaskHeading, InPlan::No,
-       field::flag(w.explains_bound).then(search), "explain why no plan can reach a lower score"},
+       field::action(search).then(explain_bound), "explain why no plan can reach a lower score"},
       {"move-price", "hbal", kTuneHeading, InPlan::Recorded,
        field::parsed(improve.move_price, "SCORE", "float", set_price).then(search), "minimum score gain for each step"},
       {"data-price", "hbal", kTuneHeading, InPlan::Recorded,
        field::parsed(improve.data_price, "SCORE", "float", set_price).then(search), "minimum score gain for each GiB copied"},
       {"max-steps", "hbal", kLimitHeading, InPlan::Recorded,
-       field::parsed(improve.max_steps, "N", "integer", set_count<std::optional<std::int64_t>>).then(limit), "allow at most N steps, even if the greedy plan has fewer"},
+       field::parsed(limits.steps, "N", "integer", set_count<std::optional<std::int64_t>>).then(limit), "allow at most N steps, even if the greedy plan has fewer"},
       {"max-data", "hbal", common(kLimitHeading), InPlan::Recorded,
-       field::parsed(improve.max_data_mib, "SIZE", "string", set_size).then(limit), "copy at most SIZE in total (500g, 2t or MiB)"},
+       field::parsed(limits.mib, "SIZE", "string", set_size).then(limit), "copy at most SIZE in total (500g, 2t or MiB)"},
       {"never-worse", "hbal", kLimitHeading, InPlan::Recorded,
        field::flag(improve.never_worse).then(search), "require the score to fall at every step"},
   };
@@ -199,131 +271,32 @@ OptionTable improvement_table(SearchWish& w) {
 
 }  // namespace
 
-OptionTable hbal_search_table(SearchWish& wish) {
-  return ballast::cli::joined_tables({aim_table(wish), improvement_table(wish)});
+OptionTable hbal_search_table(HbalSettings& settings) {
+  return ballast::cli::joined_tables({aim_table(settings), improvement_table(settings)});
 }
 
-Value shaping_options(const SearchWish& wish) {
-  return with_recorded(Value::map(), hbal_search_table, wish);
-}
-
-namespace {
-
-bool set_spec_size(std::int64_t& target_mib, std::string_view text) {
-  const auto size = parse_size(text);
-  if (!size || *size < 0) return false;
-  target_mib = *size;
-  return true;
-}
-
-bool set_spec_count(std::int64_t& target, std::string_view text) {
-  const auto number = parse_int("vcpus", text);
-  if (!number || *number < 1) return false;
-  target = *number;
-  return true;
-}
-
-bool set_template(DiskTemplate& target, std::string_view text) {
-  const auto disk_template = parse_disk_template(text);
-  if (!disk_template) return false;
-  target = *disk_template;
-  return true;
-}
-
-bool set_part(RoomSpec& room, std::string_view part) {
-  const std::size_t equals = part.find('=');
-  if (equals == std::string_view::npos) return false;
-  const std::string_view key = part.substr(0, equals);
-  const std::string_view text = part.substr(equals + 1);
-  if (key == "memory") return set_spec_size(room.memory_mib, text);
-  if (key == "disk") return set_spec_size(room.disk_mib, text);
-  if (key == "vcpus") return set_spec_count(room.vcpus, text);
-  return key == "template" && set_template(room.disk_template, text);
-}
-
-bool set_growth(RoomRequest& request, std::string_view part) {
-  const std::string_view key = part.substr(0, part.find('='));
-  std::string_view text = part.substr(std::min(key.size() + 1, part.size()));
-  if (key == "instance")
-    return std::exchange(request.instance, std::string(text)).empty() && !text.empty();
-  RoomRequest::Amount amount{0, text.starts_with('+')};
-  if (amount.is_added) text.remove_prefix(1);
-  if (!(key == "vcpus" ? set_spec_count : set_spec_size)(amount.value, text) ||
-      amount.value > kMostDiskMib)
-    return false;
-  if (key == "memory") return !std::exchange(request.memory, amount);
-  if (key == "vcpus") return !std::exchange(request.vcpus, amount);
-  if (key == "disk") return request.grown_disks.emplace(std::nullopt, amount).second;
-  if (!key.starts_with("disk")) return false;
-  const auto number = parse_int("disk", key.substr(std::string_view("disk").size()));
-  return number && *number >= 0 &&
-         request.grown_disks.emplace(static_cast<std::size_t>(*number), amount).second;
-}
-
-}  // namespace
-
-Result<RoomRequest> parse_room_request(std::string_view text) {
-  RoomRequest request;
-  std::vector<std::string_view> parts = split(text, ',');
-  if (std::ranges::any_of(parts,
-                          [](std::string_view part) { return part.starts_with("instance="); })) {
-    for (const std::string_view part : parts) {
-      if (!set_growth(request, part) || parts.size() == 1)
-        return fail(
-            fmt::format("cannot parse '{}': expected instance=NAME with memory=[+]SIZE, "
-                        "diskN=[+]SIZE or vcpus=[+]N, each at most once",
-                        part));
-    }
-    return request;
+std::string conflicting_tasks(const HbalSettings& settings) {
+  const auto is_given = [&](std::string_view option) {
+    return contains(settings.tool.tasks, option);
+  };
+  std::vector<std::string_view> tasks;
+  if (settings.tool.explained_instance) tasks.emplace_back("--explain");
+  for (const char* option :
+       {"--make-room", "--only-storage", "--recover", "--repair", "--only-above"}) {
+    if (is_given(option)) tasks.emplace_back(option);
   }
-  const auto is_disk = [](std::string_view part) { return part.starts_with("disk="); };
-  const std::string disks = joined(filtered(parts, is_disk), "+", [](std::string_view part) {
-    return part.substr(part.find('=') + 1);
-  });
-  if (disks.find_first_of("+@") != std::string::npos) {
-    auto specs = parse_disks(disks);
-    if (!specs) return fail(specs.error());
-    request.disks = std::move(*specs);
-    std::erase_if(parts, is_disk);
+  if (!tasks.empty() && !is_given("--repair") && settings.request.options.non_redundant_moves)
+    tasks.emplace_back("--move-non-redundant");
+
+  const bool has_limit_as_task =
+      settings.request.aims_at<aim::LowerScore>() && !settings.has_other_aim();
+  if (is_given("--minimize")) {
+    tasks.emplace_back("--minimize");
+  } else if (is_given("--search") || has_limit_as_task) {
+    tasks.emplace_back("--search");
   }
-  const auto room = parse_room(joined(parts, ","));
-  if (!room) return fail(room.error());
-  request.room = *room;
-  return request;
-}
-
-Result<RoomSpec> parse_room(std::string_view text) {
-  RoomSpec room;
-  for (const std::string_view part : split(text, ',')) {
-    if (set_part(room, part)) continue;
-    return fail(fmt::format(
-        "cannot parse '{}': expected memory=SIZE, disk=SIZE, vcpus=N or template=NAME", part));
-  }
-  if (room.memory_mib <= 0)
-    return fail(fmt::format("'{}' does not specify the memory: expected memory=SIZE", text));
-  return room;
-}
-
-std::string to_string(const RoomSpec& room) {
-  return fmt::format("memory={},disk={},vcpus={},template={}", room.memory_mib, room.disk_mib,
-                     room.vcpus, text_of(room.disk_template));
-}
-
-Instance instance_of(const RoomSpec& room) {
-  Instance instance;
-  instance.name = "(new)";
-  instance.alias = "new instance";
-  instance.memory_mib = room.memory_mib;
-  instance.vcpus = room.vcpus;
-  instance.disk_template = room.disk_template;
-  if (room.disk_template == DiskTemplate::Diskless) return instance;
-  Disk disk;
-  disk.size_mib = room.disk_mib;
-  instance.disks.push_back(disk);
-  set_usual_takings(instance);
-  // Ganeti asks the allocator for the metadata, too.
-  instance.disk_mib = instance.disks.front().taken_mib;
-  return instance;
+  if (tasks.size() < 2) return "";
+  return fmt::format("{} and {} cannot be used together", tasks[0], tasks[1]);
 }
 
 }  // namespace ballast::ganeti::cli

@@ -133,7 +133,7 @@ Cancelled when_output_closes(const Settings& settings) {
                             how.report_file || how.plan_file || how.metrics_file;
   if (writes_files || settings.execute || how.node_fields || how.print_instances ||
       how.detailed_exit_code || how.fail_on != ballast::cli::FailOn::Nothing ||
-      settings.balance.evacuation)
+      settings.request.options.evacuation)
     return {};
   return [] {
     pollfd output{STDOUT_FILENO, 0, 0};
@@ -154,10 +154,10 @@ bool is_older_than(const std::string& path, std::int64_t seconds) {
 
 }  // namespace
 
-OrExit<std::vector<std::string>> moved_before(const SearchWish& wish, Output& output) {
+OrExit<std::vector<std::string>> moved_before(const HbalSettings& settings, Output& output) {
   std::set<std::string> names;
-  for (const std::string& path : wish.earlier_plans) {
-    if (wish.keep_seconds && is_older_than(path, *wish.keep_seconds)) continue;
+  for (const std::string& path : settings.tool.earlier_plans) {
+    if (settings.tool.keep_seconds && is_older_than(path, *settings.tool.keep_seconds)) continue;
     const auto text = read_input_raw(path);
     if (!text) return tl::unexpected(output.fail_on_file(path, text.error()));
     const auto read = report::plan_from_json(*text, path);

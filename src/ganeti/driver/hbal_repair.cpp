@@ -26,8 +26,9 @@ namespace {
 
 std::string_view outage_advice(const Settings& settings) {
   if (!settings.load.recovers) return "; --recover starts every instance that fits before any copy";
-  return settings.balance.evacuation ? "; with --recover and without -E, migrations may make room"
-                                     : "";
+  return settings.request.options.evacuation
+             ? "; with --recover and without -E, migrations may make room"
+             : "";
 }
 
 /// None unless an instance that is down starts only after a copy.
@@ -35,7 +36,7 @@ std::optional<plan::Warning> late_start_warning(const Cluster& cluster,
                                                 const std::vector<BalanceStep>& steps,
                                                 const HbalSettings& settings,
                                                 std::string_view advice) {
-  const Window window = window_of(settings, {});
+  const Window& window = settings.request.limits.window;
   const auto recovers = [&](const BalanceStep& step) { return is_recovery(cluster, step); };
   if (std::ranges::none_of(steps, recovers)) return std::nullopt;
   const std::vector<plan::Task> tasks = scheduled_tasks(cluster, steps, window);
@@ -132,12 +133,12 @@ std::vector<plan::Blocked> unrecovered(const Cluster& cluster, const State& afte
 }
 
 void describe_recovery(const Snapshot& snapshot, const Part& part, const BalanceOptions& options,
-                       FoundPlan& found) {
+                       MovePlan& found, std::string& remark) {
   const Cluster& cluster = snapshot.cluster;
   const State& after = found.result.state;
-  found.remark += recovery_headline(snapshot, part, after) + "\n";
+  remark += recovery_headline(snapshot, part, after) + "\n";
   for (const plan::Blocked& one : unrecovered(cluster, after, part, options))
-    found.remark += fmt::format("  {} {}\n", one.subject.name, one.text);
+    remark += fmt::format("  {} {}\n", one.subject.name, one.text);
   // Only the last start on a node can be short of memory.
   std::map<NodeId, InstanceId> last_starts;
   for (const BalanceStep& step : found.result.steps) {
@@ -158,7 +159,7 @@ void describe_recovery(const Snapshot& snapshot, const Part& part, const Balance
     const Node& node = cluster[id];
     const NodeState& now = after[id];
     if (node.is_offline && !node.has_crashed && !(now.primaries.empty() && now.secondaries.empty()))
-      found.remark += node.alias + " still reports its memory, so it counts as drained (see -E).\n";
+      remark += node.alias + " still reports its memory, so it counts as drained (see -E).\n";
     if (node.is_offline || found.result.steps.empty()) continue;
     const auto is_low = [](const Capacity& unit) { return unit.free_mib < unit.low_water_mib; };
     for (const auto& [limit, is_exceeded] :
@@ -176,7 +177,7 @@ void describe_recovery(const Snapshot& snapshot, const Part& part, const Balance
     return fmt::format("{} on {}", entry.first, ballast::listed(entry.second));
   });
   found.notes.push_back({"LIMITS_EXCEEDED", "Soft limits exceeded afterwards: " + limits + "."});
-  found.remark += found.notes.back().text + "\n";
+  remark += found.notes.back().text + "\n";
 }
 
 std::string breach_lines(std::string_view heading, const Cluster& cluster, const State& state,

@@ -188,25 +188,26 @@ std::string headroom_headline(const Snapshot& snapshot, const Part& part, const 
 
 }  // namespace
 
-BalanceReport::BalanceReport(const Snapshot& snapshot, const Part& part, BalanceResult result,
-                             const HbalSettings& settings)
+BalanceReport::BalanceReport(const Snapshot& snapshot, const Part& part,
+                             const HbalSettings& settings, MovePlan found, PlanText text)
     : snapshot_(snapshot),
       part_(part),
       settings_(settings),
-      result_(std::move(result)),
-      job_sets_(job_sets(snapshot.cluster, result_.steps)) {}
+      found_(std::move(found)),
+      text_(std::move(text)),
+      job_sets_(job_sets(snapshot.cluster, found_.result.steps)) {}
 
 std::vector<std::string> BalanceReport::step_lines() const {
   const Cluster& cluster = snapshot_.cluster;
   const StepLines lines(cluster, part_);
   std::vector<StepReason> reasons;
   const bool with_reasons = cluster.has_storage && settings_.output.verbosity > 1;
-  if (with_reasons) reasons = step_reasons(cluster, snapshot_.state, part_, result_.steps);
+  if (with_reasons) reasons = step_reasons(cluster, snapshot_.state, part_, result().steps);
   std::vector<std::string> texts;
-  for (std::size_t i = 0; i < result_.steps.size(); ++i) {
-    std::string text = lines.line(result_.steps[i], i + 1) + "\n";
-    if (!result_.steps[i].purpose.empty())
-      text += fmt::format("       {}\n", result_.steps[i].purpose);
+  for (std::size_t i = 0; i < result().steps.size(); ++i) {
+    std::string text = lines.line(result().steps[i], i + 1) + "\n";
+    if (!result().steps[i].purpose.empty())
+      text += fmt::format("       {}\n", result().steps[i].purpose);
     if (with_reasons && !reasons[i].unit.is_none()) {
       text += fmt::format("       reason: {}\n", reason_text(cluster, reasons[i]));
     }
@@ -219,28 +220,28 @@ std::string BalanceReport::summary() const {
   const Cluster& cluster = snapshot_.cluster;
   const int verbosity = settings_.output.verbosity;
   std::string text;
-  if (result_.steps.empty()) {
+  if (result().steps.empty()) {
     text = "No solution found\n";
   } else if (verbosity > 2) {
-    const ScoreDetail detail = score_detail(cluster, result_.state, part_.nodes);
+    const ScoreDetail detail = score_detail(cluster, result().state, part_.nodes);
     text = fmt::format("Final coefficients:   overall {}\n{}", fixed(detail.total, 8),
                        score_table(cluster, detail));
   } else {
     // Making room may cost evenness.
     text = fmt::format("Cluster score {} from {} to {}\n",
-                       result_.score_after > result_.score_before ? "changed" : "improved",
-                       fixed(result_.score_before, 8), fixed(result_.score_after, 8));
+                       result().score_after > result().score_before ? "changed" : "improved",
+                       fixed(result().score_before, 8), fixed(result().score_after, 8));
   }
-  if (verbosity >= 1) text += fmt::format("Solution length={}\n", result_.steps.size());
+  if (verbosity >= 1) text += fmt::format("Solution length={}\n", result().steps.size());
   if (verbosity > 1 && cluster.has_storage) {
-    text += fmt::format("MiB to copy={}\n", total_copied_mib(cluster, result_.steps));
+    text += fmt::format("MiB to copy={}\n", total_copied_mib(cluster, result().steps));
   }
   return text;
 }
 
 std::string BalanceReport::totals() const {
   return totals_line("Original: ", snapshot_.cluster, snapshot_.state, part_) +
-         totals_line("Final:    ", snapshot_.cluster, result_.state, part_);
+         totals_line("Final:    ", snapshot_.cluster, result().state, part_);
 }
 
 OrExit<void> BalanceReport::print_commands(const std::string& file, Output& output) const {
@@ -248,10 +249,11 @@ OrExit<void> BalanceReport::print_commands(const std::string& file, Output& outp
   auto sets = job_sets_;
   if (first_only && sets.size() > 1) sets.resize(1);
   const Cluster& cluster = snapshot_.cluster;
-  const auto lines = job_set_lines(result_.steps, sets, [&](const BalanceStep& step) {
+  const auto lines = job_set_lines(result().steps, sets, [&](const BalanceStep& step) {
     // The commands of htools would restart an instance that an earlier step has started.
     // They would also migrate from a crashed node if the snapshot says that the instance runs.
-    if ((settings_.tool.by_dependencies && is_recovered(cluster, step.instance, step.before)) ||
+    if ((settings_.request.limits.window.by_dependencies &&
+         is_recovered(cluster, step.instance, step.before)) ||
         (cluster[step.before.primary].has_crashed && cluster[step.instance].is_running()))
       return guarded_commands(cluster, step.instance, step.move, step.before, step.after);
     return commands_of(cluster, step.instance, step.move, step.after);
@@ -270,10 +272,10 @@ OrExit<void> BalanceReport::print_commands(const std::string& file, Output& outp
 }
 
 plan::Plan BalanceReport::plan() const {
-  plan::Plan plan = balance_plan(snapshot_.cluster, snapshot_.state, part_, result_, job_sets_,
+  plan::Plan plan = balance_plan(snapshot_.cluster, snapshot_.state, part_, result(), job_sets_,
                                  is_forced(snapshot_.cluster, settings_));
   add_health_warnings(snapshot_, part_, settings_, plan);
-  const auto outages = outage_warnings(snapshot_.cluster, part_, result_, settings_);
+  const auto outages = outage_warnings(snapshot_.cluster, part_, result(), settings_);
   plan.warnings.insert(plan.warnings.begin(), outages.begin(), outages.end());
   warn_of_drained_master(snapshot_, part_, plan);
   add_load_assumption(settings_, plan);
@@ -281,71 +283,68 @@ plan::Plan BalanceReport::plan() const {
     const std::string rate = measured_rate(snapshot_.cluster, part_.nodes.front());
     if (!rate.empty()) plan.assumptions.push_back({"MEASURED_RATE", rate});
   }
-  const Value* minimized = more_options_.find("minimize");
-  const bool seeks_headroom = minimized != nullptr && *minimized == Value("cost");
-  if (seeks_headroom) plan.headline = headroom_headline(snapshot_, part_, result_.state, plan);
+  const MoveRequest& request = settings_.request;
+  const bool seeks_headroom = request.aims_at<aim::Headroom>() && !found_.is_skipped;
+  if (seeks_headroom) plan.headline = headroom_headline(snapshot_, part_, result().state, plan);
   const auto stays = [&](InstanceId id) {
-    return is_left_behind(snapshot_.cluster, result_.state, id);
+    return is_left_behind(snapshot_.cluster, result().state, id);
   };
-  if (plan.steps.empty() && (!blocked_.empty() || std::ranges::any_of(part_.instances, stays) ||
-                             contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code))) {
+  if (plan.steps.empty() &&
+      (!found_.blocked.empty() || std::ranges::any_of(part_.instances, stays) ||
+       contains(plan.warnings, "NOT_N_PLUS_ONE", &plan::Warning::code))) {
     // There is something to do, but not for hbal.
     const Cluster& cluster = snapshot_.cluster;
     plan.headline = fmt::format(
         "No move was found in node group {}; {}.", cluster[part_.group].name,
-        seeks_headroom ? fullest_node_text(cluster, snapshot_.state, result_.state, part_)
-                       : "the score is " + fixed(result_.score_before, 2));
+        seeks_headroom ? fullest_node_text(cluster, snapshot_.state, result().state, part_)
+                       : "the score is " + fixed(result().score_before, 2));
   }
-  const double min_score = settings_.balance.min_score;
+  const double min_score = settings_.request.options.min_score;
   if (plan.steps.empty() && min_score > BalanceOptions{}.min_score &&
-      result_.score_before - result_.lower_bound < min_score)
+      result().score_before - result().lower_bound < min_score)
     plan.headline += fmt::format(" No move was tried, because of --min-score {}.", min_score);
-  if (more_options_.find("recover") != nullptr)
-    plan.headline = recovery_headline(snapshot_, part_, result_.state);
-  if (more_options_.find("repair") != nullptr && !plan.steps.empty())
-    plan.headline = repair_headline(snapshot_, part_, result_.state, plan);
-  if (contains(notes_, "ROOM", &CodedText::code) && !plan.steps.empty()) {
+  if (request.aims_at<aim::Recovery>())
+    plan.headline = recovery_headline(snapshot_, part_, result().state);
+  if (request.aims_at<aim::Repair>() && !plan.steps.empty())
+    plan.headline = repair_headline(snapshot_, part_, result().state, plan);
+  if (contains(found_.notes, "ROOM", &CodedText::code) && !plan.steps.empty()) {
     plan.headline = fmt::format("To make room for the instance, move {} in node group {}.",
                                 counted(plan.totals.moved.value_or(0), "instance"),
                                 snapshot_.cluster[part_.group].name);
   }
-  if (contains(notes_, "NOTHING_BROKEN", &CodedText::code)) {
+  if (contains(found_.notes, "NOTHING_BROKEN", &CodedText::code)) {
     plan.headline = fmt::format("Nothing to do in node group {}: no rule is broken.",
                                 snapshot_.cluster[part_.group].name);
   }
-  plan.blocked = unrecovered(snapshot_.cluster, result_.state, part_, settings_.balance);
-  if (settings_.balance.evacuation && more_options_.find("recover") == nullptr) {
+  plan.blocked = unrecovered(snapshot_.cluster, result().state, part_, settings_.request.options);
+  if (settings_.request.options.evacuation && !request.aims_at<aim::Recovery>()) {
     add_staying(plan);
   } else if (!plan.blocked.empty()) {
     plan.result = plan::Outcome::Blocked;
   } else {
-    warn_of_staying(snapshot_.cluster, result_.state, part_, plan);
+    warn_of_staying(snapshot_.cluster, result().state, part_, plan);
   }
-  plan.notes.insert(plan.notes.end(), notes_.begin(), notes_.end());
+  plan.notes.insert(plan.notes.end(), found_.notes.begin(), found_.notes.end());
   // The other tasks do not aim at balance.
-  const auto has_option = [&](const char* name) { return more_options_.find(name) != nullptr; };
-  if (plan.steps.empty() && !settings_.balance.evacuation &&
-      std::ranges::none_of(
-          std::array{"recover", "repair", "make-room", "only-above", "only-storage"}, has_option))
+  if (plan.steps.empty() && !request.options.evacuation && !settings_.has_other_aim())
     note_unit_usage(snapshot_, part_, seeks_headroom, plan);
-  append_all(plan.warnings, warnings_);
-  add_breaches(snapshot_.cluster, snapshot_.state, result_.state, part_, plan);
-  if (!blocked_.empty()) {
-    plan.blocked.insert(plan.blocked.end(), blocked_.begin(), blocked_.end());
+  append_all(plan.warnings, found_.warnings);
+  add_breaches(snapshot_.cluster, snapshot_.state, result().state, part_, plan);
+  if (!found_.blocked.empty()) {
+    plan.blocked.insert(plan.blocked.end(), found_.blocked.begin(), found_.blocked.end());
     plan.result = plan::Outcome::Blocked;
     plan.headline = fmt::format("{} {} cannot be fixed.", plan.headline,
-                                ballast::counted(blocked_.size(), "problem"));
+                                ballast::counted(found_.blocked.size(), "problem"));
   }
   plan.options = with_recorded(shaping_options(settings_), hbal_table, settings_);
-  if (const auto* more = more_options_.get<ValueMap>()) {
-    for (const auto& [name, value] : *more) plan.options.set(name, value);
-  }
+  if (!found_.is_skipped)
+    plan.options = with_recorded(std::move(plan.options), hbal_search_table, settings_);
   return plan;
 }
 
 void BalanceReport::add_staying(plan::Plan& plan) const {
   const Cluster& cluster = snapshot_.cluster;
-  plan.blocked = staying_instances(cluster, result_.state, part_, settings_.balance);
+  plan.blocked = staying_instances(cluster, result().state, part_, settings_.request.options);
   if (plan.blocked.empty()) {
     std::vector<std::string> drained;
     for (const NodeId id : part_.nodes) {
@@ -362,7 +361,7 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
   // Once is enough, because the answer covers all instances of the node.
   if (plan::Blocked* shortage = find_where(plan.blocked, is_lack_of_capacity)) {
     const Placement& at =
-        result_.state[InstanceId(*resolve_name(cluster.instances, shortage->subject.name))];
+        result().state[InstanceId(*resolve_name(cluster.instances, shortage->subject.name))];
     const Node& node = cluster[cluster[at.primary].is_offline ? at.primary : at.secondary];
     shortage->remedies.push_back(
         {fmt::format("try --repair instead of -E, which also moves other instances, or add "
@@ -373,7 +372,7 @@ void BalanceReport::add_staying(plan::Plan& plan) const {
   }
   plan.result = plan::Outcome::Blocked;
   plan.headline =
-      staying_headline(cluster, snapshot_.state, result_.state, part_) + ". " + plan.headline;
+      staying_headline(cluster, snapshot_.state, result().state, part_) + ". " + plan.headline;
 }
 
 plan::Plan empty_plan(const HbalSettings& settings) {
@@ -477,8 +476,8 @@ std::string health_text(const Snapshot& snapshot, const Part& part, const HbalSe
   if (!health.violating.empty()) {
     text +=
         fmt::format("The cluster contains {} policy-violating nodes.\n", health.violating.size());
-    text +=
-        fmt::format("{}\n", settings.balance.ignore_soft_errors ? kSoftErrorsIgnored : kRestricted);
+    text += fmt::format(
+        "{}\n", settings.request.options.ignore_soft_errors ? kSoftErrorsIgnored : kRestricted);
   }
   return text;
 }
@@ -511,7 +510,7 @@ void add_health_warnings(const Snapshot& snapshot, const Part& part, const HbalS
   if (std::ranges::all_of(health.violating, is_offline)) return;
   warn("POLICY_VIOLATIONS", fmt::format("The cluster contains {} policy-violating nodes: {}",
                                         health.violating.size(), names(health.violating)));
-  if (settings.balance.ignore_soft_errors) {
+  if (settings.request.options.ignore_soft_errors) {
     warn("SOFT_ERRORS_IGNORED", kSoftErrorsIgnored);
   } else {
     warn("MOVES_RESTRICTED", kRestricted);
@@ -520,7 +519,7 @@ void add_health_warnings(const Snapshot& snapshot, const Part& part, const HbalS
 
 void add_load_assumption(const HbalSettings& settings, plan::Plan& plan) {
   const LoadSettings& load = settings.load;
-  if (load.utilisation_file || load.monitoring || load.monitoring_file) return;
+  if (!load.utilisation_files.empty() || load.monitoring || load.monitoring_file) return;
   plan.assumptions.push_back(
       {"LOAD", load.ignore_dynamic
                    ? "the load of the instances is ignored (--ignore-dynu)"
@@ -537,37 +536,11 @@ std::string missing_secondary_line(const Cluster& cluster, const State& state, c
   return "hbal: an instance has the disk template drbd but no secondary node\n";
 }
 
-InitialScore::InitialScore(const Snapshot& snapshot, const Part& part)
-    : cluster_(snapshot.cluster),
-      detail_(score_detail(snapshot.cluster, snapshot.state, part.nodes)),
-      lower_bound_(score_lower_bound(snapshot.cluster, snapshot.state, part.nodes)) {}
-
-std::string InitialScore::text(int verbosity) const {
-  if (verbosity <= 2) return fmt::format("Initial score: {}\n", fixed(detail_.total, 8));
-  return fmt::format("Initial coefficients: overall {}\n{}", fixed(detail_.total, 8),
-                     score_table(cluster_, detail_));
-}
-
-bool InitialScore::is_good_enough(const BalanceOptions& options) const {
-  return detail_.total - lower_bound_ < options.min_score;
-}
-
-std::string InitialScore::nothing_to_do(const BalanceOptions& options) const {
-  return fmt::format(
-      "Cluster is already well balanced (initial score {},\noptimum score due to N+1 reservations "
-      "{},\nminimum score {}).\n"
-      "Nothing to do, exiting\n",
-      general6(detail_.total), general6(lower_bound_), general6(options.min_score));
-}
-
-BalanceResult InitialScore::unchanged(const Snapshot& snapshot) const {
-  BalanceResult result;
-  result.state = snapshot.state;
-  result.score_before = detail_.total;
-  result.score_after = detail_.total;
-  result.lower_bound = lower_bound_;
-  result.stop = BalanceStop::ScoreReached;
-  return result;
+std::string initial_score_text(const Snapshot& snapshot, const Part& part, int verbosity) {
+  const ScoreDetail detail = score_detail(snapshot.cluster, snapshot.state, part.nodes);
+  if (verbosity <= 2) return fmt::format("Initial score: {}\n", fixed(detail.total, 8));
+  return fmt::format("Initial coefficients: overall {}\n{}", fixed(detail.total, 8),
+                     score_table(snapshot.cluster, detail));
 }
 
 void warn_of_unfinished_drain(const Cluster& cluster, const State& after, const Part& part,
@@ -581,7 +554,8 @@ void warn_of_unfinished_drain(const Cluster& cluster, const State& after, const 
     const bool is_named = std::ranges::any_of(
         settings.limits.offline_nodes,
         [&](const std::string& name) { return resolve_name(cluster.nodes, name) == id.index(); });
-    if (!node.is_offline || !(is_named || node.is_drained || settings.balance.evacuation)) continue;
+    if (!node.is_offline || !(is_named || node.is_drained || settings.request.options.evacuation))
+      continue;
     std::vector<std::string> names;
     for (const InstanceId i : part.instances) {
       if (after[i].primary == id) {

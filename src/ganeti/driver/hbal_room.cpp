@@ -26,27 +26,23 @@ Result<MoveAim> new_instance_aim(const Snapshot& snapshot, const Part& part,
                                  const HbalSettings& settings, const RoomRequest& request) {
   // Storage units of the wanted instance may be new to the cluster.
   Cluster cluster = snapshot.cluster;
-  const RoomSpec& room = request.room;
-  Instance wanted = instance_of(room);
-  std::string spec = to_string(room);
+  Instance wanted = instance_of(request);
   if (!request.disks.empty()) {
-    auto disks = new_disks(cluster, room.disk_template, request.disks);
+    auto disks = new_disks(cluster, request.disk_template, request.disks);
     if (!disks) return fail(disks.error());
     wanted.disks = std::move(*disks);
     set_usual_takings(wanted);
     wanted.disk_mib = sum_of(wanted.disks, &Disk::taken_mib);
-    spec = fmt::format("memory={},disk={},vcpus={},template={}", room.memory_mib,
-                       disks_text(request.disks), room.vcpus, text_of(room.disk_template));
   }
   if (cluster.has_storage) {
     UnitResolver resolver(cluster, defaults_for_new_disks(cluster, settings));
     const Status resolved = resolver.resolve_request(wanted, part.group);
     if (!resolved) return fail(resolved.error().message);
   }
-  const bool is_strict = !settings.balance.ignore_soft_errors;
+  const bool is_strict = !settings.request.options.ignore_soft_errors;
   if (const MaybeRefusal no = policy_refusal(cluster, part, wanted); no && is_strict)
     return fail(refusal_text(cluster, snapshot.state, wanted, *no));
-  return aim::RoomForNew{std::move(cluster), std::move(wanted), std::move(spec)};
+  return aim::RoomForNew{std::move(cluster), std::move(wanted), to_string(request)};
 }
 
 Result<std::int64_t> increase_of(std::string_view what, std::int64_t now,
@@ -96,8 +92,8 @@ Result<std::string> grow_disk(const Cluster& cluster, Instance& instance,
 Result<std::vector<std::string>> grow_instance(const Cluster& cluster, const RoomRequest& request,
                                                Instance& instance) {
   std::vector<std::string> parameters;
-  if (request.memory) {
-    const auto more = increase_of("MiB of memory", instance.memory_mib, *request.memory);
+  if (request.grown_memory) {
+    const auto more = increase_of("MiB of memory", instance.memory_mib, *request.grown_memory);
     if (!more) return fail(more.error());
     const bool is_elastic = instance.start_memory_mib() < instance.memory_mib;
     instance.memory_mib += *more;
@@ -106,8 +102,8 @@ Result<std::vector<std::string>> grow_instance(const Cluster& cluster, const Roo
     parameters.push_back(
         fmt::format("{}={}", is_elastic ? "maxmem" : "memory", instance.memory_mib));
   }
-  if (request.vcpus) {
-    const auto more = increase_of("vCPUs", instance.vcpus, *request.vcpus);
+  if (request.grown_vcpus) {
+    const auto more = increase_of("vCPUs", instance.vcpus, *request.grown_vcpus);
     if (!more) return fail(more.error());
     instance.vcpus += *more;
     parameters.push_back(fmt::format("vcpus={}", instance.vcpus));
@@ -153,7 +149,7 @@ Result<MoveAim> growth_aim(const Snapshot& snapshot, const Part& part, const Hba
   Instance data = grown[id];
   put_on_tier(data, {data.disk_template, {}, {}});
   if (const MaybeRefusal no = policy_refusal(cluster, part, data);
-      no && !settings.balance.ignore_soft_errors)
+      no && !settings.request.options.ignore_soft_errors)
     return cannot(refusal_text(cluster, snapshot.state, data, *no));
   return aim::RoomForGrowth{std::move(grown), id, *commands};
 }
@@ -177,15 +173,11 @@ void note_decimal_sizes(std::string_view request, Output& output) {
 }  // namespace
 
 OrExit<MoveAim> room_aim(const Snapshot& snapshot, const Part& part, const HbalSettings& settings,
-                         const SearchWish& wish, Output& output) {
-  RoomRequest simple;
-  simple.room = wish.room.value_or(RoomSpec());
-  const Result<RoomRequest> request =
-      wish.room_text.empty() ? simple : parse_room_request(wish.room_text);
-  if (request) note_decimal_sizes(wish.room_text, output);
-  Result<MoveAim> found = request.and_then([&](const RoomRequest& one) {
-    return (one.instance.empty() ? new_instance_aim : growth_aim)(snapshot, part, settings, one);
-  });
+                         Output& output) {
+  const RoomRequest& request = *settings.tool.room;
+  if (!request.is_simple()) note_decimal_sizes(request.text, output);
+  Result<MoveAim> found =
+      (request.instance.empty() ? new_instance_aim : growth_aim)(snapshot, part, settings, request);
   if (found) return std::move(*found);
   return tl::unexpected(output.fail(fmt::format("hbal: --make-room: {}\n", found.error().message)));
 }

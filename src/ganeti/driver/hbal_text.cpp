@@ -59,7 +59,7 @@ std::string unmet_goal_lines(const Cluster& cluster, const State& state, const P
 
 /// The lines for each aim. The notes stand between `before_notes` and `after_notes`.
 struct AimLines {
-  std::string heading = FoundPlan().heading;
+  std::string heading = PlanText().heading;
   std::string before_notes{};
   std::string after_notes{};
 };
@@ -71,7 +71,7 @@ struct AimWording {
   const MovePlan& plan;
   const Cluster& cluster = snapshot.cluster;
   const BalanceResult& result = plan.result;
-  const Window& window = request.budget.window();
+  const Window& window = request.limits.window;
 
   AimLines operator()(const aim::Greedy& /*aim*/) const { return {}; }
 
@@ -87,7 +87,7 @@ struct AimWording {
                       of_count(plan.rule_fixes, "fixes", "fix"));
     }
     if (!improved.had_no_time && !improved.is_better) {
-      lines.before_notes += request.search.max_steps
+      lines.before_notes += request.limits.steps
                                 ? "No better plan found.\n"
                                 : "No better plan found within the steps and data of the greedy "
                                   "plan (--max-steps allows more).\n";
@@ -175,8 +175,16 @@ struct AimWording {
 
 }  // namespace
 
-FoundPlan with_text(const Snapshot& snapshot, const Part& part, const MoveRequest& request,
-                    MovePlan plan) {
+PlanText text_around(const Snapshot& snapshot, const Part& part, const MoveRequest& request,
+                     const MovePlan& plan) {
+  if (plan.is_skipped) {
+    return {.remark = fmt::format(
+                "Cluster is already well balanced (initial score {},\noptimum score due to N+1 "
+                "reservations {},\nminimum score {}).\nNothing to do, exiting\n",
+                general6(plan.result.score_before), general6(plan.result.lower_bound),
+                general6(request.options.min_score))};
+  }
+
   AimLines lines = std::visit(AimWording{snapshot, part, request, plan}, request.aim);
   std::string remark = std::move(lines.before_notes);
   for (const CodedText& note : plan.notes) {
@@ -187,13 +195,7 @@ FoundPlan with_text(const Snapshot& snapshot, const Part& part, const MoveReques
   for (const plan::Blocked& left : plan.blocked)
     remark += fmt::format("  Not fixed: {}\n", left.text);
 
-  return {.result = std::move(plan.result),
-          .remark = remark + lines.after_notes,
-          .is_settled = plan.is_settled,
-          .heading = std::move(lines.heading),
-          .notes = std::move(plan.notes),
-          .blocked = std::move(plan.blocked),
-          .warnings = std::move(plan.warnings)};
+  return {.heading = std::move(lines.heading), .remark = remark + lines.after_notes};
 }
 
 }  // namespace ballast::ganeti::cli

@@ -112,14 +112,18 @@ Status add_reserve(Settings& settings, MaybeText value) {
   return {};
 }
 
-/// The first, and more.
-Status add_utilisation_file(Settings& settings, MaybeText value) {
-  if (settings.load.utilisation_file) {
-    settings.load.more_utilisation_files.push_back(text_of_value(value));
-  } else {
-    settings.load.utilisation_file = text_of_value(value);
-  }
-  return {};
+/// Plans store the first file under the name of the option, and the others under "dynu-file-more".
+Option utilisation_files_row(std::vector<std::string>& files) {
+  const auto first = [&files] { return files.empty() ? Value() : Value(files.front()); };
+  const auto others = [&files] {
+    Value list = Value::list();
+    for (std::size_t i = 1; i < files.size(); ++i) list.push(files[i]);
+    return list;
+  };
+  return Option("U,dynu-file", "hbal:28 hcheck:3 hplan", kLoadHeading, InPlan::Reapplied,
+                any_texts(files, "FILE", "file").recorded_as(first),
+                "read instance utilisation from FILE; if repeated, use the mean")
+      .also_under("dynu-file-more", others);
 }
 
 Status set_max_cpu_option(Settings& settings, MaybeText value) {
@@ -223,9 +227,7 @@ OptionTable limit_table(Settings& s) {
 OptionTable utilisation_table(Settings& s) {
   LoadSettings& load = s.load;
   return {
-      Option{"U,dynu-file", "hbal:28 hcheck:3 hplan", kLoadHeading, InPlan::Reapplied,
-       read_by(add_utilisation_file, s, "FILE", "file").as_list(ListKind::Repeated).recorded_as([&load] { return field::to_value(load.utilisation_file); }),
-       "read instance utilisation from FILE; if repeated, use the mean"}.also_under("dynu-file-more", [&load] { return text_list(load.more_utilisation_files); }),
+      utilisation_files_row(load.utilisation_files),
       {"worst-load", "hbal", kLoadHeading, InPlan::Reapplied,
        field::flag(load.worst_utilisation), "with several -U files: use the maximum instead of the mean"},
       {"ignore-dynu", "hail:6 hbal:29 hcheck:4 hinfo:10 hplan", kLoadHeading, InPlan::Reapplied,

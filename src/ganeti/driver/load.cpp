@@ -74,9 +74,8 @@ class LoadSum {
 OrExit<std::vector<Utilisation>> load_utilisation(const LoadSettings& load,
                                                   std::vector<std::string>& empty_files,
                                                   Output& output) {
-  if (!load.utilisation_file) return {};
-  auto first = load_utilisation_file(*load.utilisation_file, empty_files, output);
-  if (!first || load.more_utilisation_files.empty()) return first;
+  const std::vector<std::string>& files = load.utilisation_files;
+  if (files.size() == 1) return load_utilisation_file(files.front(), empty_files, output);
   std::vector<std::string> order;
   std::map<std::string, LoadSum> sums;
   const auto add = [&](const std::vector<Utilisation>& entries) {
@@ -89,11 +88,10 @@ OrExit<std::vector<Utilisation>> load_utilisation(const LoadSettings& load,
       place->second.add(one, load.worst_utilisation);
     }
   };
-  add(*first);
-  for (const std::string& path : load.more_utilisation_files) {
-    auto more = load_utilisation_file(path, empty_files, output);
-    if (!more) return more;
-    add(*more);
+  for (const std::string& path : files) {
+    auto entries = load_utilisation_file(path, empty_files, output);
+    if (!entries) return entries;
+    add(*entries);
   }
   std::vector<Utilisation> merged;
   merged.reserve(order.size());

@@ -47,7 +47,6 @@ struct HscanSettings;
 struct HspaceSettings;
 struct HsqueezeSettings;
 struct PlanWish;
-struct SearchWish;
 
 OptionTable input_table(Settings& settings);
 OptionTable search_table(Settings& settings);
@@ -59,7 +58,7 @@ OptionTable shared_table(Settings& settings);
 OptionTable hail_table(HailSettings& settings);
 OptionTable hail_file_table(PlanWish& wish);
 OptionTable hbal_table(HbalSettings& settings);
-OptionTable hbal_search_table(SearchWish& wish);
+OptionTable hbal_search_table(HbalSettings& settings);
 OptionTable hcheck_table(HcheckSettings& settings);
 OptionTable hroller_table(HrollerSettings& settings);
 OptionTable hscan_table(HscanSettings& settings);

@@ -94,12 +94,15 @@ Status set_threads(int& into, MaybeText value) {
 
 // clang-format off
 OptionTable search_table(Settings& s) {
-  BalanceOptions& balance = s.balance;
+  BalanceOptions& balance = s.request.options;
+  const char* const non_redundant_help = "a drain also moves plain and file instances, which are down while they are copied";
   return {
       {"E,evac-mode", "hbal:5 hcheck:5", common(kTaskHeading), InPlan::Recorded,
        field::flag(balance.evacuation), "drain: move only the instances on offline nodes (see -O)"},
-      {"move-non-redundant", "hbal hcheck", kTaskHeading, InPlan::Recorded,
-       field::flag(balance.non_redundant_moves), "a drain also moves plain and file instances, which are down while they are copied"},
+      {"move-non-redundant", "hbal", kTaskHeading, InPlan::Recorded,
+       field::flag(balance.non_redundant_moves).then([&s] { s.load.counts_once = true; }), non_redundant_help},
+      {"move-non-redundant@health", "hcheck", kTaskHeading, InPlan::Recorded,
+       field::flag(balance.non_redundant_moves), non_redundant_help},
       {"restricted-migration", "hbal:6", kLimitHeading, InPlan::Recorded,
        field::flag(balance.restricted_migration), "do not replace primaries, and migrate instances only away from offline nodes"},
       {"no-disk-moves", "hbal:24 hcheck:2", kLimitHeading, InPlan::Recorded,
@@ -165,6 +168,7 @@ Status set_transfer_rate(std::optional<double>& rate_mib, MaybeText value) {
 // clang-format off
 OptionTable printing_table(Settings& s) {
   OutputSettings& out = s.output;
+  Window& window = s.request.limits.window;
   const char* const plan_formats = "text,brief,json,shell,markdown,html";
   return {
       {"p,print-nodes", "hail:1 hbal:1 hinfo:1 hscan:1 hspace:1", kOutputHeading, InPlan::No,
@@ -207,9 +211,9 @@ OptionTable printing_table(Settings& s) {
       {"report@document", "hcheck hspace", common(kOutputHeading), InPlan::No,
        any_text(out.report_file, "FILE", "file"), "write the result as an HTML page to FILE"},
       {"rate", "hail hbal hcheck hroller hsqueeze", kOutputHeading, InPlan::No,
-       field::parsed(out.rate_mib, "MIB", "float", set_transfer_rate), "in estimates, each disk copy runs at MIB MiB/s"},
+       field::parsed(window.rate_mib, "MIB", "float", set_transfer_rate), "in estimates, each disk copy runs at MIB MiB/s"},
       {"parallel", "hail hcheck hroller hsqueeze", kOutputHeading, InPlan::No,
-       field::integer(out.parallel, "N", {1, 1'000'000}), "in estimates, N copies or live migrations run at a time (default 1)"},
+       field::integer(window.parallel, "N", {1, 1'000'000}), "in estimates, N copies or live migrations run at a time (default 1)"},
   };
 }
 

@@ -16,7 +16,7 @@
 #include "cli/plan_output.hpp"
 #include "core/strings.hpp"
 #include "ganeti/backend/json.hpp"
-#include "ganeti/balance/balance.hpp"
+#include "ganeti/engine/engine.hpp"
 #include "ganeti/loading/pipeline.hpp"
 
 namespace ballast::ganeti::cli {
@@ -43,8 +43,7 @@ struct SourceSettings {
 
 /// What is added to the snapshot while it is loaded.
 struct LoadSettings {
-  std::optional<std::string> utilisation_file;
-  std::vector<std::string> more_utilisation_files;  ///< after the first, in order
+  std::vector<std::string> utilisation_files;
   bool worst_utilisation = false;  ///< the largest of several figures counts, not their mean
   bool counts_once =
       false;  ///< allocator documents: an answer of our own, though not by an option here
@@ -92,8 +91,6 @@ struct OutputSettings {
   std::optional<std::string> plan_file;     ///< the plan as JSON, whatever is printed
   std::optional<std::string> metrics_file;  ///< for Prometheus
   bool quiet_if_nothing = false;            ///< say nothing where there is nothing to do
-  std::optional<double> rate_mib;           ///< MiB/s of one transfer, for time estimates
-  std::int64_t parallel = 1;                ///< transfers at a time
   bool summary = false;                     ///< Markdown: short enough for a pull-request comment
   ballast::cli::FailOn fail_on = ballast::cli::FailOn::Nothing;
 
@@ -110,7 +107,8 @@ struct Settings {
   LoadSettings load;
   LimitSettings limits;
   OutputSettings output;
-  BalanceOptions balance;
+  /// Only hbal has options for all of it. The other tools use its `options` and its window.
+  MoveRequest request;
   std::optional<std::string> group;  ///< name or UUID
   bool execute = false;              ///< -X
   bool capacity_checks = true;

@@ -173,7 +173,7 @@ std::vector<plan::Drift> object_drift(const plan::Plan& plan, const PlanScene& s
 /// source of the other tools, documents keep the reference's double attachment.)
 OrExit<Snapshot> read_as_answered(const Settings& settings, Output& output) {
   const LoadSettings& load = settings.load;
-  if (load.utilisation_file || load.monitoring || load.monitoring_file ||
+  if (!load.utilisation_files.empty() || load.monitoring || load.monitoring_file ||
       !load.exclusion_prefixes.empty()) {
     return tl::unexpected(
         output.wrong_usage("--dynu-file, --mond, --mond-data and --exclusion-tags cannot be used "
@@ -222,7 +222,7 @@ OrExit<PlanScene> scene_of(const plan::Plan& plan, OrExit<Snapshot> snapshot,
   }
   const Value* forced = plan.options.find("ignore-soft-errors");
   const bool force =
-      settings.balance.ignore_soft_errors || (forced != nullptr && *forced == Value(true));
+      settings.request.options.ignore_soft_errors || (forced != nullptr && *forced == Value(true));
   std::string mark = fingerprint(snapshot->cluster, snapshot->state);
   return PlanScene{std::move(*snapshot), std::move(part), std::move(mark), force};
 }

@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cmath>
 #include <utility>
 
 #include "core/collect.hpp"
@@ -16,9 +15,11 @@
 #include "ganeti/optimizer/improve.hpp"
 #include "ganeti/optimizer/rebalance.hpp"
 #include "ganeti/planning/drain.hpp"
+#include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/recovery.hpp"
 #include "ganeti/planning/repair.hpp"
 #include "ganeti/planning/replay.hpp"
+#include "ganeti/score/metrics.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -28,6 +29,14 @@ constexpr std::size_t kMostSearchedForNodeLimit = 2000;
 
 bool is_balancing(const MoveRequest& request) {
   return request.aims_at<aim::Greedy, aim::LowerScore, aim::LeastEffort, aim::Headroom>();
+}
+
+/// Every search takes its limits from here, including the number of its steps.
+Budget budget_for(const Cluster& cluster, const MoveRequest& request) {
+  BudgetLimits limits = request.limits;
+  if (const std::int64_t length = request.options.max_length; length >= 0)
+    limits.steps = std::min(length, limits.steps.value_or(length));
+  return Budget(cluster, limits).after(request.earlier);
 }
 
 /// The greedy plan of htools knows nothing of plain instances, and a recovery is more urgent.
@@ -100,8 +109,7 @@ class AimSearch {
     const BalanceResult fixes = rule_fixes(problem_);
     MoveProblem rest = held(problem_.after(fixes));
     ImproveOptions search = request_.search;
-    if (search.max_steps) search.max_steps = rest.budget.steps_left();
-    if (search.max_data_mib) search.max_data_mib = std::llround(rest.budget.left().mib);
+    search.uses_step_limit = request_.limits.steps.has_value();
     // The greedy plan sets the prices of the search, so only its own limit may shorten it.
     const std::int64_t length = request_.options.max_length;
     if (length < 0) rest.options.max_length = -1;
@@ -240,11 +248,9 @@ Result<AimResult> find_steps(const Snapshot& snapshot, const MoveProblem& proble
 /// What hbal plans without an aim and without limits on time and data.
 BalanceResult default_plan(const Snapshot& snapshot, const MoveProblem& problem,
                            const MoveRequest& request, const SearchControl& control) {
-  const MoveRequest greedy{.aim = aim::Greedy{},
-                           .options = problem.options,
-                           .budget = budget_of(problem.cluster, problem.options),
-                           .held = request.held};
-  return find_steps(snapshot, problem.within(greedy.budget), greedy, control).value().plan.result;
+  const MoveRequest greedy{.options = problem.options, .held = request.held};
+  const MoveProblem unlimited = problem.within(budget_for(problem.cluster, greedy));
+  return find_steps(snapshot, unlimited, greedy, control).value().plan.result;
 }
 
 void add_findings(const Snapshot& snapshot, const MoveProblem& problem, const MoveRequest& request,
@@ -276,10 +282,39 @@ void add_findings(const Snapshot& snapshot, const MoveProblem& problem, const Mo
 
 }  // namespace
 
+std::optional<MovePlan> plan_without_search(const Snapshot& snapshot, const Part& part,
+                                            const MoveRequest& request) {
+  const Cluster& cluster = snapshot.cluster;
+  const State& state = snapshot.state;
+  const BalanceOptions& options = request.options;
+  if (!is_balancing(request) || cluster.is_recovering || options.non_redundant_moves)
+    return std::nullopt;
+  // The score does not show whether a node needs relief, so only the user's -e ends that run here.
+  if (request.aims_at<aim::Headroom>() && !(options.min_score > BalanceOptions{}.min_score))
+    return std::nullopt;
+
+  const double score = score_detail(cluster, state, part.nodes).total;
+  const double lower_bound = score_lower_bound(cluster, state, part.nodes);
+  const bool is_good_enough = score - lower_bound < options.min_score;
+  if (!is_good_enough || !breaches_of(cluster, state, part).empty()) return std::nullopt;
+  if (request.aims_at<aim::LeastEffort, aim::Headroom>() && !meets_goals(cluster, state, part))
+    return std::nullopt;
+  return MovePlan{.result = {.steps = {},
+                             .state = state,
+                             .score_before = score,
+                             .score_after = score,
+                             .lower_bound = lower_bound,
+                             .stop = BalanceStop::ScoreReached},
+                  .is_skipped = true};
+}
+
 Result<MovePlan> plan_moves(const Snapshot& snapshot, const Part& part,
                             const MoveRequest& request) {
+  if (auto unchanged = plan_without_search(snapshot, part, request)) return std::move(*unchanged);
+
   const Cluster& cluster = snapshot.cluster;
-  const MoveProblem problem(cluster, snapshot.state, part, request.options, request.budget);
+  const MoveProblem problem(cluster, snapshot.state, part, request.options,
+                            budget_for(cluster, request));
   const Clock clock = [&observer = request.observer] {
     // Once the run is cancelled, any time limit has passed.
     if (observer.is_cancelled && observer.is_cancelled()) return std::numeric_limits<double>::max();
@@ -299,7 +334,7 @@ Result<MovePlan> plan_moves(const Snapshot& snapshot, const Part& part,
           steps.empty() ? Status() : replay(cluster, snapshot.state, part, steps, is_forced);
       !replayed)
     return fail("internal error: the plan is not shown, because " + replayed.error().message);
-  if (!request.budget.allows(steps))
+  if (!problem.budget.allows(steps))
     return fail("internal error: the plan is not shown, because it exceeds its limits");
 
   add_findings(snapshot, problem, request, control, *found);
@@ -309,7 +344,7 @@ Result<MovePlan> plan_moves(const Snapshot& snapshot, const Part& part,
 bool are_steps_final(const Snapshot& snapshot, const Part& part, const MoveRequest& request) {
   const Cluster& cluster = snapshot.cluster;
   return request.aims_at<aim::Greedy>() && request.search.stop_at_percent >= 100 &&
-         !request.budget.limits_effort() && cluster.rules.empty() &&
+         !budget_for(cluster, request).limits_effort() && cluster.rules.empty() &&
          !is_own_drain(cluster, request) && !provides_for_local_disks(snapshot, part, request);
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The planner of hbal, as one function. It reads no file, clock or variable, and prints nothing.
 //
-// A request has one aim and one budget, and every aim takes every limit. The steps are found in
-// three stages: the search for the aim, then the moves of plain instances and the search for a
+// A request has one aim and one set of limits, and every aim takes every limit. The steps are found
+// in three stages: the search for the aim, then the moves of plain instances and the search for a
 // better drain, and last a replay on a fresh model. The findings describe the final steps.
 #pragma once
 
@@ -71,13 +71,17 @@ struct MoveObserver {
   Clock clock{};  ///< Without it, only the number of trials limits a search.
 };
 
+/// The options of hbal set the first four fields, and a default request asks for the plan of
+/// htools.
 struct MoveRequest {
-  MoveAim aim;
+  MoveAim aim{};
   /// Which moves are allowed. `max_length` also ends the greedy plan with which others are
   /// compared.
-  BalanceOptions options;
-  Budget budget;
+  BalanceOptions options{};
+  BudgetLimits limits{};
   ImproveOptions search{};
+  /// The steps of other node groups, which have used a part of the limits.
+  Steps earlier{};
   /// They move only to recover, to fix a rule or to repair.
   std::vector<InstanceId> held{};
   MoveObserver observer{};
@@ -94,6 +98,7 @@ struct MovePlan {
   std::vector<plan::Warning> warnings{};
   std::vector<plan::Blocked> blocked{};  ///< what could not be done
   bool is_settled = false;               ///< There is nothing to do, and a note says so.
+  bool is_skipped = false;               ///< It comes from plan_without_search().
 
   /// For aim::LowerScore: how the steps after the fixes of rules compare with the greedy plan.
   std::optional<ImproveResult> comparison{};
@@ -103,6 +108,11 @@ struct MovePlan {
 
 /// An error says why there is no room, or that a step failed its replay.
 Result<MovePlan> plan_moves(const Snapshot& snapshot, const Part& part, const MoveRequest& request);
+
+/// The empty plan of plan_moves() if the group is balanced well enough, and nothing in it needs a
+/// repair. A caller that asks first need not prepare a search.
+std::optional<MovePlan> plan_without_search(const Snapshot& snapshot, const Part& part,
+                                            const MoveRequest& request);
 
 /// Whether MoveObserver::on_greedy_step sees exactly the steps of the plan.
 bool are_steps_final(const Snapshot& snapshot, const Part& part, const MoveRequest& request);

@@ -447,11 +447,6 @@ class LimitedDual {
 }  // namespace bound
 
 double least_score_within(const Cluster& cluster, const State& state, const Part& part,
-                          const PlanLimits& limits, std::int64_t work) {
-  return least_score_within(cluster, state, part, limits, BoundOptions{.work = work});
-}
-
-double least_score_within(const Cluster& cluster, const State& state, const Part& part,
                           const PlanLimits& limits, const BoundOptions& options) {
   constexpr double kRounding = 1e-7;  // of a sum over all instances
   const auto relaxation = bound::relaxation_of(cluster, state, part);

@@ -67,10 +67,7 @@ struct PlanLimits {
 
 /// No plan within the limits scores below this at any step: what is uneven or reserved now stays
 /// so, but for what the steps can pay. Of use where they are too few to move all; 0 where nothing
-/// is known. `work` as in BoundOptions, of which at most some 1,000 an instance are taken.
-double least_score_within(const Cluster& cluster, const State& state, const Part& part,
-                          const PlanLimits& limits, std::int64_t work);
-/// The same with the `work` and `is_cancelled` of the options.
+/// is known. It takes at most some 1,000 of BoundOptions::work for each instance.
 double least_score_within(const Cluster& cluster, const State& state, const Part& part,
                           const PlanLimits& limits, const BoundOptions& options);
 

@@ -100,9 +100,11 @@ Prices prices_of(const PlanFigures& plain, double score_before, const ImproveOpt
 Cost limits_of(const PlanFigures& whole, const MoveProblem& problem, const ImproveOptions& wish) {
   constexpr std::int64_t kNone = std::numeric_limits<std::int64_t>::max();
   const BalanceOptions& options = problem.options;
-  const bool has_other_limit = wish.max_steps || problem.budget.window().seconds;
-  Cost most{wish.max_steps.value_or(static_cast<std::int64_t>(whole.steps)),
-            wish.max_data_mib.value_or(has_other_limit ? kNone : whole.copied_mib)};
+  const Budget& budget = problem.budget;
+  Cost most{static_cast<std::int64_t>(whole.steps), whole.copied_mib};
+  if (wish.uses_step_limit) most.steps = budget.steps_left().value_or(kNone);
+  if (wish.uses_step_limit || budget.window().seconds) most.mib = kNone;
+  if (std::isfinite(budget.left().mib)) most.mib = std::llround(budget.left().mib);
   if (options.max_length >= 0) most.steps = std::min(most.steps, options.max_length);
   return most;
 }
@@ -159,12 +161,6 @@ void prove(const Cluster& cluster, const State& state, const Part& part, BoundOp
 }
 
 }  // namespace
-
-ImproveResult improve(const Cluster& cluster, const State& state, const Part& part,
-                      const BalanceOptions& options, const ImproveOptions& wish,
-                      const Clock& clock) {
-  return improve_within({cluster, state, part, options, budget_of(cluster, options)}, wish, clock);
-}
 
 ImproveResult improve_within(const MoveProblem& problem, const ImproveOptions& wish,
                              const Clock& clock) {

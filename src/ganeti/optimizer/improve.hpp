@@ -32,10 +32,10 @@ struct ImproveOptions {
   std::optional<double> move_price;  ///< score that one step must be worth; none: a little, by what
                                      ///< the plain plan gains
   std::optional<double> data_price;  ///< score that one copied GiB must be worth
-  std::optional<std::int64_t> max_data_mib;  ///< in place of what the step-by-step plan copies
-  std::optional<std::int64_t> max_steps;     ///< in place of that plan's own number; then data is
-                                             ///< only limited by max_data_mib
-  bool never_worse = false;                  ///< the score falls at every step
+  /// The plan may take all steps of the budget, even if the greedy plan has fewer. Then only the
+  /// budget limits its data.
+  bool uses_step_limit = false;
+  bool never_worse = false;  ///< the score falls at every step
   SearchSeen seen;
   double stop_at_percent = 100;  ///< the plan ends once it has this share of its whole gain
 };
@@ -78,27 +78,11 @@ struct ImproveResult {
   bool is_cut_short = false;  ///< the time ended before the greedy plan did; `plan` is its start
 };
 
-/// `options` holds what shapes steps (length limit, kinds of moves, soft errors, threads).
 /// Deterministic, whatever the number of threads, as long as `clock` does not reach the limit.
-ImproveResult improve(const Cluster& cluster, const State& state, const Part& part,
-                      const BalanceOptions& options, const ImproveOptions& improve_options,
-                      const Clock& clock);
+ImproveResult improve_within(const MoveProblem& problem, const ImproveOptions& wish,
+                             const Clock& clock);
 
 enum class Minimized : std::uint8_t { Time, Data, Cost };
-struct MinimizeOptions {
-  Minimized what;
-  double rate_mib;        ///< MiB/s of one copy
-  std::int64_t parallel;  ///< copies and live migrations at a time
-};
-
-/// The plan of `hbal --minimize`. For Time and Data, it is the cheapest plan found that reaches the
-/// score of `greedy`, or if possible that of BalanceOptions::min_score. For Cost, it gives the
-/// nodes free capacity, whatever the score. Repairs and the avoidance of harm come first in each
-/// case. Of `search`, only `trials`, `seed` and `seen` apply. The clock serves only to cancel.
-BalanceResult minimize(const Cluster& cluster, const State& state, const Part& part,
-                       const BalanceOptions& options, const BalanceResult& greedy,
-                       const MinimizeOptions& goal, const ImproveOptions& search,
-                       const Clock& clock);
 
 /// Cuts the plan after the first step that reaches this share of the whole gain; the state is
 /// computed anew.
@@ -107,27 +91,13 @@ void stop_at(const Cluster& cluster, const State& start, const Part& part,
 
 // Levels one storage unit only: its free fractions become even, whatever the score does.
 
-struct LevelResult {
-  BalanceResult plan;           ///< scores are the whole score's, which may rise
-  double deviation_before = 0;  ///< of the unit's free fractions over the online nodes that hold it
-  double deviation_after = 0;
-};
-
 /// Step by step the copy of one instance on the unit that moves where it lowers the deviation most;
 /// of moves that do so alike the one with the lowest score. Ends where no step gains 0.001 of the
 /// deviation, or at the length limit. Only moves that the rules allow. Where an instance moved more
 /// than once and there is a shorter way to the same end, the plan is that way, best score first.
-LevelResult level_unit(const Cluster& cluster, const State& state, const Part& part,
-                       const BalanceOptions& options, StorageKeyId unit);
+BalanceResult level_within(const MoveProblem& problem, StorageKeyId unit);
 
 // What plans are compared by, and how a plan is cut.
-
-/// improve() within a budget. ImproveOptions::max_steps and max_data_mib must be within it too.
-ImproveResult improve_within(const MoveProblem& problem, const ImproveOptions& wish,
-                             const Clock& clock);
-
-/// level_unit() within a budget.
-BalanceResult level_within(const MoveProblem& problem, StorageKeyId unit);
 
 /// The end state is searched one instance at a time: what a rule keeps together stays where it is.
 /// It knows no prices either: what they are put on is not made worse.

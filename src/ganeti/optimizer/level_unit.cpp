@@ -148,18 +148,16 @@ class Leveller {
         work_(cluster, state, part, options),
         fractions_(cluster, state, work_.targets(), unit) {}
 
-  LevelResult run() {
-    LevelResult result;
-    result.plan.score_before = result.plan.score_after = work_.score();
-    result.plan.lower_bound = score_lower_bound(cluster_, state_, part_.nodes);
-    result.deviation_before = exact_deviation();
-    while (!is_full(result.plan)) {
+  BalanceResult run() {
+    BalanceResult result;
+    result.score_before = result.score_after = work_.score();
+    result.lower_bound = score_lower_bound(cluster_, state_, part_.nodes);
+    while (!is_full(result)) {
       const auto best = best_move(fractions_.deviation());
       if (!best) break;
       take(*best, result);
     }
-    result.deviation_after = exact_deviation();
-    result.plan.state = state_;
+    result.state = state_;
     return result;
   }
 
@@ -170,12 +168,6 @@ class Leveller {
     double deviation;
     double score;
   };
-
-  [[nodiscard]] double exact_deviation() const {
-    const auto units = score_detail(cluster_, state_, part_.nodes).units;
-    const auto found = std::ranges::find(units, unit_, &UnitDeviation::unit);
-    return found == units.end() ? 0 : found->deviation;
-  }
 
   [[nodiscard]] bool is_full(const BalanceResult& plan) const {
     return options_.max_length >= 0 &&
@@ -223,15 +215,15 @@ class Leveller {
     limit = deviation;
   }
 
-  void take(const Choice& choice, LevelResult& result) {
+  void take(const Choice& choice, BalanceResult& result) {
     const Placement before = state_[choice.instance];
     work_.make(choice.instance, choice.move);
     work_.keep();
     for (const NodeId node : {before.primary, before.secondary, choice.move.target}) {
       fractions_.update(node, state_[node]);
     }
-    result.plan.score_after = choice.score;
-    result.plan.steps.push_back(
+    result.score_after = choice.score;
+    result.steps.push_back(
         {choice.instance, choice.move, before, state_[choice.instance], choice.score});
   }
 
@@ -264,19 +256,10 @@ void compose(const Cluster& cluster, const State& start, const Part& part,
 
 }  // namespace
 
-LevelResult level_unit(const Cluster& cluster, const State& state, const Part& part,
-                       const BalanceOptions& options, StorageKeyId unit) {
-  LevelResult result = Leveller(cluster, state, part, options, unit, {}).run();
-  compose(cluster, state, part, options, result.plan);
-  return result;
-}
-
 BalanceResult level_within(const MoveProblem& problem, StorageKeyId unit) {
   return search_within(problem, [&](const MoveProblem& rest) {
     BalanceResult plan =
-        Leveller(rest.cluster, rest.start, rest.part, rest.options, unit, rest.affordable())
-            .run()
-            .plan;
+        Leveller(rest.cluster, rest.start, rest.part, rest.options, unit, rest.affordable()).run();
     compose(rest.cluster, rest.start, rest.part, rest.options, plan);
     return plan;
   });

@@ -146,8 +146,8 @@ std::optional<std::int64_t> Budget::steps_left() const {
   return std::max<std::int64_t>(0, *limits_.steps - std::ssize(earlier_));
 }
 
-Budget budget_of(const Cluster& cluster, const BalanceOptions& options, const Window& window) {
-  BudgetLimits limits{.window = window};
+Budget budget_of(const Cluster& cluster, const BalanceOptions& options) {
+  BudgetLimits limits;
   if (options.max_length >= 0) limits.steps = options.max_length;
   return {cluster, limits};
 }

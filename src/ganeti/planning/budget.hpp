@@ -89,8 +89,8 @@ class Budget {
   bool is_renewed_ = false;
 };
 
-/// Only BalanceOptions::max_length limits it. `window` says how the plan runs.
-Budget budget_of(const Cluster& cluster, const BalanceOptions& options, const Window& window = {});
+/// Only BalanceOptions::max_length limits it.
+Budget budget_of(const Cluster& cluster, const BalanceOptions& options);
 
 /// What every search for a plan is given.
 struct MoveProblem {

@@ -42,9 +42,8 @@ struct AllTables {
   HspaceSettings hspace;
   HsqueezeSettings hsqueeze;
   PlanWish files;
-  SearchWish search;
   OptionTable own = ballast::cli::joined_tables(
-      {hail_table(hail), hail_file_table(files), hbal_table(hbal), hbal_search_table(search),
+      {hail_table(hail), hail_file_table(files), hbal_table(hbal), hbal_search_table(hbal),
        hcheck_table(hcheck), hroller_table(hroller), hscan_table(hscan), hspace_table(hspace),
        hsqueeze_table(hsqueeze)});
   OptionTable all = ballast::cli::joined_tables({shared_table(hbal), own});

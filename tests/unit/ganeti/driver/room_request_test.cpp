@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ganeti/driver/room_spec.hpp"
+#include "ganeti/driver/room_request.hpp"
 
 #include <doctest/doctest.h>
 
