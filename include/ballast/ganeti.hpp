@@ -23,7 +23,8 @@ using SnapshotHandle = std::shared_ptr<const Snapshot>;
 /// Reads a file that hscan wrote, and prepares it with the default options of hbal.
 Result<SnapshotHandle> load_text_file(const std::string& path);
 
-/// The plan of hbal's greedy search for each node group. Each plan has passed replay.
+/// One plan for each node group that has nodes: that of `hbal -t FILE -G GROUP --format json`. Each
+/// plan has passed replay. A null handle is an error.
 Result<std::vector<plan::Plan>> plan_balancing(const SnapshotHandle& snapshot);
 
 }  // namespace ballast::ganeti

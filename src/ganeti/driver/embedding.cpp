@@ -1,45 +1,55 @@
 // SPDX-License-Identifier: BSD-2-Clause
+// The library runs the code of `hbal -t FILE -G GROUP --format json`, and returns what it prints.
 #include "ballast/ganeti.hpp"
-#include "core/input.hpp"
-#include "core/version.hpp"
-#include "ganeti/backend/text.hpp"
-#include "ganeti/balance/balance.hpp"
-#include "ganeti/loading/pipeline.hpp"
-#include "ganeti/model/fingerprint.hpp"
-#include "ganeti/planning/builder.hpp"
-#include "ganeti/planning/replay.hpp"
+#include "ganeti/driver/delivery.hpp"
+#include "ganeti/driver/hbal.hpp"
+#include "ganeti/driver/load.hpp"
 
 namespace ballast::ganeti {
+namespace {
+
+/// The default options of hbal, and an output that goes nowhere.
+struct SilentRun {
+  SilentRun() { settings.output.format = Format::Json; }
+
+  cli::HbalSettings settings;
+  ballast::cli::Streams streams{-1, -1};
+  cli::Output output{streams, "hbal", "hbal", Format::Json};
+};
+
+cli::OrExit<plan::Plan> plan_of_group(const Snapshot& snapshot, const Part& part, SilentRun& run) {
+  const Cluster& cluster = snapshot.cluster;
+  const cli::HbalSettings& settings = run.settings;
+  if (cluster.instances.empty()) {
+    return cli::finish_plan(cli::empty_plan(settings), snapshot, whole_part(cluster), settings,
+                            /*force=*/false, run.output);
+  }
+  const auto report = cli::plan_group(snapshot, part, {}, settings, {}, run.output);
+  if (!report) return tl::unexpected(report.error());
+  return cli::finish_plan(report->plan(), snapshot, part, settings,
+                          cli::is_forced(cluster, settings), run.output);
+}
+
+}  // namespace
 
 Result<SnapshotHandle> load_text_file(const std::string& path) {
-  const auto content = read_input(path);
-  if (!content) return tl::unexpected(content.error());
-  auto snapshot = read_text(*content, path, {});
-  if (!snapshot) return tl::unexpected(snapshot.error());
-  if (const auto ready = run_pipeline(*snapshot, {}); !ready) return tl::unexpected(ready.error());
-  // This is the default of hbal, --min-disk=0: a move may use all free disk space.
-  set_min_disk(*snapshot, 0);
+  SilentRun run;
+  run.settings.source.text_file = path;
+  auto snapshot = cli::load_snapshot(run.settings, run.output);
+  if (!snapshot || !cli::apply_limits(*snapshot, run.settings.limits, run.output))
+    return fail(run.output.error());
   return std::make_shared<const Snapshot>(std::move(*snapshot));
 }
 
-Result<std::vector<plan::Plan>> plan_balancing(const SnapshotHandle& handle) {
-  const Snapshot& snapshot = *handle;
-  const Cluster& cluster = snapshot.cluster;
+Result<std::vector<plan::Plan>> plan_balancing(const SnapshotHandle& snapshot) {
+  if (!snapshot) return fail("the snapshot handle is null; get one from load_text_file()");
+  SilentRun run;
   std::vector<plan::Plan> plans;
-  for (const Part& part : parts_of(cluster, snapshot.state)) {
-    const auto found = balance(cluster, snapshot.state, part, {});
-    plan::Plan plan = balance_plan(cluster, snapshot.state, part, found,
-                                   job_sets(cluster, found.steps), /*ignore_soft_errors=*/false);
-    plan.tool = "hbal";
-    plan.tool_version = kVersion;
-    plan.options = Value::map().set("group", cluster[part.group].name);
-    plan.fingerprint = fingerprint(cluster, snapshot.state);
-    PlanState state(cluster, snapshot.state, part.nodes, /*force=*/false, plan);
-    if (!plan::replay(plan, state).problems.empty())
-      return tl::unexpected(Error{"internal error: the plan for node group " +
-                                      cluster[part.group].name + " fails its replay",
-                                  {}});
-    plans.push_back(std::move(plan));
+  for (const Part& part : parts_of(snapshot->cluster, snapshot->state)) {
+    run.settings.group = snapshot->cluster[part.group].name;
+    auto plan = plan_of_group(*snapshot, part, run);
+    if (!plan) return fail(run.output.error());
+    plans.push_back(std::move(*plan));
   }
   return plans;
 }

@@ -41,19 +41,21 @@ void Output::document(std::string_view text) {
   if (!is_text()) streams_.out(text);
 }
 
-int Output::fail(std::string_view lines, int status) {
-  note(lines);
-  if (!json()) return status;
-  document(report::error_to_json(Error{without_prefix(lines), {}, Fault::Input}, role_, status));
+int Output::record(Error error, int status) {
+  error_ = std::move(error);
+  if (json()) document(report::error_to_json(error_, role_, status));
   return status;
 }
 
+int Output::fail(std::string_view lines, int status) {
+  note(lines);
+  return record({without_prefix(lines), {}, Fault::Input}, status);
+}
+
 int Output::fail_with(std::string_view message, std::string_view detail) {
-  if (detail.empty() || !json()) return fail(fmt::format("Error: {}\n", message));
+  if (detail.empty()) return fail(fmt::format("Error: {}\n", message));
   note(fmt::format("Error: {}\n", message));
-  const Error error{fmt::format("{}: {}", message, detail), {}, Fault::Input};
-  document(report::error_to_json(error, role_, ballast::cli::kFailed));
-  return ballast::cli::kFailed;
+  return record({fmt::format("{}: {}", message, detail), {}, Fault::Input}, ballast::cli::kFailed);
 }
 
 int Output::wrong_usage(std::string_view message) {
@@ -63,8 +65,7 @@ int Output::wrong_usage(std::string_view message) {
 int Output::fail_at(const Error& error) {
   const int status = error.fault == Fault::Usage ? usage_status_ : ballast::cli::kFailed;
   note(fmt::format("{}: {}\n", role_, to_string(error)));
-  if (json()) document(report::error_to_json(error, role_, status));
-  return status;
+  return record(error, status);
 }
 
 int Output::fail_on_file(const std::string& path, const FileError& error) {

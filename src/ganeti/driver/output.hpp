@@ -62,6 +62,9 @@ class Output {
   /// prints nothing.
   [[nodiscard]] int with_hint(int status, std::string_view text);
 
+  /// The last failure, as the JSON document has it.
+  [[nodiscard]] const Error& error() const { return error_; }
+
   [[nodiscard]] bool is_text() const { return format_ == Format::Text; }
   [[nodiscard]] bool json() const { return format_ == Format::Json; }
   [[nodiscard]] const std::string& role() const { return role_; }
@@ -71,12 +74,15 @@ class Output {
   void set_cluster(std::string name) { cluster_ = std::move(name); }
 
  private:
+  int record(Error error, int status);
+
   ballast::cli::Streams& streams_;
   std::string role_;
   std::string program_;
   Format format_;
   int usage_status_;
   std::string cluster_;
+  Error error_;
 };
 
 /// The likely reason why a file cannot be opened; empty if the system's message says it all.
