@@ -8,6 +8,7 @@ python: ruff on new Python files, and mypy on those outside tests/.
 shell:  shellcheck on the shell scripts changed since the last release.
 
 A file is new if it was added after these checks were introduced. A moved file keeps its history, once git knows of the move.
+A header that has left include/ballast keeps it too, even if it was merged into the header of the same name in src.
 PATH arguments narrow the selection.
 
 Like ccache, tidy remembers the units that have passed in the user's cache directory, for all checkouts. It lints one again if the
@@ -28,6 +29,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 # Tests and Python files that exist in this commit predate the checks and are not linted.
 BEFORE_CHECKS = "5d5f29b4"
+# This commit moved all code into the present modules. Older lines of C++ sources are not linted.
+REGROUPING = "f175cdf3"
 # Each file in these directories has its own main(), so they cannot share a translation unit.
 PROGRAMS = ("src/tools", "examples", "tests/property", "tests/fuzz", "tests/bench")
 # At its default depth the analyzer takes hours, mostly inside the standard library.
@@ -44,16 +47,21 @@ def git(*words: str) -> list[str]:
     return done.stdout.splitlines()
 
 
+def in_sources(file: str) -> str:
+    return file.replace("include/ballast/", "src/", 1)
+
+
 @functools.cache
-def former_paths(base: str) -> dict[str, str]:
-    """The path in the commit `base` of each file that existed then, by its present path."""
-    paths = {file: file for file in git("ls-tree", "-r", "--name-only", base)}
+def former_paths(base: str) -> dict[str, list[str]]:
+    """The paths in the commit `base` of each file that existed then, by its present path. A merged file has several."""
+    paths = {file: [file] for file in git("ls-tree", "-r", "--name-only", base)}
     # The moves are followed one commit at a time, because a file may no longer resemble what it was in `base`.
-    options = ("--name-status", "--find-renames", "-l0", "--diff-filter=R")
-    for move in filter(None, git("log", "--reverse", "--topo-order", "--format=", *options, f"{base}..HEAD") + git("diff", *options, "HEAD")):
-        _, old, new = move.split("\t")
-        if old in paths:
-            paths[new] = paths.pop(old)
+    options = ("--name-status", "--find-renames", "-l0", "--diff-filter=DR")
+    for change in filter(None, git("log", "--reverse", "--topo-order", "--format=", *options, f"{base}..HEAD") + git("diff", *options, "HEAD")):
+        _, old, *renamed = change.split("\t")
+        new = renamed[0] if renamed else in_sources(old)
+        if old in paths and new != old:
+            paths.setdefault(new, []).extend(paths.pop(old))
     return paths
 
 
@@ -65,16 +73,16 @@ def added(base: str, *patterns: str) -> list[str]:
     return [file for file in present(*patterns) if file not in former_paths(base)]
 
 
-def difference(file: str, base: str) -> list[str]:
-    """The patch without context from the commit `base`, in which the file must have existed under some path."""
-    return git("diff", "--unified=0", f"{base}:{former_paths(base)[file]}", "--", file)
+def differences(file: str, base: str) -> list[list[str]]:
+    """The patch without context from each former path in the commit `base`, in which the file must have existed."""
+    return [git("diff", "--unified=0", f"{base}:{former}", "--", file) for former in former_paths(base)[file]]
 
 
 def changed(base: str, *patterns: str) -> list[str]:
     """The files that were added or edited after the commit `base`. A move alone is no edit."""
     former = former_paths(base)
     edited = set(git("diff", "--name-only", "--no-renames", base, "--", *patterns))
-    return [file for file in present(*patterns) if file not in former or (file in edited if former[file] == file else difference(file, base))]
+    return [file for file in present(*patterns) if file not in former or (file in edited if former[file] == [file] else any(differences(file, base)))]
 
 
 def last_release() -> str:
@@ -82,15 +90,19 @@ def last_release() -> str:
     return os.environ.get("BALLAST_BASE") or (releases[-1].read_text().strip() if releases else BEFORE_CHECKS)
 
 
-def regrouping() -> str:
-    """The commit that moved all code into the present modules."""
-    return git("log", "--diff-filter=A", "--format=%H", "--", "cmake/forwarders.tsv")[-1]
-
-
 def newer_lines(file: str, base: str) -> list[list[int]]:
     """The first and the last number of each run of lines that was written after the commit `base`."""
-    runs = [re.match(r"@@ \S+ \+(\d+)(?:,(\d+))?", line) for line in difference(file, base)]
-    return [[int(run[1]), int(run[1]) + int(run[2] or 1) - 1] for run in runs if run and run[2] != "0"]
+    def added_lines(patch: list[str]) -> set[int]:
+        hunks = [re.match(r"@@ \S+ \+(\d+)(?:,(\d+))?", line) for line in patch]
+        return {int(hunk[1]) + offset for hunk in hunks if hunk for offset in range(int(hunk[2] or 1))}
+
+    runs: list[list[int]] = []
+    for line in sorted(set.intersection(*map(added_lines, differences(file, base)))):
+        if runs and runs[-1][1] == line - 1:
+            runs[-1][1] = line
+        else:
+            runs.append([line, line])
+    return runs
 
 
 def compiler_flags(build: pathlib.Path) -> list[str]:
@@ -109,7 +121,7 @@ def compiled_sources(build: pathlib.Path) -> dict[str, str]:
 
 
 def directory_of(file: str) -> str:
-    return os.path.dirname(file.replace("include/ballast/", "src/", 1))
+    return os.path.dirname(in_sources(file))
 
 
 def tidy_program() -> pathlib.Path:
@@ -220,8 +232,7 @@ def selection(linter: str, takes_all: bool) -> tuple[list[str], dict[str, list[l
     if takes_all:
         return git("ls-files", *sources) + tests, {}
     files = changed(last_release(), *sources)
-    base = regrouping()
-    lines = {file: newer_lines(file, base) for file in files if file in former_paths(base)}
+    lines = {file: newer_lines(file, REGROUPING) for file in files if file in former_paths(REGROUPING)}
     recent = changed(last_release(), "tests/*.[ch]pp")
     return [file for file in files if file not in lines or lines[file]] + [file for file in tests if file in recent], lines
 

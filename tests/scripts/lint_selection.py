@@ -15,7 +15,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "scripts/su
 import lint  # noqa: E402
 
 LINES = 10
-OLD_FILES = ("cmake/forwarders.tsv", "src/a/one.cpp", "tests/unit/one_test.cpp", "scripts/one.py", "scripts/one.sh")
+OLD_FILES = ("src/a/one.cpp", "tests/unit/one_test.cpp", "scripts/one.py", "scripts/one.sh")
 
 
 def append(file, word, count=1):
@@ -57,13 +57,13 @@ class Moves(unittest.TestCase):
         for file in OLD_FILES:
             append(file, file, LINES)
         release()
-        lint.BEFORE_CHECKS = os.environ["BALLAST_BASE"]
+        lint.BEFORE_CHECKS = lint.REGROUPING = os.environ["BALLAST_BASE"]
 
     def test_a_move_alone_selects_nothing(self):
         append("src/a/one.cpp", "released")
         append("src/a/two.cpp", "released", LINES)
         release()
-        for file in (*OLD_FILES[1:], "src/a/two.cpp"):
+        for file in (*OLD_FILES, "src/a/two.cpp"):
             move(file, "/moved/".join(os.path.split(file)))
         self.assertEqual([selected(linter) for linter in ("tidy", "python", "shell")], [{}] * 3)
         commit()
@@ -86,6 +86,17 @@ class Moves(unittest.TestCase):
         self.assertEqual(selected("tidy"), {"src/a/moved/two.cpp": None, "tests/unit/moved/two_test.cpp": None})
         self.assertEqual(selected("python"), {"scripts/moved/two.py": None})
         self.assertEqual(selected("shell"), {"scripts/moved/one.sh": None})
+
+    def test_old_lines_of_both_headers_stay_exempt_after_their_merge(self):
+        append("include/ballast/a/one.hpp", "public", LINES)
+        append("src/a/one.hpp", "private", LINES)
+        release()
+        lint.REGROUPING = os.environ["BALLAST_BASE"]
+        os.remove("include/ballast/a/one.hpp")
+        append("src/a/one.hpp", "public", LINES)
+        append("src/a/one.hpp", "edit")
+        commit()
+        self.assertEqual(selected("tidy"), {"src/a/one.hpp": [[2 * LINES + 1, 2 * LINES + 1]]})
 
     def test_another_file_at_the_old_path_is_new(self):
         move("src/a/one.cpp", "src/a/b/one.cpp")
