@@ -27,7 +27,7 @@ Standing standing_of(report::Health health);
 struct ExitPolicy {
   FailOn fail_on = FailOn::Nothing;
   bool reports_work = false;  ///< --detailed-exit-code
-  /// Released defaults let a block pass in the Ganeti tools, and in a plan that hplan only reads.
+  /// By default, a block passes in the Ganeti tools, and in a plan that hplan only reads.
   bool fails_on_block = true;
 
   /// The lowest level that fails the run, if blocks do.

@@ -41,9 +41,9 @@ Option Option::recorded_as(std::function<Value()> recorded) const {
 
 Option Option::unwrapped_if_single() const {
   return recorded_as([all = value] {
-    const Value list = all();
-    const auto* items = list.get<ValueList>();
-    return items != nullptr && items->size() == 1 ? items->front() : list;
+    const Value values = all();
+    const auto* items = values.get<ValueList>();
+    return items != nullptr && items->size() == 1 ? items->front() : values;
   });
 }
 

@@ -99,11 +99,6 @@ Option text(std::string& into, std::string value_name, std::string completion) {
   return bound(into, text_option("", std::move(value_name), std::move(completion), "", into));
 }
 
-Option text(std::optional<std::string>& into, std::string value_name, std::string completion) {
-  return bound(into,
-               optional_text_option("", std::move(value_name), std::move(completion), "", into));
-}
-
 Option texts(std::vector<std::string>& into, std::string value_name, std::string completion) {
   return bound(into, list_option("", std::move(value_name), std::move(completion), "", into));
 }
@@ -157,13 +152,6 @@ Option value_option(std::string name, std::string value_name, std::string comple
 Option text_option(std::string name, std::string value_name, std::string completion,
                    std::string help, std::string& into) {
   auto set = unless_empty(value_name, [&into](std::string_view text) { into = text; });
-  return value_option(std::move(name), std::move(value_name), std::move(completion),
-                      std::move(help), std::move(set));
-}
-
-Option optional_text_option(std::string name, std::string value_name, std::string completion,
-                            std::string help, std::optional<std::string>& into) {
-  auto set = unless_empty(value_name, [&into](std::string_view text) { into.emplace(text); });
   return value_option(std::move(name), std::move(value_name), std::move(completion),
                       std::move(help), std::move(set));
 }

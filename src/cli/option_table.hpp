@@ -17,7 +17,6 @@
 
 #include "ballast/value.hpp"
 #include "cli/options.hpp"
-#include "cli/plan_files.hpp"
 #include "cli/plan_output.hpp"
 #include "core/result.hpp"
 
@@ -32,8 +31,6 @@ Option value_option(std::string name, std::string value_name, std::string comple
                     std::string help, std::function<Status(std::string_view)> set);
 Option text_option(std::string name, std::string value_name, std::string completion,
                    std::string help, std::string& into);
-Option optional_text_option(std::string name, std::string value_name, std::string completion,
-                            std::string help, std::optional<std::string>& into);
 /// Repeatable.
 Option list_option(std::string name, std::string value_name, std::string completion,
                    std::string help, std::vector<std::string>& into);
@@ -105,10 +102,6 @@ Value with_recorded(Value options, OptionTable (*table)(Settings&),
 /// Fails if the options of an operator's plan have a key whose row is not Reapplied.
 Status check_reapplied(const Value& options, const OptionTable& table);
 
-/// --save-plan, --metrics and --quiet-if-nothing. `gated` are the subcommands that cron and
-/// monitoring run.
-OptionTable plan_file_rows(PlanFiles& files, const std::string& planning, const std::string& gated);
-
 inline constexpr std::string_view kPlanOutputHeading = "Output";
 
 /// The field that a row names must outlive the table.
@@ -151,7 +144,6 @@ Option parsed(T& into, std::string value_name, std::string completion, Read read
 
 // These reject an empty value.
 Option text(std::string& into, std::string value_name, std::string completion);
-Option text(std::optional<std::string>& into, std::string value_name, std::string completion);
 Option texts(std::vector<std::string>& into, std::string value_name, std::string completion);
 
 /// A finite number above 0.

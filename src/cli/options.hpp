@@ -95,6 +95,12 @@ struct GivenOption {
 };
 using GivenOptions = std::vector<GivenOption>;
 
+/// Appends one use of the option for each value.
+inline void add_values(const std::string& name, const std::vector<std::string>& values,
+                       GivenOptions& options) {
+  for (const std::string& value : values) options.push_back({name, value});
+}
+
 /// The options in `words`, none of which is applied. Other arguments are added to `arguments`.
 Result<GivenOptions> scan_options(const Usage& usage, const std::vector<Option>& options,
                                   const std::vector<std::string>& words,

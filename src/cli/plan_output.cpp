@@ -10,14 +10,13 @@
 #include "cli/exit_policy.hpp"
 #include "cli/option_table.hpp"
 #include "cli/options.hpp"
-#include "cli/plan_files.hpp"
 #include "core/file.hpp"
 #include "core/numbers.hpp"
 #include "plan/changes.hpp"
 #include "plan/estimate.hpp"
 #include "report/formats.hpp"
 #include "report/pool.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 #include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
 
@@ -170,24 +169,6 @@ int print_plan_under(const ExitPolicy& policy, plan::Plan plan, const PlanOutput
   const PlanStyle style{!output.file && is_colour_wanted(), output.verbose, output.summary};
   const int status = write_output(display_plan(plan, output.format, style), output, tool, streams);
   return status == kDone ? exit_status(standing_of(plan), policy) : status;
-}
-
-OptionTable plan_file_rows(PlanFiles& files, const std::string& planning,
-                           const std::string& gated) {
-  // clang-format off
-  return {
-      Option{"save-plan", planning + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::text(files.plan, "FILE", "file"),
-       "also save the plan as JSON in FILE"}.for_one_cluster(),
-      Option{"metrics", gated + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::text(files.metrics, "FILE", "file"),
-       "write Prometheus metrics to FILE"}.for_one_cluster(),
-      {"quiet-if-nothing", gated + " (all) kubectl", common(kPlanOutputHeading), InPlan::No, field::flag(files.quiet_if_nothing),
-       "print nothing if there is nothing to do"},
-  };
-  // clang-format on
-}
-
-bool is_nothing(const plan::Plan& plan) {
-  return plan.result == plan::Outcome::NoChange && plan.steps.empty() && plan.blocked.empty();
 }
 
 namespace {

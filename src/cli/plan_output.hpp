@@ -42,7 +42,6 @@ inline constexpr std::string_view kFailOnHelp =
     "exit with 3 if the plan is blocked or not safe (danger), or if any check fails or was not "
     "made (unchecked)";
 
-Result<FailOn> parse_fail_on(std::string_view word);
 /// --fail-on. `into` must outlive the parsing.
 Option fail_on_option(FailOn& into);
 

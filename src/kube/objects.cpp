@@ -11,7 +11,6 @@
 #include <utility>
 
 #include "core/contains.hpp"
-#include "core/input.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
@@ -312,12 +311,6 @@ Result<std::vector<Tree>> parse_documents(std::string_view text, const std::stri
     if (Status status = check_object_names(document); !status) return fail(status.error());
   }
   return documents;
-}
-
-Result<std::vector<Tree>> load_documents(const std::string& path) {
-  auto text = read_input(path);
-  if (!text) return fail(text.error());
-  return parse_documents(*text, path == "-" ? "standard input" : path);
 }
 
 std::vector<Tree> flatten_lists(std::vector<Tree> documents) {

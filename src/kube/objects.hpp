@@ -113,9 +113,6 @@ Result<std::vector<doc::Tree>> parse_documents(std::string_view text, const std:
 Result<std::vector<doc::Tree>> parse_documents(std::string_view text, const std::string& file,
                                                std::vector<CodedText>* repeats);
 
-/// The same of a file ("-" is standard input).
-Result<std::vector<doc::Tree>> load_documents(const std::string& path);
-
 /// Documents flattened to objects: a List (kind ends with "List", or `items`) gives its items.
 std::vector<doc::Tree> flatten_lists(std::vector<doc::Tree> documents);
 

@@ -94,7 +94,7 @@ bool may_lack_nodes(const engine::Answer& answer) {
 }
 
 std::vector<Diagnostic> errors_on(const Planners::Call& call, const operators::InputSet& inputs) {
-  const engine::Answer answer = call.frontend->answer(inputs, call.request);
+  const engine::Answer answer = call.frontend.answer(inputs, call.request);
   return answer ? std::vector<Diagnostic>() : answer.error();
 }
 
@@ -110,7 +110,8 @@ bool are_errors_inherited(const Options& options, const Planners::Call& call,
     alone.index.name = capture.index.name;
     alone.desired = mapped(manifests, [](const Manifest& one) { return as_written(one.object); });
     add_cluster_inputs(alone);
-    const auto inputs = Origins().planner_inputs(options, std::move(alone), call.frontend->files());
+    const auto inputs =
+        Origins().planner_inputs(options, std::move(alone), call.frontend.settings.inputs);
     return inputs && !manifests.empty() ? errors_on(call, *inputs) : std::vector<Diagnostic>();
   };
 
@@ -167,9 +168,8 @@ std::optional<Unplanned> excuse_errors(const Options& options, const Capture& ca
 }  // namespace
 
 Result<ClusterResult> ask_planner(const Options& options, const Capture& capture,
-                                  const operators::ClusterOptions& cluster,
-                                  const Surroundings& surroundings, Surroundings::Extent extent,
-                                  Origins& origins) {
+                                  const ClusterOptions& cluster, const Surroundings& surroundings,
+                                  Surroundings::Extent extent, Origins& origins) {
   // The surroundings are large, so they are added only to a copy that is not kept.
   Capture whole = capture;
   surroundings.add_inputs(whole, extent);
@@ -191,10 +191,11 @@ Result<ClusterResult> ask_planner(const Options& options, const Capture& capture
                     name_space.empty() ? "" : " -n " + shell_word(name_space), options.repeated);
     request.command_omits_capture = !options.has_manifests();
   }
-  const auto inputs = origins.planner_inputs(options, std::move(whole), call->frontend->files());
+  const auto inputs =
+      origins.planner_inputs(options, std::move(whole), call->frontend.settings.inputs);
   if (!inputs) return fail(inputs.error());
 
-  ClusterResult result{call->frontend->answer(call->frontend->with_later_stages(*inputs), request)};
+  ClusterResult result{call->frontend.answer(call->frontend.with_later_stages(*inputs), request)};
   if (extent == Surroundings::Extent::Sample && may_lack_nodes(result.answer))
     return ask_planner(options, capture, cluster, surroundings, Surroundings::Extent::Merged,
                        origins);

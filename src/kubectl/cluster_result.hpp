@@ -21,9 +21,8 @@ struct ClusterResult {
 /// The capture must be complete, except for its surroundings. With --save, this also saves it. A
 /// result that could be better on all nodes than on a sample is made again.
 Result<ClusterResult> ask_planner(const Options& options, const Capture& capture,
-                                  const operators::ClusterOptions& cluster,
-                                  const Surroundings& surroundings, Surroundings::Extent extent,
-                                  Origins& origins);
+                                  const ClusterOptions& cluster, const Surroundings& surroundings,
+                                  Surroundings::Extent extent, Origins& origins);
 
 /// Adds the cluster's custom resources to its inputs.
 void add_cluster_inputs(Capture& capture);

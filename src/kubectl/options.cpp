@@ -94,10 +94,15 @@ CLI::Option* pass_on(CLI::App& app, const std::string& name, const std::string& 
 struct PlannerBindings {
   Options& options;
   cli::OptionTable rows = options.planners.rows();
-  cli::OptionTable shared = shared_rows(options.shared);
+  cli::OptionTable shared = shared_rows(options);
   cli::GivenOptions given{};
   cli::GivenOptions passed_on{};  ///< those of them that follow "--"
   bool has_format = false;        ///< -o text overrides a default too
+
+  void set_format(Format format) {
+    options.output.format = format;
+    has_format = true;
+  }
 
   /// Throws, as the validators of CLI11 do.
   void apply(const cli::GivenOption& option) {
@@ -125,10 +130,10 @@ struct PlannerBindings {
   [[nodiscard]] std::string one_cluster_option() const {
     // A roll is one plan, however many clusters it has.
     if (options.is_roll()) return "";
-    if (options.format == Format::Shell || options.format == Format::Html)
-      return fmt::format("-o {}", cli::word_of(options.format));
+    if (options.output.format == Format::Shell || options.output.format == Format::Html)
+      return fmt::format("-o {}", cli::word_of(options.output.format));
     if (!options.save.empty()) return "--save";
-    if (!options.sets.empty()) return "--set";
+    if (!options.request.selection.sets.empty()) return "--set";
 
     const cli::Option* found = find_where(rows, [&](const cli::Option& row) {
       const bool is_of_table = row.id == "metrics" && options.command == "analyze";
@@ -141,23 +146,21 @@ struct PlannerBindings {
   /// Adds the options that the plugin declares itself, and resolves the defaults for all others.
   void configure_planners(const std::string& command) const {
     cli::GivenOptions all;
-    if (has_format || options.format != Format::Text)
-      all.push_back({"format", std::string(cli::word_of(options.format))});
-    if (options.is_temporary) all.push_back({"temporary"});
-    operators::add_values("node", options.nodes, all);
-    operators::add_values("zone", options.zones, all);
+    if (has_format) all.push_back({"format", std::string(cli::word_of(options.output.format))});
+    if (options.drain.is_temporary) all.push_back({"temporary"});
+    cli::add_values("node", options.drain.nodes, all);
+    cli::add_values("zone", options.drain.zones, all);
     append_all(all, given);
-    options.planners.configure(command, all, options.shared);
+    options.planners.configure(command, all, options.output);
 
     // The plugin selects the nodes of a roll itself, also if they follow "--".
     for (const auto& [name, value] : given) {
-      if (options.is_roll() && name == "node") options.nodes.push_back(value.value_or(""));
+      if (options.is_roll() && name == "node") options.drain.nodes.push_back(value.value_or(""));
     }
   }
 };
 
-void declare_row(CLI::App& command, const cli::Option& row, PlannerBindings& bindings) {
-  const cli::Option& option = row;
+void declare_row(CLI::App& command, const cli::Option& option, PlannerBindings& bindings) {
   const Planners& planners = bindings.options.planners;
   std::string help = option.help;
   if (!planners.takes(Operator::TidbV1, option.name)) help.insert(0, "FoundationDB: ");
@@ -229,21 +232,17 @@ void add_cluster_options(CLI::App& app, Options& options) {
 }
 
 void add_output_options(CLI::App& app, PlannerBindings& bindings, bool makes_plan) {
-  Options& options = bindings.options;
   app.option_defaults()->group("Output");
   app.add_option_function<std::string>(
          "-o,--output,--format",
-         [&bindings](const std::string& word) {
-           bindings.options.format = cli::format_of(word);
-           bindings.has_format = true;
-         },
+         [&bindings](const std::string& word) { bindings.set_format(cli::format_of(word)); },
          "The output format: text (default), brief, json, shell, markdown or html")
       ->type_name("FORMAT")
       ->group(kCommonGroup)
       ->trigger_on_parse()
       ->check(CLI::IsMember({"text", "brief", "json", "shell", "markdown", "html"}));
   app.add_flag_callback(
-      "--json", [&options] { options.format = Format::Json; }, "The same as -o json");
+      "--json", [&bindings] { bindings.set_format(Format::Json); }, "The same as -o json");
   app.add_option_function<std::string>(
          "--fail-on",
          [&bindings](const std::string& word) {
@@ -266,7 +265,7 @@ CLI::Option* add_stage_option(CLI::App& app, const std::string& name, const std:
                               const char* planner_option, std::vector<std::string>& first,
                               PlannerBindings& bindings) {
   const auto take = [planner_option, &first, &bindings](const cli::GivenOption& given) {
-    if (!bindings.options.shared.later_stages.empty())
+    if (!bindings.options.inputs.later_stages.empty())
       return bindings.apply({planner_option, given.value});
     first.push_back(given.value.value_or(""));
   };
@@ -283,15 +282,15 @@ void add_plan_options(CLI::App& app, PlannerBindings& bindings) {
       "-R,--recursive", options.is_recursive,
       "Read the directories of -f recursively, and render their kustomizations and charts");
   const auto take_kustomization = [&options](const cli::GivenOption& given) {
-    if (!options.shared.later_stages.empty() || !options.kustomization.empty())
+    if (!options.inputs.later_stages.empty() || !options.kustomization.empty())
       throw CLI::ValidationError("--kustomize", "give it once, before any --then");
     options.kustomization = given.value.value_or("");
   };
   on_each_use(app, "-k,--kustomize", "DIR", "A kustomization directory", take_kustomization)
       ->group(kCommonGroup)
       ->excludes(files);
-  add_stage_option(app, "--set", "Change a field below spec; repeatable", "set", options.sets,
-                   bindings)
+  add_stage_option(app, "--set", "Change a field below spec; repeatable", "set",
+                   options.request.selection.sets, bindings)
       ->type_name("PATH=VALUE");
   app.add_option("--applied-by", options.applied_by,
                  "The tool that applies the manifest: kubectl, server-side, helm, flux or argocd "
@@ -351,23 +350,23 @@ void declare_commands(CLI::App& app, PlannerBindings& bindings) {
   CLI::App* drain = app.add_subcommand("drain", "Plan the drain of nodes or zones");
   CLI::App* roll =
       app.add_subcommand("roll", "Plan the waves in which all nodes can be upgraded or rebooted");
-  roll->add_option("--node", options.nodes, "Roll only this node; repeatable")
+  roll->add_option("--node", options.drain.nodes, "Roll only this node; repeatable")
       ->type_name("NAME")
       ->group(kCommonGroup)
       ->allow_extra_args(false);
   roll->add_option("--ask", options.question, "Answer a question of the script by the exit status")
       ->type_name("QUESTION");
   add_plan_options(*plan, bindings);
-  drain->add_option("--node", options.nodes, "A node to drain; repeatable")
+  drain->add_option("--node", options.drain.nodes, "A node to drain; repeatable")
       ->type_name("NAME")
       ->group(kCommonGroup)
       ->allow_extra_args(false);
-  drain->add_option("--zone", options.zones, "A zone or fault domain to drain; repeatable")
+  drain->add_option("--zone", options.drain.zones, "A zone or fault domain to drain; repeatable")
       ->type_name("NAME")
       ->group(kCommonGroup)
       ->allow_extra_args(false);
   drain
-      ->add_flag("--temporary", options.is_temporary,
+      ->add_flag("--temporary", options.drain.is_temporary,
                  "The nodes will come back, so replace nothing; always assumed for TiDB")
       ->group(kCommonGroup);
   for (CLI::App* command : {plan, status, analyze, drain, roll}) {
@@ -452,8 +451,8 @@ void record_command(const CLI::App& command, const std::vector<std::string>& wor
   }
 
   for (const std::string& file : options.files) options.repeated += " -f " + shell_word(file);
-  if (options.has_manifests() && !options.sets.empty())
-    options.repeated += " " + engine::stage_options({.sets = options.sets});
+  if (options.has_manifests() && !options.request.selection.sets.empty())
+    options.repeated += " " + engine::stage_options({.sets = options.request.selection.sets});
   const std::string planners =
       operators::repeated_options(bindings.passed_on, cli::subcommand_options(bindings.rows));
   if (!planners.empty()) options.repeated += " --" + planners;
@@ -512,8 +511,8 @@ std::string usage_problem(const Options& options) {
   if (options.is_roll()) return "";
   if (std::string problem = comparison_problem(options); !problem.empty()) return problem;
   if (options.command == "plan" && options.cluster.empty() && !options.has_manifests() &&
-      options.sets.empty() && options.shared.goals.empty() && options.name_space.empty() &&
-      !options.all_namespaces)
+      options.request.selection.sets.empty() && options.goals.empty() &&
+      options.name_space.empty() && !options.all_namespaces)
     return "plan needs -f FILE, -k DIR, --base REVISION, -n NAMESPACE, -A or the NAME of a cluster";
   if (options.command == "drain" && options.drained_text().empty() && !options.wants_one_cluster())
     return "drain needs --node NAME or --zone NAME";
@@ -527,15 +526,15 @@ std::string usage_problem(const Options& options) {
 
 }  // namespace
 
-cli::OptionTable shared_rows(operators::CommonSettings& settings) {
-  return cli::joined_tables({operators::goal_rows(settings), operators::roll_rows(settings),
-                             operators::rule_rows(settings, {}),
-                             operators::output_rows(settings, {})});
+cli::OptionTable shared_rows(operators::Settings& settings) {
+  return cli::joined_tables({operators::goal_rows(settings), operators::roll_rows(settings.roll),
+                             operators::rule_rows(settings.request, {}),
+                             operators::output_rows(settings.output, {})});
 }
 
 std::string Options::drained_text() const {
-  std::vector<std::string> names = nodes;
-  for (const std::string& zone : zones) names.push_back("zone " + zone);
+  std::vector<std::string> names = drain.nodes;
+  for (const std::string& zone : drain.zones) names.push_back("zone " + zone);
   return listed(names);
 }
 
@@ -584,9 +583,6 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
       return cli::kDone;
     }
 
-    const operators::CommonSettings& shared = options.shared;
-    options.style = {shared.colour.value_or(cli::is_colour_wanted()), shared.verbosity > 0,
-                     shared.summary};
     options.one_cluster_option = bindings.one_cluster_option();
     bindings.configure_planners(command);
     record_command(*app.get_subcommands().front(), {words.begin(), separator}, bindings);

@@ -17,10 +17,11 @@ inline constexpr const char* kTool = "kubectl-ballast";
 /// The finding that a manifest does not match the CRD that is built in.
 inline constexpr std::string_view kSchemaFinding = "schema";
 
-struct Options : repo::Request {
-  std::string command;          ///< "plan", "analyze", "drain" or "roll"
-  bool shows_progress = false;  ///< the user gave "status", which is otherwise "analyze"
-  std::vector<std::string> sets;
+/// The Settings are the planners' options that concern the whole run, as the command line alone
+/// sets them. Their assignments are those of the first stage, which the plugin applies itself.
+struct Options : repo::Request, operators::Settings {
+  std::string command;                ///< "plan", "analyze", "drain" or "roll"
+  bool shows_progress = false;        ///< the user gave "status", which is otherwise "analyze"
   std::string applied_by;             ///< empty: detect the tool
   std::vector<std::string> accepted;  ///< as NAMESPACE/KIND/NAME=FINDING
   std::string field_manager;
@@ -31,16 +32,9 @@ struct Options : repo::Request {
   bool no_nodes = false;
   bool is_json = false;
   std::vector<std::string> connection_flags;  ///< for every kubectl call
-  std::vector<std::string> nodes;             ///< to drain
-  std::vector<std::string> zones;             ///< to drain
-  bool is_temporary = false;
   std::string one_cluster_option;  ///< a given option that cannot apply to several clusters
-  Format format = Format::Text;
-  cli::PlanStyle style;
-  /// The planners' options that concern the whole run, as the command line alone sets them.
-  operators::CommonSettings shared;
-  bool has_fail_on = false;      ///< the flag is given, which makes a health report a table
-  std::string operator_release;  ///< the last one of --operator-version
+  bool has_fail_on = false;        ///< the flag is given, which makes a health report a table
+  std::string operator_release;    ///< the last one of --operator-version
   Planners planners;
   std::string question;  ///< of a roll's script
   /// The options with which the command of a route starts, each after a space.
@@ -52,7 +46,7 @@ struct Options : repo::Request {
   }
   /// Whether the clusters are chosen by the nodes that their pods run on.
   [[nodiscard]] bool selects_by_node() const {
-    return !is_roll() && cluster.empty() && !(nodes.empty() && zones.empty());
+    return !is_roll() && cluster.empty() && !(drain.nodes.empty() && drain.zones.empty());
   }
   /// For example, "n1, zone a".
   [[nodiscard]] std::string drained_text() const;
@@ -62,8 +56,8 @@ struct Options : repo::Request {
   }
 };
 
-/// The rows of Options::shared. `settings` must outlive the table.
-cli::OptionTable shared_rows(operators::CommonSettings& settings);
+/// The planners' rows that set the plugin's own Settings too. `settings` must outlive the table.
+cli::OptionTable shared_rows(operators::Settings& settings);
 
 /// Returns an exit status if it has printed help, the version or a usage error.
 std::optional<int> parse_options(const std::vector<std::string>& words, Options& options,

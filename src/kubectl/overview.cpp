@@ -19,8 +19,8 @@
 #include "kubectl/gate/comparison.hpp"
 #include "operators/cli/metrics_file.hpp"
 #include "report/formats.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
-#include "report/words.hpp"
 
 namespace ballast::kubectl {
 namespace {
@@ -218,7 +218,7 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
     return is_database(one.latest());
   };
   if (options.compares() && rows.empty() && !incomplete.empty() && !options.wants_one_cluster() &&
-      options.format != Format::Json &&
+      options.output.format != Format::Json &&
       std::ranges::none_of(input.reading->changes, is_of_database)) {
     const Words omitted = mapped(incomplete.front().origin.omissions, &repo::Omission::what);
     Row& row = add("", "input/omitted", {Level::Unchecked},
@@ -325,12 +325,12 @@ Status present_overview(const Options& options, std::vector<Row> rows, cli::Stre
     }
   }
   if (const std::string note = unused_note(options, rows);
-      !note.empty() && options.format == Format::Json)
+      !note.empty() && options.output.format == Format::Json)
     streams.err(fmt::format("{}: warning: {}\n", kTool, visible(note)));
   const auto is_news = [](const Row& row) {
     return row.needs_attention || row.status == cli::kBlocked;
   };
-  if (!options.shared.files.quiet_if_nothing || std::ranges::any_of(rows, is_news))
+  if (!options.output.quiet_if_nothing || std::ranges::any_of(rows, is_news))
     streams.out(overview_text(options, rows));
 
   if (options.command != "analyze") return {};

@@ -44,7 +44,7 @@ inline std::string acceptance_of(const Row& row, std::string_view finding) {
 
 /// Whether the output is a comment or a job summary, which shows no free text.
 inline bool prints_comment(const Options& options) {
-  return options.format == Format::Markdown && options.style.summary;
+  return options.output.format == Format::Markdown && options.output.summary;
 }
 report::FreeText free_text_of(const Capture& capture);
 

@@ -12,9 +12,10 @@
 #include "kubectl/gate/acceptance.hpp"
 #include "kubectl/overview.hpp"
 #include "report/formats.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 #include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
 
 namespace ballast::kubectl {
@@ -28,7 +29,7 @@ doc::Tree parsed(const std::string& json) {
 }
 
 bool is_for_people(const Options& options) {
-  return options.format != Format::Json && options.format != Format::Brief;
+  return options.output.format != Format::Json && options.output.format != Format::Brief;
 }
 
 /// People are not asked to review a plan that only lacks inputs.
@@ -52,7 +53,7 @@ std::string row_verdict(const Options& options, const Row& row, bool has_reason 
 
 /// A comparison has rows only for what needs a reader, unless a program reads it.
 bool is_shown(const Options& options, const Row& row) {
-  if (!is_for_people(options) || !options.compares() || options.style.verbose) return true;
+  if (!is_for_people(options) || !options.compares() || options.output.style().verbose) return true;
   return row.is_cluster ? row.verdict.level != report::Level::Unchanged
                         : row.is_touched && row.is_change;
 }
@@ -159,7 +160,7 @@ plan::Plan without_start(plan::Plan plan) {
 }
 
 report::Document overview_document(const Options& options, const std::vector<Row>& rows) {
-  const bool is_json = options.format == Format::Json;
+  const bool is_json = options.output.format == Format::Json;
   report::DataTable table{"clusters", {"namespace", "cluster", "verdict", "summary"}, {}};
   if (is_json) append_all(table.columns, Words{"exit_status", "document", "touched", "accepted"});
   for (const Row& row : rows) {
@@ -199,26 +200,27 @@ std::string table_text(const Options& options, const std::vector<Row>& rows) {
 std::string plans_text(const Options& options, const std::vector<Row>& rows, bool may_start) {
   std::string text;
   for (const Row& row : rows) {
-    if (!row.plan || (!(row.needs_attention && row.is_touched) && !options.style.verbose)) continue;
+    if (!row.plan || (!(row.needs_attention && row.is_touched) && !options.output.style().verbose))
+      continue;
     std::string title = visible((row.name_space.empty() ? "" : row.name_space + " ") + row.cluster);
     std::ranges::replace(title, '`', '\'');
-    text += options.format == Format::Markdown ? fmt::format("\n## `{}`\n\n", title)
-                                               : fmt::format("\n=== {} ===\n", title);
+    text += options.output.format == Format::Markdown ? fmt::format("\n## `{}`\n\n", title)
+                                                      : fmt::format("\n=== {} ===\n", title);
     text += cli::display_plan(
         may_start || options.command != "drain" ? *row.plan : without_start(*row.plan),
-        options.format, options.style);
+        options.output.format, options.output.style());
   }
   std::vector<Finding> findings;
   for (const Row& row : rows) {
     if (row.report) append_all(findings, row.report->findings);
   }
   const std::string commands = operators::budget_commands(findings);
-  return commands.empty() || options.format != Format::Text ? text : text + "\n" + commands;
+  return commands.empty() || options.output.format != Format::Text ? text : text + "\n" + commands;
 }
 
 /// The change of one cluster needs no table.
 std::string single_text(const Options& options, const Row& row, const Words& notes) {
-  const bool is_markdown = options.format == Format::Markdown;
+  const bool is_markdown = options.output.format == Format::Markdown;
   const auto paragraph = [&](const std::string& text) {
     return is_markdown ? "\n" + report::escaped(text) + "\n" : fitted(visible(text) + "\n");
   };
@@ -234,8 +236,9 @@ std::string single_text(const Options& options, const Row& row, const Words& not
   plan::Plan plan = *row.plan;
   if (const std::size_t at = name.find('@'); at != std::string::npos)
     plan.headline.insert(0, name.substr(at + 1) + ": ");
-  const std::string text = cli::display_plan(plan, options.format, options.style) + ending;
-  return is_markdown && options.style.summary ? report::fit_to_comment(text) : text;
+  const std::string text =
+      cli::display_plan(plan, options.output.format, options.output.style()) + ending;
+  return is_markdown && options.output.summary ? report::fit_to_comment(text) : text;
 }
 
 }  // namespace
@@ -269,26 +272,27 @@ std::string overview_text(const Options& options, const std::vector<Row>& all) {
   const std::string head = headline + "\n" + joined(notes, "", [](const std::string& note) {
                              return visible(note) + "\n";
                            });
-  if (options.format == Format::Brief) return head + table_text(options, rows);
+  if (options.output.format == Format::Brief) return head + table_text(options, rows);
   const bool may_start = std::ranges::none_of(rows, holds_back_all);
   const std::string plans =
-      options.format == Format::Json ? "" : plans_text(options, rows, may_start);
+      options.output.format == Format::Json ? "" : plans_text(options, rows, may_start);
   const std::string advice = options.command != "drain" || plans.empty() || !may_start
                                  ? ""
                                  : "\nCordon all nodes first. Run kubectl drain only when every "
                                    "cluster is ready for it.\n";
   const std::string closing = rows.size() > 1 ? visible(closing_verdict(options, rows)) : "";
-  if (options.format == Format::Text)
+  if (options.output.format == Format::Text)
     return fitted(head) + table_text(options, rows) + plans +
            fitted(advice + (closing.empty() ? "" : "\n" + closing + "\n"));
-  const std::string text = cli::render_document(overview_document(options, rows),
-                                                {headline, join(notes, " "), {}}, options.format) +
-                           plans + advice;
-  const bool is_markdown = options.format == Format::Markdown;
+  const std::string text =
+      cli::render_document(overview_document(options, rows), {headline, join(notes, " "), {}},
+                           options.output.format) +
+      plans + advice;
+  const bool is_markdown = options.output.format == Format::Markdown;
   const std::string last =
       closing.empty() || !is_markdown ? "" : "\n**" + report::escaped(closing) + "**\n";
   // The last line counts toward the size of a comment, but must not be cut off.
-  return (options.style.summary && is_markdown
+  return (options.output.summary && is_markdown
               ? report::fit_to_comment(last + text).substr(last.size())
               : text) +
          last;

@@ -5,23 +5,23 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
-#include "fdb/cli/settings.hpp"
-#include "tidb/cli/settings.hpp"
+#include "fdb/cli/run.hpp"
+#include "tidb/cli/run.hpp"
 #include <fmt/format.h>
 
 namespace ballast::kubectl {
 
 Planners::Planners()
-    : planners_{{{fdb::make_frontend(), "analyze"}, {tidb::make_frontend(), "show"}}} {
+    : planners_{{{operators::Frontend(fdb::kDatabase), "analyze"},
+                 {operators::Frontend(tidb::kDatabase), "show"}}} {
   for (Planner& planner : planners_) {
-    planner.options = cli::subcommand_options(planner.frontend->rows());
-    planner.frontend->settings().is_plugin = true;
+    planner.options = cli::subcommand_options(planner.frontend.rows());
+    planner.frontend.settings.output.is_plugin = true;
   }
 }
 
-cli::OptionTable Planners::rows() const {
-  return cli::joined_tables(
-      mapped(planners_, [](const Planner& planner) { return planner.frontend->rows(); }));
+cli::OptionTable Planners::rows() {
+  return cli::joined_tables({planners_.front().frontend.rows(), planners_.back().frontend.rows()});
 }
 
 bool Planners::takes(Operator owner, const std::string& option) const {
@@ -53,29 +53,29 @@ Result<cli::GivenOptions> Planners::scan(const std::vector<std::string>& words) 
 
 std::string Planners::help(const std::string& command) const {
   return joined(planners_, "\n", [&](const Planner& planner) {
-    return cli::help_text(planner.frontend->usage(), planner.options, planner.own_command(command));
+    return cli::help_text(planner.frontend.database->usage(), planner.options,
+                          planner.own_command(command));
   });
 }
 
 void Planners::configure(const std::string& command, const cli::GivenOptions& given,
-                         const operators::CommonSettings& flags) {
+                         const operators::OutputOptions& flags) {
   for (Planner& planner : planners_) {
     const auto is_own = [&](const cli::GivenOption& option) {
       return cli::is_generic(option.name) ||
              contains(planner.options, option.name, &cli::Option::name);
     };
     planner.parsed =
-        planner.frontend->configure(planner.own_command(command), filtered(given, is_own));
+        planner.frontend.configure(planner.own_command(command), filtered(given, is_own));
     // An error can have kept the flags from being applied.
-    if (!flags.files.metrics.empty())
-      planner.frontend->settings().files.metrics = flags.files.metrics;
+    if (!flags.metrics.empty()) planner.frontend.settings.output.metrics = flags.metrics;
     planner.policy = cli::stricter_policy(operators::policy_of(flags),
-                                          operators::policy_of(planner.frontend->settings()));
+                                          operators::policy_of(planner.frontend.settings.output));
 
     // Only a roll has both kinds of database in one plan.
     const cli::GivenOption* foreign = find_where(given, std::not_fn(is_own));
     if (!planner.parsed || foreign == nullptr || command == "roll") continue;
-    const operators::Program program = planner.frontend->program();
+    const operators::Program program = planner.frontend.database->program;
     planner.parsed =
         operators::wrong_usage({std::string(program.usage_code), "-",
                                 fmt::format("{} has no option --{}", program.tool, foreign->name)});
@@ -101,36 +101,43 @@ std::set<std::string> Planners::metrics_files(const ClusterKind* kind) const {
   std::set<std::string> files;
   for (const Planner& candidate : planners_) {
     if (kind == nullptr || &candidate == &planner(kind->owner))
-      files.insert(candidate.frontend->settings().files.metrics);
+      files.insert(candidate.frontend.settings.output.metrics);
   }
   files.erase("");
   return files;
 }
 
-const operators::CommonSettings& Planners::settings(Operator owner) const {
-  return planner(owner).frontend->settings();
+const operators::Settings& Planners::settings(Operator owner) const {
+  return planner(owner).frontend.settings;
 }
 
 operators::Program Planners::program(Operator owner) const {
-  return planner(owner).frontend->program();
+  return planner(owner).frontend.database->program;
 }
 
 engine::OrErrors<Planners::Call> Planners::call(Operator owner,
-                                                const operators::ClusterOptions& cluster) const {
+                                                const ClusterOptions& cluster) const {
   const Planner& own = planner(owner);
   if (!own.parsed) return tl::unexpected(own.parsed.error());
 
-  auto frontend = own.frontend->for_cluster(cluster);
-  if (!frontend)
-    return operators::refusal(
-        {std::string(program(owner).usage_code), "-", frontend.error().message});
+  operators::Frontend frontend = own.frontend;
+  engine::Drain& drain = frontend.settings.drain;
+  std::erase_if(drain.nodes,
+                [&](const auto& node) { return contains(cluster.foreign_nodes, node); });
+  std::erase_if(drain.zones,
+                [&](const auto& zone) { return contains(cluster.foreign_zones, zone); });
+  if (!cluster.operator_version.empty()) {
+    const Status set = frontend.database->set_operator_version(frontend, cluster.operator_version);
+    if (!set)
+      return operators::refusal({std::string(program(owner).usage_code), "-", set.error().message});
+  }
 
   // A roll asks each database only to join the pool.
   const bool is_roll = own.parsed->command == "roll";
-  auto request = (*frontend)->request(is_roll ? "" : own.parsed->command);
+  auto request = frontend.request(is_roll ? "" : own.parsed->command);
   if (!request) return tl::unexpected(request.error());
   if (is_roll) request->question = engine::JoinPool();
-  return Call{std::move(*frontend), std::move(*request), *own.parsed};
+  return Call{std::move(frontend), std::move(*request), *own.parsed};
 }
 
 }  // namespace ballast::kubectl

@@ -5,19 +5,28 @@
 #include "kubectl/cluster_kinds.hpp"
 #include "operators/cli/frontend.hpp"
 #include <array>
-#include <memory>
 #include <set>
 #include <string>
 #include <vector>
 
 namespace ballast::kubectl {
 
+/// How the options of a run differ for one of its clusters.
+struct ClusterOptions {
+  std::vector<std::string> foreign_nodes{};  ///< they are drained, but run none of its pods
+  std::vector<std::string> foreign_zones{};
+  std::string operator_version{};  ///< RUNNING:RELEASE; empty leaves the option as it is
+};
+
 class Planners {
  public:
   Planners();
+  // The options refer to the settings of this object.
+  Planners(const Planners&) = delete;
+  Planners& operator=(const Planners&) = delete;
 
   /// The options of both. One that they share appears twice.
-  [[nodiscard]] cli::OptionTable rows() const;
+  [[nodiscard]] cli::OptionTable rows();
   [[nodiscard]] bool takes(Operator owner, const std::string& option) const;
 
   /// Reads the words that the user has put after "--".
@@ -28,7 +37,7 @@ class Planners {
   /// one of them is an error only for its clusters. `flags` has the settings of the command line
   /// alone.
   void configure(const std::string& command, const cli::GivenOptions& given,
-                 const operators::CommonSettings& flags);
+                 const operators::OutputOptions& flags);
 
   /// A result without a kind may concern either database, so it gets the stricter policy.
   [[nodiscard]] cli::ExitPolicy policy(const ClusterKind* kind) const;
@@ -36,21 +45,21 @@ class Planners {
   [[nodiscard]] std::string defaults_error(const ClusterKind* kind) const;
   /// The files of --metrics to which a result of this kind belongs.
   [[nodiscard]] std::set<std::string> metrics_files(const ClusterKind* kind) const;
-  [[nodiscard]] const operators::CommonSettings& settings(Operator owner) const;
+  [[nodiscard]] const operators::Settings& settings(Operator owner) const;
   [[nodiscard]] operators::Program program(Operator owner) const;
 
   /// The planner of one cluster, and what the options ask of it.
   struct Call {
-    std::unique_ptr<operators::Frontend> frontend;
+    operators::Frontend frontend;
     engine::Request request;
     cli::ParsedLine parsed;
   };
   [[nodiscard]] engine::OrErrors<Call> call(Operator owner,
-                                            const operators::ClusterOptions& cluster = {}) const;
+                                            const ClusterOptions& cluster = {}) const;
 
  private:
   struct Planner {
-    std::unique_ptr<operators::Frontend> frontend;
+    operators::Frontend frontend;
     std::string analysis_command;
     std::vector<cli::Option> options{};
     engine::OrErrors<cli::ParsedLine> parsed{};

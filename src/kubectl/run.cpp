@@ -138,7 +138,7 @@ class PluginRun {
     if (!is_table && demands_plan(results.front()))
       return report_errors(captures_.front(), results.front());
     // A script has no table, and must not look like one without steps.
-    if (options_.format == Format::Shell)
+    if (options_.output.format == Format::Shell)
       return fail(rows_.empty() ? "neither revision has a cluster"
                                 : summary_of(options_, rows_.front()));
     warn_of_unwritten_files();
@@ -174,7 +174,7 @@ class PluginRun {
     if (options_.compares() && prints_comment(options_)) return true;
     // Programs read the other formats, and expect the document of one plan.
     return options_.compares() && !options_.wants_one_cluster() &&
-           (options_.format == Format::Text || options_.format == Format::Markdown);
+           (options_.output.format == Format::Text || options_.output.format == Format::Markdown);
   }
 
   Status find_captures() {
@@ -247,7 +247,7 @@ class PluginRun {
 
   /// Only the planners know the other kinds of zone, such as a data hall or the label of a store.
   [[nodiscard]] Words zones_of(const Capture& capture) const {
-    return filtered(options_.zones, [&](const std::string& zone) {
+    return filtered(options_.drain.zones, [&](const std::string& zone) {
       return !known_zones_.contains(zone) || !capture.has_pod_list || is_in_zone(capture, zone);
     });
   }
@@ -256,8 +256,8 @@ class PluginRun {
   void check_control_plane() {
     std::set<std::string> drained;
     for (const kube::Machine& node : surroundings_.control_plane) {
-      if (contains(options_.nodes, node.name) ||
-          contains(options_.zones, lookup(node.labels, kube::kZoneLabel)))
+      if (contains(options_.drain.nodes, node.name) ||
+          contains(options_.drain.zones, lookup(node.labels, kube::kZoneLabel)))
         drained.insert(node.name);
     }
     const auto judges_all = [&](const Capture& capture) {
@@ -266,18 +266,18 @@ class PluginRun {
 
     const auto loss = kube::control_plane_loss(surroundings_.control_plane, drained);
     if (!loss || std::ranges::any_of(captures_, judges_all)) return;
-    rows_.push_back(
-        {.name_space = "-",
-         .cluster = "control plane",
-         .verdict = {options_.shared.allow_unsafe ? report::Level::Unsafe : report::Level::Blocked},
-         .summary = fmt::format("{} cannot go down: {}; {}.", options_.drained_text(), loss->text,
-                                loss->fix),
-         .is_cluster = false});
+    rows_.push_back({.name_space = "-",
+                     .cluster = "control plane",
+                     .verdict = {options_.request.mode.allow_unsafe ? report::Level::Unsafe
+                                                                    : report::Level::Blocked},
+                     .summary = fmt::format("{} cannot go down: {}; {}.", options_.drained_text(),
+                                            loss->text, loss->fix),
+                     .is_cluster = false});
   }
 
   /// A cluster whose pods are unknown may be on the nodes, so it stays.
   Status keep_clusters_on_nodes() {
-    for (const std::string& zone : options_.zones) {
+    for (const std::string& zone : options_.drain.zones) {
       if (surroundings_.nodes_by_zone.contains(zone) ||
           std::ranges::any_of(captures_, [&](const Capture& one) { return is_in_zone(one, zone); }))
         known_zones_.insert(zone);
@@ -285,11 +285,11 @@ class PluginRun {
     std::erase_if(captures_, [&](const Capture& capture) {
       const auto is_used = [&](const std::string& node) { return capture.nodes.contains(node); };
       return !capture.error && capture.has_pod_list &&
-             std::ranges::none_of(options_.nodes, is_used) && zones_of(capture).empty();
+             std::ranges::none_of(options_.drain.nodes, is_used) && zones_of(capture).empty();
     });
     check_control_plane();
     const auto is_complete = [](const Capture& one) { return !one.error && one.has_pod_list; };
-    for (const std::string& node : options_.nodes) {
+    for (const std::string& node : options_.drain.nodes) {
       if (!surroundings_.node_names.contains(node) && std::ranges::all_of(captures_, is_complete))
         return fail(fmt::format("found no node named {}", quoted(node)));
     }
@@ -308,15 +308,15 @@ class PluginRun {
     return {};
   }
 
-  [[nodiscard]] operators::ClusterOptions options_of(const Capture& capture) const {
-    operators::ClusterOptions cluster;
+  [[nodiscard]] ClusterOptions options_of(const Capture& capture) const {
+    ClusterOptions cluster;
     // The planners reject a node or a zone that has no pod of the cluster.
     if (options_.selects_by_node() && capture.has_pod_list)
-      cluster.foreign_nodes =
-          filtered(options_.nodes, [&](const auto& node) { return !capture.nodes.contains(node); });
+      cluster.foreign_nodes = filtered(
+          options_.drain.nodes, [&](const auto& node) { return !capture.nodes.contains(node); });
     const Words zones = zones_of(capture);
     cluster.foreign_zones =
-        filtered(options_.zones, [&](const auto& zone) { return !contains(zones, zone); });
+        filtered(options_.drain.zones, [&](const auto& zone) { return !contains(zones, zone); });
     if (const auto& [from, to] = capture.operator_versions; !to.empty())
       cluster.operator_version = from + ":" + to;
     return cluster;
@@ -326,8 +326,8 @@ class PluginRun {
     using Extent = Surroundings::Extent;
     if (captures_.size() == 1) return options_.all_namespaces ? Extent::Merged : Extent::Whole;
     // A sample would have only some nodes of a zone.
-    return options_.zones.empty() && surroundings_.can_sample(capture) ? Extent::Sample
-                                                                       : Extent::Merged;
+    return options_.drain.zones.empty() && surroundings_.can_sample(capture) ? Extent::Sample
+                                                                             : Extent::Merged;
   }
 
   Result<ClusterResult> result_of(Capture& capture) {
@@ -350,13 +350,13 @@ class PluginRun {
 
   void write_files(ClusterResult& result, bool is_table) {
     if (!result.answer || !result.call) return;
-    operators::Frontend& frontend = *result.call->frontend;
-    operators::CommonSettings& settings = frontend.settings();
+    operators::Frontend& frontend = result.call->frontend;
+    operators::OutputOptions& settings = frontend.settings.output;
     // The table writes the metrics of all clusters to one file.
-    if (is_table && result.answer->health) settings.files.metrics.clear();
+    if (is_table && result.answer->health) settings.metrics.clear();
     // Only a default can name one file for several plans.
     for (const std::string& file :
-         std::set{settings.report, settings.files.plan, settings.files.metrics}) {
+         std::set{settings.report, settings.saved_plan, settings.metrics}) {
       if (result.answer->plan && !file.empty() && ++writes_[file] == 2)
         streams_.err(fmt::format("{}: warning: {} gets only the last of several plans\n", kTool,
                                  visible(file)));
@@ -372,7 +372,7 @@ class PluginRun {
     if (options_.command == "analyze" || std::ranges::any_of(rows_, has_plan)) return;
 
     static_cast<void>(
-        operators::Output({kTool, "", ""}, options_.shared, streams_).write_files({}));
+        operators::Output({kTool, "", ""}, options_.output, streams_).write_files({}));
     if (!options_.save.empty() && std::ranges::none_of(captures_, &Capture::is_plannable))
       streams_.err(
           fmt::format("{}: warning: --save has no effect, because there is no plan\n", kTool));
@@ -396,11 +396,11 @@ class PluginRun {
   }
 
   /// Prints the plan or the report of the only cluster, as its planner would.
-  void print_document(const Capture& capture, const ClusterResult& result) {
-    const Planners::Call& call = result.call.value();
-    operators::start_output(call.frontend->program(), call.parsed, call.frontend->settings(),
-                            streams_);
-    call.frontend->output(streams_).print(*result.answer);
+  void print_document(const Capture& capture, ClusterResult& result) {
+    Planners::Call& call = result.call.value();
+    operators::start_output(call.frontend.database->program, call.parsed,
+                            call.frontend.settings.output, streams_);
+    call.frontend.output(streams_).print(*result.answer);
 
     const auto& plan = result.answer->plan;
     if (capture.is_touched || !plan ||
@@ -422,19 +422,19 @@ class PluginRun {
   Result<int> report_errors(const Capture& capture, const Result<ClusterResult>& result) {
     if (!result) return fail(result.error());
     const auto& errors = result->answer.error();
-    if (options_.format == Format::Markdown && options_.command == "plan" &&
+    if (options_.output.format == Format::Markdown && options_.command == "plan" &&
         errors.front().fault != Fault::Usage) {
       const std::string text = join(operators::error_lines(errors), " ");
       return fail(prints_comment(options_) ? free_text_of(capture).withheld(text) : text);
     }
 
     // Invalid options can have kept the planner from seeing the flags.
-    operators::CommonSettings settings = options_.planners.settings(capture.kind->owner);
+    operators::OutputOptions settings = options_.planners.settings(capture.kind->owner).output;
     if (options_.is_json) settings.format = Format::Json;
     settings.detailed_exit_code = options_.planners.policy(capture.kind).reports_work;
     if (options_.command == "analyze") {
-      operators::write_error_metric(settings.files.metrics, {{"namespace", options_.name_space},
-                                                             {"cluster", options_.cluster}});
+      operators::write_error_metric(
+          settings.metrics, {{"namespace", options_.name_space}, {"cluster", options_.cluster}});
     }
     return operators::report_errors(options_.planners.program(capture.kind->owner), settings,
                                     errors, streams_);
@@ -469,7 +469,7 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
           file, {{"namespace", options.name_space}, {"cluster", options.cluster}});
   }
   // A job that posts the output must not leave an outdated comment, or none.
-  if (!status && options.format == Format::Markdown && options.command == "plan")
+  if (!status && options.output.format == Format::Markdown && options.command == "plan")
     return report_rows(options, {input_row(to_string(status.error()))}, cli::kFailed, streams);
   return status ? *status : cli::report_failure(streams, kTool, status.error(), options.is_json);
 }

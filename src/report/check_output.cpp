@@ -14,11 +14,12 @@
 #include "core/strings.hpp"
 #include "plan/match.hpp"
 #include "plan/new_groups.hpp"
-#include "report/causes.hpp"
 #include "report/formats.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
+#include "report/text/words.hpp"
+#include "report/verdict/causes.hpp"
+#include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

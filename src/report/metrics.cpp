@@ -2,15 +2,14 @@
 #include "report/formats.hpp"
 
 #include "core/file.hpp"
-#include "report/verdict.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/verdict.hpp"
 
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
-#include "report/checks.hpp"
-#include "report/facts.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
+#include "report/verdict/facts.hpp"
 
 #include <fmt/format.h>
 

@@ -14,9 +14,9 @@
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
 #include "plan/match.hpp"
-#include "report/verdict.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/system_table.hpp"
-#include "report/words.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::report {
 namespace {

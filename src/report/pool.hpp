@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "report/formats.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 #include "report/verdict/consequences.hpp"
 
 namespace ballast::report {

@@ -19,7 +19,7 @@
 #include "ganeti/driver/load.hpp"
 #include "ganeti/driver/option_tables.hpp"
 #include "ganeti/planning/goals.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 #include "tools/ganeti_tools.hpp"
 
 namespace ballast::tools::hcheck {

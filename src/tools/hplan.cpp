@@ -21,8 +21,8 @@
 #include "core/wrap_width.hpp"
 #include "ganeti/driver/option_tables.hpp"
 #include "report/check_output.hpp"
-#include "report/summary.hpp"
-#include "report/words.hpp"
+#include "report/text/summary.hpp"
+#include "report/text/words.hpp"
 #include "tools/hplan_diff.hpp"
 #include "tools/hplan_operators.hpp"
 

@@ -14,11 +14,11 @@
 #include "core/numbers.hpp"
 #include "core/terminal_layout.hpp"
 #include "plan/diff.hpp"
-#include "report/causes.hpp"
-#include "report/facts.hpp"
+#include "report/text/words.hpp"
+#include "report/verdict/causes.hpp"
+#include "report/verdict/facts.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 #include "tools/hplan_states.hpp"
 
 #include <fmt/format.h>

@@ -5,13 +5,13 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
-#include "fdb/cli/settings.hpp"
+#include "fdb/cli/run.hpp"
 #include "operators/cli/planner.hpp"
 #include "operators/cli/saved_pool.hpp"
 #include "plan/changes.hpp"
 #include "plan/diff.hpp"
-#include "report/words.hpp"
-#include "tidb/cli/settings.hpp"
+#include "report/text/words.hpp"
+#include "tidb/cli/run.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -45,12 +45,11 @@ bool gives_edit(const cli::GivenOptions& given) {
          contains(given, "desired", &cli::GivenOption::name);
 }
 
-Result<std::unique_ptr<operators::Frontend>> planner_of(const plan::Plan& saved,
-                                                        const cli::GivenOptions& given) {
+Result<operators::Frontend> planner_of(const plan::Plan& saved, const cli::GivenOptions& given) {
   const bool is_fdb = saved.system == plan::System::Fdb ||
                       (saved.system == plan::System::Pool && saved.tool == "hfdb");
-  const auto defaults = is_fdb ? fdb::make_frontend() : tidb::make_frontend();
-  if (const Status allowed = cli::check_reapplied(saved.options, defaults->rows()); !allowed)
+  operators::Frontend defaults(is_fdb ? fdb::kDatabase : tidb::kDatabase);
+  if (const Status allowed = cli::check_reapplied(saved.options, defaults.rows()); !allowed)
     return fail(allowed.error());
 
   cli::GivenOptions options = cli::options_in_plan(saved, gives_edit(given));
@@ -60,15 +59,15 @@ Result<std::unique_ptr<operators::Frontend>> planner_of(const plan::Plan& saved,
 
 Result<operators::Pool> saved_database(const plan::Plan& saved, const cli::GivenOptions& given,
                                        const std::string& directory, bool is_fdb) {
-  const auto planner = planner_with(
+  auto planner = planner_with(
       is_fdb, filtered(given, [](const auto& option) { return option.name == "now"; }));
   if (!planner) return fail(planner.error());
-  (*planner)->settings().current = {directory};
+  planner->settings.inputs.current = {directory};
 
-  engine::Request request = (*planner)->repeated_request(false);
+  engine::Request request = planner->repeated_request(false);
   request.question = engine::JoinPool();
-  request.allow_unsafe = saved.options.find("allow_unsafe") != nullptr;
-  engine::Answer answer = (*planner)->ask(request);
+  request.mode.allow_unsafe = saved.options.find("allow_unsafe") != nullptr;
+  engine::Answer answer = planner->ask(request);
   if (!answer) return fail(joined_errors(answer.error()));
   return std::move(answer->pool).value();
 }
@@ -76,18 +75,17 @@ Result<operators::Pool> saved_database(const plan::Plan& saved, const cli::Given
 }  // namespace
 
 void add_operator_options(std::vector<cli::Option>& options, cli::GivenOptions& given) {
-  fdb::Settings of_fdb;
-  tidb::Settings of_tidb;
+  operators::Frontend of_fdb(fdb::kDatabase);
+  operators::Frontend of_tidb(tidb::kDatabase);
   std::map<std::string, std::string> first_help;
-  for (const auto& [tool, table] : {std::pair{"hfdb", fdb::option_rows(of_fdb)},
-                                    std::pair{"htidb", tidb::option_rows(of_tidb)}}) {
-    for (const cli::Option& row : table) {
-      if (!row.is_for("hplan") && !row.is_for("(hplan)")) continue;
-      const cli::Option& option = row;
+  for (const auto& [tool, table] :
+       {std::pair{"hfdb", of_fdb.rows()}, std::pair{"htidb", of_tidb.rows()}}) {
+    for (const cli::Option& option : table) {
+      if (!option.is_for("hplan") && !option.is_for("(hplan)")) continue;
       const auto known = std::ranges::find(options, option.name, &cli::Option::name);
       if (known == options.end()) {
         first_help[option.name] = option.help;
-        add_collecting(options, row, tool, given);
+        add_collecting(options, option, tool, given);
       } else {
         known->help = first_help[option.name] == option.help
                           ? option.help
@@ -114,19 +112,19 @@ Error joined_errors(const std::vector<operators::Diagnostic>& errors) {
   return {join(operators::error_lines(errors), "\nhplan: "), {}};
 }
 
-Result<std::unique_ptr<operators::Frontend>> planner_with(bool is_fdb,
-                                                          const cli::GivenOptions& given) {
-  auto planner = is_fdb ? fdb::make_frontend() : tidb::make_frontend();
+Result<operators::Frontend> planner_with(bool is_fdb, const cli::GivenOptions& given) {
+  operators::Frontend planner(is_fdb ? fdb::kDatabase : tidb::kDatabase);
   cli::GivenOptions options;
   for (const cli::GivenOption& option : given) {
     if (option.name == kInputArgument) {
-      planner->arguments().push_back(option.value.value_or(""));
+      planner.settings.inputs.arguments.push_back(option.value.value_or(""));
     } else {
       options.push_back(option);
     }
   }
-  if (const auto applied = planner->configure("", options); !applied)
-    return fail(fmt::format("{}: {}", planner->program().tool, applied.error().front().message));
+  if (const auto applied = planner.configure("", options); !applied)
+    return fail(
+        fmt::format("{}: {}", planner.database->program.tool, applied.error().front().message));
   return planner;
 }
 
@@ -142,7 +140,7 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
   if (!planner) return fail(planner.error());
 
   const auto request_for = [&](bool asks_undo) {
-    engine::Request request = (*planner)->repeated_request(asks_undo);
+    engine::Request request = planner->repeated_request(asks_undo);
     request.saved = &saved;
     request.tool = "hplan";
     if (contains(saved.assumptions, engine::kPremise, &CodedText::code) &&
@@ -153,9 +151,9 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
   const bool is_undo = wanted == Replan::Undo;
   engine::Request request = request_for(is_undo);
   request.wants_state = wanted == Replan::RestAndState;
-  const auto inputs = (*planner)->read(request);
+  const auto inputs = planner->read(request);
   if (!inputs) return fail(joined_errors(inputs.error()));
-  engine::Answer answer = (*planner)->answer(*inputs, request);
+  engine::Answer answer = planner->answer(*inputs, request);
   if (!answer) return fail(joined_errors(answer.error()));
 
   const auto is_idle = [](const engine::Answer& today) {
@@ -164,9 +162,8 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
   const bool knows_edit = saved.steps.empty() || !saved.stages.empty() || gives_edit(given) ||
                           saved.options.find("set") != nullptr ||
                           saved.options.find("temporary") != nullptr;
-  const bool may_lack_desired =
-      !knows_edit && is_idle(answer) &&
-      (!is_undo || is_idle((*planner)->answer(*inputs, request_for(false))));
+  const bool may_lack_desired = !knows_edit && is_idle(answer) &&
+                                (!is_undo || is_idle(planner->answer(*inputs, request_for(false))));
   return PlanToday{std::move(answer->plan).value(),
                    std::move(answer->check).value(),
                    may_lack_desired,
@@ -203,10 +200,10 @@ Result<engine::Response> roll_today(const plan::Plan& saved, const cli::GivenOpt
   const auto planner = planner_of(saved, given);
   if (!planner) return fail(planner.error());
 
-  engine::Request request = (*planner)->repeated_request(false);
-  request.question = engine::Roll{(*planner)->drain().value_or(engine::Drain()).nodes};
+  engine::Request request = planner->repeated_request(false);
+  request.question = engine::Roll{planner->settings.drain.nodes};
   request.saved = &saved;
-  return (*planner)->ask(request).map_error(joined_errors);
+  return planner->ask(request).map_error(joined_errors);
 }
 
 Status check_same_cluster(const plan::Plan& saved, const plan::Plan& today) {

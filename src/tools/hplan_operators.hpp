@@ -27,8 +27,7 @@ bool is_database_input(const cli::GivenOption& option);
 std::string option_text(const cli::GivenOption& option);
 
 /// The planner of a database with these options, and with its defaults for all others.
-Result<std::unique_ptr<operators::Frontend>> planner_with(bool is_fdb,
-                                                          const cli::GivenOptions& given);
+Result<operators::Frontend> planner_with(bool is_fdb, const cli::GivenOptions& given);
 
 /// The errors of a planner as one of hplan.
 Error joined_errors(const std::vector<operators::Diagnostic>& errors);

@@ -169,12 +169,12 @@ Result<ComparedState> operator_state(const std::string& path) {
   const auto planner = planner_with(running->system == plan::System::Fdb, {});
   if (!planner) return fail(planner.error());
 
-  engine::Request request = (*planner)->repeated_request(false);
+  engine::Request request = planner->repeated_request(false);
   request.question = engine::Edit();
-  engine::Answer work = (*planner)->answer(running->inputs, request);
+  engine::Answer work = planner->answer(running->inputs, request);
   if (!work) return fail(joined_errors(work.error()));
   request.question = engine::Health();
-  const engine::Answer health = (*planner)->answer(running->inputs, request);
+  const engine::Answer health = planner->answer(running->inputs, request);
   if (!health) return fail(joined_errors(health.error()));
 
   plan::Plan& planned = work->plan.value();

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // One file with a FoundationDBCluster and Kubernetes objects: whatever is accepted can be shown and
 // planned, and the plan breaks no rule.
-#include <sys/mman.h>
-#include <unistd.h>
-
 #include <cstdint>
 #include <cstdlib>
 #include <string>
@@ -12,35 +9,21 @@
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/replay.hpp"
 #include "fdb/cli/reports.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/engine/questions.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
+#include "fdb/state/documents.hpp"
 
 namespace {
 
 using namespace ballast;
 using namespace ballast::fdb;
 
-/// A file in memory that can be opened by its name.
-class MemoryFile {
- public:
-  MemoryFile(const std::uint8_t* data, std::size_t size) : fd_(::memfd_create("input", 0)) {
-    if (fd_ < 0 || ::write(fd_, data, size) != static_cast<ssize_t>(size)) std::abort();
-  }
-  MemoryFile(const MemoryFile&) = delete;
-  MemoryFile& operator=(const MemoryFile&) = delete;
-  ~MemoryFile() { ::close(fd_); }
-
-  [[nodiscard]] std::string name() const { return "/proc/self/fd/" + std::to_string(fd_); }
-
- private:
-  int fd_;
-};
-
 void check(const Loaded& loaded) {
   constexpr std::size_t kMostGroups = 40;  // keeps each run short
   World world = make_world(loaded.snapshot, loaded.snapshot.spec, {});
   update_status(world);
   (void)groups_to_text(group_table(world), loaded.snapshot);
-  (void)doc::emit_yaml(cluster_node(world, loaded.current_spec, false));
+  (void)doc::emit_yaml(resource_document(world, loaded.current_spec, false));
   if (loaded.snapshot.groups.size() > kMostGroups) return;
   int wanted = 0;
   for (const int count : world.wanted) wanted += count;
@@ -60,14 +43,12 @@ void check(const Loaded& loaded) {
 }  // namespace
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
-  const MemoryFile file(data, size);
-  LoadRequest request;
-  request.current = file.name();
-  request.kube = {file.name()};
-  request.now = 1772366400;
-  const auto loaded = load(request);
+  const operators::Source file("input", std::string(reinterpret_cast<const char*>(data), size));
+  const engine::InputSet inputs{.current = {file}, .kube = {file}};
+  const engine::Request request{.selection = {.now = 1772366400}};
+  const auto loaded = load_cluster(inputs, request, {});
   if (loaded) {
-    check(*loaded);
+    check(loaded->loaded);
   } else if (loaded.error().empty()) {
     std::abort();
   }

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tidb/backend/load.hpp"
+#include "support/tidb_cluster.hpp"
 #include "tidb/checks/remedies.hpp"
 #include "tidb/checks/replay.hpp"
 
@@ -45,8 +45,8 @@ bool is_small(const Loaded& loaded) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const auto parts = parts_of({reinterpret_cast<const char*>(data), size});
-  LoadRequest request;
-  const auto give = [&](std::vector<SourceText>& into, std::size_t part, const char* name) {
+  test::Case request;
+  const auto give = [&](std::vector<test::SourceText>& into, std::size_t part, const char* name) {
     if (!parts[part].empty()) into.push_back({name, parts[part]});
   };
   give(request.desired, 0, "desired");
@@ -69,14 +69,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     return 0;
   }
   if (!is_small(*loaded)) return 0;
-  Input input;
-  input.current = loaded->current;
-  input.desired = loaded->desired;
-  input.live = loaded->live;
-  input.options.profile = loaded->profile;
-  input.options.names = loaded->style;
-  input.options.now = 1700000000;
-  input.max_replicas = loaded->max_replicas;
+  PlanOptions options;
+  options.now = 1700000000;
+  const Input input = input_from(request, options);
   require(replay(input, plan_cluster(input)).problems.empty());
   return 0;
 }

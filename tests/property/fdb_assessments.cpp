@@ -15,7 +15,6 @@
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/queries.hpp"
 #include "fdb/simulation/database/assessment.hpp"
-#include "report/checks.hpp"
 
 #include "report/verdict/checks.hpp"
 #include "support/fdb_files.hpp"
@@ -51,13 +50,13 @@ void fill_disks(Random& random, World& world) {
   }
 }
 
-FileCase draw_case(const Folder& folder, std::uint64_t seed) {
+FileCase draw_case(std::uint64_t seed) {
   Random random(seed);
   // A removal without exclusion is a danger of its own, which would hide the loss of any other.
   unsigned features = kAll & ~(kWithoutExclusion | kTls | kOldVersion);
   for (int i = 0; i < 2; ++i) features &= static_cast<unsigned>(random.below(kAll + 1U));
   if (random.below(3) == 0) features |= kSickPod | kVersion;
-  FileCase drawn = make_file_case(folder, seed, features, fill_disks);
+  FileCase drawn = make_file_case(seed, features, fill_disks);
   const auto maybe = [&](const std::vector<std::string>& sets) {
     if (random.below(4) == 0) append_all(drawn.sets, sets);
   };
@@ -120,9 +119,9 @@ std::string problem_in(const World& state, const Loaded& again, const World& end
   return "";
 }
 
-std::string problem_of(const Folder& folder, std::uint64_t seed, Coverage& seen) {
-  const FileCase drawn = draw_case(folder, seed);
-  const auto loaded = load_files(folder, drawn.files, drawn.sets);
+std::string problem_of(std::uint64_t seed, Coverage& seen) {
+  const FileCase drawn = draw_case(seed);
+  const auto loaded = load_files(drawn.files, drawn.sets);
   if (!loaded) return loaded.error();
   std::set<int> serials;
   for (const TraceStep& step : simulate(loaded->snapshot, loaded->desired, {}).steps) {
@@ -133,7 +132,7 @@ std::string problem_of(const Folder& folder, std::uint64_t seed, Coverage& seen)
   for (const int serial : serials) {
     ++number;
     const World& state = *first.world.captures.taken.at(serial);
-    const auto again = load_files(folder, state_files(*loaded, state), {});
+    const auto again = load_files(state_files(*loaded, state), {});
     const std::string text = again ? problem_in(state, *again, first.world, seen) : again.error();
     if (text.empty()) continue;
     return fmt::format("after step {}: {}\n{}\n{}", number, text, joined(drawn.sets, " "),
@@ -147,11 +146,10 @@ std::string problem_of(const Folder& folder, std::uint64_t seed, Coverage& seen)
 int main(int argc, char** argv) {
   const std::uint64_t seeds = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 100;
   const std::uint64_t first = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 1;
-  const Folder folder("fdb-assessments");
   Coverage seen;
   int failures = 0;
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
-    const std::string text = problem_of(folder, seed, seen);
+    const std::string text = problem_of(seed, seen);
     if (text.empty()) continue;
     fmt::print(stderr, "seed {}: {}\n", seed, text);
     ++failures;

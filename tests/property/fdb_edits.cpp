@@ -105,20 +105,15 @@ std::string random_edit(Random& random, const Cluster& cluster) {
 }
 
 /// Loads the cluster with a random part of its inputs left out.
-Loaded load_some(const Folder& folder, const StateFiles& files, Random& random,
-                 std::string& inputs) {
+Loaded load_some(const StateFiles& files, Random& random, std::string& inputs) {
   const bool has_status = random.below(5) != 0;
-  LoadRequest request;
-  request.now = 1'700'000'000;
-  request.current = folder.write(
-      "cluster.yaml",
-      has_status ? files.cluster : files.cluster.substr(0, files.cluster.find("\nstatus:")));
-  if (!has_status || random.below(3) != 0)
-    request.kube = {folder.write("kube.json", files.objects)};
-  if (random.below(3) != 0) request.status = folder.write("status.json", files.database);
+  StateFiles given = files;
+  if (!has_status) given.cluster.erase(given.cluster.find("\nstatus:"));
+  if (has_status && random.below(3) == 0) given.objects.clear();
+  if (random.below(3) == 0) given.database.clear();
   inputs = fmt::format("object status {}, pods {}, status json {}", has_status,
-                       !request.kube.empty(), request.status.has_value());
-  return load(request).value();
+                       !given.objects.empty(), !given.database.empty());
+  return load_files(given, {}, 1'700'000'000).value();
 }
 
 }  // namespace
@@ -128,7 +123,6 @@ int main(int argc, char** argv) {
   constexpr std::uint64_t kEditsPerCluster = 50;
   const std::uint64_t clusters = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 10;
   const std::uint64_t first = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 1;
-  const Folder folder("fdb-edits");
   int planned = 0;
   int rejected = 0;
   int broken = 0;
@@ -138,8 +132,7 @@ int main(int argc, char** argv) {
     for (const Feature feature : {kOldVersion, kSharedZones, kSickPod, kDeletedPod})
       features |= random.below(4) == 0 ? feature : 0U;
     std::string inputs;
-    const Loaded loaded =
-        load_some(folder, make_file_case(folder, seed, features).files, random, inputs);
+    const Loaded loaded = load_some(make_file_case(seed, features).files, random, inputs);
     for (std::uint64_t i = 0; i < kEditsPerCluster; ++i) {
       doc::Tree spec = loaded.current_spec;
       std::vector<std::string> edits;

@@ -17,7 +17,7 @@
 #include "fdb/checks/replay.hpp"
 #include "fdb/model/counts.hpp"
 #include "fdb/model/names.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 
 #include "support/fdb_cases.hpp"
 

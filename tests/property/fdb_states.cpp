@@ -76,9 +76,9 @@ struct Failure {
   std::string traces;
 };
 
-Failure compare(const Folder& folder, const Loaded& loaded, const Simulation& first, int serial) {
+Failure compare(const Loaded& loaded, const Simulation& first, int serial) {
   const StateFiles files = state_files(loaded, *first.world.captures.taken.at(serial));
-  const auto again = load_files(folder, files, {});
+  const auto again = load_files(files, {});
   if (!again) return {"the state is refused: " + again.error(), {}};
   const Simulation second = simulate(again->snapshot, again->desired, {});
   const auto fail = [&](std::string text) {
@@ -98,9 +98,9 @@ Failure compare(const Folder& folder, const Loaded& loaded, const Simulation& fi
   return {};
 }
 
-Failure failure_of(const Folder& folder, std::uint64_t seed, unsigned features, int& states) {
-  const FileCase it = make_file_case(folder, seed, features);
-  const auto loaded = load_files(folder, it.files, it.sets);
+Failure failure_of(std::uint64_t seed, unsigned features, int& states) {
+  const FileCase it = make_file_case(seed, features);
+  const auto loaded = load_files(it.files, it.sets);
   if (!loaded) return {"the case is refused: " + loaded.error(), {}};
   const Simulation dry = simulate(loaded->snapshot, loaded->desired, {});
   if (auto text = trouble(*loaded, dry); !text.empty()) return {text, to_brief(dry.steps)};
@@ -115,7 +115,7 @@ Failure failure_of(const Folder& folder, std::uint64_t seed, unsigned features, 
     if (step.action == Action::Blocked) continue;
     if (!first.world.captures.taken.contains(step.serial))
       return {fmt::format("step {} has no state", number), to_brief(first.steps)};
-    Failure failure = compare(folder, *loaded, first, step.serial);
+    Failure failure = compare(*loaded, first, step.serial);
     ++states;
     if (failure.text.empty()) continue;
     failure.text = fmt::format("after step {}: {}", number, failure.text);
@@ -124,12 +124,12 @@ Failure failure_of(const Folder& folder, std::uint64_t seed, unsigned features, 
   return {};
 }
 
-unsigned shrink(const Folder& folder, std::uint64_t seed, unsigned features) {
+unsigned shrink(std::uint64_t seed, unsigned features) {
   int ignored = 0;
   for (bool smaller = true; smaller;) {
     smaller = false;
     for (unsigned bit = 1; bit < kAll; bit <<= 1U) {
-      if ((features & bit) == 0 || failure_of(folder, seed, features & ~bit, ignored).text.empty())
+      if ((features & bit) == 0 || failure_of(seed, features & ~bit, ignored).text.empty())
         continue;
       features &= ~bit;
       smaller = true;
@@ -143,18 +143,17 @@ unsigned shrink(const Folder& folder, std::uint64_t seed, unsigned features) {
 int main(int argc, char** argv) {
   const std::uint64_t seeds = argc > 1 ? std::strtoull(argv[1], nullptr, 10) : 100;
   const std::uint64_t first = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 1;
-  const Folder folder("fdb-states");
   int states = 0;
   for (std::uint64_t seed = first; seed < first + seeds; ++seed) {
     Random random(seed * 7919);
     auto features = static_cast<unsigned>(random.below(kAll + 1U) & random.below(kAll + 1U));
     if (random.below(2) == 0) features &= static_cast<unsigned>(random.below(kAll + 1U));
-    if (failure_of(folder, seed, features, states).text.empty()) continue;
-    const unsigned least = shrink(folder, seed, features);
-    const Failure failure = failure_of(folder, seed, least, states);
+    if (failure_of(seed, features, states).text.empty()) continue;
+    const unsigned least = shrink(seed, features);
+    const Failure failure = failure_of(seed, least, states);
     std::fprintf(stderr, "seed %llu, features %u: %s\n", static_cast<unsigned long long>(seed),
                  least, failure.text.c_str());
-    for (const std::string& set : make_file_case(folder, seed, least).sets)
+    for (const std::string& set : make_file_case(seed, least).sets)
       std::fprintf(stderr, "  --set '%s'\n", set.c_str());
     std::fputs(failure.traces.c_str(), stderr);
     return 1;

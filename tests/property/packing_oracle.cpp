@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "core/random.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 
 namespace {
 

@@ -8,7 +8,7 @@
 #include "support/tidb_cluster.hpp"
 #include "support/tidb_pairs.hpp"
 #include "tidb/checks/replay.hpp"
-#include "tidb/cli/run.hpp"
+#include "tidb/engine/to_plan.hpp"
 
 #include <map>
 #include <string>
@@ -58,11 +58,11 @@ std::string problem_of(std::uint64_t seed, std::int64_t size, std::string& pair)
   const Cluster before = random_cluster(random, size);
   const Cluster after = random.chance(50) ? before : changed(random, before, size);
   const ObjectStyle style{random.chance(50), random.between(0, 3), random.chance(30)};
-  LoadRequest request =
+  Case request =
       request_for(object_of(before, style) + status_of(random, before), object_of(after, style));
   if (random.chance(30)) request.pd = pd_of(random, pods_of(before));
   if (random.chance(40)) request.kube = kube_of(random, before);
-  request.profile = random.chance(70) ? Profile::V16 : Profile::V10;
+  request.given_profile = random.chance(70) ? Profile::V16 : Profile::V10;
   PlanOptions options;
   options.now = 1000000;
   options.auto_failover = random.chance(85);
@@ -80,10 +80,10 @@ std::string problem_of(std::uint64_t seed, std::int64_t size, std::string& pair)
   for (const std::string& line : lines_of(replayed)) return line + "\n" + text;
   if (brief(plan_cluster(input_from(request, options))) != text)
     return "two plans of one input differ";
-  const ballast::plan::Plan plan = to_plan(input, outcome, replayed.weakest, {});
+  const ballast::plan::Plan plan = plan_of(input, outcome, replayed.weakest, {});
   if (const auto flaws = ballast::plan::find_flaws(plan); !flaws.empty())
     return flaws.front().key + ": " + flaws.front().text + "\n" + text;
-  if (const std::string together = pods_at_once(plan, request.profile); !together.empty())
+  if (const std::string together = pods_at_once(plan, input.options.profile); !together.empty())
     return together + "\n" + brief(outcome);
   const std::string problem = too_many_records(input, outcome);
   return problem.empty() ? "" : problem + "\n" + text;

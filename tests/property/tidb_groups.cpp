@@ -5,7 +5,7 @@
 #include "support/seeds.hpp"
 #include "support/tidb_cluster.hpp"
 #include "support/tidb_pairs.hpp"
-#include "tidb/cli/run.hpp"
+#include "tidb/engine/to_plan.hpp"
 
 #include "tidb/checks/replay.hpp"
 
@@ -48,7 +48,7 @@ std::string problem_of(std::uint64_t seed, std::int64_t size, std::string& pair)
   const Groups before = random_groups(random, size);
   const Groups after = changed(random, before, size);
   const bool constrained = random.chance(70);
-  LoadRequest request = request_for(groups_of(before, constrained), groups_of(after, constrained));
+  Case request = request_for(groups_of(before, constrained), groups_of(after, constrained));
   request.pd = pd_of(random, instances_of(before));
   if (random.chance(50)) request.kube = pods_of_groups(random, before);
   if (random.chance(40)) {
@@ -69,11 +69,10 @@ std::string problem_of(std::uint64_t seed, std::int64_t size, std::string& pair)
   const auto replayed = replay(input, outcome);
   for (const std::string& line : lines_of(replayed)) return line + "\n" + text;
   if (brief(plan_cluster(input)) != text) return "two plans of one input differ";
-  const ballast::plan::Plan plan = to_plan(input, outcome, replayed.weakest, {});
+  const ballast::plan::Plan plan = plan_of(input, outcome, replayed.weakest, {});
   if (const auto flaws = ballast::plan::find_flaws(plan); !flaws.empty())
     return flaws.front().key + ": " + flaws.front().text + "\n" + text;
-  const LoadRequest settled =
-      request_for(groups_of(after, constrained), groups_of(after, constrained));
+  const Case settled = request_for(groups_of(after, constrained), groups_of(after, constrained));
   if (const std::string again = brief(plan_steps(input_from(settled, options))); !again.empty())
     return "wished against wished:\n" + again;
   return "";

@@ -9,7 +9,7 @@
 #include "support/tidb_pairs.hpp"
 #include "tidb/backend/writers.hpp"
 #include "tidb/checks/replay.hpp"
-#include "tidb/cli/run.hpp"
+#include "tidb/engine/to_plan.hpp"
 
 #include <string>
 #include <vector>
@@ -21,15 +21,14 @@ using namespace ballast::tidb::test;
 using ballast::Random;
 
 /// What is printed as --set must do what was tried when it is given.
-std::string stuck_remedy(const LoadRequest& request, const PlanOptions& options,
-                         const Outcome& outcome) {
+std::string stuck_remedy(const Case& request, const PlanOptions& options, const Outcome& outcome) {
   if (outcome.first_block() == nullptr) return "";
   const auto printed = first_block_of(request, {}, options);
   if (!printed) return "the engine finds no block";
   for (const ballast::plan::Remedy& remedy : printed->remedies) {
     // What needs a repair or a machine besides cannot be tried by --set alone.
     if (remedy.set.empty() || !remedy.blocked_by.empty() || !remedy.commands.empty()) continue;
-    LoadRequest tried = request;
+    Case tried = request;
     for (const std::string& set : remedy.set) tried.sets.push_back(set);
     if (const std::string errors = errors_of(tried); !errors.empty())
       return "the remedy is refused: " + errors;
@@ -82,10 +81,10 @@ std::string stray_set(const Input& input, const std::pair<Component, std::string
 }
 
 /// Each stage against the one before changes its own set alone, and the last is the wished state.
-std::string problem_of_stages(const LoadRequest& request, const LoadRequest& settled,
-                              const PlanOptions& options, const std::vector<Stage>& stages) {
+std::string problem_of_stages(const Case& request, const Case& settled, const PlanOptions& options,
+                              const std::vector<Stage>& stages) {
   std::string before = request.current[0].text;
-  LoadRequest staged = settled;
+  Case staged = settled;
   for (const Stage& stage : stages) {
     staged.desired = {{"stage.yaml", ballast::doc::emit_yaml(stage.document)}};
     staged.current = {{"before.yaml", before}};
@@ -104,10 +103,10 @@ std::string problem_of(std::uint64_t seed, std::int64_t size, std::string& pair)
   Random random(seed);
   const Cluster before = random_cluster(random, size);
   const Cluster after = changed(random, before, size);
-  LoadRequest request = request_for(values_of(before), values_of(after));
+  Case request = request_for(values_of(before), values_of(after));
   request.pd = pd_of(random, pods_of(before));
   if (random.chance(50)) request.kube = kube_of(random, before);
-  request.profile = random.chance(70) ? Profile::V16 : Profile::V10;
+  request.given_profile = random.chance(70) ? Profile::V16 : Profile::V10;
   PlanOptions options;
   options.now = 1000000;
   options.set_order = random.chance(30);
@@ -124,18 +123,18 @@ std::string problem_of(std::uint64_t seed, std::int64_t size, std::string& pair)
   const auto replayed = replay(input, outcome);
   for (const std::string& line : lines_of(replayed)) return line + "\n" + brief(outcome);
   if (brief(plan_cluster(input)) != brief(outcome)) return "two plans of one input differ";
-  const ballast::plan::Plan plan = to_plan(input, outcome, replayed.weakest, {});
+  const ballast::plan::Plan plan = plan_of(input, outcome, replayed.weakest, {});
   if (const auto flaws = ballast::plan::find_flaws(plan); !flaws.empty())
     return flaws.front().key + ": " + flaws.front().text + "\n" + brief(outcome);
 
-  if (const std::string together = pods_at_once(plan, request.profile); !together.empty())
+  if (const std::string together = pods_at_once(plan, input.options.profile); !together.empty())
     return together + "\n" + brief(outcome);
   if (const std::string harm = harmful_remedy(input, outcome); !harm.empty())
     return harm + "\n" + brief(outcome);
   if (const std::string stuck = stuck_remedy(request, options, outcome); !stuck.empty())
     return stuck + "\n" + brief(outcome);
 
-  LoadRequest same = request;
+  Case same = request;
   same.current = {{"current.yaml", values_of(after)}};
   same.pd.clear();
   same.kube.clear();
@@ -147,7 +146,7 @@ std::string problem_of(std::uint64_t seed, std::int64_t size, std::string& pair)
   Diagnostics errors;
   SpecOptions spec_options;
   const ballast::doc::Tree object = list_form(loaded->desired_documents, spec_options, errors);
-  LoadRequest listed = same;
+  Case listed = same;
   listed.desired = {{"list.yaml", ballast::doc::emit_yaml(object)}};
   if (const std::string refused = errors_of(listed); !refused.empty())
     return "the list form is refused: " + refused;

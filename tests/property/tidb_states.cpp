@@ -11,7 +11,7 @@
 #include "support/tidb_cluster.hpp"
 #include "support/tidb_pairs.hpp"
 #include "tidb/checks/replay.hpp"
-#include "tidb/cli/run.hpp"
+#include "tidb/state/next_state.hpp"
 
 #include <set>
 #include <string>
@@ -100,9 +100,9 @@ std::string problem_of_state(const Input& state, const First& first) {
   return other == end ? "" : "it ends otherwise:\n" + other + "and not\n" + end + steps;
 }
 
-LoadRequest request_of(Random& random, std::int64_t size, PlanOptions& options) {
+Case request_of(Random& random, std::int64_t size, PlanOptions& options) {
   const std::int64_t kind = random.between(0, 2);
-  LoadRequest request;
+  Case request;
   if (kind == 2) {
     const Groups before = random_groups(random, size);
     const bool constrained = random.chance(70);
@@ -124,22 +124,23 @@ LoadRequest request_of(Random& random, std::int64_t size, PlanOptions& options) 
     options.ramp = random.chance(30);
   }
   if (random.chance(50)) request.kube = kube_of(random, before);
-  request.profile = random.chance(70) ? Profile::V16 : Profile::V10;
+  request.given_profile = random.chance(70) ? Profile::V16 : Profile::V10;
   return request;
 }
 
 /// The same from the files of a state.
-std::string problem_of_files(const LoadRequest& request, const Input& state,
-                             const PlanOptions& options, const First& first, std::string& shown) {
-  const auto loaded = load(request);
+std::string problem_of_files(const Case& request, const Input& input, const Outcome& outcome,
+                             std::size_t lines, const First& first, std::string& shown) {
+  const Input state = after_steps(input, outcome, lines);
+  const PlanOptions& options = input.options;
   const auto files =
-      state_files(state, loaded->current_documents, loaded->desired_documents, request);
+      next_state(load(request).value(), input, outcome,
+                 std::ranges::count_if(std::span(outcome.steps).first(lines), is_step));
   if (!files) return "its files: " + to_string(files.error().front());
-  LoadRequest again;
-  again.profile = request.profile;
-  again.profile_given = request.profile_given;
+  Case again;
+  again.given_profile = request.given_profile;
   again.nodes = request.nodes;
-  for (const auto& [name, text] : *files) {
+  for (const auto& [name, text] : files->files) {
     shown += "--- " + name + "\n" + text;
     auto& into = name == "current.yaml"   ? again.current
                  : name == "desired.yaml" ? again.desired
@@ -162,7 +163,7 @@ std::string problem_of(std::uint64_t seed, std::int64_t size, std::string& pair)
   Random random(seed);
   PlanOptions options;
   options.now = 1000000;
-  const LoadRequest request = request_of(random, size, options);
+  const Case request = request_of(random, size, options);
   options.allow_unsafe = random.chance(20);
   pair = request.current[0].text + "======\n" + request.desired[0].text;
   for (const auto* texts : {&request.pd, &request.kube}) {
@@ -182,7 +183,7 @@ std::string problem_of(std::uint64_t seed, std::int64_t size, std::string& pair)
     std::string problem = problem_of_state(state, first);
     std::string files;
     if (problem.empty() && n == with_files)
-      problem = problem_of_files(request, state, options, first, files);
+      problem = problem_of_files(request, input, outcome, n, first, files);
     if (problem.empty()) continue;
     pair += files;
     return fmt::format("after {} lines: {}\nof\n{}", n, problem, brief(outcome));

@@ -3,19 +3,17 @@
 #pragma once
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <cstdint>
-#include <filesystem>
-#include <fstream>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "core/random.hpp"
 #include "fdb/backend/load.hpp"
-#include "fdb/cli/run.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/engine/questions.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
+#include "fdb/state/documents.hpp"
 
 namespace ballast::fdb_files {
 
@@ -47,42 +45,31 @@ enum Feature : unsigned {
   kAll = (1U << 21) - 1,
 };
 
-/// A folder of its own that goes with the object.
-class Folder {
- public:
-  explicit Folder(const std::string& name)
-      : path_(std::filesystem::temp_directory_path() /
-              fmt::format("{}-{}", name, static_cast<unsigned long>(::getpid()))) {
-    std::filesystem::create_directories(path_);
-  }
-  ~Folder() {
-    std::error_code ignored;
-    std::filesystem::remove_all(path_, ignored);
-  }
-  Folder(const Folder&) = delete;
-  Folder& operator=(const Folder&) = delete;
-
-  std::string write(const std::string& name, const std::string& content) const {
-    const std::string path = (path_ / name).string();
-    std::ofstream(path, std::ios::binary) << content;
-    return path;
-  }
-
- private:
-  std::filesystem::path path_;
+struct StateFiles {
+  std::string cluster;
+  std::string objects{};
+  std::string database{};
 };
 
-inline tl::expected<Loaded, std::string> load_files(const Folder& folder, const StateFiles& files,
-                                                    const std::vector<std::string>& sets) {
-  LoadRequest request;
-  request.current = folder.write("cluster.yaml", files.cluster);
-  request.kube = {folder.write("kube.json", files.objects)};
-  request.status = folder.write("status.json", files.database);
-  request.sets = sets;
-  auto loaded = load(request);
-  if (loaded) return std::move(*loaded);
+inline StateFiles state_files(const Loaded& loaded, const World& world) {
+  const auto files = state_of_worlds({&loaded, 1}, {&world, 1}).files;
+  return {
+      .cluster = files.at(0).second, .objects = files.at(1).second, .database = files.at(2).second};
+}
+
+/// What the engine loads from the files that are not empty.
+inline tl::expected<Loaded, std::string> load_files(const StateFiles& files,
+                                                    const std::vector<std::string>& sets,
+                                                    std::optional<Time> now = {}) {
+  engine::InputSet inputs{.current = {{"cluster.yaml", files.cluster}}};
+  if (!files.objects.empty()) inputs.kube = {{"kube.json", files.objects}};
+  if (!files.database.empty()) inputs.responses = {{"status.json", files.database}};
+  const engine::Request request{.selection = {.sets = sets, .now = now}};
+
+  auto cluster = load_cluster(inputs, request, {});
+  if (cluster) return std::move(cluster->loaded);
   std::string text;
-  for (const Diagnostic& finding : loaded.error()) text += to_string(finding) + "\n";
+  for (const Diagnostic& finding : cluster.error()) text += to_string(finding) + "\n";
   return tl::unexpected(text);
 }
 
@@ -198,15 +185,12 @@ inline std::vector<std::string> edits(Random& random, unsigned features, const W
 }
 
 /// The same seed and features give the same case.
-inline FileCase make_file_case(const Folder& folder, std::uint64_t seed, unsigned features,
+inline FileCase make_file_case(std::uint64_t seed, unsigned features,
                                void (*adjust)(Random&, World&) = nullptr) {
   Random random(seed);
-  LoadRequest request;
-  request.current = folder.write("first.yaml", first_yaml(random, features));
-  request.now = 1'700'000'000;
-  auto loaded = load(request);
+  auto loaded = load_files({first_yaml(random, features)}, {}, 1'700'000'000);
   if (!loaded) {
-    std::fprintf(stderr, "%s\n", to_string(loaded.error().front()).c_str());
+    std::fprintf(stderr, "%s\n", loaded.error().c_str());
     std::abort();
   }
   World world = make_world(loaded->snapshot, loaded->snapshot.spec, {});

@@ -3,8 +3,10 @@
 #pragma once
 
 #include "ballast/plan.hpp"
+#include "core/collect.hpp"
 #include "tidb/backend/load.hpp"
 #include "tidb/checks/remedies.hpp"
+#include "tidb/engine/questions.hpp"
 
 #include <fmt/format.h>
 
@@ -14,7 +16,40 @@
 
 namespace ballast::tidb::test {
 
-inline Input input_from(const LoadRequest& request, PlanOptions options = {}) {
+struct SourceText {
+  std::string file;
+  std::string text;
+};
+
+/// The inputs of a question as texts, with its options.
+struct Case : Options {
+  std::vector<SourceText> current, desired, kube, pd, nodes, volumes;
+  operators::Assignments sets;
+
+  [[nodiscard]] engine::InputSet inputs() const {
+    const auto sources = [](const std::vector<SourceText>& texts) {
+      return mapped(texts,
+                    [](const SourceText& one) { return operators::Source(one.file, one.text); });
+    };
+    return {.current = sources(current),
+            .desired = sources(desired),
+            .kube = sources(kube),
+            .nodes = sources(nodes),
+            .volumes = sources(volumes),
+            .responses = sources(pd)};
+  }
+};
+
+/// What the engine loads for it.
+inline engine::OrErrors<Loaded> load(const Case& given) {
+  const engine::InputSet inputs = given.inputs();
+  const engine::Request request{.selection = {.sets = given.sets}};
+  return load_cluster(inputs, request, given).map([](LoadedCluster cluster) {
+    return std::move(cluster.loaded);
+  });
+}
+
+inline Input input_from(const Case& request, PlanOptions options = {}) {
   const auto loaded = load(request);
   Input input;
   if (!loaded) return input;
@@ -30,7 +65,7 @@ inline Input input_from(const LoadRequest& request, PlanOptions options = {}) {
 
 /// Codes and paths of what is refused, "E001 tikv.extra[1]", joined by blanks; empty where all is
 /// well.
-inline std::string errors_of(const LoadRequest& request) {
+inline std::string errors_of(const Case& request) {
   const auto loaded = load(request);
   std::string text;
   if (loaded) return text;
@@ -40,8 +75,8 @@ inline std::string errors_of(const LoadRequest& request) {
   return text;
 }
 
-inline LoadRequest request_for(std::string current, std::string desired) {
-  LoadRequest request;
+inline Case request_for(std::string current, std::string desired) {
+  Case request;
   if (!current.empty()) request.current = {{"current.yaml", std::move(current)}};
   if (!desired.empty()) request.desired = {{"desired.yaml", std::move(desired)}};
   return request;

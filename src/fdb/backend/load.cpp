@@ -62,17 +62,6 @@ Tree database_wide_part(const Tree& spec) {
 constexpr std::string_view kGroup = "apps.foundationdb.org/";
 constexpr std::size_t kLongestCommand = 10'000;
 
-/// Adds what the index of a capture says. Explicit options win.
-LoadRequest with_capture(LoadRequest request, const InputSet& inputs) {
-  if (!inputs.capture) return request;
-  const operators::SavedInput& capture = *inputs.capture;
-  request.sets.insert(request.sets.begin(), capture.sets.begin(), capture.sets.end());
-  if (request.name.empty()) request.name = capture.name;
-  if (request.name_space.empty()) request.name_space = capture.name_space;
-  if (!request.now) request.now = capture.now;
-  return request;
-}
-
 /// A path or an assignment without its list indexes, escapes and value.
 std::string keys_of_path(std::string_view path) { return join(doc::path_keys(path), "."); }
 
@@ -97,12 +86,16 @@ ClusterSpec spec_in_release(const Tree& spec, const Cluster& cluster, bool is_se
 class Loader {
  public:
   /// The inputs must have a current manifest.
-  Loader(const InputSet& inputs, const LoadRequest& request, bool is_new)
+  Loader(const InputSet& inputs, const operators::Selection& selection, const Options& options,
+         ObjectRole role, bool is_new)
       : inputs_(inputs),
-        request_(with_capture(request, inputs)),
+        request_(with_capture(selection, inputs)),
+        options_(options),
+        role_(role),
         was_looked_up_(inputs.capture.has_value()),
         is_new_(is_new),
-        given_now_(request.now),
+        now_(selection.now || !inputs.capture ? selection.now : inputs.capture->now),
+        given_now_(selection.now),
         stored_(inputs, inputs.current.back().name()),
         evidence_("status-disagrees", inputs.is_one_capture) {
     context_ = {&errors_, &result_.snapshot.notes, nullptr, kReadCodes};
@@ -138,8 +131,8 @@ class Loader {
     if (!errors_.empty()) return tl::unexpected(errors_.told());
     // The plugin lists the objects of other clusters on purpose, even if this one has none.
     read_objects(objects, cluster, context_,
-                 request_.has_peers || (was_looked_up_ && !cluster.groups.empty()));
-    if (status) read_database(*status, cluster, request_.now, context_);
+                 role_ != ObjectRole::Alone || (was_looked_up_ && !cluster.groups.empty()));
+    if (status) read_database(*status, cluster, now_, context_);
     identify_database(cluster, inputs, evidence_);
     evidence_.reject_foreign(cluster.name_space + "/" + cluster.name, "F016", errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
@@ -156,7 +149,7 @@ class Loader {
     append_all(cluster.disagreements, evidence_.doubts());
     append_all(cluster.assumptions, evidence_.assumptions());
     assume_absent(cluster);
-    if (!request_.has_peers) note_foreign(cluster, {});
+    if (role_ == ObjectRole::Alone) note_foreign(cluster, {});
     check_commands();
     read_operator_process(request_, applied_ ? *applied_ : *object, objects,
                           absent_operator(source_.record, inputs_.assumptions), cluster);
@@ -200,7 +193,7 @@ class Loader {
         {{&inputs.resource, 1}, inputs.objects, inputs.objects, inputs.objects}, evidence_);
     const auto newest = evidence_.find_outdated();
     result_.collected = evidence_.check_age(given_now_);
-    return request_.now.value_or(taken ? newest.value_or(*taken) : inputs_.clock);
+    return now_.value_or(taken ? newest.value_or(*taken) : inputs_.clock);
   }
 
   std::vector<Tree> kube_objects(std::vector<Tree> documents) {
@@ -363,7 +356,7 @@ class Loader {
 
   ClusterSpec read_own_spec(const Tree& spec, const ReadContext& context,
                             const Version& release) const {
-    return spec_in_release(spec, result_.snapshot, request_.is_seed, context, release);
+    return spec_in_release(spec, result_.snapshot, options_.is_seed(), context, release);
   }
 
   [[nodiscard]] bool stores_split_image() const {
@@ -387,10 +380,10 @@ class Loader {
     type_ = Tree::map(
         {{"apiVersion", value_at(manifest != nullptr ? *manifest : object, {"apiVersion"})},
          {"kind", value_at(object, {"kind"})}});
-    operators_ = find_operator_versions(request_, object, objects, cluster);
+    operators_ = find_operator_versions(request_, options_, object, objects, cluster);
     if (operators_.planned.is_known()) crds_.set_release(to_string(operators_.planned));
     // An object with a status was stored, so each of its fields may have taken effect.
-    if (manifest != nullptr && !cluster.is_v1beta1 && !request_.is_seed &&
+    if (manifest != nullptr && !cluster.is_v1beta1 && !options_.is_seed() &&
         object.find("status") == nullptr)
       drop_removed_keys(*object.find("spec"), value_at(*manifest, {"spec"}), crd());
     resolve_stored_aliases(object);
@@ -433,7 +426,7 @@ class Loader {
 
   [[nodiscard]] operators::Crd crd() const { return crds_.of(type_); }
   const operators::Schema& schema() { return crds_.extended(spec_schema(), type_); }
-  [[nodiscard]] bool accepts_any_field() const { return inputs_.is_accepted || request_.is_seed; }
+  [[nodiscard]] bool accepts_any_field() const { return inputs_.is_accepted || options_.is_seed(); }
 
   [[nodiscard]] bool is_bare_manifest(const Tree& object) const {
     const Cluster& cluster = result_.snapshot;
@@ -479,7 +472,7 @@ class Loader {
   void settle_missing_pods(bool has_empty_list) {
     Cluster& cluster = result_.snapshot;
     const Given& given = cluster.given;
-    if (given.pods || cluster.groups.empty() || request_.has_peers) return;
+    if (given.pods || cluster.groups.empty() || role_ != ObjectRole::Alone) return;
     if (!has_empty_list && !given.volumes && !given.services) return;
     const bool any_reports = std::ranges::any_of(
         cluster.groups, [](const ProcessGroup& group) { return !group.processes.empty(); });
@@ -558,7 +551,7 @@ class Loader {
 
   /// Only the desired spec is checked, so that the edit that fixes a bad value can be planned.
   void check_limits(const Tree& spec, const Tree* stored, const ReadContext& context) {
-    if (result_.snapshot.is_v1beta1 || request_.is_seed) return;
+    if (result_.snapshot.is_v1beta1 || options_.is_seed()) return;
     check_crd_limits(spec, stored, context);
     check_operator_limits(spec, context);
     const auto accepted = pod_specs_without_containers(or_null(stored));
@@ -680,7 +673,7 @@ class Loader {
     std::vector<Tree> objects = desired_objects();
     if (!errors_.empty()) return std::nullopt;
     if (std::ranges::any_of(objects, [](const Tree& o) { return o.find("kind") != nullptr; })) {
-      if (request_.has_peers && desired_manifest() == nullptr) return current;
+      if (role_ != ObjectRole::Alone && desired_manifest() == nullptr) return current;
       auto object = select(std::move(objects), file);
       if (!object) return std::nullopt;
       has_desired_manifest_ = true;
@@ -717,7 +710,8 @@ class Loader {
     }
     Tree wrapped = Tree::map({{"spec", patch != nullptr ? *patch : objects.front()}});
     resolve_aliases(wrapped, context_);
-    if (request_.is_peer) return doc::merged(current, database_wide_part(*wrapped.find("spec")));
+    if (role_ == ObjectRole::Peer)
+      return doc::merged(current, database_wide_part(*wrapped.find("spec")));
     return patch != nullptr ? doc::merged(current, *wrapped.find("spec")) : *wrapped.find("spec");
   }
 
@@ -757,9 +751,12 @@ class Loader {
   }
 
   const InputSet& inputs_;
-  const LoadRequest request_;
-  bool was_looked_up_;  ///< the kubectl plugin has asked the API server
-  bool is_new_;         ///< the manifest was given only as the desired state
+  const operators::Selection request_;
+  const Options& options_;
+  ObjectRole role_;
+  bool was_looked_up_;       ///< the kubectl plugin has asked the API server
+  bool is_new_;              ///< the manifest was given only as the desired state
+  std::optional<Time> now_;  ///< that of --now, or else of the capture
   std::optional<Time> given_now_;
   operators::StoredInputs stored_;
   operators::InputEvidence evidence_;
@@ -782,12 +779,13 @@ class Loader {
 
 }  // namespace
 
-std::string name_space_of(const Tree& object, const LoadRequest& request) {
+std::string name_space_of(const Tree& object, const operators::Selection& selection) {
   const std::string own = text_at(object, {"metadata", "namespace"});
-  return own.empty() ? request.name_space : own;
+  return own.empty() ? selection.name_space : own;
 }
 
-LoadResult load_inputs(InputSet inputs, const LoadRequest& request) {
+LoadResult load_inputs(InputSet inputs, const operators::Selection& selection,
+                       const Options& options, ObjectRole role) {
   const auto reject = [](Diagnostic error) {
     return tl::unexpected(std::vector{std::move(error)});
   };
@@ -812,7 +810,7 @@ LoadResult load_inputs(InputSet inputs, const LoadRequest& request) {
                    {},
                    Fault::Usage});
   }
-  return Loader(inputs, request, is_new).run();
+  return Loader(inputs, selection, options, role, is_new).run();
 }
 
 std::optional<ClusterSpec> assign_fields(const Loaded& loaded, bool is_seed,

@@ -11,7 +11,9 @@
 
 #include "doc/tree.hpp"
 #include "fdb/model/cluster.hpp"
+#include "fdb/model/options.hpp"
 #include "operators/input/map_reader.hpp"
+#include "operators/input/sources.hpp"
 
 namespace ballast::operators {
 struct StateSource;
@@ -21,29 +23,6 @@ namespace ballast::fdb {
 
 using operators::Diagnostic;
 using operators::Diagnostics;
-
-struct LoadRequest {
-  std::string current;
-  std::optional<std::string> desired;
-  std::vector<std::string> sets;  ///< PATH=VALUE below spec
-  std::vector<std::string> kube;  ///< nodes and volumes too
-  std::optional<std::string> status;
-  std::string name;
-  std::string name_space;
-  std::optional<Time> now;
-  Time clock = 0;  ///< where neither --now nor the status tells the time
-  bool is_seed = false;
-  /// Other objects of the database are loaded as well: the files may hold several objects and their
-  /// pods, and `desired` may have nothing on this one.
-  bool has_peers = false;
-  /// How many of the `kube` files, from the first, were meant to list pods. Nothing: all of them.
-  std::optional<std::size_t> pod_files;
-  Version operator_version{};  ///< carries out the plan; if unknown, the running one does
-  Version running_operator{};  ///< if unknown, it is inferred from the objects
-  bool is_accepted = false;    ///< the kubectl plugin has checked the desired manifest with the CRD
-  bool is_peer = false;        ///< a spec or a patch in `desired` is meant for another object
-  std::vector<CodedText> assumptions{};  ///< the caller's own, which the snapshot lists too
-};
 
 struct Loaded {
   Cluster snapshot;
@@ -59,12 +38,26 @@ struct Loaded {
   std::shared_ptr<const operators::StateSource> source{};  ///< for writing the next state
 };
 
-/// All errors where there are any: nothing half understood is returned.
-tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request);
+using LoadResult = tl::expected<Loaded, std::vector<Diagnostic>>;
 
-/// The objects of one database, in the order of the requests. Refused too where two of them are one
-/// object, or have a process group of the same ID.
-tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> load_together(
-    const std::vector<LoadRequest>& requests);
+/// How an object stands to the other objects of its database. With peers, the files may hold
+/// several objects and their pods, and the desired state may have nothing on this one.
+enum class ObjectRole : std::uint8_t {
+  Alone,
+  WithPeers,
+  Peer,  ///< a desired spec or patch is meant for another object
+};
+
+/// All errors where there are any: nothing half understood is returned.
+LoadResult load_inputs(operators::InputSet inputs, const operators::Selection& selection,
+                       const Options& options, ObjectRole role = ObjectRole::Alone);
+
+/// For inputs that have nothing but the database's status.
+LoadResult load_status(const operators::InputSet& inputs, std::optional<Time> now);
+
+/// The objects of one database, which have been loaded one by one from the `manifests`. Fails too
+/// if two of them are one object, or have a process group of the same ID.
+tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
+    std::vector<LoadResult> loaded, const std::vector<std::string>& manifests);
 
 }  // namespace ballast::fdb

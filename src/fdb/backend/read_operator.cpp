@@ -31,8 +31,8 @@ std::string image_tag(const doc::Tree& container) {
 
 using operators::OperatorPod;
 
-operators::WatchedCluster watched(const LoadRequest& request, const doc::Tree& object) {
-  return {object, name_space_of(object, request), operators::OperatorProduct::Fdb};
+operators::WatchedCluster watched(const operators::Selection& selection, const doc::Tree& object) {
+  return {object, name_space_of(object, selection), operators::OperatorProduct::Fdb};
 }
 
 OperatorProcess process_of(const OperatorPod& pod) {
@@ -67,16 +67,17 @@ void doubt_operator(Cluster& cluster, std::string text) {
   cluster.disagreements.push_back({"operator-version", std::move(text)});
 }
 
-Version running_operator(const LoadRequest& request, const doc::Tree& object,
-                         const std::vector<doc::Tree>& objects, Cluster& cluster) {
-  if (request.running_operator.is_known()) return request.running_operator;
+Version running_operator(const operators::Selection& selection, const Options& options,
+                         const doc::Tree& object, const std::vector<doc::Tree>& objects,
+                         Cluster& cluster) {
+  if (options.running_operator.is_known()) return options.running_operator;
   std::set<std::string> tags;
-  for (const OperatorPod& pod : operator_pods(objects, watched(request, object)))
+  for (const OperatorPod& pod : operator_pods(objects, watched(selection, object)))
     tags.insert(image_tag(*pod.container));
   if (tags.size() == 1) {
     if (const auto version = parse_version(*tags.begin())) {
       if (*version >= since::kModelled && *version < since::kNewest &&
-          !request.operator_version.is_known()) {
+          !options.operator_version.is_known()) {
         cluster.assumptions.push_back(
             {"operator-detected",
              fmt::format("operator v{} carries out the edit, as the tag of its image says",
@@ -85,7 +86,7 @@ Version running_operator(const LoadRequest& request, const doc::Tree& object,
       return *version;
     }
   }
-  const Version& given = request.operator_version;
+  const Version& given = options.operator_version;
   if (!cluster.is_v1beta1 && is_run_by_operator_1(object) && given.major != 1) {
     doubt_operator(cluster,
                    fmt::format("Only operator 1.x leaves a reconciled cluster in this state. The "
@@ -108,10 +109,11 @@ Version running_operator(const LoadRequest& request, const doc::Tree& object,
 
 }  // namespace
 
-OperatorVersions find_operator_versions(const LoadRequest& request, const doc::Tree& object,
+OperatorVersions find_operator_versions(const operators::Selection& selection,
+                                        const Options& options, const doc::Tree& object,
                                         const std::vector<doc::Tree>& objects, Cluster& cluster) {
-  const Version running = running_operator(request, object, objects, cluster);
-  const Version planned = request.operator_version.is_known() ? request.operator_version : running;
+  const Version running = running_operator(selection, options, object, objects, cluster);
+  const Version planned = options.operator_version.is_known() ? options.operator_version : running;
   for (const Version& version : std::set{running, planned}) {
     if (!version.is_known() || (version >= since::kModelled && version < since::kUnknown)) continue;
     // A newer operator is no problem of the cluster. warn_of_snapshot qualifies its steps.
@@ -122,10 +124,10 @@ OperatorVersions find_operator_versions(const LoadRequest& request, const doc::T
   return {running, planned};
 }
 
-void read_operator_process(const LoadRequest& request, const doc::Tree& object,
+void read_operator_process(const operators::Selection& selection, const doc::Tree& object,
                            const std::vector<doc::Tree>& objects,
                            operators::OperatorHealth if_absent, Cluster& cluster) {
-  const operators::WatchedCluster own = watched(request, object);
+  const operators::WatchedCluster own = watched(selection, object);
   cluster.object_health =
       std::make_shared<const operators::ObjectHealth>(read_object_health(objects, own, if_absent));
   std::vector<OperatorPod> pods = operator_pods(objects, own);

@@ -134,15 +134,16 @@ struct OperatorVersions {
 };
 
 /// The namespace of the FoundationDBCluster. Empty if neither it nor --namespace names one.
-std::string name_space_of(const doc::Tree& object, const LoadRequest& request);
+std::string name_space_of(const doc::Tree& object, const operators::Selection& selection);
 
 /// `object` is the FoundationDBCluster. Adds to `cluster` what is assumed or not modelled.
-OperatorVersions find_operator_versions(const LoadRequest& request, const doc::Tree& object,
+OperatorVersions find_operator_versions(const operators::Selection& selection,
+                                        const Options& options, const doc::Tree& object,
                                         const std::vector<doc::Tree>& objects, Cluster& cluster);
 
 /// Sets Cluster::operator_process from the operator's Deployment, or else from its pods.
 /// `object` has the metadata of the FoundationDBCluster after the edit.
-void read_operator_process(const LoadRequest& request, const doc::Tree& object,
+void read_operator_process(const operators::Selection& selection, const doc::Tree& object,
                            const std::vector<doc::Tree>& objects,
                            operators::OperatorHealth if_absent, Cluster& cluster);
 
@@ -214,17 +215,5 @@ std::optional<ClusterSpec> assign_fields(const Loaded& loaded, bool is_seed,
 
 /// What the recovery waits for, from the section `cluster` of the status. Empty if it is not known.
 std::string read_recovery_need(const MapReader& section);
-
-using LoadResult = tl::expected<Loaded, std::vector<Diagnostic>>;
-
-/// Like load(), but it ignores what the request says about files and the clock.
-LoadResult load_inputs(operators::InputSet inputs, const LoadRequest& request);
-
-/// For inputs that have nothing but the database's status.
-LoadResult load_status(const operators::InputSet& inputs, const LoadRequest& request);
-
-/// Like load_together(), for objects that have been loaded one by one from the `manifests`.
-tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
-    std::vector<LoadResult> loaded, const std::vector<std::string>& manifests);
 
 }  // namespace ballast::fdb

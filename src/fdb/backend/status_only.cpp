@@ -63,7 +63,7 @@ void describe_by_status(Cluster& cluster) {
 
 }  // namespace
 
-LoadResult load_status(const operators::InputSet& inputs, const LoadRequest& request) {
+LoadResult load_status(const operators::InputSet& inputs, std::optional<Time> now) {
   const auto reject = [](const char* code, std::string message, Place place) {
     return tl::unexpected(
         std::vector<Diagnostic>{{code, "", std::move(message), std::move(place)}});
@@ -83,8 +83,8 @@ LoadResult load_status(const operators::InputSet& inputs, const LoadRequest& req
   const doc::Tree no_fields = doc::Tree::map();
   cluster.spec = read_spec(&no_fields, "", false, false, {&ignored, nullptr, nullptr, kReadCodes});
   loaded.collected = database_time(status);
-  cluster.now = request.now.value_or(loaded.collected.value_or(inputs.clock));
-  read_database(status, cluster, request.now, {&errors, &cluster.notes, nullptr, kReadCodes});
+  cluster.now = now.value_or(loaded.collected.value_or(inputs.clock));
+  read_database(status, cluster, now, {&errors, &cluster.notes, nullptr, kReadCodes});
   if (!errors.empty()) return tl::unexpected(errors.told());
 
   Database& db = cluster.database;

@@ -12,12 +12,12 @@
 #include "core/strings.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/checks/status_messages.hpp"
-#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/logs.hpp"
-#include "fdb/simulation/exclude.hpp"
+#include "fdb/simulation/database/space.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
+#include "fdb/simulation/operator/exclude.hpp"
 #include "fdb/simulation/operator/flags.hpp"
-#include "fdb/simulation/reconcilers.hpp"
-#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -15,8 +15,7 @@
 #include "fdb/model/names.hpp"
 #include "fdb/simulation/database/logs.hpp"
 #include "fdb/simulation/database/space.hpp"
-#include "fdb/simulation/exclude.hpp"
-#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/operator/exclude.hpp"
 
 namespace ballast::fdb {
 

@@ -29,12 +29,15 @@ struct DrainSelection {
   std::vector<ProcessClass> classes;
   std::vector<Condition> conditions;
   std::vector<std::pair<std::string, std::string>> node_labels;  ///< key, value
-
-  [[nodiscard]] bool is_empty() const {
-    return nodes.empty() && zones.empty() && classes.empty() && conditions.empty() &&
-           node_labels.empty();
-  }
 };
+
+inline DrainSelection drain_selection(const PlanOptions& options) {
+  return {.nodes = options.drained_nodes,
+          .zones = options.drained_zones,
+          .classes = options.drained_classes,
+          .conditions = options.drained_conditions,
+          .node_labels = options.drained_node_labels};
+}
 
 /// One part of a selection and the groups that it names, by ID.
 struct DrainPart {

@@ -16,7 +16,7 @@
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "fdb/model/names.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

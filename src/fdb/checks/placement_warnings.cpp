@@ -13,9 +13,9 @@
 #include "fdb/checks/margins.hpp"
 #include "fdb/checks/warnings.hpp"
 #include "fdb/model/spec.hpp"
-#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/replication.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

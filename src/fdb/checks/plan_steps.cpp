@@ -14,7 +14,7 @@
 #include "fdb/model/counts.hpp"
 #include "fdb/model/names.hpp"
 #include "fdb/simulation/database/distributor.hpp"
-#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 #include "kube/quantity.hpp"
 
 namespace ballast::fdb {

@@ -135,8 +135,7 @@ plan::Plan plan_of(const Cluster& snapshot, const ClusterSpec& desired, const Pl
   plan.warnings = all_warnings(list);
   plan.totals = totals_of(snapshot, desired, simulation);
   plan.totals.fullest_disk_percent = peak_fill_percent(simulation);
-  if (options.rate_mib)
-    plan::estimate_time(plan, {options.rate_mib, std::max(1, options.parallel)});
+  if (options.rate_mib) plan::estimate_time(plan, {options.rate_mib, options.parallel});
   add_byte_notes(snapshot, desired, simulation, plan);
   add_queues(desired, simulation, plan);
   append_all(plan.notes,

@@ -8,12 +8,12 @@
 #include "fdb/checks/outage.hpp"
 #include "fdb/checks/queries.hpp"
 #include "fdb/checks/survival.hpp"
-#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 #include "fdb/simulation/database/logs.hpp"
 #include "fdb/simulation/database/space.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 #include "fdb/simulation/pod_scheduling.hpp"
-#include "fdb/simulation/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -19,11 +19,11 @@
 #include "fdb/checks/drain.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/model/names.hpp"
-#include "fdb/simulation/coordinators.hpp"
-#include "fdb/simulation/exclude.hpp"
-#include "fdb/simulation/reconcilers.hpp"
-#include "fdb/simulation/space.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/database/space.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
+#include "fdb/simulation/operator/exclude.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 #include "plan/gate.hpp"
 
 namespace ballast::fdb {

@@ -9,7 +9,7 @@
 
 #include "core/strings.hpp"
 #include "fdb/model/names.hpp"
-#include "fdb/simulation/exclude.hpp"
+#include "fdb/simulation/operator/exclude.hpp"
 #include "fdb/simulation/operator/flags.hpp"
 
 #include "fdb/checks/replay.hpp"

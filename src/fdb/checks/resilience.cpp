@@ -6,7 +6,7 @@
 #include "core/find.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 #include "fdb/simulation/database/space.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 #include "kube/new_nodes.hpp"
 #include "report/verdict/verdict.hpp"
 

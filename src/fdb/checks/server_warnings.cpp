@@ -17,8 +17,8 @@
 #include "fdb/model/startup.hpp"
 #include "fdb/simulation/database/distributor.hpp"
 #include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 #include "fdb/simulation/operator/upgrade.hpp"
-#include "fdb/simulation/reconcilers.hpp"
 #include "kube/quantity.hpp"
 
 namespace ballast::fdb {

@@ -11,7 +11,7 @@
 #include <map>
 
 #include "core/strings.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

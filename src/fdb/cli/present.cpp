@@ -6,8 +6,10 @@
 #include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
 #include "fdb/cli/reports.hpp"
+#include "fdb/cli/run.hpp"
 #include "fdb/model/releases.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
+#include "fdb/state/documents.hpp"
 #include "report/text/text.hpp"
 #include "report/verdict/checks.hpp"
 #include <fmt/format.h>
@@ -81,9 +83,11 @@ GroupTable table_of_processes(const Database& database) {
 }  // namespace
 
 engine::OrErrors<operators::OwnReport> groups_report(const LoadedCluster& cluster,
-                                                     const Settings& settings) {
+                                                     const operators::OutputOptions& settings) {
   const Loaded& loaded = cluster.loaded;
-  if (settings.format == Format::Shell) return operators::no_shell_form(kProgram, "groups");
+  const std::string& status_file = cluster.options.status_file;
+  if (settings.format == Format::Shell)
+    return operators::no_shell_form(kDatabase.program, "groups");
   const Given& given = loaded.snapshot.given;
   if (loaded.snapshot.groups.empty() && !given.pods && !given.volumes && !given.services &&
       !given.database)
@@ -95,30 +99,30 @@ engine::OrErrors<operators::OwnReport> groups_report(const LoadedCluster& cluste
         groups_to_text(table, loaded.snapshot))};
   };
   if (cluster.inputs.is_database_only()) {
-    if (!settings.write_status.empty())
+    if (!status_file.empty())
       return operators::wrong_usage({"F017", "--write-status", "give the FoundationDBCluster too"});
     if (loaded.snapshot.database.foreign.empty())
       return engine::rejection({"F017", "-", "the status lists no process; run hfdb status on it"});
     return report_of(table_of_processes(loaded.snapshot.database));
   }
 
-  World world = make_world(loaded.snapshot, loaded.snapshot.spec, cluster.options.plan);
+  World world = make_world(loaded.snapshot, loaded.snapshot.spec, cluster.options);
   update_status(world);
-  if (!settings.write_status.empty()) {
-    const bool as_map = settings.plan.profile == Profile::Seed;
-    const std::string text = doc::emit_yaml(cluster_node(world, loaded.current_spec, as_map));
-    if (const auto written = write_file(settings.write_status, text); !written) {
+  if (!status_file.empty()) {
+    const bool as_map = cluster.options.profile == Profile::Seed;
+    const std::string text = doc::emit_yaml(resource_document(world, loaded.current_spec, as_map));
+    if (const auto written = write_file(status_file, text); !written) {
       return operators::refusal(
           {"F001", "--write-status", written.error().message, written.error().place});
     }
-    if (settings.write_status == "-") return operators::OwnReport();  // It is the whole output.
+    if (status_file == "-") return operators::OwnReport();  // It is the whole output.
   }
 
   return report_of(group_table(world));
 }
 
 std::optional<operators::OwnReport> spread_report(const SpreadResponse& result,
-                                                  const Settings& settings) {
+                                                  const operators::OutputOptions& settings) {
   const plan::Plan& plan = result.response.plan.value();
   if (settings.is_json()) {
     const report::Level level = report::review_of(plan).level;
@@ -141,7 +145,7 @@ std::optional<operators::OwnReport> spread_report(const SpreadResponse& result,
 }
 
 engine::OrErrors<operators::OwnReport> addresses_report(const LoadedCluster& cluster,
-                                                        const Settings& settings) {
+                                                        const operators::OutputOptions& settings) {
   const Cluster& snapshot = cluster.loaded.snapshot;
   if (!snapshot.given.pods)
     return engine::rejection(no_pods_error(cluster.inputs, "--kube", "current addresses"));

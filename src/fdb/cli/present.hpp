@@ -3,7 +3,6 @@
 #pragma once
 
 #include "fdb/checks/queries.hpp"
-#include "fdb/cli/settings.hpp"
 #include "fdb/engine/questions.hpp"
 #include "operators/cli/output.hpp"
 #include "report/document.hpp"
@@ -12,12 +11,12 @@
 namespace ballast::fdb {
 
 engine::OrErrors<operators::OwnReport> groups_report(const LoadedCluster& cluster,
-                                                     const Settings& settings);
+                                                     const operators::OutputOptions& settings);
 engine::OrErrors<operators::OwnReport> addresses_report(const LoadedCluster& cluster,
-                                                        const Settings& settings);
+                                                        const operators::OutputOptions& settings);
 /// None for the formats that show the plan instead.
 std::optional<operators::OwnReport> spread_report(const SpreadResponse& result,
-                                                  const Settings& settings);
+                                                  const operators::OutputOptions& settings);
 
 /// Both connection strings, where each coordinator is now, and the steps.
 std::string fixed_addresses_to_text(const FixedAddresses& fixed, const std::string& obstacle);

@@ -17,7 +17,7 @@
 #include "fdb/cli/present.hpp"
 #include "kube/object.hpp"
 #include "operators/input/sources.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 
 namespace ballast::fdb {
 

@@ -1,129 +1,67 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The program hfdb, which asks fdb/engine.
 #include "fdb/cli/run.hpp"
-#include "core/contains.hpp"
-#include "core/find.hpp"
+
+#include "ballast/fdb.hpp"
 #include "fdb/cli/present.hpp"
 #include "fdb/cli/settings.hpp"
+#include "operators/cli/library.hpp"
+#include "operators/cli/program.hpp"
 
 namespace ballast::fdb {
 namespace {
 
-class FdbFrontend final : public operators::Frontend {
- public:
-  explicit FdbFrontend(Settings settings = {}) : settings_(std::move(settings)) {}
+using operators::Frontend;
 
-  [[nodiscard]] operators::Program program() const override { return kProgram; }
-  [[nodiscard]] cli::Usage usage() const override { return fdb::usage(); }
-  Settings& settings() override { return settings_; }
+Options& own_options(Frontend& frontend) { return std::any_cast<Options&>(frontend.own); }
+const Options& own_options(const Frontend& frontend) {
+  return std::any_cast<const Options&>(frontend.own);
+}
 
-  cli::OptionTable rows() override {
-    cli::OptionTable table = option_rows(settings_);
-    cli::Option& status = *find_by(table, "status", &cli::Option::id);
-    status = status.then([this] { statuses_.push_back(*settings_.load.status); });
-    return table;
-  }
+bool selects_groups(const Frontend& frontend) {
+  const engine::Drain& drain = frontend.settings.drain;
+  const Options& own = own_options(frontend);
+  return !drain.nodes.empty() || !drain.zones.empty() || !own.drained_classes.empty() ||
+         !own.drained_conditions.empty() || !own.drained_node_labels.empty();
+}
 
-  [[nodiscard]] engine::Answer answer(const engine::InputSet& inputs,
-                                      const engine::Request& request) const override {
-    return fdb::answer(inputs, request, options());
-  }
+engine::OrErrors<void> check_usage(const Frontend& frontend, std::string_view command) {
+  if (command == "spread" && !own_options(frontend).domains)
+    return operators::wrong_usage(
+        {"F017", "--domains", "this option is required; give the number of fault domains"});
+  if (command == "drain" && !selects_groups(frontend))
+    return operators::wrong_usage(
+        {"F018", "-", "expected --node, --zone, --class, --condition or --node-label"});
+  if (command == "roll" && frontend.settings.has_edit())
+    return operators::wrong_usage(
+        {"F018", "-", "roll checks the running cluster, so it takes no --desired or --set"});
+  return {};
+}
 
-  [[nodiscard]] PlannerOptions options() const {
-    PlannerOptions options{settings_.load, settings_.plan, settings_.drain};
-    options.plan.spreads_by_class = settings_.by_class;
-    return options;
-  }
-
-  [[nodiscard]] operators::InputFiles files() const override {
-    return {.current = settings_.current,
-            .desired = settings_.desired,
-            .kube = settings_.kube,
-            .nodes = settings_.nodes,
-            .volumes = settings_.volumes,
-            .responses = statuses_,
-            .peers = settings_.peers,
-            .is_fdb = true};
-  }
-
-  [[nodiscard]] operators::Directories directories() const override {
-    return {.state = settings_.write_state,
-            .stages = settings_.stages,
-            .error_code = kProgram.file_code};
-  }
-
-  [[nodiscard]] std::optional<engine::Drain> drain() const override {
-    if (settings_.drain.is_empty()) return std::nullopt;
-    return engine::Drain{settings_.drain.nodes, settings_.drain.zones, settings_.is_temporary};
-  }
-
-  [[nodiscard]] Result<std::unique_ptr<Frontend>> for_cluster(
-      const operators::ClusterOptions& cluster) const override {
-    Settings own = settings_;
-    std::erase_if(own.drain.nodes,
-                  [&](const auto& node) { return contains(cluster.foreign_nodes, node); });
-    std::erase_if(own.drain.zones,
-                  [&](const auto& zone) { return contains(cluster.foreign_zones, zone); });
-    if (!cluster.operator_version.empty()) {
-      if (Status set = set_operator_version(own.load, cluster.operator_version); !set)
-        return fail(set.error());
-    }
-    return std::make_unique<FdbFrontend>(std::move(own));
-  }
-
- private:
-  [[nodiscard]] engine::OrErrors<void> check_usage(std::string_view command) const override {
-    if (command == "spread" && !settings_.domains)
-      return operators::wrong_usage(
-          {"F017", "--domains", "this option is required; give the number of fault domains"});
-    if (command == "drain" && settings_.drain.is_empty())
-      return operators::wrong_usage(
-          {"F018", "-", "expected --node, --zone, --class, --condition or --node-label"});
-    if (command == "roll" && !(settings_.desired.empty() && settings_.sets.empty()))
-      return operators::wrong_usage(
-          {"F018", "-", "roll checks the running cluster, so it takes no --desired or --set"});
-    return {};
-  }
-
-  [[nodiscard]] Value recorded_options() const override {
-    return cli::with_recorded(Value::map(), option_rows, settings_, cli::KeyStyle::Underscores);
-  }
-
-  [[nodiscard]] std::vector<operators::StageOptions> later_stages() const override {
-    return settings_.later_stages;
-  }
-  [[nodiscard]] engine::Assignments peer_sets() const override { return settings_.peer_sets; }
-  [[nodiscard]] std::optional<std::int64_t> stop_after() const override {
-    return settings_.stop_after;
-  }
-
-  Settings settings_;
-  std::vector<std::string> statuses_;  ///< the released Settings keep only the last --status
-};
-
-operators::Answer answer_to(const std::string& command, FdbFrontend& frontend,
-                            cli::Streams& streams) {
-  const Settings& settings = frontend.settings();
+operators::Answer run_subcommand(const Frontend& frontend, std::string_view command,
+                                 cli::Streams& streams) {
   if (command != "spread" && command != "groups" && command != "fix-addresses")
     return run_command(frontend, command, streams);
 
   auto request = frontend.request(command);
-  const auto inputs = request.and_then([&](const auto& asked) { return frontend.read(asked); });
+  const auto inputs =
+      request.and_then([&](const auto& asked) { return frontend.read(asked, command); });
   if (!inputs) return tl::unexpected(inputs.error());
+  const Options& options = own_options(frontend);
+  const operators::OutputOptions& wanted = frontend.settings.output;
   const operators::Output output = frontend.output(streams);
 
   if (command == "spread") {
-    const auto result =
-        answer_spread(*inputs, *request, frontend.options(), static_cast<int>(*settings.domains));
+    const auto result = answer_spread(*inputs, *request, options);
     if (!result) return tl::unexpected(result.error());
-    return output.deliver(result->response, spread_report(*result, settings));
+    return output.deliver(result->response, spread_report(*result, wanted));
   }
 
   // Like a health report, the list needs only the database's own status.
   if (command == "groups" && inputs->is_database_only()) request->question = engine::Health();
-  const auto cluster = load_cluster(*inputs, *request, frontend.options());
+  const auto cluster = load_cluster(*inputs, *request, options);
   if (!cluster) return tl::unexpected(cluster.error());
-  const auto own = (command == "groups" ? groups_report : addresses_report)(*cluster, settings);
+  const auto own =
+      command == "groups" ? groups_report(*cluster, wanted) : addresses_report(*cluster, wanted);
   if (!own) return tl::unexpected(own.error());
   const Cluster& snapshot = cluster->loaded.snapshot;
   return output.deliver({.file_warnings = engine::unused_warnings(*inputs),
@@ -134,14 +72,38 @@ operators::Answer answer_to(const std::string& command, FdbFrontend& frontend,
 
 }  // namespace
 
-std::unique_ptr<operators::Frontend> make_frontend() { return std::make_unique<FdbFrontend>(); }
+constinit const operators::Database kDatabase{
+    .program = {.tool = "hfdb",
+                .usage_code = "F018",
+                .file_code = "F001",
+                .directory_code = "F001"},
+    .usage = usage,
+    .prepare =
+        [](Frontend& frontend) {
+          frontend.own = Options();
+          frontend.settings.inputs.is_fdb = true;
+        },
+    .rows =
+        [](Frontend& frontend) { return option_rows(frontend.settings, own_options(frontend)); },
+    .set_operator_version =
+        [](Frontend& frontend, std::string_view versions) {
+          return set_operator_version(own_options(frontend), versions);
+        },
+    .is_drain = selects_groups,
+    .check_usage = check_usage,
+    .answer =
+        [](const Frontend& frontend, const engine::InputSet& inputs,
+           const engine::Request& request) {
+          return answer(inputs, request, own_options(frontend));
+        },
+    .run = run_subcommand};
 
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
-  FdbFrontend frontend;
-  const auto subcommand = [&](const std::string& command, cli::Streams& to) {
-    return answer_to(command, frontend, to);
-  };
-  return operators::run_program(frontend, subcommand, invocation, streams);
+  return operators::run_program(kDatabase, invocation, streams);
+}
+
+Result<plan::Plan> plan_change(const ChangeRequest& request) {
+  return operators::library_plan(kDatabase, operators::common_fields(request), request.options);
 }
 
 }  // namespace ballast::fdb

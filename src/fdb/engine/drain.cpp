@@ -13,8 +13,8 @@
 #include "fdb/model/spec.hpp"
 #include "operators/judge/outage.hpp"
 #include "plan/gate.hpp"
-#include "report/summary.hpp"
-#include "report/words.hpp"
+#include "report/text/summary.hpp"
+#include "report/text/words.hpp"
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <set>
@@ -90,7 +90,7 @@ tl::unexpected<std::vector<Diagnostic>> refuse_part(const DrainPart& part,
 
 /// An error if the inputs cannot show what the selection names.
 engine::OrErrors<void> check_drain_inputs(const LoadedCluster& cluster) {
-  const DrainSelection& wanted = cluster.options.drain;
+  const DrainSelection wanted = drain_selection(cluster.options);
   if (is_status_only(cluster.loaded.snapshot) && wanted.node_labels.empty()) return {};
   if (cluster.loaded.snapshot.groups.empty())
     return engine::rejection(no_groups_error(cluster.inputs));
@@ -187,7 +187,7 @@ engine::Answer temporary_drain(const LoadedCluster& cluster) {
 
   const Cluster& snapshot = cluster.loaded.snapshot;
   const std::vector<DrainPart> parts =
-      select_groups(snapshot, cluster.options.drain, cluster.options.plan);
+      select_groups(snapshot, drain_selection(cluster.options), cluster.options);
   Outage outage{selection_text(parts), {}, {}};
   for (const DrainPart& part : parts) {
     auto nodes = nodes_of(part, snapshot);
@@ -205,13 +205,13 @@ engine::Answer temporary_drain(const LoadedCluster& cluster) {
     outage.groups.merge(groups);
   }
 
-  return engine::Response{.plan = plan_drain(pool_of(snapshot, cluster.options.plan, outage),
-                                             outage.nodes, cluster.request.allow_unsafe)};
+  return engine::Response{.plan = plan_drain(pool_of(snapshot, cluster.options, outage),
+                                             outage.nodes, cluster.request.mode.allow_unsafe)};
 }
 
 void add_instructions(const LoadedCluster& cluster, const std::vector<DrainPart>& parts,
                       const ClusterSpec& desired, plan::Plan& plan) {
-  const DrainSelection& selection = cluster.options.drain;
+  const DrainSelection selection = drain_selection(cluster.options);
   // A blocked removal could be neither finished nor cancelled, so it gets no commands.
   if (plan.blocked.empty())
     plan.start_commands = drain_commands(cluster.loaded.snapshot, parts, selection, desired);
@@ -229,7 +229,7 @@ void add_instructions(const LoadedCluster& cluster, const std::vector<DrainPart>
 engine::Answer permanent_drain(const LoadedCluster& cluster) {
   const Cluster& snapshot = cluster.loaded.snapshot;
   const std::vector<DrainPart> parts =
-      select_groups(snapshot, cluster.options.drain, cluster.options.plan);
+      select_groups(snapshot, drain_selection(cluster.options), cluster.options);
   if (!cluster.request.may_have_begun) {
     if (const auto usable = check_drain_inputs(cluster); !usable)
       return tl::unexpected(usable.error());
@@ -273,7 +273,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::JoinPool& /*j
     return tl::unexpected(usable.error());
   const Cluster& snapshot = cluster.loaded.snapshot;
   if (!snapshot.given.pods) return engine::rejection(no_pods_error(cluster.inputs, "-", "nodes"));
-  return engine::Response{.pool = pool_of(snapshot, cluster.options.plan)};
+  return engine::Response{.pool = pool_of(snapshot, cluster.options)};
 }
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Roll& /*roll*/) {

@@ -9,8 +9,8 @@
 #include "fdb/simulation/simulate.hpp"
 #include "fdb/state/next_state.hpp"
 #include "report/text/text.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
-#include "report/words.hpp"
 #include <fmt/format.h>
 
 namespace ballast::fdb {
@@ -24,7 +24,7 @@ operators::SpreadAdvice judge_scheduler(
       cluster.request.discards(plan))
     return {};
   const auto plan_of_strategy = [&](std::uint64_t strategy) {
-    PlanOptions options = cluster.options.plan;
+    PlanOptions options = cluster.options;
     options.scheduler_strategy = strategy;
     return plan_with(options);
   };
@@ -39,7 +39,7 @@ operators::SpreadAdvice judge_scheduler(
 
 engine::OrErrors<CheckedPlan> replayed_plan(const LoadedCluster& cluster, const Cluster& snapshot,
                                             const ClusterSpec& desired) {
-  const PlanOptions& options = cluster.options.plan;
+  const PlanOptions& options = cluster.options;
   const std::int64_t generation = cluster.loaded.desired_generation;
   Planned planned = make_plan(snapshot, desired, options, generation);
   const auto problems = find_broken_rules({snapshot, desired, options, planned.simulation.steps});
@@ -96,7 +96,7 @@ std::string command_for_edit(const LoadedCluster& cluster) {
   const operators::Source& manifest = cluster.inputs.current.back();
   if (request.command.empty() || !manifest.provenance.is_regular_file) return "";
   return fmt::format("{} -f {} {}", request.command, shell_word(manifest.name()),
-                     engine::stage_options({.sets = request.sets}));
+                     engine::stage_options({.sets = request.selection.sets}));
 }
 
 engine::Answer with_state(engine::Response response, const LoadedCluster& cluster,
@@ -104,7 +104,7 @@ engine::Answer with_state(engine::Response response, const LoadedCluster& cluste
                           std::span<const Simulation> simulations) {
   std::optional<int> stop_after;
   if (cluster.request.stop_after) stop_after = static_cast<int>(*cluster.request.stop_after);
-  auto state = next_state(objects, simulations, cluster.options.plan, stop_after);
+  auto state = next_state(objects, simulations, cluster.options, stop_after);
   if (!state) return tl::unexpected(state.error());
   response.state = std::move(*state);
   return response;
@@ -117,12 +117,12 @@ engine::Answer plan_with_peers(const LoadedCluster& cluster) {
   std::vector<ObjectWish> objects{desired_of(cluster.loaded)};
   append_all(objects, mapped(cluster.peers, desired_of));
 
-  JointPlan joint = plan_together(objects, cluster.options.plan);
+  JointPlan joint = plan_together(objects, cluster.options);
   if (!joint.problems.empty()) return engine::broken_plan(joint.problems);
   std::vector<Simulation> simulations;
   if (cluster.request.wants_state || cluster.loaded.snapshot.given.nodes ||
       !joint.plan.blocked.empty())
-    simulations = simulate_together(objects, cluster.options.plan).objects;
+    simulations = simulate_together(objects, cluster.options).objects;
   const auto plan_with = [&](const PlanOptions& other) {
     return plan_together(objects, other).plan;
   };
@@ -197,8 +197,9 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
         {"", "-", "a temporary drain changes no spec; uncordon the nodes to end it"});
 
   const Loaded& loaded = cluster.loaded;
-  const PlanOptions& options = cluster.options.plan;
-  const auto drained = groups_of(select_groups(loaded.snapshot, cluster.options.drain, options));
+  const PlanOptions& options = cluster.options;
+  const auto drained =
+      groups_of(select_groups(loaded.snapshot, drain_selection(cluster.options), options));
   auto forward = checked_plan(cluster, with_removals(loaded.desired, drained));
   if (!forward) return tl::unexpected(forward.error());
   if (forward->plan.steps.empty())
@@ -220,7 +221,8 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
 
 engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,
                                                const engine::Request& request,
-                                               const PlannerOptions& options, int domains) {
+                                               const Options& options) {
+  const auto domains = static_cast<int>(options.domains.value());
   SpreadResponse result;
   const auto simulate_spread = [&](const engine::InputSet& given,
                                    const engine::Request& asked) -> engine::Answer {
@@ -239,7 +241,7 @@ engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,
 
     result.snapshot = cluster->loaded.snapshot;
     result.spread = plan_spread(result.snapshot, desired,
-                                {domains, distribution.is_required, options.plan.spreads_by_class});
+                                {domains, distribution.is_required, options.spreads_by_class});
     result.steps = planned->simulation.steps;
     result.reconciles = planned->simulation.passes;
     return response_for(*cluster, std::move(*planned));

@@ -34,8 +34,7 @@ plan::Peak growth_of(const LoadedCluster& cluster, std::span<const Simulation> s
   Footprint growth;
   for (const Simulation& simulation : simulations) {
     const Cluster& snapshot = *simulation.world.snapshot;
-    const Footprint before =
-        make_world(snapshot, snapshot.spec, cluster.options.plan).latest_footprint;
+    const Footprint before = make_world(snapshot, snapshot.spec, cluster.options).latest_footprint;
     const Footprint after = simulation.world.footprint();
     for (const auto sum : kFootprintSums) growth.*sum += after.*sum - before.*sum;
   }

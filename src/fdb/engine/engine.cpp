@@ -32,63 +32,57 @@ bool has_reused_ids(const plan::Plan& saved) {
   return false;
 }
 
-void apply_request(const engine::Request& request, PlannerOptions& options) {
-  options.load.sets = request.sets;
-  options.load.name = request.name;
-  options.load.name_space = request.name_space;
-  options.load.now = request.now;
+PlanOptions plan_options(const engine::InputSet& inputs, const engine::Request& request,
+                         const Options& given) {
+  PlanOptions options{request.mode, given};
+  // An earlier stage has already replaced the operator.
+  if (inputs.is_predicted && options.operator_version.is_known())
+    options.running_operator = options.operator_version;
 
   const auto* undo = std::get_if<engine::Undo>(&request.question);
   const auto* drain = undo != nullptr && undo->drain
                           ? &*undo->drain
                           : std::get_if<engine::Drain>(&request.question);
   if (drain != nullptr) {
-    options.plan.drained_nodes = options.drain.nodes = drain->nodes;
-    options.plan.drained_zones = options.drain.zones = drain->zones;
-    options.plan.drained_node_labels = options.drain.node_labels;
+    options.drained_nodes = drain->nodes;
+    options.drained_zones = drain->zones;
   } else {
-    options.drain = {};
+    options.drained_classes.clear();
+    options.drained_conditions.clear();
+    options.drained_node_labels.clear();
   }
 
-  options.plan.assume_healthy = request.assume_healthy;
-  options.plan.allow_unsafe = request.allow_unsafe;
-  options.plan.rate_mib = request.rate_mib;
-  options.plan.parallel = static_cast<int>(request.parallel);
-  if (request.saved == nullptr || undo != nullptr) return;
+  if (request.saved == nullptr || undo != nullptr) return options;
   if (std::ranges::any_of(request.saved->steps, has_assumed_recovery))
-    options.plan.assumes_recoveries = true;
-  options.plan.reuses_ids = has_reused_ids(*request.saved);
+    options.assumes_recoveries = true;
+  options.reuses_ids = has_reused_ids(*request.saved);
+  return options;
 }
 
 /// The object of the inputs and then its peers, each with its own desired state.
 engine::OrErrors<std::vector<Loaded>> load_with_peers(const engine::InputSet& inputs,
-                                                      const engine::Assignments& peer_sets,
-                                                      const PlannerOptions& options) {
-  LoadRequest request = options.load;
-  request.has_peers = true;
+                                                      const engine::Request& request,
+                                                      const Options& options) {
   std::vector<LoadResult> objects;
-  objects.push_back(load_inputs(inputs, request));
+  objects.push_back(load_inputs(inputs, request.selection, options, ObjectRole::WithPeers));
   std::vector<std::string> manifests = mapped(inputs.current, &operators::Source::name);
 
-  request.sets = peer_sets;
-  request.is_peer = true;
-  request.name.clear();
-  request.name_space.clear();
+  const operators::Selection of_peers{.sets = request.peer_sets, .now = request.selection.now};
   for (const engine::InputSet& peer : inputs.peers) {
-    objects.push_back(load_inputs(peer, request));
+    objects.push_back(load_inputs(peer, of_peers, options, ObjectRole::Peer));
     append_all(manifests, mapped(peer.current, &operators::Source::name));
   }
   return join_objects(std::move(objects), manifests);
 }
 
 engine::Answer simulate_question(const engine::InputSet& inputs, const engine::Request& request,
-                                 const PlannerOptions& options) {
+                                 const Options& options) {
   auto cluster = load_cluster(inputs, request, options);
   if (!cluster) return tl::unexpected(cluster.error());
 
   Cluster& snapshot = cluster->loaded.snapshot;
   // An undo applies them to the state from which it starts.
-  if (!request.asks<engine::Undo>()) apply_effects(request, snapshot, cluster->options.plan);
+  if (!request.asks<engine::Undo>()) apply_effects(request, snapshot, cluster->options);
   const std::optional<Time> collected = cluster->loaded.collected;
   if (const auto doubt =
           engine::old_input_warning(inputs, request, collected, snapshot.given.status))
@@ -107,30 +101,26 @@ engine::Answer simulate_question(const engine::InputSet& inputs, const engine::R
 
 engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
                                              const engine::Request& request,
-                                             PlannerOptions options) {
-  apply_request(request, options);
-  // An earlier stage has already replaced the operator.
-  if (inputs.is_predicted && options.load.operator_version.is_known())
-    options.load.running_operator = options.load.operator_version;
-
+                                             const Options& options) {
+  PlanOptions settled = plan_options(inputs, request, options);
   if (auto enough = check_answerable(inputs, request, "F017", "FoundationDBCluster"); !enough)
     return tl::unexpected(enough.error());
   if (inputs.peers.empty() || inputs.is_database_only()) {
-    auto loaded = inputs.is_database_only() ? load_status(inputs, options.load)
-                                            : load_inputs(inputs, options.load);
+    auto loaded = inputs.is_database_only() ? load_status(inputs, request.selection.now)
+                                            : load_inputs(inputs, request.selection, settled);
     if (!loaded) return tl::unexpected(loaded.error());
-    return LoadedCluster{inputs, request, std::move(options), std::move(*loaded)};
+    return LoadedCluster{inputs, request, std::move(settled), std::move(*loaded)};
   }
 
-  auto objects = load_with_peers(inputs, request.peer_sets, options);
+  auto objects = load_with_peers(inputs, request, settled);
   if (!objects) return tl::unexpected(objects.error());
   Loaded own = std::move(objects->front());
   objects->erase(objects->begin());
-  return LoadedCluster{inputs, request, std::move(options), std::move(own), std::move(*objects)};
+  return LoadedCluster{inputs, request, std::move(settled), std::move(own), std::move(*objects)};
 }
 
 engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,
-                      const PlannerOptions& options) {
+                      const Options& options) {
   return engine::judged_answer(inputs, request, "F018", [&](const auto& given, const auto& asked) {
     return simulate_question(given, asked, options);
   });

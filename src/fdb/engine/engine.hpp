@@ -4,7 +4,7 @@
 
 #include "fdb/backend/load.hpp"
 #include "fdb/checks/drain.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 #include "fdb/simulation/trace_step.hpp"
 #include "operators/engine/engine.hpp"
 #include <string>
@@ -12,15 +12,8 @@
 
 namespace ballast::fdb {
 
-/// The options that only this database has. The request replaces the fields that it has too.
-struct PlannerOptions {
-  LoadRequest load{};
-  PlanOptions plan{};
-  DrainSelection drain{};
-};
-
 engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,
-                      const PlannerOptions& options = {});
+                      const Options& options = {});
 
 /// The plan of an operator with logical fault domains, and where it puts the process groups.
 struct SpreadResponse {
@@ -33,6 +26,6 @@ struct SpreadResponse {
 
 engine::OrErrors<SpreadResponse> answer_spread(const engine::InputSet& inputs,
                                                const engine::Request& request,
-                                               const PlannerOptions& options, int domains);
+                                               const Options& options);
 
 }  // namespace ballast::fdb

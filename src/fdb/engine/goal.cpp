@@ -77,7 +77,7 @@ std::vector<operators::Ladder> fdb_ladders(const Loaded& loaded, const operators
   return storage_ladders(goal, pods, spec.of(ProcessClass::Storage).volume.bytes, choice);
 }
 
-operators::GoalTrial fdb_trial(const Loaded& loaded, const PlannerOptions& settings,
+operators::GoalTrial fdb_trial(const Loaded& loaded, const PlanOptions& settings,
                                const GoalChoice& choice, const kube::SchedulingState& added,
                                std::uint64_t strategy) {
   // The simulation points to its snapshot, so they must live equally long.
@@ -87,11 +87,11 @@ operators::GoalTrial fdb_trial(const Loaded& loaded, const PlannerOptions& setti
     Simulation simulation{};
   };
   doc::Tree document = loaded.desired_spec;
-  const auto desired = assign_fields(loaded, settings.load.is_seed, choice.set, document);
+  const auto desired = assign_fields(loaded, settings.is_seed(), choice.set, document);
   if (!desired) return {};
   const auto tried = std::make_shared<Tried>(Tried{loaded.snapshot, *desired});
   add_new_nodes(added, tried->snapshot);
-  PlanOptions options = settings.plan;
+  PlanOptions options = settings;
   options.allow_unsafe = false;
   options.scheduler_strategy = strategy;
   tried->simulation = simulate(tried->snapshot, tried->desired, options);
@@ -118,9 +118,9 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
                               Fault::Usage});
 
   Loaded& loaded = cluster.loaded;
-  const PlannerOptions& settings = cluster.options;
+  const PlanOptions& settings = cluster.options;
   const Cluster& snapshot = loaded.snapshot;
-  const World now = make_world(snapshot, snapshot.spec, settings.plan);
+  const World now = make_world(snapshot, snapshot.spec, settings);
   operators::GoalSpace space{
       resilience_of(now), snapshot.scheduling ? *snapshot.scheduling : kube::SchedulingState(),
       filtered(
@@ -146,7 +146,7 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
   // The request of a saved plan has these assignments already.
   if (saved == nullptr)
     loaded.desired =
-        assign_fields(loaded, settings.load.is_seed, found->edit.set, loaded.desired_spec).value();
+        assign_fields(loaded, settings.is_seed(), found->edit.set, loaded.desired_spec).value();
   add_new_nodes(found->added, loaded.snapshot);
   auto planned = checked_plan(cluster, loaded.desired);
   if (!planned) return tl::unexpected(planned.error());

@@ -13,12 +13,12 @@
 #include "fdb/checks/status_messages.hpp"
 #include "fdb/engine/questions.hpp"
 #include "fdb/simulation/database/replication.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 #include "kube/object.hpp"
 #include "operators/engine/progress.hpp"
 #include "operators/input/object_health.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -259,7 +259,7 @@ engine::OrErrors<CheckedPlan> work_left(const LoadedCluster& cluster, const Worl
   // The script of a roll runs analyze in any state, and only status prints steps.
   if (is_printed) return checked_plan(cluster, loaded.desired);
   return CheckedPlan{
-      make_plan(loaded.snapshot, loaded.desired, cluster.options.plan, loaded.desired_generation)};
+      make_plan(loaded.snapshot, loaded.desired, cluster.options, loaded.desired_generation)};
 }
 
 }  // namespace
@@ -271,7 +271,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Health& quest
   if (has_operator && snapshot.groups.empty() && !cluster.request.may_have_begun)
     return engine::rejection(no_groups_error(cluster.inputs));
 
-  World now = make_world(snapshot, loaded.desired, cluster.options.plan);
+  World now = make_world(snapshot, loaded.desired, cluster.options);
   const auto rest = work_left(cluster, now, question.has_progress);
   if (!rest) return tl::unexpected(rest.error());
 

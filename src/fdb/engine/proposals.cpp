@@ -250,7 +250,7 @@ std::vector<engine::Proposal> proposals_for(const LoadedCluster& cluster,
       if (step.action != Action::Blocked ||
           contains(proposals, step.gate, &engine::Proposal::block))
         continue;
-      propose_fixes(cluster, {*world.snapshot, world.spec, cluster.options.plan, simulation, step},
+      propose_fixes(cluster, {*world.snapshot, world.spec, cluster.options, simulation, step},
                     proposals);
     }
   }

@@ -13,14 +13,14 @@ namespace ballast::fdb {
 struct LoadedCluster {
   const engine::InputSet& inputs;
   const engine::Request& request;
-  PlannerOptions options;  ///< with the fields of the request
+  PlanOptions options;
   Loaded loaded;
   std::vector<Loaded> peers{};
 };
 
 engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
                                              const engine::Request& request,
-                                             PlannerOptions options);
+                                             const Options& options);
 
 struct CheckedPlan : Planned {
   operators::SpreadAdvice spread{};
@@ -73,7 +73,11 @@ Diagnostic no_groups_error(const engine::InputSet& inputs);
 Diagnostic no_pods_error(const engine::InputSet& inputs, std::string option,
                          std::string_view missing);
 
+/// Who leaves, in order, with bytes and step numbers, and whether the fault tolerance holds at each
+/// moment; ends in a newline.
 std::string drained_groups_table(const Drain& drain);
+/// The fault tolerance of each moment: "fault-tolerance" where it holds throughout, else one
+/// "weak-moment" each.
 std::vector<CodedText> tolerance_notes(const Drain& drain);
 
 }  // namespace ballast::fdb

@@ -35,10 +35,6 @@ std::optional<std::int64_t> ProcessGroup::stored_bytes() const {
   return sum_over(processes, &Process::stored_bytes);
 }
 
-std::optional<std::int64_t> ProcessGroup::used_bytes() const {
-  return sum_over(processes, &Process::used_bytes);
-}
-
 const ProcessGroup* Cluster::find(std::string_view id) const {
   const auto found = std::ranges::lower_bound(groups, id, {}, &ProcessGroup::id);
   return found != groups.end() && found->id == id ? &*found : nullptr;

@@ -159,7 +159,6 @@ struct ProcessGroup {
   [[nodiscard]] int reporting() const;
   /// Sum over its servers; nothing where none is reported.
   [[nodiscard]] std::optional<std::int64_t> stored_bytes() const;
-  [[nodiscard]] std::optional<std::int64_t> used_bytes() const;
 };
 
 /// The number of groups of each class that are not marked for removal.

@@ -13,7 +13,7 @@
 #include "core/find.hpp"
 #include "fdb/model/startup.hpp"
 #include "fdb/simulation/operator/pods.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 #include "fdb/simulation/world.hpp"
 #include "operators/plan/volume_gaps.hpp"
 

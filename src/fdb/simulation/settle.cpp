@@ -11,11 +11,11 @@
 #include "fdb/model/names.hpp"
 #include "fdb/model/releases.hpp"
 #include "fdb/model/startup.hpp"
-#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/assessment.hpp"
-#include "fdb/simulation/exclude.hpp"
+#include "fdb/simulation/database/space.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
+#include "fdb/simulation/operator/exclude.hpp"
 #include "fdb/simulation/operator/pods.hpp"
-#include "fdb/simulation/space.hpp"
 #include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {

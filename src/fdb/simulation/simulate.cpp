@@ -16,11 +16,11 @@
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "fdb/model/counts.hpp"
-#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/assessment.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
 #include "fdb/simulation/operator/faults.hpp"
 #include "fdb/simulation/operator/pods.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 #include "kube/object.hpp"
 
 namespace ballast::fdb {

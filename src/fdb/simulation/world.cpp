@@ -13,12 +13,12 @@
 #include "core/contains.hpp"
 #include "fdb/model/counts.hpp"
 #include "fdb/model/startup.hpp"
-#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/assessment.hpp"
+#include "fdb/simulation/database/space.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
 #include "fdb/simulation/operator/flags.hpp"
-#include "fdb/simulation/pods.hpp"
-#include "fdb/simulation/space.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

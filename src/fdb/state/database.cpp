@@ -11,7 +11,7 @@
 #include "doc/access.hpp"
 #include "fdb/model/counts.hpp"
 #include "fdb/model/names.hpp"
-#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 #include "fdb/state/documents.hpp"
 #include "kube/object.hpp"
 

@@ -24,7 +24,7 @@
 #include "ganeti/planning/goals.hpp"
 #include "report/document_page.hpp"
 #include "report/formats.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 
 namespace ballast::ganeti::cli {
 

@@ -22,11 +22,12 @@
 #include "ganeti/planning/replay.hpp"
 #include "plan/estimate.hpp"
 #include "report/formats.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 #include "report/text/text.hpp"
-#include "report/verdict.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
-#include "report/words.hpp"
+#include "report/verdict/system_table.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -27,7 +27,7 @@
 #include "plan/drift.hpp"
 #include "plan/replay.hpp"
 #include "plan/select.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {

@@ -15,8 +15,8 @@
 #include "plan/effects.hpp"
 #include "plan/replay.hpp"
 #include "plan/select.hpp"
-#include "report/causes.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/causes.hpp"
+#include "report/verdict/verdict.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -123,13 +123,13 @@ class DesiredReader {
     const doc::Tree* target = set_target();
     std::optional<doc::Tree> edited = target == nullptr ? std::nullopt : assigned(*target);
     if (!edited) {
-      capture_.index.sets = options_.sets;
+      capture_.index.sets = options_.request.selection.sets;
       assume_accepted("--set was not checked by a dry run");
       return {};
     }
     if (Status checked = check_spec(*edited); !checked)
       return fail("--set: " + checked.error().message);
-    capture_.index.applied_sets = options_.sets;
+    capture_.index.applied_sets = options_.request.selection.sets;
     set_desired(std::move(*edited), true);
     return {};
   }
@@ -145,13 +145,14 @@ class DesiredReader {
         return check_assignment(schema, assignment) &&
                fdb::assign_field(*object.find("spec"), schema, assignment);
       };
-      return std::ranges::all_of(options_.sets, assign) ? std::optional(object) : std::nullopt;
+      return std::ranges::all_of(options_.request.selection.sets, assign) ? std::optional(object)
+                                                                          : std::nullopt;
     }
 
     tidb::Documents side = tidb::tidb_clusters({std::move(object)});
     side.crds = {capture_.crds, &capture_.crds->schemas};
     operators::Diagnostics errors;
-    tidb::apply_sets(side, options_.sets, "", errors);
+    tidb::apply_sets(side, options_.request.selection.sets, "", errors);
     if (!errors.empty() || side.objects.size() != 1) return std::nullopt;
     return std::move(side.objects.front());
   }
@@ -462,7 +463,7 @@ Status add_crds(const Options& options, Client& client, Capture& capture) {
   for (doc::Tree& object : objects) {
     const std::string kind = text_at(object, {"kind"});
     const bool is_known =
-        options.sets.empty() &&
+        options.request.selection.sets.empty() &&
         operators::prune(doc::map_at(object, "spec"), operators::schema_named(kind), "").empty();
     if (is_known || !kinds.insert(kind).second) continue;
     if (!options.is_offline) {
@@ -481,7 +482,7 @@ Status read_desired(const Options& options, const std::string& scratch_file, Cli
   const std::vector<Manifest>& manifests = capture.manifests;
   client.set_namespace(capture.index.name_space);
   if (Status added = add_crds(options, client, capture); !added) return added;
-  if (manifests.empty() && options.sets.empty()) return {};
+  if (manifests.empty() && options.request.selection.sets.empty()) return {};
   resolve_unknown_values(options, capture);
   capture.desired = capture.current;
   DesiredReader reader(options, scratch_file, client, capture);
@@ -497,7 +498,7 @@ Status read_desired(const Options& options, const std::string& scratch_file, Cli
   if (options.compares() && capture.is_touched) follow_pause(options, capture);
   if (client.name_space().empty()) client.set_namespace(object_namespace(capture.desired.front()));
   capture.index.name_space = client.name_space();
-  Status assigned = options.sets.empty() ? Status() : reader.apply_assignments();
+  Status assigned = options.request.selection.sets.empty() ? Status() : reader.apply_assignments();
   for (const Manifest& manifest : manifests) {
     for (const CodedText& one : manifest.assumptions) capture.assume(one.code, one.text);
   }

@@ -303,8 +303,8 @@ class ResourceReader {
       return assume_all("A-NO-BUDGETS",
                         "no PodDisruptionBudget holds up a drain (they could not be listed)");
 
-    const bool assigns_new_set =
-        std::ranges::any_of(options_.sets, [](const auto& one) { return one.starts_with('+'); });
+    const bool assigns_new_set = std::ranges::any_of(
+        options_.request.selection.sets, [](const auto& one) { return one.starts_with('+'); });
     for (const Cluster& cluster : clusters_) {
       Capture& capture = *cluster.capture;
       const bool adds_object = capture.desired.size() > capture.current.size();
@@ -396,9 +396,10 @@ class ResourceReader {
   void add_node(const doc::Tree& node) {
     doc::Tree trimmed = kube::trimmed_object(node);
     // A planner is told only about the drained nodes that run its pods, but must avoid all of them.
-    if (options_.selects_by_node() && options_.nodes.size() + options_.zones.size() > 1 &&
-        (contains(options_.nodes, object_name(node)) ||
-         contains(options_.zones, zone_of_node(node))))
+    if (options_.selects_by_node() &&
+        options_.drain.nodes.size() + options_.drain.zones.size() > 1 &&
+        (contains(options_.drain.nodes, object_name(node)) ||
+         contains(options_.drain.zones, zone_of_node(node))))
       doc::map_at(trimmed, "spec").set("unschedulable", doc::Tree::boolean(true));
     add_to_pool(trimmed);
     out_.add_node(std::move(trimmed));

@@ -7,7 +7,7 @@
 #include "core/find.hpp"
 #include "kubectl/roll/observer.hpp"
 #include "report/pool.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 
 namespace ballast::kubectl {
 namespace {

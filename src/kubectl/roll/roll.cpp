@@ -27,28 +27,28 @@ constexpr operators::Program kRollProgram{kTool, "E020", "E015"};
 Result<operators::Pool> pool_of_capture(const Options& options, const Capture& capture) {
   const auto call = options.planners.call(capture.kind->owner);
   if (!call) return fail(join(operators::error_lines(call.error()), " "));
-  const auto inputs = Origins().planner_inputs(options, capture, call->frontend->files());
+  const auto inputs = Origins().planner_inputs(options, capture, call->frontend.settings.inputs);
   if (!inputs) return fail(inputs.error());
 
-  engine::Answer answer = call->frontend->answer(*inputs, call->request);
+  engine::Answer answer = call->frontend.answer(*inputs, call->request);
   if (answer) return std::move(answer->pool).value();
   return fail(join(operators::error_lines(answer.error()), " "));
 }
 
 /// A roll is one plan for both databases, so the stricter of their defaults applies. No default can
 /// allow an unsafe wave.
-operators::CommonSettings roll_settings(const Options& options) {
-  operators::CommonSettings settings = options.shared;
-  if (options.format != Format::Text) settings.format = options.format;
+operators::Settings roll_settings(const Options& options) {
+  operators::Settings settings = static_cast<const operators::Settings&>(options);
   const cli::ExitPolicy policy = options.planners.policy(nullptr);
-  settings.fail_on = policy.fail_on;
-  settings.detailed_exit_code = policy.reports_work;
+  settings.output.fail_on = policy.fail_on;
+  settings.output.detailed_exit_code = policy.reports_work;
 
+  engine::Roll& roll = settings.roll;
   for (const Operator owner : {Operator::Fdb, Operator::TidbV1}) {
-    const operators::CommonSettings& own = options.planners.settings(owner);
-    if (own.max_nodes && (!settings.max_nodes || own.max_nodes < settings.max_nodes))
-      settings.max_nodes = own.max_nodes;
-    settings.node_minutes = std::max(settings.node_minutes, own.node_minutes);
+    const engine::Roll& own = options.planners.settings(owner).roll;
+    if (own.max_nodes && (!roll.max_nodes || own.max_nodes < roll.max_nodes))
+      roll.max_nodes = own.max_nodes;
+    roll.node_minutes = std::max(roll.node_minutes, own.node_minutes);
   }
   return settings;
 }
@@ -104,14 +104,14 @@ Status check_pool_names(const kube::SchedulingState& objects) {
   return fail(quoted(*invalid) + " is not a valid name of a node or a namespace");
 }
 
-Value recorded_options(const Options& options, const operators::CommonSettings& settings) {
+Value recorded_options(const Options& options, const operators::Settings& settings) {
   Value recorded =
       cli::with_recorded(Value::map(), shared_rows, settings, cli::KeyStyle::Underscores);
-  operators::record(recorded, "node", options.nodes);
+  if (!options.drain.nodes.empty()) recorded.set("node", text_list(options.drain.nodes));
   // The script must reach the same cluster, but a plan must not hold a secret.
-  operators::record(recorded, "connection",
-                    filtered(options.connection_flags,
-                             [](const auto& flag) { return !flag.starts_with("--token="); }));
+  const Words connection = filtered(options.connection_flags,
+                                    [](const auto& flag) { return !flag.starts_with("--token="); });
+  if (!connection.empty()) recorded.set("connection", text_list(connection));
   return recorded;
 }
 
@@ -168,27 +168,28 @@ Result<operators::Pool> read_pool(const Options& options, std::vector<Capture>& 
 Result<int> run_roll(const Options& options, const std::function<Result<operators::Pool>()>& read,
                      Client& client, cli::Streams& streams) {
   if (!options.question.empty())
-    return answer_script(options.question,
-                         {.client = client,
-                          .streams = streams,
-                          .read_pool = read,
-                          .settings = {options.shared.allow_unsafe, options.shared.node_minutes},
-                          .nodes = {options.nodes.begin(), options.nodes.end()}});
+    return answer_script(
+        options.question,
+        {.client = client,
+         .streams = streams,
+         .read_pool = read,
+         .settings = {options.request.mode.allow_unsafe, options.roll.node_minutes},
+         .nodes = {options.drain.nodes.begin(), options.drain.nodes.end()}});
 
   if (const std::string error = options.planners.defaults_error(nullptr); !error.empty())
     return fail(error);
   auto pool = read();
   if (!pool) return fail(pool.error());
 
-  const operators::CommonSettings settings = roll_settings(options);
-  const auto response = engine::answer_roll(
-      std::move(*pool), {.question = operators::roll_of(settings, options.nodes),
-                         .allow_unsafe = settings.allow_unsafe,
-                         .tool = kTool,
-                         .options = recorded_options(options, settings)});
+  const operators::Settings settings = roll_settings(options);
+  const auto response =
+      engine::answer_roll(std::move(*pool), {.question = settings.roll_of_nodes(),
+                                             .mode = settings.request.mode,
+                                             .tool = kTool,
+                                             .options = recorded_options(options, settings)});
   if (!response) return fail(response.error());
-  if (!settings.output.empty()) streams.write_to(settings.output);
-  const auto answer = operators::Output(kRollProgram, settings, streams).deliver(*response);
+  if (!settings.output.file.empty()) streams.write_to(settings.output.file);
+  const auto answer = operators::Output(kRollProgram, settings.output, streams).deliver(*response);
   if (!answer) return fail(answer.error().front().message, answer.error().front().place);
   return *answer;
 }

@@ -12,9 +12,9 @@
 #include "operators/cli/metrics_file.hpp"
 #include "operators/engine/progress.hpp"
 #include "operators/input/files.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/system_table.hpp"
-#include "report/words.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -167,7 +167,7 @@ report::Metrics health_metrics(const HealthReport& health, const report::Labels&
   return metrics;
 }
 
-std::string present_health(const CommonSettings& settings, const HealthReport& health) {
+std::string present_health(const OutputOptions& settings, const HealthReport& health) {
   std::string text =
       render_answer(settings, health.document, report_text(health, settings.verbosity > 0));
   if (settings.format == Format::Text) text += budget_commands(health.document.findings);

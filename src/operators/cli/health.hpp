@@ -18,7 +18,7 @@ namespace ballast::operators {
 bool is_about_directory(std::string_view code);
 
 /// The report in the format of the settings.
-std::string present_health(const CommonSettings& settings, const HealthReport& health);
+std::string present_health(const OutputOptions& settings, const HealthReport& health);
 
 /// The gravest conditions and the notes, for one row of a table.
 std::string short_report(const HealthReport& health);

@@ -11,9 +11,9 @@
 #include "operators/cli/state_directory.hpp"
 #include "report/formats.hpp"
 #include "report/text/text.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 #include <algorithm>
 #include <array>
 #include <filesystem>
@@ -26,7 +26,7 @@ namespace {
 enum class BriefDetail : std::uint8_t { Dangers, Warnings, Everything };
 
 /// Cron mails standard error, so a job gets the warnings only if it asks for them.
-BriefDetail brief_detail(const CommonSettings& settings, bool needs_reason,
+BriefDetail brief_detail(const OutputOptions& settings, bool needs_reason,
                          const cli::Streams& streams) {
   if (settings.verbosity > 0) return BriefDetail::Everything;
   return settings.brief_verdict || needs_reason || streams.is_err_a_terminal()
@@ -77,31 +77,23 @@ void tell_dangers(std::string_view tool, BriefDetail detail, const plan::Plan& p
   }
 }
 
-std::string rendered(const CommonSettings& settings, const plan::Plan& plan, const OwnForms& own) {
-  if (settings.format == Format::Brief && own.brief) return own.brief();
-  const bool is_file = !settings.output.empty();
-  const cli::PlanStyle style{settings.colour.value_or(!is_file && cli::is_colour_wanted()),
-                             settings.verbosity > 0, settings.summary};
-  if (settings.format != Format::Text) return cli::display_plan(plan, settings.format, style);
-  const std::string opening = own.opening.empty() ? "" : "\n" + fitted(own.opening);
-  return (style.verbose
-              ? report::full_text_with(plan, {style.colour}, fitted(own.below_headline) + opening)
-              : report::summary_with(plan, style.colour, opening)) +
-         own.ending;
+std::string rendered(const OutputOptions& settings, const plan::Plan& plan,
+                     const engine::PlanDetails& details) {
+  if (settings.format == Format::Brief && details.brief) return *details.brief;
+  const cli::PlanStyle style = settings.style();
+  if (settings.format != Format::Text || !style.verbose)
+    return cli::display_plan(plan, settings.format, style);
+
+  std::string text = report::full_text_with(
+      plan, {style.colour}, details.below_headline ? fitted(details.below_headline()) : "");
+  if (!details.free_capacity.empty()) text += "\nFree capacity of the nodes at the end:\n";
+  for (const std::string& line : details.free_capacity) text += fitted("  " + line + "\n");
+  return text;
 }
 
-OwnForms forms_of(const engine::PlanDetails& details, plan::System system, bool is_verbose) {
-  OwnForms own;
-  if (details.brief) own.brief = [&details] { return *details.brief; };
-  // The brief format of a TiDB drain is its summary, which has the verdict.
-  own.tells_dangers = system != plan::System::Tidb;
-  if (is_verbose && details.below_headline) own.below_headline = details.below_headline();
-
-  if (is_verbose && !details.free_capacity.empty()) {
-    own.ending += "\nFree capacity of the nodes at the end:\n";
-    for (const std::string& line : details.free_capacity) own.ending += fitted("  " + line + "\n");
-  }
-  return own;
+/// Whether there is nothing to do, and nothing in the way.
+bool is_nothing(const plan::Plan& plan) {
+  return plan.result == plan::Outcome::NoChange && plan.steps.empty() && plan.blocked.empty();
 }
 
 Status write_response_metrics(const std::string& file, const engine::Response& response) {
@@ -130,13 +122,12 @@ Status write_saved_plan(const std::string& file, const engine::Response& respons
 }
 
 /// Whoever applies the whole directory would also apply the stages of an earlier run.
-std::vector<std::string> leftover_stages(const std::string& directory,
-                                         const engine::Files& written) {
+std::vector<std::string> leftover_stages(const std::string& directory, const StateFiles& written) {
   std::vector<std::string> names;
   std::error_code ignored;
   for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
     const std::string name = entry.path().filename().string();
-    if (name.ends_with(".yaml") && !contains(written, name, &engine::Files::value_type::first))
+    if (name.ends_with(".yaml") && !contains(written, name, &StateFiles::value_type::first))
       names.push_back(name);
   }
   if (names.empty()) return {};
@@ -154,7 +145,7 @@ struct OutputFile {
 
 }  // namespace
 
-cli::ExitPolicy policy_of(const CommonSettings& settings) {
+cli::ExitPolicy policy_of(const OutputOptions& settings) {
   return {.fail_on = settings.fail_on, .reports_work = settings.detailed_exit_code};
 }
 
@@ -168,18 +159,19 @@ engine::OrErrors<void> Output::write_directories(const engine::Response& respons
       streams_.err(fmt::format("{}: warning: {}\n", program_.tool, warning));
   };
   const auto reject = [&](const char* option, const Error& error) {
-    return refusal({std::string(directories_.error_code), option, error.message, error.place});
+    return refusal({std::string(program_.directory_code), option, error.message, error.place});
   };
 
   warn(response.file_warnings);
   if (response.stages) {
-    if (const Status written = write_folder(directories_.stages, *response.stages); !written)
+    if (const Status written = write_folder(settings_.stage_directory, *response.stages); !written)
       return reject("--stages", written.error());
   }
-  if (response.plan && !directories_.stages.empty())
-    warn(leftover_stages(directories_.stages, response.stages.value_or(engine::Files())));
+  if (response.plan && !settings_.stage_directory.empty())
+    warn(leftover_stages(settings_.stage_directory, response.stages.value_or(StateFiles())));
   if (response.state) {
-    const auto warnings = replace_state(directories_.state, *response.state, response.input_names);
+    const auto warnings =
+        replace_state(settings_.state_directory, *response.state, response.input_names);
     if (!warnings) return reject("--write-state", warnings.error());
     warn(*warnings);
   }
@@ -192,8 +184,8 @@ engine::OrErrors<void> Output::write_files(const engine::Response& response) con
   const bool has_plan = response.plan.has_value();
   const std::array<OutputFile, 3> files{{
       {"report", settings_.report, has_plan, write_html_report},
-      {"save-plan", settings_.files.plan, has_plan, write_saved_plan},
-      {"metrics", settings_.files.metrics, has_plan || response.health, write_response_metrics},
+      {"save-plan", settings_.saved_plan, has_plan, write_saved_plan},
+      {"metrics", settings_.metrics, has_plan || response.health, write_response_metrics},
   }};
   for (const OutputFile& file : files) {
     if (file.path.empty()) continue;
@@ -210,20 +202,21 @@ engine::OrErrors<void> Output::write_files(const engine::Response& response) con
   return {};
 }
 
-void Output::print_plan(const plan::Plan& plan, const OwnForms& own) const {
+void Output::print_plan(const plan::Plan& plan, const engine::PlanDetails& details) const {
   const report::Review review = report::review_of(plan);
   const cli::ExitPolicy policy = policy_of(settings_);
-  const bool expects_silence = settings_.files.quiet_if_nothing && cli::is_nothing(plan);
-  if (expects_silence && !own.needs_attention && !is_news(plan, review, policy)) return;
+  const bool expects_silence = settings_.quiet_if_nothing && is_nothing(plan);
+  if (expects_silence && !is_news(plan, review, policy)) return;
 
-  streams_.out(rendered(settings_, plan, own));
+  streams_.out(rendered(settings_, plan, details));
   // These two formats have only the steps.
   if (plan.goal && (settings_.format == Format::Brief || settings_.format == Format::Shell)) {
     streams_.err(fmt::format("{}: goal: {}\n", program_.tool, visible(plan.goal->text)));
     for (const report::RemarkLine& line : report::goal_lines(*plan.goal))
       streams_.err_verbatim("  " + visible(line.text) + "\n");
   }
-  if (settings_.format == Format::Brief && (own.brief || own.tells_dangers)) {
+  // The brief format of a TiDB drain is its summary, which has the verdict.
+  if (settings_.format == Format::Brief && (details.brief || plan.system != plan::System::Tidb)) {
     // No step shows why --fail-on failed, or why --quiet-if-nothing must not be silent.
     tell_dangers(program_.tool,
                  brief_detail(settings_, policy.rejects(review.level) || expects_silence, streams_),
@@ -236,7 +229,7 @@ void Output::print_remarks(const engine::Response& response) const {
     streams_.err(fmt::format("{}: note: {}: {}\n", program_.tool, note.code, note.text));
 
   const bool shows_health =
-      response.health && settings_.format == Format::Text && settings_.output.empty();
+      response.health && settings_.format == Format::Text && settings_.file.empty();
   const auto is_shown = [&](const CodedText& assumption) {
     return (response.health && is_about_directory(assumption.code)) ||
            (shows_health &&
@@ -249,10 +242,10 @@ void Output::print_remarks(const engine::Response& response) const {
 }
 
 void Output::print(const engine::Response& response) const {
-  const bool may_be_silent = settings_.files.quiet_if_nothing;
+  const bool may_be_silent = settings_.quiet_if_nothing;
   if (const auto& plan = response.plan) {
-    print_plan(*plan, forms_of(response.details, plan->system, settings_.verbosity > 0));
-    const bool shows_notes = settings_.format == Format::Text && settings_.output.empty() &&
+    print_plan(*plan, response.details);
+    const bool shows_notes = settings_.format == Format::Text && settings_.file.empty() &&
                              !may_be_silent && plan->system != plan::System::Pool;
     if (!shows_notes) print_remarks(response);
     return;
@@ -260,7 +253,7 @@ void Output::print(const engine::Response& response) const {
 
   // A file sends no mail, and would otherwise keep the report of an earlier run.
   const judge::HealthVerdict verdict = response.health.value().verdict();
-  if (may_be_silent && settings_.output.empty() && !verdict.needs_attention() &&
+  if (may_be_silent && settings_.file.empty() && !verdict.needs_attention() &&
       !policy_of(settings_).rejects(cli::standing_of(verdict.health()).level))
     return;
   streams_.out(present_health(settings_, *response.health));

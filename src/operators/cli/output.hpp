@@ -10,17 +10,10 @@
 
 namespace ballast::operators {
 
-cli::ExitPolicy policy_of(const CommonSettings& settings);
+cli::ExitPolicy policy_of(const OutputOptions& settings);
 
 /// Whether --quiet-if-nothing prints the plan.
 bool is_news(const plan::Plan& plan, const report::Review& review, const cli::ExitPolicy& policy);
-
-/// Where the directories of a Response go. An empty path stands for none.
-struct Directories {
-  std::string state{};
-  std::string stages{};
-  std::string_view error_code{};
-};
 
 /// The output of a subcommand that has a text of its own.
 struct OwnReport {
@@ -31,12 +24,8 @@ struct OwnReport {
 /// The settings and the streams must outlive it.
 class Output {
  public:
-  Output(const Program& program, const CommonSettings& settings, cli::Streams& streams,
-         Directories directories = {})
-      : program_(program),
-        settings_(settings),
-        streams_(streams),
-        directories_(std::move(directories)) {}
+  Output(const Program& program, const OutputOptions& settings, cli::Streams& streams)
+      : program_(program), settings_(settings), streams_(streams) {}
 
   /// Writes the files, prints the response or else `own`, and returns the exit status.
   [[nodiscard]] Answer deliver(const engine::Response& response,
@@ -46,16 +35,15 @@ class Output {
   [[nodiscard]] engine::OrErrors<void> write_files(const engine::Response& response) const;
 
   void print(const engine::Response& response) const;
-  void print_plan(const plan::Plan& plan, const OwnForms& own) const;
 
  private:
   [[nodiscard]] engine::OrErrors<void> write_directories(const engine::Response& response) const;
+  void print_plan(const plan::Plan& plan, const engine::PlanDetails& details) const;
   void print_remarks(const engine::Response& response) const;
 
   Program program_;
-  const CommonSettings& settings_;
+  const OutputOptions& settings_;
   cli::Streams& streams_;
-  Directories directories_;
 };
 
 }  // namespace ballast::operators

@@ -77,7 +77,7 @@ struct Replacement {
   std::vector<std::string> warnings;
 };
 
-Replacement plan_replacement(const fs::path& directory, const Files& files,
+Replacement plan_replacement(const fs::path& directory, const StateFiles& files,
                              const std::vector<std::string>& inputs) {
   StateListing old = read_state_listing(directory.string());
   if (old.written.empty()) old.written = unlisted_state(directory);
@@ -140,7 +140,7 @@ Result<DirectoryChange> checked_change(const fs::path& directory, DirectoryChang
 
 }  // namespace
 
-Status write_folder(const std::string& folder, const Files& files) {
+Status write_folder(const std::string& folder, const StateFiles& files) {
   return change_directory(folder, Readers::Default,
                           [&] { return checked_change(folder, {.files = files}); });
 }
@@ -156,7 +156,7 @@ Result<std::vector<std::string>> replace_state(const std::string& directory, con
   Replacement replacement;
   const Status written = change_directory(directory, Readers::Default, [&] {
     replacement = plan_replacement(directory, state.files, inputs);
-    Files files{{std::string(kStateListing), state_listing_text(replacement.listing)}};
+    StateFiles files{{std::string(kStateListing), state_listing_text(replacement.listing)}};
     append_all(files, state.files);
     return checked_change(directory, {std::move(files), replacement.obsolete, replacement.backups});
   });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The directory of --write-state on disk.
+// The directories of --write-state and --stages on disk.
 #pragma once
 
 #include <string>
@@ -9,6 +9,9 @@
 #include "operators/state/writer.hpp"
 
 namespace ballast::operators {
+
+/// Makes the folder itself, nothing above it: a path that was mistyped must not grow a tree.
+Status write_folder(const std::string& folder, const StateFiles& files);
 
 /// Writes all files of the state or none, and removes those of an older state. Returns the warnings
 /// to print, including those of `state`.

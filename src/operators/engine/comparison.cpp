@@ -6,8 +6,8 @@
 #include "core/strings.hpp"
 #include "operators/engine/fixes.hpp"
 #include "plan/changes.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/system_table.hpp"
-#include "report/words.hpp"
 #include <algorithm>
 #include <array>
 #include <fmt/format.h>
@@ -139,7 +139,7 @@ void add_comparison(const Request& request, plan::Plan& plan) {
 void look_past_blocks(const InputSet& inputs, Request request, const Simulator& simulate,
                       plan::Plan& plan) {
   if (plan.blocked.empty()) return;
-  request.allow_unsafe = true;
+  request.mode.allow_unsafe = true;
   request.wants_state = false;
 
   const Planner planner = [&](const Query& query) { return simulate(query.inputs, query.request); };
@@ -154,7 +154,7 @@ void look_past_blocks(const InputSet& inputs, Request request, const Simulator& 
     // The rest of the edit runs once somebody has lifted the block, and no review sees it then.
     const std::vector<std::string> fix = smallest_fix(*continued->plan);
     if (fix.empty()) return;
-    append_all(request.sets, fix);
+    append_all(request.selection.sets, fix);
   }
   plan.assumptions.push_back({"A-BEHIND-BLOCK", "the steps behind the block are safe"});
 }

@@ -23,7 +23,7 @@ namespace {
 constexpr std::int64_t kOldInputHours = 2;
 
 bool is_old(const InputSet& inputs, const Request& request, std::optional<std::int64_t> collected) {
-  if (request.now || inputs.is_live || inputs.is_predicted || !collected) return false;
+  if (request.selection.now || inputs.is_live || inputs.is_predicted || !collected) return false;
   // A time in the future comes from a wrong clock, which would hide the age of the inputs.
   return *collected < inputs.clock - kOldInputHours * 3600 ||
          *collected > inputs.clock + kOldInputHours * 3600;
@@ -52,7 +52,7 @@ void record_request(const Request& request, const InputSet& inputs, plan::Plan& 
   if (options == nullptr) return;
 
   Assignments assignments = captured_assignments(inputs);
-  append_all(assignments, request.sets);
+  append_all(assignments, request.selection.sets);
   if (plan.goal) append_all(assignments, plan.goal->set);
   plan.options = Value::map();
   if (!assignments.empty()) plan.options.set("set", text_list(assignments));
@@ -121,9 +121,9 @@ Answer judged_question(InputSet inputs, Request request, std::string_view usage_
                        const Simulator& simulate) {
   // A plan that is checked against its own capture repeats these, but they must apply once.
   const std::vector<std::string> captured = captured_assignments(inputs);
-  if (const auto [own, rest] = std::ranges::mismatch(request.sets, captured);
+  if (const auto [own, rest] = std::ranges::mismatch(request.selection.sets, captured);
       rest == captured.end())
-    request.sets.erase(request.sets.begin(), own);
+    request.selection.sets.erase(request.selection.sets.begin(), own);
   add_premise(request.comparison.premise, inputs);
 
   Answer answer = simulate_or_recheck(inputs, request, simulate);
@@ -201,7 +201,8 @@ OrErrors<void> check_answerable(const InputSet& inputs, const Request& request,
 
   const auto* drain = std::get_if<Drain>(&request.question);
   const bool is_outage = drain != nullptr && drain->is_temporary;
-  if (inputs.is_database_only() && request.sets.empty() && (is_outage || request.asks<Health>()))
+  if (inputs.is_database_only() && request.selection.sets.empty() &&
+      (is_outage || request.asks<Health>()))
     return {};
 
   std::string_view reason =
@@ -230,7 +231,7 @@ Result<Response> answer_roll(operators::Pool pool, const Request& request) {
 
   const auto most = static_cast<std::size_t>(roll.max_nodes.value_or(std::ssize(*nodes)));
   plan::Plan plan =
-      plan_waves(std::move(pool), *nodes, most, {request.allow_unsafe, roll.node_minutes});
+      plan_waves(std::move(pool), *nodes, most, {request.mode.allow_unsafe, roll.node_minutes});
   record_request(request, {}, plan);
   return Response{.plan = std::move(plan)};
 }

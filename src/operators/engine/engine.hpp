@@ -25,6 +25,7 @@
 #include "operators/engine/health.hpp"
 #include "operators/input/sources.hpp"
 #include "operators/judge/waves.hpp"
+#include "operators/plan/mode.hpp"
 #include "operators/state/writer.hpp"
 #include "report/check_output.hpp"
 #include "report/formats.hpp"
@@ -93,15 +94,9 @@ struct Comparison {
 
 struct Request {
   Question question{};
-  std::vector<std::string> sets{};       ///< PATH=VALUE, on top of the desired state of the inputs
-  std::vector<std::string> peer_sets{};  ///< the same for each peer
-  std::string name{};
-  std::string name_space{};
-  std::optional<std::int64_t> now{};
-  bool assume_healthy = false;
-  bool allow_unsafe = false;
-  std::optional<double> rate_mib{};
-  std::int64_t parallel = 1;
+  operators::Selection selection{};
+  std::vector<std::string> peer_sets{};  ///< PATH=VALUE, for each peer
+  operators::PlanMode mode{};
 
   bool wants_state = false;                  ///< only for an edit or a goal
   std::optional<std::int64_t> stop_after{};  ///< the step after which that state is taken
@@ -118,7 +113,7 @@ struct Request {
 
   std::string tool{};  ///< if not empty, the plan names this program
   Value options{};     ///< what the plan records besides its assignments; null for nothing at all
-  /// Asks the question again, without `sets` and `peer_sets`. The command of a route starts with
+  /// Asks the question again, without its assignments. The command of a route starts with
   /// it.
   std::string command{};
   bool command_omits_capture = false;  ///< it also lacks the assignments of the capture
@@ -142,8 +137,6 @@ struct PlanDetails {
   std::vector<std::string> free_capacity{};  ///< of the nodes at the end
 };
 
-using Files = std::vector<std::pair<std::string, std::string>>;
-
 /// answer() sets exactly one of `plan`, `health` and `pool`.
 struct Response {
   std::optional<plan::Plan> plan{};
@@ -158,7 +151,7 @@ struct Response {
   std::vector<std::string> input_names{};  ///< of all that the state supersedes
   /// A database may propose finer stages for one edit. The engine keeps only those that it has
   /// planned.
-  std::optional<Files> stages{};
+  std::optional<operators::StateFiles> stages{};
   std::vector<std::string> file_warnings{};  ///< about unused inputs, and what the output omits
   std::vector<CodedText> notes{};            ///< about how the inputs were read
   std::vector<CodedText> assumptions{};      ///< empty for a plan, which lists its own

@@ -206,7 +206,7 @@ void prove_spread_rules(const Query& query, const Planner& planner, Response& re
     const Answer rolled_out = planner(first);
     if (!rolled_out || !rolled_out->state) return;
     Assignments assignments = query.inputs.capture ? query.inputs.capture->sets : Assignments();
-    append_all(assignments, query.request.sets);
+    append_all(assignments, query.request.selection.sets);
     edit = first.after(*rolled_out)
                .with_edit({query.inputs.desired, assignments, query.request.peer_sets});
   }

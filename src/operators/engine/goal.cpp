@@ -15,9 +15,10 @@
 #include "core/terminal_text.hpp"
 #include "operators/plan/wave.hpp"
 #include "plan/changes.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -31,7 +31,7 @@ std::string renumbered_lines(const std::string& brief) {
 void record_manifests(const Query& query, Response& stage) {
   plan::Plan& plan = stage.plan.value();
   Assignments assignments = captured_assignments(query.inputs);
-  append_all(assignments, query.request.sets);
+  append_all(assignments, query.request.selection.sets);
   append_all(assignments, query.request.peer_sets);
   if (plan.goal) append_all(assignments, plan.goal->set);
 
@@ -132,7 +132,7 @@ Answer answer_procedure(const Query& start, const Planner& planner) {
 
 Query Query::with_edit(const StageEdit& edit) const {
   Query query = edit.desired.empty() ? *this : without_edit();
-  query.request.sets = edit.sets;
+  query.request.selection.sets = edit.sets;
   query.request.peer_sets = edit.peer_sets;
   if (edit.desired.empty()) return query;
 
@@ -145,7 +145,7 @@ Query Query::with_edit(const StageEdit& edit) const {
 Query Query::with_fix(const Proposal& proposal) const {
   Query query = *this;
   // The assignments of an undo describe the edit that it reverts, so no such fix can help it.
-  if (!request.asks<Undo>()) append_all(query.request.sets, proposal.set);
+  if (!request.asks<Undo>()) append_all(query.request.selection.sets, proposal.set);
   if (proposal.effect.has_value()) query.request.effects.push_back(proposal.effect);
   append_all(query.inputs.nodes, proposal.new_nodes.nodes);
   append_all(query.inputs.volumes, proposal.new_nodes.volumes);
@@ -155,7 +155,7 @@ Query Query::with_fix(const Proposal& proposal) const {
 Query Query::without_edit() const {
   Query query = *this;
   query.request.question = Edit();
-  query.request.sets = query.request.peer_sets = {};
+  query.request.selection.sets = query.request.peer_sets = {};
   query.inputs.desired.clear();
   query.inputs.is_accepted = false;
   for (InputSet& peer : query.inputs.peers) peer.desired.clear();
@@ -182,17 +182,17 @@ Query Query::after(const Response& response) const {
   next.inputs.is_predicted = true;
   for (InputSet& peer : next.inputs.peers) peer.is_predicted = true;
   next.request.question = Edit();
-  next.request.sets = next.request.peer_sets = {};
+  next.request.selection.sets = next.request.peer_sets = {};
   next.request.saved = nullptr;
   next.request.comparison = {.premise = request.comparison.premise};
   // The state has a time of its own, and only this database, whose main object may change.
-  next.request.now.reset();
-  next.request.name.clear();
+  next.request.selection.now.reset();
+  next.request.selection.name.clear();
 
   StageEdit done{
       .sets = request.command_omits_capture ? captured_assignments(inputs) : Assignments(),
       .peer_sets = request.peer_sets};
-  append_all(done.sets, request.sets);
+  append_all(done.sets, request.selection.sets);
   if (plan.goal) append_all(done.sets, plan.goal->set);
   next.request.command =
       fmt::format("{} --then", trimmed(request.command + " " + stage_options(done)));
@@ -212,7 +212,7 @@ Answer answer_stages(const Query& query, const Planner& planner) {
   // does not.
   std::vector<StageChoice> choices{
       choice_of_route(route, *answer->plan),
-      {with_companions(answer->stages.value_or(Files()), answer->edit)},
+      {with_companions(answer->stages.value_or(operators::StateFiles()), answer->edit)},
       {manifest_files({{*answer->plan, answer->edit}})}};
   if (answer->plan->route && answer->plan->route->end_differs) std::swap(choices[0], choices[1]);
   // Accepted stages of its edit would still not reach a goal that is blocked.

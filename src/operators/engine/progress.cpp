@@ -6,8 +6,9 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
 #include <array>
 

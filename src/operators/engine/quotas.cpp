@@ -9,7 +9,7 @@
 #include "doc/access.hpp"
 #include "kube/quantity.hpp"
 #include "kube/quota.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 #include <algorithm>
 #include <array>
 #include <cmath>

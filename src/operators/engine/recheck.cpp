@@ -5,8 +5,8 @@
 #include "plan/match.hpp"
 #include "report/check_output.hpp"
 #include "report/pool.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/consequences.hpp"
-#include "report/words.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 
@@ -48,8 +48,8 @@ Answer simulate_again(const InputSet& inputs, Request request, const Simulator& 
   if (!saved.goal && request.asks<Goal>()) request.question = Edit();
 
   if (!inputs.has_edit()) {
-    const std::vector<std::string> copied = copied_values(saved, request.sets);
-    request.sets.insert(request.sets.begin(), copied.begin(), copied.end());
+    const std::vector<std::string> copied = copied_values(saved, request.selection.sets);
+    request.selection.sets.insert(request.selection.sets.begin(), copied.begin(), copied.end());
   }
   Answer answer = simulate(inputs, request);
   if (answer || saved.system != plan::System::Tidb || request.asks<Undo>() || !inputs.has_edit())
@@ -57,8 +57,8 @@ Answer simulate_again(const InputSet& inputs, Request request, const Simulator& 
 
   // The manifest that --write-state wrote has the plan's assignments, in a form of its own.
   const Value* recorded = saved.options.find("set");
-  if (recorded == nullptr || *recorded != text_list(request.sets)) return answer;
-  request.sets.clear();
+  if (recorded == nullptr || *recorded != text_list(request.selection.sets)) return answer;
+  request.selection.sets.clear();
   Answer unedited = simulate(inputs, request);
   return unedited ? std::move(unedited) : std::move(answer);
 }

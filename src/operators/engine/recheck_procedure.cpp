@@ -8,10 +8,10 @@
 #include "operators/judge/table.hpp"
 #include "plan/new_groups.hpp"
 #include "plan/procedure.hpp"
-#include "report/verdict.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 #include <set>
@@ -30,7 +30,8 @@ Assignments recorded_assignments(const plan::Plan& stage, const char* option) {
 /// A plan has the assignments of its stages, but the user must give their manifests again.
 OrErrors<std::vector<StageEdit>> saved_edits(const Query& query) {
   const std::vector<plan::Plan>& stages = query.request.saved->stages;
-  std::vector<StageEdit> edits{{query.inputs.desired, query.request.sets, query.request.peer_sets}};
+  std::vector<StageEdit> edits{
+      {query.inputs.desired, query.request.selection.sets, query.request.peer_sets}};
   append_all(edits, query.inputs.later_stages);
   edits.resize(stages.size());
 

@@ -355,7 +355,7 @@ std::vector<PlannedStage> add_route(const Query& query, const Planner& planner, 
   Query start = query;
   if (query.request.command_omits_capture) {
     Assignments assignments = captured_assignments(query.inputs);
-    append_all(assignments, query.request.sets);
+    append_all(assignments, query.request.selection.sets);
     start =
         query.without_edit().with_edit({.sets = assignments, .peer_sets = query.request.peer_sets});
   }

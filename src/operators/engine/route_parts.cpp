@@ -88,7 +88,7 @@ void limit_parts(std::vector<EditPart>& parts) {
 class Divider {
  public:
   Divider(const Request& request, const Response& rejected) : facts_(rejected.edit) {
-    for (const std::string& assignment : request.sets)
+    for (const std::string& assignment : request.selection.sets)
       add({.paths = {scope_of(assignment)}, .sets = {assignment}});
     for (const std::string& assignment : request.peer_sets)
       add({.paths = {assigned_path(assignment)}, .peer_sets = {assignment}});

@@ -6,7 +6,7 @@
 #include "doc/access.hpp"
 #include "kube/object.hpp"
 #include "operators/input/state_record.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 #include <fmt/format.h>
 
 namespace ballast::engine {
@@ -31,7 +31,7 @@ std::string manual_steps(const PlannedStage& stage) {
 }
 
 /// Why the files must not be written; empty if they may.
-std::string obstacle_to(const Files& files, Query query, const Planner& planner) {
+std::string obstacle_to(const operators::StateFiles& files, Query query, const Planner& planner) {
   for (const auto& [name, text] : files) {
     const bool is_last = name == files.back().first;
     query = query.with_edit({.desired = {{name, text}}}).as_trial(!is_last);
@@ -66,7 +66,7 @@ doc::Tree committed_manifest(doc::Tree object) {
   return object;
 }
 
-Files with_companions(Files files, const EditFacts& edit) {
+operators::StateFiles with_companions(operators::StateFiles files, const EditFacts& edit) {
   for (auto& [name, text] : files) {
     for (const doc::Tree& object : edit.companions)
       text += "---\n" + doc::emit_yaml(committed_manifest(object));
@@ -74,8 +74,8 @@ Files with_companions(Files files, const EditFacts& edit) {
   return files;
 }
 
-Files manifest_files(const std::vector<PlannedStage>& stages) {
-  Files files;
+operators::StateFiles manifest_files(const std::vector<PlannedStage>& stages) {
+  operators::StateFiles files;
   // A tool that prunes would delete a companion that a later file omits.
   EditFacts so_far;
   for (const PlannedStage& stage : stages) {

@@ -14,13 +14,13 @@ namespace ballast::engine {
 doc::Tree committed_manifest(doc::Tree object);
 
 /// One file for each stage, with all objects of the database. Empty if a stage is rejected.
-Files manifest_files(const std::vector<PlannedStage>& stages);
+operators::StateFiles manifest_files(const std::vector<PlannedStage>& stages);
 
 /// Adds the companions of the edit to each file.
-Files with_companions(Files files, const EditFacts& edit);
+operators::StateFiles with_companions(operators::StateFiles files, const EditFacts& edit);
 
 struct StageChoice {
-  Files files;
+  operators::StateFiles files;
   std::optional<plan::Route> route{};  ///< that the files follow instead of the user's edit
   NewNodes new_nodes{};                ///< that the files rely on
 };

@@ -18,6 +18,13 @@ namespace ballast::operators {
 inline constexpr const char* kSkippedFiles = "A-SKIPPED-FILES";
 inline constexpr const char* kDesiredFile = "A-DESIRED-FILE";
 
+/// The edit between one --then and the next.
+struct StageOptions {
+  std::vector<std::string> desired{};  ///< files
+  std::vector<std::string> sets{};
+  std::vector<std::string> peer_sets{};
+};
+
 /// The paths that the command line names. A single `current` may be a directory or the output of
 /// `hplan after`, whose files then stand in for the options that are not given.
 struct InputFiles {
@@ -28,7 +35,7 @@ struct InputFiles {
   std::vector<std::string> volumes{};
   std::vector<std::string> responses{};
   std::vector<std::string> peers{};
-  /// FoundationDB has a single manifest and a single status. As in earlier releases, the Kubernetes
+  /// FoundationDB has a single manifest and a single status. The Kubernetes
   /// objects of the options are added to those of a capture, where for TiDB they replace them.
   bool is_fdb = false;
   /// False skips the desired manifests of a directory without an index.
@@ -39,6 +46,7 @@ struct InputFiles {
   bool takes_peers = false;
   /// Files and directories whose content decides their role. They add to all other inputs.
   std::vector<std::string> arguments{};
+  std::vector<StageOptions> later_stages{};
 };
 
 /// Parses each file at most once, however often it is asked for.

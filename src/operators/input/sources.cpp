@@ -97,6 +97,15 @@ std::vector<doc::Tree> emitted_documents(const Source& source) {
 
 }  // namespace
 
+Selection with_capture(Selection selection, const InputSet& inputs) {
+  if (!inputs.capture) return selection;
+  const SavedInput& capture = *inputs.capture;
+  selection.sets.insert(selection.sets.begin(), capture.sets.begin(), capture.sets.end());
+  if (selection.name.empty()) selection.name = capture.name;
+  if (selection.name_space.empty()) selection.name_space = capture.name_space;
+  return selection;
+}
+
 InputSet state_inputs(const StateFiles& files, const std::string& prefix, std::int64_t clock) {
   InputSet inputs{.clock = clock};
   Sources peers;

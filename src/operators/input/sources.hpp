@@ -109,6 +109,18 @@ struct InputSet {
   }
 };
 
+/// The part of a request that every loader reads: which cluster is meant, with which edit, and
+/// when.
+struct Selection {
+  Assignments sets{};  ///< on top of the desired state of the inputs
+  std::string name{};
+  std::string name_space{};
+  std::optional<std::int64_t> now{};  ///< in seconds since the epoch
+};
+
+/// Adds the assignments and the names of a capture. Those of `selection` win.
+Selection with_capture(Selection selection, const InputSet& inputs);
+
 /// The code of the assumption that every answer from such inputs has.
 inline constexpr const char* kDatabaseOnly = "A-DATABASE-ONLY";
 

@@ -18,6 +18,7 @@
 #include "operators/judge/evictions.hpp"
 #include "report/pool.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::judge {
 namespace {

@@ -10,6 +10,7 @@
 #include "core/find.hpp"
 #include "operators/plan/wave.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/system_table.hpp"
 
 namespace ballast::judge {
 namespace {

@@ -11,7 +11,7 @@
 #include "core/collect.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -12,6 +12,7 @@
 #include "kube/volume_binder.hpp"
 #include "operators/plan/journal.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
 
 namespace ballast::operators {

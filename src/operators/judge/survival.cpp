@@ -7,6 +7,7 @@
 #include "doc/manifest.hpp"
 #include "kube/object.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <cassert>

@@ -19,8 +19,8 @@
 #include "plan/effects.hpp"
 #include "plan/gate.hpp"
 #include "report/pool.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/system_table.hpp"
-#include "report/words.hpp"
 
 namespace ballast::operators {
 namespace {

@@ -19,7 +19,7 @@
 #include "core/strings.hpp"
 #include "report/html/page.hpp"
 #include "report/pool.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -15,7 +15,7 @@
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
 #include "report/formats.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 
 namespace ballast::report {
 namespace {

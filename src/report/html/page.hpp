@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "plan/ganeti_metrics.hpp"
-#include "report/facts.hpp"
 #include "report/formats.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
+#include "report/verdict/facts.hpp"
 
 namespace ballast::report {
 

@@ -16,12 +16,12 @@
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "plan/estimate.hpp"
-#include "report/facts.hpp"
 #include "report/html/page.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
+#include "report/text/words.hpp"
+#include "report/verdict/facts.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

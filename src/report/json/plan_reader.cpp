@@ -22,7 +22,7 @@
 #include "core/version.hpp"
 #include "report/json/plan_json.hpp"
 #include "report/json/text.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 #include "report/verdict/checks.hpp"
 
 namespace ballast::report {

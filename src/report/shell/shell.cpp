@@ -16,16 +16,15 @@
 #include "core/terminal_text.hpp"
 #include "plan/changes.hpp"
 #include "plan/procedure.hpp"
-#include "report/facts.hpp"
 #include "report/formats.hpp"
 #include "report/pool.hpp"
-#include "report/summary.hpp"
 #include "report/text/procedure.hpp"
-#include "report/verdict.hpp"
+#include "report/text/summary.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/facts.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 

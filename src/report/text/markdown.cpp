@@ -12,17 +12,16 @@
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "report/document_page.hpp"
-#include "report/facts.hpp"
 #include "report/formats.hpp"
-#include "report/summary.hpp"
 #include "report/text/free_text.hpp"
 #include "report/text/procedure.hpp"
+#include "report/text/summary.hpp"
 #include "report/text/text.hpp"
-#include "report/verdict.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/consequences.hpp"
+#include "report/verdict/facts.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 

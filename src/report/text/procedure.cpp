@@ -5,10 +5,10 @@
 #include "core/find.hpp"
 #include "plan/changes.hpp"
 #include "report/text/text.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/consequences.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 #include <algorithm>
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 
 namespace ballast::report {
 

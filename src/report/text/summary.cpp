@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The short form of a plan.
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -19,15 +19,15 @@
 #include "plan/changes.hpp"
 #include "plan/effects.hpp"
 #include "plan/estimate.hpp"
-#include "report/causes.hpp"
 #include "report/pool.hpp"
 #include "report/text/procedure.hpp"
 #include "report/text/text.hpp"
+#include "report/text/words.hpp"
+#include "report/verdict/causes.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/consequences.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {
@@ -718,8 +718,6 @@ std::string OutlineItem::range() const {
   if (!numbers.empty()) return fmt::format("{}", fmt::join(numbers, ","));
   return first == last ? std::to_string(first) : fmt::format("{}-{}", first, last);
 }
-
-std::string Outline::label(std::size_t item) const { return items[item].range(); }
 
 Outline outline_of(const plan::Plan& plan) {
   if (plan.system == plan::System::Pool) return wave_outline(plan);

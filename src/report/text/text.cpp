@@ -20,14 +20,13 @@
 #include "core/terminal_layout.hpp"
 #include "core/terminal_text.hpp"
 #include "report/document_page.hpp"
-#include "report/facts.hpp"
 #include "report/formats.hpp"
-#include "report/summary.hpp"
 #include "report/text/procedure.hpp"
-#include "report/verdict.hpp"
+#include "report/text/summary.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/consequences.hpp"
+#include "report/verdict/facts.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 

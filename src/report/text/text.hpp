@@ -8,7 +8,7 @@
 
 #include "report/document_page.hpp"
 #include "report/formats.hpp"
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 
 namespace ballast::report {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // How values and names read in every rendering for people.
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

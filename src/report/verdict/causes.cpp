@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The wording of blocks, margins and differences.
-#include "report/causes.hpp"
+#include "report/verdict/causes.hpp"
 
 #include <fmt/format.h>
 
@@ -9,12 +9,12 @@
 
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
-#include "report/facts.hpp"
 #include "report/formats.hpp"
 #include "report/pool.hpp"
+#include "report/text/words.hpp"
+#include "report/verdict/facts.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Combines what the steps and margins show with what the codes of a plan mean for each check.
-#include "report/checks.hpp"
 
 #include <algorithm>
 #include <array>
@@ -10,9 +9,10 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -10,6 +10,7 @@
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
 
 namespace ballast::report {

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 #include "report/verdict/checks.hpp"
 
 namespace ballast::report {

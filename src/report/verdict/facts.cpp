@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // What the steps and the figures of a plan say.
-#include "report/facts.hpp"
+#include "report/verdict/facts.hpp"
 
 #include <fmt/format.h>
 
@@ -12,13 +12,12 @@
 
 #include "core/collect.hpp"
 #include "core/strings.hpp"
-#include "report/causes.hpp"
-#include "report/checks.hpp"
 #include "report/formats.hpp"
+#include "report/text/words.hpp"
+#include "report/verdict/causes.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

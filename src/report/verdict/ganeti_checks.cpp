@@ -12,11 +12,10 @@
 #include "plan/effects.hpp"
 #include "plan/estimate.hpp"
 #include "plan/ganeti_metrics.hpp"
-#include "report/verdict.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/facts.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -13,8 +13,8 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "plan/changes.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

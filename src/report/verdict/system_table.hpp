@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "ballast/plan.hpp"
-#include "report/checks.hpp"
+#include "report/verdict/checks.hpp"
 
 namespace ballast::report {
 

@@ -14,13 +14,12 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "plan/estimate.hpp"
-#include "report/facts.hpp"
 #include "report/pool.hpp"
-#include "report/summary.hpp"
-#include "report/verdict.hpp"
+#include "report/text/summary.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
+#include "report/verdict/facts.hpp"
 #include "report/verdict/system_table.hpp"
-#include "report/words.hpp"
 
 namespace ballast::report {
 namespace {

@@ -11,9 +11,34 @@
 
 #include "ballast/plan.hpp"
 #include "report/document.hpp"
-#include "report/summary.hpp"
 
 namespace ballast::report {
+
+/// In order of increasing concern.
+enum class Safety {
+  Safe,     ///< every relevant check passed
+  Caution,  ///< a check failed without a danger, or was not made
+  Unsafe,   ///< data or a quorum is at risk
+  Blocked,  ///< the desired state is not reached
+};
+
+struct Verdict {
+  Safety safety = Safety::Safe;
+  std::string goal;                  ///< what changes from what to what; never empty
+  std::string assessment;            ///< "Safe: ..."; empty if there are no steps and no concerns
+  std::vector<std::string> details;  ///< further findings, one sentence each
+  std::string effort;                ///< counts, data and time; empty if there are no steps
+};
+
+/// Derived from review_of(), so a stored plan gets the same verdict as a fresh one.
+Verdict verdict_of(const plan::Plan& plan);
+
+/// `nodes` is Plan::before or Plan::after of a Ganeti plan. Offline nodes are left out.
+std::vector<std::string> nodes_failing_n_plus_one(const Value& nodes);
+
+/// Adds the warning PLAN_EDITED to a plan whose file does not match its checksum. The verdict of
+/// such a plan is never "Safe".
+void mark_as_edited(plan::Plan& plan);
 
 // The verdict of a health report of an operator's cluster.
 
@@ -125,6 +150,11 @@ std::string deadlock_text(const plan::Blocked& blocked);
 /// The fixes to print for one of the plan's blocks. A route comes first. It is not stored among the
 /// remedies, because programs apply the `set` of the first one.
 std::vector<plan::Remedy> fixes_of(const plan::Plan& plan, const plan::Blocked& blocked);
+
+struct RemarkLine {
+  std::string text;
+  bool is_command = false;  ///< it can be pasted, so it must not be wrapped
+};
 
 /// Each fix, followed by its settings and commands.
 std::vector<RemarkLine> remedy_lines(const std::vector<plan::Remedy>& fixes);

@@ -37,19 +37,6 @@ struct Documents {
   std::vector<doc::Tree> budgets = {};         // the PodDisruptionBudgets, until load() reads them
 };
 
-/// What one side's files hold. Texts are given with their names, so that nothing here reads files.
-struct SourceText {
-  std::string file;
-  std::string text;
-};
-/// The YAML or JSON documents of a text; nothing (and E015) where it cannot be parsed or holds
-/// none. `expected`: what it should hold, for the message.
-std::optional<std::vector<doc::Tree>> parse_source(const SourceText& source,
-                                                   std::string_view expected, Diagnostics& errors);
-Documents read_documents(const std::vector<SourceText>& sources, Diagnostics& errors);
-/// The same, but the last of two equal keys wins, as in kubectl.
-Documents read_desired_documents(const std::vector<SourceText>& sources, Diagnostics& errors);
-
 /// The desired side where it is a patch, or is not given at all: the current objects with the patch
 /// laid over.
 Documents with_patch(const Documents& current, const Documents& desired, Diagnostics& errors);
@@ -83,12 +70,14 @@ void set_block(doc::Tree& spec, Component component, doc::Tree block);
 /// v1 silently drops every key of a mapping that its older Go types lack.
 Status set_through_config(doc::Tree& spec, std::string_view assignment);
 
-/// Like parse_source(). Null after an error. With `repeated_keys`, the last of two equal keys wins.
+/// The YAML or JSON documents of a source. Null, and E015, if it cannot be parsed or holds none.
+/// `expected` is what it should hold, for the message.
+/// With `repeated_keys`, the last of two equal keys wins.
 const std::vector<doc::Tree>* documents_in(const operators::Source& source,
                                            std::string_view expected, Diagnostics& errors,
                                            std::vector<CodedText>* repeated_keys = nullptr);
 
-/// Like read_documents(), or with `is_desired` like read_desired_documents().
+/// What one side's files hold. With `is_desired`, the last of two equal keys wins, as in kubectl.
 Documents read_side(const operators::Sources& sources, bool is_desired, Diagnostics& errors);
 
 }  // namespace ballast::tidb

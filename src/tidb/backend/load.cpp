@@ -30,20 +30,21 @@ namespace {
 class Loader {
  public:
   /// `invalid` are the errors of an earlier attempt, which the desired side may correct.
-  Loader(const operators::InputSet& inputs, const LoadRequest& request, bool is_way_back,
-         std::vector<Diagnostic> invalid = {})
+  Loader(const operators::InputSet& inputs, const operators::Selection& selection,
+         const Options& options, bool is_way_back, std::vector<Diagnostic> invalid = {})
       : inputs_(inputs),
-        request_(request),
+        request_(selection),
+        given_(options),
         invalid_(std::move(invalid)),
         is_way_back_(is_way_back),
-        evidence_("W-INPUTS-DISAGREE", request.is_one_capture) {}
+        evidence_("W-INPUTS-DISAGREE", inputs.is_one_capture) {}
 
   tl::expected<Loaded, std::vector<Diagnostic>> load() {
     rank();
     specifications();
     sources_.status = read_status(result_.current_documents, sources_.base, errors_);
     sources_.pd = read_pd_output(inputs_.responses, evidence_, errors_);
-    for (const std::string& text : request_.orders) add_order(text);
+    for (const std::string& text : given_.orders) add_order(text);
     if (is_way_back_) turn_round();
     sources_.infra = read_infra(inputs_, sources_.kube, sources_.base, evidence_, errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
@@ -63,7 +64,7 @@ class Loader {
   tl::expected<Loaded, std::vector<Diagnostic>> load_on(const Loaded& base) {
     base_ = &base;
     specifications();
-    for (const std::string& text : request_.orders) add_order(text);
+    for (const std::string& text : given_.orders) add_order(text);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
 
     if (result_.current) relate_sides(*result_.current, result_.desired);
@@ -86,10 +87,10 @@ class Loader {
 
   // The two parts of --operator-version [RUNNING:]RELEASE. A single release is both.
   [[nodiscard]] std::string earlier_operator() const {
-    return request_.operator_version.substr(0, request_.operator_version.find(':'));
+    return given_.operator_version.substr(0, given_.operator_version.find(':'));
   }
   [[nodiscard]] std::string planned_operator() const {
-    return request_.operator_version.substr(request_.operator_version.find(':') + 1);
+    return given_.operator_version.substr(given_.operator_version.find(':') + 1);
   }
 
   /// A new operator restarts pods if it writes another configuration for the same spec.
@@ -117,8 +118,8 @@ class Loader {
     operators::take_state_record(desired.objects, "E015", errors_);
     operators::StateRecord& record = source_.record =
         operators::take_state_record(current.objects, "E015", errors_);
-    record.is_capture |= request_.is_one_capture;
-    record.time = std::max(record.time, request_.saved_at);
+    record.is_capture |= inputs_.is_one_capture;
+    record.time = std::max(record.time, saved_at_);
     evidence_ = operators::InputEvidence("W-INPUTS-DISAGREE", record.is_capture);
   }
 
@@ -134,7 +135,7 @@ class Loader {
     }
     for (const CodedText& doubt : operators::further_remarks(record.doubts, evidence_.doubts()))
       live.doubts.push_back({doubt.code, "", doubt.text});
-    if (!request_.saved_at) live.newest = std::max(live.newest, record.time.value_or(0));
+    if (!saved_at_) live.newest = std::max(live.newest, record.time.value_or(0));
     record.time = std::max(record.time, request_.now);
 
     // The CRDs of the manifests come last, so that they replace those of --kube.
@@ -182,15 +183,14 @@ class Loader {
                              errors_);
     const auto now = evidence_.find_outdated();
     const operators::StateRecord& record = source_.record;
-    if (!inputs_.kube.empty())
-      evidence_.saved_at(record.is_capture ? record.time : request_.saved_at);
+    if (!inputs_.kube.empty()) evidence_.saved_at(record.is_capture ? record.time : saved_at_);
     result_.collected = evidence_.check_age(request_.now);
     Live& live = result_.live = build_live(sources_, evidence_);
     const operators::WatchedCluster watched = watched_cluster(current, spec.name, live.ns);
     live.object_health = std::make_shared<const operators::ObjectHealth>(read_object_health(
         sources_.kube.objects, watched, absent_operator(record, inputs_.assumptions)));
     live.newest = std::max(live.newest, now.value_or(0));
-    live.replication_known = live.max_replicas || request_.max_replicas;
+    live.replication_known = live.max_replicas || given_.max_replicas;
     for (const CodedText& one : evidence_.doubts()) live.doubts.push_back({one.code, "", one.text});
     for (const CodedText& one : evidence_.assumptions())
       live.assumptions.push_back({one.code, "", one.text});
@@ -266,7 +266,7 @@ class Loader {
   void specifications() {
     Documents current = read_side(inputs_.current, false, errors_);
     Documents desired = read_side(inputs_.desired, true, errors_);
-    select_cluster(current, desired, request_.object_name, request_.ns);
+    select_cluster(current, desired, request_.name, request_.name_space);
     read_record(current, desired);
     const bool readable = errors_.empty();
     if (base_ == nullptr) sources_.kube = read_kube(inputs_.kube, evidence_, errors_);
@@ -300,13 +300,13 @@ class Loader {
     profile(groups);
     keep_assigned_objects(current, desired, request_.sets);
     const Documents unset = request_.sets.empty() ? Documents() : desired;
-    apply_sets(desired, request_.sets, request_.object_name, errors_);
+    apply_sets(desired, request_.sets, request_.name, errors_);
     result_.current_documents = std::move(current);
     result_.desired_documents = std::move(desired);
     current_ = normalized(result_.current_documents, result_.desired_documents);
     desired_ = normalized(result_.desired_documents, result_.current_documents);
-    operator_version_ = request_.operator_version.empty()
-                            ? running_operator(sources_.kube, desired_, request_.ns)
+    operator_version_ = given_.operator_version.empty()
+                            ? running_operator(sources_.kube, desired_, request_.name_space)
                             : planned_operator();
     if (base_ != nullptr) operator_version_ = base_->live.operator_version;
     desired_.crds->set_release(operator_version_);
@@ -317,10 +317,10 @@ class Loader {
       drop_newer_fields(earlier_operator(), current_, unedited);
     }
     append_all(undone_edits_, drop_newer_fields(operator_version_, current_, desired_));
-    SpecOptions& options = options_ = selection_of(request_);
+    SpecOptions& options = options_ = selection_of(request_, given_);
     read_flags();
-    result_.style = {request_.default_name.value_or(DefaultName::Plain), request_.config_map};
-    if (!request_.default_name)
+    result_.style = {given_.default_name.value_or(DefaultName::Plain), given_.config_map};
+    if (!given_.default_name)
       result_.style.default_name = running_style(sources_.kube, cluster_name());
     options.style = result_.style;
     result_.desired = read_desired(unset, options);
@@ -348,12 +348,12 @@ class Loader {
 
   /// The gates decide how a spec is read, so the flags come first.
   void read_flags() {
-    auto watched = watched_cluster(result_.desired_documents, cluster_name(), request_.ns);
+    auto watched = watched_cluster(result_.desired_documents, cluster_name(), request_.name_space);
     if (watched.name_space.empty()) watched.name_space = namespace_of_object(watched.resource);
     result_.operator_flags = base_ != nullptr
                                  ? base_->operator_flags
-                                 : std::make_shared<const OperatorFlags>(read_operator_flags(
-                                       sources_.kube.objects, watched, request_));
+                                 : std::make_shared<const OperatorFlags>(
+                                       read_operator_flags(sources_.kube.objects, watched, given_));
     const OperatorFlags& flags = *result_.operator_flags;
     options_.advanced_statefulset = lookup(flags.features, "AdvancedStatefulSet");
 
@@ -392,7 +392,7 @@ class Loader {
     // The way back is not an edit that somebody wrote.
     PrunedFields pruned =
         prune_fields(current_, desired_, result_.current_documents, result_.desired_documents,
-                     request_.is_accepted || is_way_back_);
+                     inputs_.is_accepted || is_way_back_);
     pruned_edits_ = std::move(pruned.edits);
     if (!pruned.has_changed) return;
     result_.desired = read_spec(desired_, options_, errors_);
@@ -580,7 +580,7 @@ class Loader {
     if (is_there()) return "";
     for (const std::string& assignment : request_.sets) {
       Diagnostics ignored;
-      apply_sets(side, {assignment}, request_.object_name, ignored);
+      apply_sets(side, {assignment}, request_.name, ignored);
       if (is_there()) return assignment;
     }
     return "";
@@ -595,9 +595,9 @@ class Loader {
       errors_.add("E020", "-",
                   fmt::format("{} {}: the files have {}", option, quoted(asked), quoted(said)));
     };
-    check("--name", request_.object_name, spec.name);
-    check("--cluster", request_.cluster, spec.name);
-    check("--namespace", request_.ns, spec.ns);
+    check("--name", request_.name, spec.name);
+    check("--cluster", given_.cluster, spec.name);
+    check("--namespace", request_.name_space, spec.ns);
   }
 
   void profile(bool groups) {
@@ -605,10 +605,10 @@ class Loader {
     if (release && groups != (*release >= since_v2::kModelled)) {
       errors_.add("E020", "-",
                   fmt::format("--operator-version {}: the input is for operator {}",
-                              request_.operator_version, groups ? "v2" : "v1"));
+                              given_.operator_version, groups ? "v2" : "v1"));
     }
-    result_.profile = groups && !request_.profile_given ? Profile::V2 : request_.profile;
-    if (!groups && !request_.profile_given && is_modelled_release(planned_operator(), Profile::V10))
+    result_.profile = given_.given_profile.value_or(groups ? Profile::V2 : Profile::V16);
+    if (!groups && !given_.given_profile && is_modelled_release(planned_operator(), Profile::V10))
       result_.profile = Profile::V10;
     if (groups != (result_.profile == Profile::V2)) {
       errors_.add("E020", "-",
@@ -622,7 +622,7 @@ class Loader {
     const doc::Tree* name = nullptr;
     if (side.kind == Documents::Kind::Values) name = side.values.find("clusterName");
     if (!side.objects.empty()) name = side.objects.front().at({"metadata", "name"});
-    return name == nullptr ? request_.cluster : name->text();
+    return name == nullptr ? given_.cluster : name->text();
   }
 
   void add_order(const std::string& text) {
@@ -665,7 +665,7 @@ class Loader {
   }
 
   void max_replicas() {
-    std::optional<std::int64_t> number = request_.max_replicas;
+    std::optional<std::int64_t> number = given_.max_replicas;
     if (!number) number = result_.live.max_replicas;
     // PD reads this setting from its file only at the first start.
     const bool has_started = result_.current && !all_sets(*result_.current).empty();
@@ -674,7 +674,9 @@ class Loader {
   }
 
   const operators::InputSet& inputs_;
-  const LoadRequest& request_;
+  const operators::Selection& request_;
+  const Options& given_;
+  const std::optional<Time> saved_at_ = inputs_.capture ? inputs_.capture->now : std::nullopt;
   const Loaded* base_ = nullptr;  ///< if set, it stands in for all inputs but the manifests
   std::vector<Diagnostic> invalid_;
   bool is_way_back_;
@@ -695,26 +697,28 @@ class Loader {
 
 }  // namespace
 
-SpecOptions selection_of(const LoadRequest& request) {
-  return {request.cluster, request.object_name, request.ns, {}, false};
+SpecOptions selection_of(const operators::Selection& selection, const Options& options) {
+  return {options.cluster, selection.name, selection.name_space, {}, false};
 }
 
 tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::InputSet& inputs,
-                                                          const LoadRequest& request,
+                                                          const operators::Selection& selection,
+                                                          const Options& options,
                                                           bool is_way_back) {
-  auto loaded = Loader(inputs, request, is_way_back).load();
+  auto loaded = Loader(inputs, selection, options, is_way_back).load();
   if (loaded || is_way_back || inputs.current.empty() || inputs.desired.empty()) return loaded;
   // An invalid current spec must not keep the edit that corrects it from being planned.
-  auto corrected = Loader(inputs, request, false, loaded.error()).load();
+  auto corrected = Loader(inputs, selection, options, false, loaded.error()).load();
   return corrected ? std::move(corrected) : std::move(loaded);
 }
 
 tl::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSet& inputs,
-                                                        LoadRequest request, const Loaded& base) {
-  request.default_name = base.style.default_name;
-  auto loaded = Loader(inputs, request, false).load_on(base);
+                                                        const operators::Selection& selection,
+                                                        Options options, const Loaded& base) {
+  options.default_name = base.style.default_name;
+  auto loaded = Loader(inputs, selection, options, false).load_on(base);
   // Only a whole load lets the desired spec correct an invalid current one.
-  return loaded ? std::move(loaded) : load_inputs(inputs, request);
+  return loaded ? std::move(loaded) : load_inputs(inputs, selection, options);
 }
 
 }  // namespace ballast::tidb

@@ -16,6 +16,7 @@
 #include "tidb/backend/documents.hpp"
 #include "tidb/backend/readers.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/model/options.hpp"
 #include "tidb/model/spec.hpp"
 
 namespace ballast::operators {
@@ -24,38 +25,8 @@ struct StateSource;
 
 namespace ballast::tidb {
 
-/// All texts of a run with their names, and what the command line says about reading them.
-struct LoadRequest {
-  std::vector<SourceText> current;
-  std::vector<SourceText> desired;
-  std::vector<SourceText> kube;
-  std::vector<SourceText> pd;
-  std::vector<SourceText> nodes;
-  std::vector<SourceText> volumes;
-  std::vector<std::string> sets;    // --set PATH=VALUE
-  std::vector<std::string> orders;  // --order COMPONENT=a,b
-  std::string cluster;
-  std::string object_name;
-  std::string ns;
-  std::optional<DefaultName> default_name;
-  ConfigMapName config_map = ConfigMapName::StatefulSet;
-  bool advanced_statefulset = false;
-  Profile profile = Profile::V16;
-  bool profile_given = false;
-  std::optional<std::int64_t> max_replicas;
-  std::string operator_version{};  ///< empty: as the pods show it
-  bool is_one_capture = false;     ///< the kubectl plugin read all inputs in one run
-  bool is_accepted = false;        ///< the plugin has checked the desired manifests with the CRD
-  std::optional<Time> now{};       ///< --now; inputs from long before it are outdated
-  std::optional<Time> saved_at{};  ///< when the kubectl plugin read the inputs
-  /// What the command line says instead of the operator's Deployment: the names of the flags whose
-  /// values are in PlanOptions, and the feature gates.
-  std::set<std::string> given_flags{};
-  std::map<std::string, bool> given_features{};
-};
-
-/// The options of `request` that select the cluster.
-SpecOptions selection_of(const LoadRequest& request);
+/// What selects the cluster among the documents.
+SpecOptions selection_of(const operators::Selection& selection, const Options& options);
 
 struct OperatorFlags;
 
@@ -76,23 +47,22 @@ struct Loaded {
   std::shared_ptr<const OperatorFlags> operator_flags{};   ///< may be null
 };
 
-/// Reads, merges and validates both sides. The error is everything that is wrong, sorted.
-tl::expected<Loaded, std::vector<Diagnostic>> load(const LoadRequest& request);
-
-/// The two sides exchanged: from the wished state, all of it running well, back to the current one.
-/// What runs now does not count but for nodes and volumes. Without a current side: an error.
-tl::expected<Loaded, std::vector<Diagnostic>> load_way_back(const LoadRequest& request);
-
-/// Like load(), or with `is_way_back` like load_way_back(). It ignores the texts of the request.
-/// All inputs must have been readable.
+/// Reads, merges and validates both sides. The error is everything that is wrong, sorted. All
+/// inputs must have been readable, and `selection` must include what a capture says.
+///
+/// `is_way_back` exchanges the two sides: from the desired state, all of it running well, back to
+/// the current one. What runs now does not count but for nodes and volumes, and it is an error if
+/// there is no current side.
 tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::InputSet& inputs,
-                                                          const LoadRequest& request,
+                                                          const operators::Selection& selection,
+                                                          const Options& options,
                                                           bool is_way_back = false);
 
-/// Reads only the manifests again, and takes the running state from `base`. The request may differ
-/// from that of `base` in further assignments, which must not adopt any running pod.
+/// Reads only the manifests again, and takes the running state from `base`. The selection may
+/// differ from that of `base` in further assignments, which must not adopt any running pod.
 tl::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSet& inputs,
-                                                        LoadRequest request, const Loaded& base);
+                                                        const operators::Selection& selection,
+                                                        Options options, const Loaded& base);
 
 struct PdCluster {
   Loaded loaded{};
@@ -100,8 +70,9 @@ struct PdCluster {
 };
 
 /// For inputs that have nothing but the output of pd-ctl.
-tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(const operators::InputSet& inputs,
-                                                                const LoadRequest& request);
+tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(
+    const operators::InputSet& inputs, const operators::Selection& selection,
+    const Options& options);
 
 /// The hosts of such a state that the names stand for. A name may also be a store's label `host`.
 std::vector<std::string> hosts_named(const Live& live, const std::vector<std::string>& names);

@@ -55,7 +55,7 @@ std::optional<FlagKind> kind_of_flag(std::string_view name) {
 
 class FlagReader {
  public:
-  explicit FlagReader(const LoadRequest& request) : request_(request) {}
+  explicit FlagReader(const Options& options) : options_(options) {}
 
   OperatorFlags read(const operators::OperatorPod& pod) {
     flags_.is_given = true;
@@ -106,7 +106,7 @@ class FlagReader {
 
       if (!kind) {
         doubt(fmt::format("the operator's unknown flag {} changes no step", quoted(name)));
-      } else if (!request_.given_flags.contains(name) && !store(*kind, name, value)) {
+      } else if (!options_.given_flags.contains(name) && !store(*kind, name, value)) {
         doubt(
             fmt::format("the operator's flag -{} has its default, because {} cannot be interpreted",
                         name, quoted(value)));
@@ -116,7 +116,7 @@ class FlagReader {
 
   bool store(FlagKind kind, const std::string& name, std::string_view value) {
     if (kind == FlagKind::Features)
-      return store_features(value) || !request_.given_features.empty();
+      return store_features(value) || !options_.given_features.empty();
     if (kind == FlagKind::Switch) {
       const auto is_on = go_bool(value);
       if (is_on) flags_.switches[name] = *is_on;
@@ -140,7 +140,7 @@ class FlagReader {
     return is_valid;
   }
 
-  const LoadRequest& request_;
+  const Options& options_;
   OperatorFlags flags_;
 };
 
@@ -149,7 +149,7 @@ class FlagReader {
 
 OperatorFlags read_operator_flags(const std::vector<doc::Tree>& objects,
                                   const operators::WatchedCluster& cluster,
-                                  const LoadRequest& request) {
+                                  const Options& options) {
   using operators::OperatorPod;
   std::vector<OperatorPod> pods;
   if (cluster.product == operators::OperatorProduct::TidbV1) pods = operator_pods(objects, cluster);
@@ -158,7 +158,7 @@ OperatorFlags read_operator_flags(const std::vector<doc::Tree>& objects,
   prefer_pods(pods, &OperatorPod::is_deployment);
 
   const auto all = mapped(
-      pods, [&](const OperatorPod& pod) { return flag_reading::FlagReader(request).read(pod); });
+      pods, [&](const OperatorPod& pod) { return flag_reading::FlagReader(options).read(pod); });
   OperatorFlags flags = all.empty() ? OperatorFlags() : all.front();
   if (std::ranges::count(all, flags) < std::ssize(all)) {
     flags.doubts.push_back(
@@ -166,8 +166,7 @@ OperatorFlags read_operator_flags(const std::vector<doc::Tree>& objects,
                     quoted(text_at(*pods.front().object, {"metadata", "name"}))));
   }
 
-  if (request.advanced_statefulset) flags.features["AdvancedStatefulSet"] = true;
-  for (const auto& [name, is_on] : request.given_features) flags.features[name] = is_on;
+  for (const auto& [name, is_on] : options.given_features) flags.features[name] = is_on;
   return flags;
 }
 

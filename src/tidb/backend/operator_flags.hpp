@@ -26,9 +26,8 @@ struct OperatorFlags {
   bool operator==(const OperatorFlags&) const = default;
 };
 
-/// The options in `request` take precedence: its gates are merged in, and its flags are left out.
+/// The options take precedence: their gates are merged in, and their flags are left out.
 OperatorFlags read_operator_flags(const std::vector<doc::Tree>& objects,
-                                  const operators::WatchedCluster& cluster,
-                                  const LoadRequest& request);
+                                  const operators::WatchedCluster& cluster, const Options& options);
 
 }  // namespace ballast::tidb

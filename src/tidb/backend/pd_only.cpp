@@ -99,8 +99,9 @@ void assume_the_rest(Live& live) {
 
 }  // namespace
 
-tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(const operators::InputSet& inputs,
-                                                                const LoadRequest& request) {
+tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(
+    const operators::InputSet& inputs, const operators::Selection& selection,
+    const Options& options) {
   std::vector<std::string> outages;
   std::set<std::string> causes;
   const auto responses = filtered(inputs.responses, [&](const operators::Source& source) {
@@ -125,11 +126,11 @@ tl::expected<PdCluster, std::vector<Diagnostic>> load_pd_output(const operators:
                                                          : sources.pd.client_url};
   Loaded& loaded = cluster.loaded;
   const auto now = evidence.find_outdated();
-  loaded.collected = evidence.check_age(request.now);
+  loaded.collected = evidence.check_age(selection.now);
   Live& live = loaded.live = build_live(sources, evidence);
   live.newest = std::max(live.newest, now.value_or(0));
-  live.replication_known = live.max_replicas || request.max_replicas;
-  loaded.max_replicas = request.max_replicas.value_or(live.max_replicas.value_or(3));
+  live.replication_known = live.max_replicas || options.max_replicas;
+  loaded.max_replicas = options.max_replicas.value_or(live.max_replicas.value_or(3));
 
   for (const PdResponse& response : sources.pd.responses) {
     if (response.cluster_id.empty()) continue;

@@ -97,12 +97,6 @@ Tree annotations_of(const LivePod& pod) {
   return notes;
 }
 
-Tree other_pod_of(const OtherPod& pod) {
-  Tree object = kube::object("v1", "Pod", pod.name, "elsewhere");
-  set_pod_spec(object, pod.node, {requesting_container("main", pod.cpu_milli, pod.memory_bytes)});
-  return object;
-}
-
 }  // namespace
 
 Tree modelled_statefulset(const LiveSet& set, const std::string& ns) {
@@ -174,22 +168,6 @@ Tree modelled_claim(const Claim& claim, const std::string& ns) {
   if (claim.deferred) notes.set("tidb.pingcap.com/pvc-defer-deleting", text("planned"));
   set_claim_spec(object, claim.storage_class, claim.volume, claim.request_bytes);
   return object;
-}
-
-Tree kube_list_of(const Live& live, const std::string& cluster, Form form) {
-  const bool grouped = form == Form::Groups;
-  std::vector<Tree> items;
-  for (const LiveSet& set : all_sets(live)) {
-    if (!grouped) items.push_back(modelled_statefulset(set, live.ns));
-    for (const LivePod& pod : set.pods)
-      items.push_back(modelled_pod(set, pod, cluster, live.ns, grouped));
-  }
-  for (const OtherPod& pod : live.other_pods) items.push_back(other_pod_of(pod));
-  for (const Claim& claim : live.claims) {
-    // The PVC of an instance whose name is not known has no valid name either.
-    if (kube::is_object_name(claim.name)) items.push_back(modelled_claim(claim, live.ns));
-  }
-  return kube::list_of(std::move(items));
 }
 
 Tree group_status_of(const LiveSet& group) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Single objects of kube_list_of. They have only what the model knows.
+// Kubernetes objects as kubectl prints them. They have only what the model knows.
 #pragma once
 
 #include <string>

@@ -17,10 +17,6 @@ namespace ballast::tidb {
 
 // The other way round: what runs, as kubectl and pd-ctl would print it, and as a status.
 
-/// A List of StatefulSets (not of groups), pods and claims. Of the templates only the images are
-/// shown: the rest is as the specification of the same moment says.
-doc::Tree kube_list_of(const Live& live, const std::string& cluster, Form form);
-
 /// What `store`, `member`, `health` and `config show` print; nothing where it is not known, and for
 /// `store`, `member` and `health` where the operator's own status is told to be out of date.
 std::optional<doc::Tree> pd_stores_of(const Live& live);

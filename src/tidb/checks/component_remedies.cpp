@@ -11,8 +11,8 @@
 #include "kube/quantity.hpp"
 #include "tidb/checks/remedies.hpp"
 #include "tidb/model/live.hpp"
-#include "tidb/simulation/engine.hpp"
 #include "tidb/simulation/input.hpp"
+#include "tidb/simulation/v1/engine.hpp"
 
 namespace ballast::tidb {
 namespace {

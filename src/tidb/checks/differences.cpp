@@ -10,7 +10,7 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "doc/access.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 #include "tidb/backend/fields.hpp"
 #include "tidb/checks/rules.hpp"
 #include "tidb/model/releases.hpp"

@@ -5,9 +5,9 @@
 #include <map>
 
 #include "core/find.hpp"
+#include "report/text/words.hpp"
 #include "report/verdict/system_table.hpp"
 #include "report/verdict/verdict.hpp"
-#include "report/words.hpp"
 #include "tidb/checks/drain.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/survival.hpp"

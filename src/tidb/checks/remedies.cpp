@@ -16,10 +16,10 @@
 #include "kube/quantity.hpp"
 #include "kube/volume_binder.hpp"
 #include "tidb/model/components.hpp"
-#include "tidb/simulation/engine.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
 #include "tidb/simulation/review.hpp"
 #include "tidb/simulation/scheduling.hpp"
+#include "tidb/simulation/v1/engine.hpp"
 
 namespace ballast::tidb {
 

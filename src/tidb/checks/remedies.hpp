@@ -9,8 +9,8 @@
 
 #include "core/find.hpp"
 #include "operators/engine/proposal.hpp"
-#include "tidb/simulation/engine.hpp"
 #include "tidb/simulation/input.hpp"
+#include "tidb/simulation/v1/engine.hpp"
 
 namespace ballast::tidb {
 

@@ -22,6 +22,7 @@ using cli::Option;
 using cli::OptionValue;
 using operators::kRulesHeading;
 using operators::kStateHeading;
+using operators::Settings;
 
 constexpr std::int64_t kMany = 1000000000;
 
@@ -40,7 +41,7 @@ cli::Option duration(std::int64_t& into) {
 
 /// The gates of the operator that a plan depends on, as its own flag lists them: NAME, NAME=true or
 /// NAME=false.
-Status add_features(Settings& s, OptionValue given) {
+Status add_features(Options& s, OptionValue given) {
   const std::string_view list = *given;
   static constexpr std::array<std::string_view, 4> kKnown{"AdvancedStatefulSet", "MultiPDGroup",
                                                           "VolumeModifying", "VolumeReplacing"};
@@ -56,36 +57,29 @@ Status add_features(Settings& s, OptionValue given) {
     }
     if (state != "true" && state != "false")
       return fail(fmt::format("{}: expected {}=true or =false", quoted(feature), name));
-    s.load.given_features[std::string(name)] = state == "true";
-    if (state == "true") {
-      s.plan.features.emplace(name);
-    } else {
-      s.plan.features.erase(std::string(name));
-    }
+    s.given_features[std::string(name)] = state == "true";
   }
   return {};
 }
 
 /// A plan also records a gate that is turned off, because the Deployment may turn it on.
-cli::Option feature_list(Settings& s) {
-  return cli::field::parsed(
-             s.plan.features, "LIST", "none",
-             [&s](auto& /*features*/, OptionValue given) { return add_features(s, given); })
+cli::Option feature_list(Options& s) {
+  return cli::field::custom("LIST", "none",
+                            [&s](OptionValue given) { return add_features(s, given); })
       .as_list(cli::ListKind::Joined)
-      .then([&s] { s.load.advanced_statefulset = s.plan.advanced_statefulset(); })
       .recorded_as([&s] {
         Value list = Value::list();
-        for (const auto& [name, is_on] : s.load.given_features)
+        for (const auto& [name, is_on] : s.given_features)
           list.push(is_on ? name : name + "=false");
         return list;
       });
 }
 
 /// An option that overrides a flag in the operator's Deployment, even with its default value.
-cli::Option overriding(Settings& s, const char* flag, const cli::Option& binding) {
-  return binding.then([&s, flag] { s.load.given_flags.emplace(flag); })
+cli::Option overriding(Options& s, const char* flag, const cli::Option& binding) {
+  return binding.then([&s, flag] { s.given_flags.emplace(flag); })
       .recorded_as([&s, flag, value = binding.value] {
-        return s.load.given_flags.contains(flag) ? value() : Value();
+        return s.given_flags.contains(flag) ? value() : Value();
       });
 }
 
@@ -108,80 +102,77 @@ Status set_pd_url(std::string& into, OptionValue given) {
 }
 
 // clang-format off
-cli::OptionTable database_rows(Settings& s) {
+cli::OptionTable database_rows(Settings& s, Options& own) {
   return {
-      {"pd", "all hplan", kStateHeading, InPlan::No, cli::field::texts(s.pd, "FILE", "file"),
+      {"pd", "all hplan", kStateHeading, InPlan::No, cli::field::texts(s.inputs.responses, "FILE", "file"),
        "output of pd-ctl, such as store, store limit, member or config show; repeatable"},
-      {"cluster", "all hplan", kStateHeading, InPlan::Reapplied, cli::field::text(s.load.cluster, "NAME", "none"),
+      {"cluster", "all hplan", kStateHeading, InPlan::Reapplied, cli::field::text(own.cluster, "NAME", "none"),
        "cluster name for values files without clusterName"},
       Option{"node", "drain roll", cli::common(kStateHeading), InPlan::Reapplied,
-       cli::field::texts(s.drained_nodes, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
+       cli::field::texts(s.drain.nodes, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
        "drain or roll this node; repeatable"}.for_one_cluster(),
       Option{"zone", "drain", cli::common(kStateHeading), InPlan::Reapplied,
-       cli::field::texts(s.drained_zones, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
+       cli::field::texts(s.drain.zones, "NAME", "none").as_list(cli::ListKind::Names).unwrapped_if_single(),
        "drain all nodes of this zone together; repeatable"}.for_one_cluster(),
       {"temporary", "drain", kStateHeading, InPlan::No, cli::field::action([] {}),
        "the nodes come back, so nothing is replaced; this is the default"},
   };
 }
 
-cli::OptionTable operator_rows(Settings& s) {
-  PlanOptions& plan = s.plan;
+cli::OptionTable operator_rows(Options& s) {
   return {
       // A plan records the profile in a key of its own.
       {"profile", "all hplan", kRulesHeading, InPlan::No,
-       cli::field::choice(s.load.profile, {{"v1.6", Profile::V16}, {"v1.0", Profile::V10}, {"v2", Profile::V2}})
-           .then([&s] { s.load.profile_given = true; }),
+       cli::field::choice(s.given_profile, {{"v1.6", Profile::V16}, {"v1.0", Profile::V10}, {"v2", Profile::V2}}),
        "the operator's rules (default: v1.6, or v2 for groups)"},
-      {"operator-version", "all hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::parsed(s.load.operator_version, "[RUNNING:]RELEASE", "none", set_operator_release),
+      {"operator-version", "all hplan kubectl", kRulesHeading, InPlan::Reapplied, cli::field::parsed(s.operator_version, "[RUNNING:]RELEASE", "none", set_operator_release),
        "the operator's release, such as v1.5.4 (default: from the pods of --kube); two plan its upgrade"},
-      {"order", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::texts(s.load.orders, "COMPONENT=A,B", "none"),
+      {"order", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::texts(s.orders, "COMPONENT=A,B", "none"),
        "the order in which the sets of a component change; repeatable"},
-      {"scale-order", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::choice(plan.set_order, {{"out-first", false}, {"set-order", true}}),
+      {"scale-order", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::choice(s.set_order, {{"out-first", false}, {"set-order", true}}),
        "scale all sets out before any scales in, or finish one set at a time"},
-      {"create-mode", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::choice(plan.ramp, {{"full", false}, {"ramp", true}}),
+      {"create-mode", "plan (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::choice(s.ramp, {{"full", false}, {"ramp", true}}),
        "create a new set with all its pods, or add them one at a time"},
       // In a plan, the Boolean true stands for an option without a value.
       {"auto-failover", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied,
-       overriding(s, "auto-failover", cli::field::choice(plan.auto_failover, {{"true", true}, {"false", false}}).recorded_as([&plan] { return plan.auto_failover ? Value("true") : Value(false); })),
+       overriding(s, "auto-failover", cli::field::choice(s.auto_failover, {{"true", true}, {"false", false}}).recorded_as([&s] { return s.auto_failover ? Value("true") : Value(false); })),
        "whether the operator replaces failed members"},
-      {"pd-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, overriding(s, "pd-failover-period", duration(plan.failover_period_s[0])),
+      {"pd-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, overriding(s, "pd-failover-period", duration(s.failover_period_s[0])),
        "how long a PD member must be unhealthy (default 5m)"},
-      {"tikv-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, overriding(s, "tikv-failover-period", duration(plan.failover_period_s[1])),
+      {"tikv-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, overriding(s, "tikv-failover-period", duration(s.failover_period_s[1])),
        "how long a store must be Down (default 5m)"},
-      {"tidb-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, overriding(s, "tidb-failover-period", duration(plan.failover_period_s[2])),
+      {"tidb-failover-period", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, overriding(s, "tidb-failover-period", duration(s.failover_period_s[2])),
        "how long a TiDB member must be unhealthy (default 5m)"},
-      {"stuck-after", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, duration(plan.stuck_after_s),
+      {"stuck-after", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, duration(s.stuck_after_s),
        "when a restarted pod counts as stuck (default 10m)"},
-      {"max-replicas", "all hplan", kRulesHeading, InPlan::Reapplied, cli::field::integer(s.load.max_replicas, "N", {1, kMany}),
+      {"max-replicas", "all hplan", kRulesHeading, InPlan::Reapplied, cli::field::integer(s.max_replicas, "N", {1, kMany}),
        "replicas of each Region (default: from PD's configuration)"},
       {"features", "all hplan", kRulesHeading, InPlan::Reapplied,
        feature_list(s),
        "the operator's feature gates, such as AdvancedStatefulSet"},
       {"default-name-style", "all hplan", kRulesHeading, InPlan::Reapplied,
-       cli::field::choice(s.load.default_name, {{"plain", DefaultName::Plain}, {"suffixed", DefaultName::Suffixed}}),
+       cli::field::choice(s.default_name, {{"plain", DefaultName::Plain}, {"suffixed", DefaultName::Suffixed}}),
        "how the default StatefulSet is named"},
       {"configmap-style", "all hplan", kRulesHeading, InPlan::Reapplied,
-       cli::field::choice(s.load.config_map, {{"statefulset", ConfigMapName::StatefulSet}, {"short", ConfigMapName::Short}}),
+       cli::field::choice(s.config_map, {{"statefulset", ConfigMapName::StatefulSet}, {"short", ConfigMapName::Short}}),
        "how ConfigMaps are named"},
       // The address is only printed, so a plan may set it.
-      {"pd-url", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::parsed(plan.pd_url, "URL", "none", set_pd_url),
+      {"pd-url", "plan drain (all) hplan", kRulesHeading, InPlan::Reapplied, cli::field::parsed(s.pd_url, "URL", "none", set_pd_url),
        "address of PD in the printed commands (default: its Service)"},
   };
 }
 
-cli::OptionTable file_rows(Settings& s) {
+cli::OptionTable file_rows(Settings& s, Options& own) {
   using cli::kPlanOutputHeading;
   return {
-      Option{"stages", "plan kubectl", cli::common(kPlanOutputHeading), InPlan::No, cli::field::text(s.stages, "DIR", "dir"),
+      Option{"stages", "plan kubectl", cli::common(kPlanOutputHeading), InPlan::No, cli::field::text(s.output.stage_directory, "DIR", "dir"),
        "also write the manifests to apply, one for each stage"}.for_one_cluster(),
-      {"write-state", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::text(s.write_state, "DIR", "dir"),
+      {"write-state", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::text(s.output.state_directory, "DIR", "dir"),
        "also write the state after the plan, as input files for htidb"},
-      Option{"stop-after", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::integer(s.stop_after, "N", {0, kMany}),
+      Option{"stop-after", "plan (hplan)", kPlanOutputHeading, InPlan::No, cli::field::integer(s.request.stop_after, "N", {0, kMany}),
        "for --write-state: after N steps instead of all"}.needing("write-state"),
       {"to", "convert", cli::common(kPlanOutputHeading), InPlan::No,
-       cli::field::choice(s.convert_to, {{"clusters", "clusters"}, {"groups", "groups"}, {"list", "list"}})
-           .then([&s] { s.convert_to_list = s.convert_to == "list"; }),
+       cli::field::choice(own.convert_to, {{"clusters", "clusters"}, {"groups", "groups"}, {"list", "list"}}),
        "TidbClusters for operator v1, groups for v2, or the proposed list"},
   };
 }
@@ -224,19 +215,21 @@ cli::Usage usage() {
        {"convert", "print the desired state in another format"}}};
 }
 
-cli::OptionTable option_rows(Settings& s) {
+cli::OptionTable option_rows(Settings& settings, Options& options) {
   const operators::SubcommandRoles roles{"plan status show convert", "plan drain roll",
                                          "status show"};
   const operators::InputHelp help{"the live objects, a values file, or a directory of inputs",
                                   "the new manifests, or a patch", "statefulsets,pods,pvc",
                                   ", or the short form"};
   return cli::joined_tables(
-      {operators::input_rows(s, help, roles), database_rows(s), operators::goal_rows(s),
-       operators::selection_rows(s), operator_rows(s), operators::rule_rows(s, roles),
-       operators::time_rows(s, {.planning = "plan drain"}), operators::roll_rows(s),
-       operators::output_rows(s, roles,
+      {operators::input_rows(settings, help, roles), database_rows(settings, options),
+       operators::goal_rows(settings), operators::selection_rows(settings.request),
+       operator_rows(options), operators::rule_rows(settings.request, roles),
+       operators::time_rows(settings.request, {.planning = "plan drain"}),
+       operators::roll_rows(settings.roll),
+       operators::output_rows(settings.output, roles,
                               "print every step in detail, and the free capacity of the nodes"),
-       file_rows(s)});
+       file_rows(settings, options)});
 }
 
 }  // namespace ballast::tidb

@@ -11,8 +11,8 @@
 #include "tidb/checks/replay.hpp"
 #include "tidb/checks/survival.hpp"
 #include "tidb/engine/questions.hpp"
-#include "tidb/simulation/engine.hpp"
 #include "tidb/simulation/review.hpp"
+#include "tidb/simulation/v1/engine.hpp"
 #include "tidb/state/next_state.hpp"
 #include <algorithm>
 
@@ -44,16 +44,18 @@ std::vector<std::pair<Component, std::string>> order_of(const Outcome& outcome) 
 
 /// 01-COMPONENT-SET.yaml and so on: one file for each set that changes, with the changes of all
 /// sets so far. The last one means the same as the desired file.
-engine::OrErrors<engine::Files> stage_files(const LoadedCluster& cluster, const Outcome& outcome) {
+engine::OrErrors<operators::StateFiles> stage_files(const LoadedCluster& cluster,
+                                                    const Outcome& outcome) {
   const Documents& current = cluster.loaded.current_documents;
   Diagnostics errors;
-  const auto stages = make_stages(current, cluster.loaded.desired_documents,
-                                  selection_of(cluster.options.load), order_of(outcome), errors);
+  const auto stages =
+      make_stages(current, cluster.loaded.desired_documents,
+                  selection_of(cluster.selection, cluster.options), order_of(outcome), errors);
   const Documents stored = stored_objects(current);
   for (const Stage& stage : stages) check_output(stage.document, stored, errors);
   if (!errors.empty()) return tl::unexpected(errors.told());
 
-  engine::Files files;
+  operators::StateFiles files;
   for (const Stage& stage : stages) {
     const std::string comment =
         stage.command.empty()

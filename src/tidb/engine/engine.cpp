@@ -30,27 +30,6 @@ Status check_readable(const engine::InputSet& inputs) {
   return {};
 }
 
-void apply_request(const engine::InputSet& inputs, const engine::Request& request,
-                   PlannerOptions& options) {
-  options.plan.assume_healthy = request.assume_healthy;
-  options.plan.allow_unsafe = request.allow_unsafe;
-  options.plan.rate_mib = request.rate_mib;
-  options.plan.parallel = request.parallel;
-
-  const operators::SavedInput capture = inputs.capture.value_or(operators::SavedInput());
-  LoadRequest& load = options.load;
-  load.sets = capture.sets;
-  append_all(load.sets, request.sets);
-  load.object_name = request.name.empty() ? capture.name : request.name;
-  load.ns = request.name_space.empty() ? capture.name_space : request.name_space;
-  load.now = request.now;
-  load.saved_at = capture.now;
-  load.is_one_capture = inputs.is_one_capture;
-  load.is_accepted = inputs.is_accepted;
-  // Of RUNNING:RELEASE, an earlier stage has already started the second.
-  if (inputs.is_predicted) load.operator_version.erase(0, load.operator_version.find(':') + 1);
-}
-
 void apply_flags(const OperatorFlags& flags, PlanOptions& options) {
   for (const auto& [name, is_on] : flags.features) {
     if (is_on) options.features.insert(name);
@@ -69,19 +48,20 @@ void apply_flags(const OperatorFlags& flags, PlanOptions& options) {
 }
 
 /// A saved plan is also checked while it runs, when the objects that it adds exist already.
-void edit_added_objects(const engine::InputSet& inputs, LoadRequest& request) {
-  if (std::ranges::none_of(request.sets, [](const auto& one) { return one.starts_with('+'); }))
+void edit_added_objects(const engine::InputSet& inputs, const Options& options,
+                        operators::Selection& selection) {
+  if (std::ranges::none_of(selection.sets, [](const auto& one) { return one.starts_with('+'); }))
     return;
-  LoadRequest unedited = request;
+  operators::Selection unedited = selection;
   unedited.sets.clear();
-  const auto loaded = load_inputs(inputs, unedited);
+  const auto loaded = load_inputs(inputs, unedited, options);
   if (!loaded) return;
   // The manifests of an earlier stage omit an object that a later one has added.
   std::vector<doc::Tree> objects = loaded->desired_documents.objects;
   append_all(objects, loaded->current_documents.objects);
   for (const doc::Tree& object : objects) {
     const std::string name = object_name_of(object) + ".";
-    for (std::string& assignment : request.sets) {
+    for (std::string& assignment : selection.sets) {
       if (assignment.starts_with("+" + name) ||
           assignment.starts_with(fmt::format("+{}/{}", kind_of_object(object), name)))
         assignment.erase(0, 1);
@@ -90,7 +70,7 @@ void edit_added_objects(const engine::InputSet& inputs, LoadRequest& request) {
 }
 
 engine::Answer simulate_question(const engine::InputSet& inputs, const engine::Request& request,
-                                 const PlannerOptions& options) {
+                                 const Options& options) {
   if (request.asks<engine::Undo>() && request.saved != nullptr && is_creation(*request.saved)) {
     return engine::rejection(
         {"", "-",
@@ -111,8 +91,7 @@ engine::Answer simulate_question(const engine::InputSet& inputs, const engine::R
 }  // namespace
 
 engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
-                                             const engine::Request& request,
-                                             PlannerOptions options) {
+                                             const engine::Request& request, Options options) {
   if (const Status readable = check_readable(inputs); !readable)
     return engine::rejection({"E015", "-", readable.error().message, readable.error().place});
   // A new cluster is planned from its manifest alone.
@@ -127,25 +106,36 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
          {},
          Fault::Usage});
 
-  apply_request(inputs, request, options);
+  operators::Selection selection = with_capture(request.selection, inputs);
+  // Of RUNNING:RELEASE, an earlier stage has already started the second.
+  if (inputs.is_predicted)
+    options.operator_version.erase(0, options.operator_version.find(':') + 1);
   if (inputs.is_database_only()) {
-    auto pd = load_pd_output(inputs, options.load);
+    auto pd = load_pd_output(inputs, selection, options);
     if (!pd) return tl::unexpected(pd.error());
-    if (options.plan.pd_url.empty()) options.plan.pd_url = pd->url;
-    return LoadedCluster{inputs, request, std::move(options), std::move(pd->loaded),
+    if (options.pd_url.empty()) options.pd_url = pd->url;
+    return LoadedCluster{inputs,
+                         request,
+                         std::move(selection),
+                         std::move(options),
+                         std::move(pd->loaded),
                          inputs.assumptions};
   }
 
-  if (request.may_have_begun) edit_added_objects(inputs, options.load);
+  if (request.may_have_begun) edit_added_objects(inputs, options, selection);
   const bool is_undo = request.asks<engine::Undo>();
-  auto loaded = load_inputs(inputs, options.load, is_undo);
+  auto loaded = load_inputs(inputs, selection, options, is_undo);
   if (!loaded) return tl::unexpected(loaded.error());
 
   std::vector<CodedText> assumptions = inputs.assumptions;
   append_all(assumptions,
              (is_undo ? loaded->current_documents : loaded->desired_documents).repeated_keys);
   append_all(assumptions, loaded->assumptions);
-  return LoadedCluster{inputs, request, std::move(options), std::move(*loaded),
+  return LoadedCluster{inputs,
+                       request,
+                       std::move(selection),
+                       std::move(options),
+                       std::move(*loaded),
                        std::move(assumptions)};
 }
 
@@ -154,7 +144,10 @@ Input LoadedCluster::input_of(const Loaded& state) const {
   input.current = state.current;
   input.desired = state.desired;
   input.live = state.live;
-  input.options = options.plan;
+  input.options = {request.mode, options};
+  for (const auto& [name, is_on] : options.given_features) {
+    if (is_on) input.options.features.insert(name);
+  }
   if (state.operator_flags) apply_flags(*state.operator_flags, input.options);
   input.options.profile = state.profile;
   input.options.names = state.style;
@@ -163,7 +156,7 @@ Input LoadedCluster::input_of(const Loaded& state) const {
   }
   input.max_replicas = state.max_replicas;
 
-  const auto now = request.now ? request.now : options.load.saved_at;
+  const auto now = selection.now || !inputs.capture ? selection.now : inputs.capture->now;
   input.options.now = now.value_or(input.live.newest);
   if (!now && input.options.now == 0) input.options.now = inputs.clock;
   for (const std::any& effect : request.effects) std::any_cast<const FixEffect&>(effect)(input);
@@ -171,12 +164,13 @@ Input LoadedCluster::input_of(const Loaded& state) const {
 }
 
 engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,
-                      const PlannerOptions& options) {
+                      const Options& options) {
   // A later check may get files with several clusters.
   engine::Request named = request;
   if (const auto& capture = inputs.capture; capture && !named.options.is_null()) {
-    if (named.name.empty() && !capture->name.empty()) named.options.set("name", capture->name);
-    if (named.name_space.empty() && !capture->name_space.empty())
+    if (named.selection.name.empty() && !capture->name.empty())
+      named.options.set("name", capture->name);
+    if (named.selection.name_space.empty() && !capture->name_space.empty())
       named.options.set("namespace", capture->name_space);
   }
 

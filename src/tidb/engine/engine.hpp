@@ -8,13 +8,7 @@
 
 namespace ballast::tidb {
 
-/// The options that only this database has. The request replaces the fields that it has too.
-struct PlannerOptions {
-  LoadRequest load{};
-  PlanOptions plan{};
-};
-
 engine::Answer answer(const engine::InputSet& inputs, const engine::Request& request,
-                      const PlannerOptions& options = {});
+                      const Options& options = {});
 
 }  // namespace ballast::tidb

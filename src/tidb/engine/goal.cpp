@@ -14,9 +14,9 @@
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/survival.hpp"
 #include "tidb/engine/questions.hpp"
-#include "tidb/simulation/engine.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/pd/store_labels.hpp"
+#include "tidb/simulation/v1/engine.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -322,9 +322,10 @@ engine::OrErrors<Loaded> with_new_nodes(engine::OrErrors<Loaded> loaded,
 operators::GoalTrial tidb_trial(const LoadedCluster& cluster, const operators::Goal& goal,
                                 const GoalChoice& choice, const kube::SchedulingState& added,
                                 std::uint64_t strategy) {
-  LoadRequest request = cluster.options.load;
-  append_all(request.sets, choice.set);
-  const auto loaded = with_new_nodes(load_edit(cluster.inputs, request, cluster.loaded), added);
+  operators::Selection selection = cluster.selection;
+  append_all(selection.sets, choice.set);
+  const auto loaded =
+      with_new_nodes(load_edit(cluster.inputs, selection, cluster.options, cluster.loaded), added);
   if (!loaded) return {};
 
   const auto input = std::make_shared<Input>(cluster.input_of(*loaded));
@@ -394,8 +395,9 @@ engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal) {
   if (!found) return engine::rejection({"E015", "--goal", found.error().message});
 
   // The request of a saved plan has these assignments already.
-  if (saved == nullptr) append_all(cluster.options.load.sets, found->edit.set);
-  auto edited = with_new_nodes(load_inputs(cluster.inputs, cluster.options.load), found->added);
+  if (saved == nullptr) append_all(cluster.selection.sets, found->edit.set);
+  auto edited =
+      with_new_nodes(load_inputs(cluster.inputs, cluster.selection, cluster.options), found->added);
   if (!edited) return tl::unexpected(edited.error());
   cluster.loaded = std::move(*edited);
   engine::Answer response = respond(cluster, engine::Edit());

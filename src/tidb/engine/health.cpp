@@ -12,7 +12,7 @@
 #include "core/terminal_text.hpp"
 #include "kube/object.hpp"
 #include "operators/engine/progress.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 #include "tidb/checks/conditions.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/engine/questions.hpp"

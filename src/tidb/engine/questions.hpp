@@ -12,7 +12,8 @@ namespace ballast::tidb {
 struct LoadedCluster {
   const engine::InputSet& inputs;
   const engine::Request& request;
-  PlannerOptions options;  ///< with the fields of the request and of the capture
+  operators::Selection selection;  ///< that of the request, with what a capture adds
+  Options options;
   Loaded loaded;
   std::vector<CodedText> assumptions{};  ///< about the inputs
 
@@ -22,8 +23,7 @@ struct LoadedCluster {
 };
 
 engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
-                                             const engine::Request& request,
-                                             PlannerOptions options);
+                                             const engine::Request& request, Options options);
 
 struct Planned {
   Outcome outcome;

@@ -15,36 +15,25 @@
 #include "ballast/plan.hpp"
 #include "kube/scheduler.hpp"
 #include "operators/plan/journal.hpp"
+#include "operators/plan/mode.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/model/options.hpp"
 #include "tidb/model/spec.hpp"
 
 namespace ballast::tidb {
 
-struct PlanOptions {
+/// What a simulation is run with: the user's options, and what the engine derives from the inputs.
+struct PlanOptions : operators::PlanMode, Options {
   Profile profile = Profile::V16;
   Time now = 0;
-  bool allow_unsafe = false;
-  bool assume_healthy = false;
-  bool set_order = false;  // scale set by set; else out first
-  bool ramp = false;       // create new sets with 0 replicas
-  bool auto_failover = true;
-  PerComponent<std::int64_t> failover_period_s = [] {
-    PerComponent<std::int64_t> periods{};
-    periods.fill(300);
-    return periods;
-  }();
-  std::int64_t stuck_after_s = 600;
-  std::map<Component, std::vector<std::string>> order;
-  std::set<std::string> features;
-  NameStyle names;
-  std::optional<double> rate_mib;
-  std::int64_t parallel = 1;
-  std::string pd_url;  // empty: the address of PD's Service
-  /// An operator with -cluster-scoped=false can lack these two permissions.
+  std::map<Component, std::vector<std::string>> order{};
+  std::set<std::string> features{};
+  NameStyle names{};
+  /// An operator with -cluster-scoped=false can lack these three permissions.
   bool reads_nodes = true;
   bool reads_storage_classes = true;
+  bool reads_volumes = true;
   std::uint64_t scheduler_strategy = 0;  ///< see kube::Scheduler::follow
-  bool reads_volumes = true;             ///< whether the operator may read PersistentVolumes
 
   bool advanced_statefulset() const { return features.contains("AdvancedStatefulSet"); }
 };

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "doc/tree.hpp"
+#include "core/input.hpp"
 #include "kube/objects.hpp"
 
 #include <doctest/doctest.h>
@@ -270,5 +271,5 @@ TEST_CASE("maps are looked up, changed and compared without regard to order") {
 }
 
 TEST_CASE("files are loaded; a directory is an error") {
-  CHECK(to_string(kube::load_documents("/").error()) == "/: is a directory, not a file");
+  CHECK(to_string(read_input("/").error()) == "/: is a directory, not a file");
 }

@@ -58,11 +58,11 @@ plan::Plan plan_in(const engine::Answer& answer) {
 }  // namespace
 
 TEST_CASE_TEMPLATE("an edit and its undo depend only on the arguments", Database, Fdb, Tidb) {
-  engine::Request request{.sets = {Database::kScaleOut}, .options = Value::map()};
+  engine::Request request{.selection = {.sets = {Database::kScaleOut}}, .options = Value::map()};
   const plan::Plan edit = plan_in(Database::ask(request));
   CHECK(edit.totals.added == 1);
   CHECK(edit.now == "2027-01-15T08:00:00Z");
-  CHECK(edit.options == Value::map().set("set", text_list(request.sets)));
+  CHECK(edit.options == Value::map().set("set", text_list(request.selection.sets)));
   CHECK(report::plan_to_json(plan_in(Database::ask(request))) == report::plan_to_json(edit));
 
   request.question = engine::Undo();
@@ -85,7 +85,8 @@ TEST_CASE_TEMPLATE("the findings of a comparison are judged, and survive a check
 }
 
 TEST_CASE_TEMPLATE("the next state answers the next question", Database, Fdb, Tidb) {
-  const engine::Answer first = Database::ask({.sets = {Database::kScaleOut}, .wants_state = true});
+  const engine::Answer first =
+      Database::ask({.selection = {.sets = {Database::kScaleOut}}, .wants_state = true});
   REQUIRE(first.has_value());
 
   engine::InputSet next;
@@ -96,7 +97,7 @@ TEST_CASE_TEMPLATE("the next state answers the next question", Database, Fdb, Ti
     role->emplace_back(name, text);
   }
 
-  CHECK(plan_in(Database::ask({.sets = {Database::kScaleOut}}, next)).steps.empty());
+  CHECK(plan_in(Database::ask({.selection = {.sets = {Database::kScaleOut}}}, next)).steps.empty());
 }
 
 TEST_CASE_TEMPLATE("a manifest alone is not healthy, and allows no goal, drain or roll", Database,

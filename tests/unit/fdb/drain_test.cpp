@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-#include "fdb/cli/reports.hpp"
+#include "fdb/engine/questions.hpp"
 #include "support/fdb_steps.hpp"
 
 using namespace ballast::fdb;
@@ -51,10 +51,10 @@ TEST_CASE(
   CHECK(drain.weak_moments[1].groups == std::vector<std::string>{"storage-1"});
   CHECK(drain.weak_moments[2].zones == 2);
   CHECK(drain.weak_moments[2].more_may_fail == -1);
-  CHECK(drain_to_text(drain) ==
+  CHECK(drained_groups_table(drain) ==
         "  group     class   zone   data excluded removed\n"
         "  storage-1 storage zone-1    ? never    step 3\n");
-  CHECK(ballast::joined(drain_notes(drain), "\n", &ballast::CodedText::text) ==
+  CHECK(ballast::joined(tolerance_notes(drain), "\n", &ballast::CodedText::text) ==
         "after step 1: storage-3 down while still holding data (1 zone); further zones that may "
         "fail: 0\n"
         "after step 3: storage-1 down while still holding data (1 zone); further zones that may "

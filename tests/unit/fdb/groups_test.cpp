@@ -4,7 +4,8 @@
 #include "fdb/checks/drain.hpp"
 #include "fdb/cli/reports.hpp"
 #include "fdb/model/names.hpp"
-#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/operator/pods.hpp"
+#include "fdb/state/documents.hpp"
 
 using namespace ballast::fdb;
 
@@ -89,13 +90,13 @@ TEST_CASE("status document: groups as a list, or as a map by ID") {
   GroupsScene scene;
   scene.world.groups[0].marked = 1772366000;
   scene.world.groups[0].conditions.set(Condition::PodFailing, 7);
-  const auto list = status_node(scene.world, false);
+  const auto list = resource_status(scene.world, false);
   REQUIRE(list.find("processGroups")->is_list());
   CHECK(
       ballast::doc::emit_json(list.find("processGroups")->items()[0]) ==
       R"({"processGroupID":"storage-1","processClass":"storage","addresses":["10.1.0.1"],"removalTimestamp":"2026-03-01T11:53:20Z",)"
       R"("processGroupConditions":[{"type":"PodFailing","timestamp":7}],"faultDomain":"host-1"})");
-  const auto map = status_node(scene.world, true);
+  const auto map = resource_status(scene.world, true);
   REQUIRE(map.find("processGroups")->is_map());
   CHECK(map.at({"processGroups", "storage-2", "processClass"})->text() == "storage");
 }

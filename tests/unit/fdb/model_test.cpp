@@ -6,7 +6,7 @@
 #include "fdb/model/counts.hpp"
 #include "fdb/model/names.hpp"
 #include "fdb/model/version.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 #include "kube/quantity.hpp"
 
 namespace {

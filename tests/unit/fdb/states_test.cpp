@@ -10,8 +10,8 @@
 #include "fdb/checks/planner.hpp"
 #include "fdb/checks/replay.hpp"
 #include "fdb/model/server_config.hpp"
-#include "fdb/simulation/coordinators.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 #include "fdb/simulation/world.hpp"
 
 #include "support/fdb_cases.hpp"

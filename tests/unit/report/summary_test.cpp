@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "report/summary.hpp"
+#include "report/text/summary.hpp"
 
 #include <doctest/doctest.h>
 
 #include "core/strings.hpp"
 #include "plan/changes.hpp"
 #include "plan/effects.hpp"
-#include "report/words.hpp"
+#include "report/text/words.hpp"
 #include "support/plan_generator.hpp"
 #include "support/sample_plans.hpp"
 
@@ -156,7 +156,7 @@ TEST_CASE("the outline folds similar steps, counts bookkeeping and keeps unknown
   CHECK(outline.items[1].text == "Run defragment on process group log-1.");
   CHECK(outline.bookkeeping == 1);
   CHECK(outline.waits == 2);
-  CHECK(outline.label(1) == "8");
+  CHECK(outline.items[1].range() == "8");
 }
 
 TEST_CASE("repeated warnings are counted, and lines are wrapped at 100 columns") {

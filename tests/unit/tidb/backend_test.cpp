@@ -84,7 +84,7 @@ TEST_CASE("two sides of different clusters do not fit") {
 }
 
 TEST_CASE("--order and --set name what there is") {
-  LoadRequest request = request_for(values(3), values(3, "  extra: [{name: a}]\n"));
+  Case request = request_for(values(3), values(3, "  extra: [{name: a}]\n"));
   request.orders = {"tikv=a,default"};
   CHECK(errors_of(request).empty());
   request.orders = {"tikv=a,a", "tiflash=a", "tikv=b"};
@@ -114,7 +114,7 @@ TEST_CASE("a file with spec and without kind is laid over the current object") {
 }
 
 TEST_CASE("store and member ids do not go through a double") {
-  LoadRequest request = request_for(values(3), "");
+  Case request = request_for(values(3), "");
   request.pd = {
       {"health.json", R"([{"name":"demo-pd-0","member_id":13195394291058371180,"health":true}])"}};
   const auto loaded = load(request);

@@ -28,12 +28,12 @@ std::string way_out(const std::optional<ballast::plan::Blocked>& block) {
   return block->code + (text.empty() ? ": none gets through" : text);
 }
 
-std::string way_out(const LoadRequest& request, const FixEffect& change) {
+std::string way_out(const Case& request, const FixEffect& change) {
   return way_out(first_block_of(request, change));
 }
 
-LoadRequest scaled(int from, int to) { return request_for(values(from), values(to)); }
-LoadRequest upgraded() { return request_for(values(3), values(3, "", "v2.2.0")); }
+Case scaled(int from, int to) { return request_for(values(from), values(to)); }
+Case upgraded() { return request_for(values(3), values(3, "", "v2.2.0")); }
 
 LiveSet& tikv_of(Input& input) { return input.live.of(Component::Tikv).front(); }
 
@@ -96,7 +96,7 @@ TEST_CASE("PD without a majority: bring the members back, or the right template"
 }
 
 TEST_CASE("PD in use cannot go, and emptying TiKV is no way out") {
-  LoadRequest request = request_for(values(3), "");
+  Case request = request_for(values(3), "");
   request.sets = {"pd.replicas=0"};
   const auto block = first_block_of(request);
   REQUIRE(way_out(block) == "B-PD-IN-USE: stay at 3 pods");
@@ -109,9 +109,9 @@ TEST_CASE("a pod without a store: wait until that is known") {
     std::erase_if(input.live.stores, [](const Store& s) { return s.pod == "demo-tikv-4"; });
     input.live.stores_known = true;
   };
-  LoadRequest request = scaled(5, 4);
+  Case request = scaled(5, 4);
   CHECK(way_out(request, lose_store).starts_with("B-STORE-UNKNOWN: wait until"));
-  request.profile = Profile::V10;
+  request.given_profile = Profile::V10;
   CHECK(way_out(request, lose_store) ==
         "B-STORE-UNKNOWN: find the store of the pod by its address, and delete it by hand");
 }
@@ -163,7 +163,7 @@ TEST_CASE("a claim that may be a store's is passed over, and never deleted") {
 }
 
 TEST_CASE("another directory: as it was") {
-  LoadRequest request = request_for(
+  Case request = request_for(
       "apiVersion: pingcap.com/v1alpha1\nkind: TidbCluster\nmetadata: {name: demo}\n"
       "spec: {version: v8.5.2, pd: {replicas: 3}, tikv: {replicas: 3}}\n",
       "");
@@ -174,7 +174,7 @@ TEST_CASE("another directory: as it was") {
 }
 
 TEST_CASE("what passes by itself or is asked for by an annotation") {
-  LoadRequest request = request_for(values(3), "");
+  Case request = request_for(values(3), "");
   request.sets = {"pd.replicas=5"};
   const auto unsynced = [](Input& input) { input.live.synced_of(Component::Pd) = false; };
   CHECK(way_out(request, unsynced).starts_with("B-NOT-SYNCED: plan again with current output"));
@@ -206,7 +206,7 @@ TEST_CASE("no room: nodes, and what asks for less with what is given up") {
   const auto wished = [](int replicas) {
     return values(replicas, "  resources: {requests: {cpu: 2, memory: 2Gi}}\n");
   };
-  LoadRequest request = request_for("", wished(3));
+  Case request = request_for("", wished(3));
   request.nodes = {{"nodes.yaml", "nodes: [{name: a, allocatable: {cpu: 4, memory: 8Gi}}]\n"}};
   const auto fewer = first_block_of(request);
   REQUIRE(

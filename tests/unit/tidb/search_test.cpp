@@ -120,7 +120,7 @@ TEST_CASE("a failed TiDB pod that is well again gives its failover pod back") {
 }
 
 TEST_CASE("pods find the nodes that the scheduler would choose") {
-  LoadRequest request = request_for(
+  Case request = request_for(
       "",
       values(2,
              "  schedulerName: tidb-scheduler\n  resources: {requests: {cpu: 2, memory: 2Gi}}\n"));

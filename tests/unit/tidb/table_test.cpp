@@ -40,7 +40,7 @@ std::string block_path(const ComponentRow& row) {
 
 /// The number of lines of the plan for this edit that restart a pod of the component.
 std::ptrdiff_t restarts_after(const std::string& assignment, const ComponentRow& row) {
-  LoadRequest request = request_for(cluster_with_every_row(), "");
+  Case request = request_for(cluster_with_every_row(), "");
   request.sets = {assignment};
   REQUIRE(errors_of(request) == "");
   const Outcome outcome = plan_cluster(input_from(request));

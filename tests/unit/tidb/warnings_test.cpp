@@ -20,7 +20,7 @@ std::set<std::string> said_of(const Outcome& outcome) {
   return codes;
 }
 
-std::set<std::string> said(const LoadRequest& request, const PlanOptions& options = {}) {
+std::set<std::string> said(const Case& request, const PlanOptions& options = {}) {
   CHECK(errors_of(request).empty());
   return said_of(plan_cluster(input_from(request, options)));
 }
@@ -81,10 +81,10 @@ TEST_CASE("warnings about what the files say") {
 
 TEST_CASE("warnings about names") {
   PlanOptions short_names;
-  LoadRequest request = request_for("", values(3));
+  Case request = request_for("", values(3));
   request.config_map = ConfigMapName::Short;
   CHECK(said(request).contains("W-CM-SHORT"));
-  LoadRequest renamed = request_for(values(3), values(3));
+  Case renamed = request_for(values(3), values(3));
   renamed.kube = {{"kube.yaml",
                    "kind: StatefulSet\nmetadata: {name: demo-tikv-default}\nspec: "
                    "{replicas: 3}\n"}};
@@ -104,8 +104,8 @@ TEST_CASE("warnings about storage") {
   CHECK(said(sized("10Gi", "a"), sized("10Gi", "b")).contains("W-CLASS-IGNORED"));
   CHECK(said(sized("10Gi", "a"), sized("20Gi", "a")).contains("A-EXPANSION"));
   PlanOptions old;
-  LoadRequest request = request_for(sized("10Gi", "a"), sized("20Gi", "a"));
-  request.profile = Profile::V10;
+  Case request = request_for(sized("10Gi", "a"), sized("20Gi", "a"));
+  request.given_profile = Profile::V10;
   CHECK(said(request).contains("W-STORAGE-IGNORED"));
   request = request_for(values(2), values(3));
   request.kube = {
@@ -164,7 +164,7 @@ TEST_CASE("warnings about new sets") {
 }
 
 TEST_CASE("warnings about data and zones") {
-  LoadRequest request = request_for(values(4), values(3));
+  Case request = request_for(values(4), values(3));
   std::string stores;
   for (int i = 0; i < 4; ++i) {
     stores +=
@@ -175,7 +175,7 @@ TEST_CASE("warnings about data and zones") {
   }
   request.pd = {{"store.json", "{\"stores\": [" + stores + "]}"}};
   CHECK(said(request).contains("W-DRAIN-NO-ROOM"));
-  LoadRequest zoned = request_for("", values(3, "  nodeSelector: {zone: a}\n"));
+  Case zoned = request_for("", values(3, "  nodeSelector: {zone: a}\n"));
   zoned.pd = {
       {"config.json", R"({"replication": {"max-replicas": 3, "location-labels": "rack"}})"}};
   CHECK(said(zoned).contains("W-NO-LOCATION-LABEL"));
@@ -193,8 +193,8 @@ TEST_CASE("what failover does not do") {
   pod.unhealthy_since = 0;
   input.options.now = 10000;
   CHECK(said_of(plan_cluster(input)).contains("N-NOT-SCHEDULED"));
-  LoadRequest joins = request_for(values(3), values(3));
-  joins.profile = Profile::V10;
+  Case joins = request_for(values(3), values(3));
+  joins.given_profile = Profile::V10;
   joins.sets = {"pd.replicas=4"};
   const auto block = first_block_of(joins, [](Input& old) {
     old.live.members[0].healthy = false;

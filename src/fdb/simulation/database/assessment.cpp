@@ -14,7 +14,7 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "fdb/model/counts.hpp"
-#include "fdb/simulation/exclude.hpp"
+#include "fdb/simulation/operator/exclude.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -14,8 +14,8 @@
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "fdb/model/counts.hpp"
-#include "fdb/simulation/exclude.hpp"
-#include "fdb/simulation/space.hpp"
+#include "fdb/simulation/database/space.hpp"
+#include "fdb/simulation/operator/exclude.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -17,9 +17,9 @@
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "fdb/model/startup.hpp"
-#include "fdb/simulation/coordinators.hpp"
-#include "fdb/simulation/exclude.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
+#include "fdb/simulation/operator/exclude.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -14,7 +14,6 @@
 #include "core/strings.hpp"
 #include "fdb/model/counts.hpp"
 #include "fdb/simulation/database/distributor.hpp"
-#include "fdb/simulation/space.hpp"
 #include "kube/quantity.hpp"
 
 namespace ballast::fdb {

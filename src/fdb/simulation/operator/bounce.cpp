@@ -10,8 +10,7 @@
 #include "fdb/model/releases.hpp"
 #include "fdb/simulation/database/assessment.hpp"
 #include "fdb/simulation/operator/pods.hpp"
-#include "fdb/simulation/pods.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

@@ -13,7 +13,7 @@
 
 #include "fdb/model/names.hpp"
 #include "fdb/model/server_config.hpp"
-#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 #include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {

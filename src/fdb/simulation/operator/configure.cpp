@@ -10,10 +10,10 @@
 #include <string>
 
 #include "fdb/model/counts.hpp"
-#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/distributor.hpp"
-#include "fdb/simulation/pods.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
+#include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

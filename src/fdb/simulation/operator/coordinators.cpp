@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // The coordinators: their state, their choice and their change.
-#include "fdb/simulation/coordinators.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -18,7 +18,7 @@
 #include "fdb/model/names.hpp"
 #include "fdb/model/releases.hpp"
 #include "fdb/simulation/database/replication.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 
 namespace ballast::fdb {
 

@@ -13,9 +13,8 @@
 #include "fdb/model/names.hpp"
 #include "fdb/model/releases.hpp"
 #include "fdb/simulation/operator/pods.hpp"
-#include "fdb/simulation/pods.hpp"
-#include "fdb/simulation/reconcilers.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 
 namespace ballast::fdb {
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Exclusions, and the check that they are complete.
-#include "fdb/simulation/exclude.hpp"
+#include "fdb/simulation/operator/exclude.hpp"
 
 #include <fmt/format.h>
 
@@ -13,11 +13,10 @@
 #include "core/numbers.hpp"
 #include "fdb/model/names.hpp"
 #include "fdb/model/releases.hpp"
-#include "fdb/simulation/coordinators.hpp"
 #include "fdb/simulation/database/assessment.hpp"
+#include "fdb/simulation/database/space.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
 #include "fdb/simulation/operator/reconcilers.hpp"
-#include "fdb/simulation/reconcilers.hpp"
-#include "fdb/simulation/space.hpp"
 #include "kube/object.hpp"
 
 namespace ballast::fdb {

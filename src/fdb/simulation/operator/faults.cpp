@@ -5,7 +5,7 @@
 
 #include "core/contains.hpp"
 #include "fdb/simulation/operator/flags.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

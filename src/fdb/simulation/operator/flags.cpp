@@ -108,18 +108,6 @@ std::vector<std::string> assignments_in(const std::vector<std::string>& argument
   return found;
 }
 
-/// A program that embeds the planner sets the fields without naming them in `given`.
-bool is_overridden(const OperatorFlags& flags, const FlagRow& row) {
-  const auto differs = [&]<class Target>(const Target& target) {
-    if constexpr (std::is_member_pointer_v<Target>) {
-      return flags.*target != OperatorFlags{}.*target;
-    } else {
-      return false;
-    }
-  };
-  return contains(flags.given, row.name, flag_name) || std::visit(differs, row.target);
-}
-
 std::string violation_of(const FlagRow& row, const std::vector<std::string_view>& values,
                          const PodTemplate& pod) {
   if (const auto* permission = std::get_if<Permission>(&row.target)) {
@@ -168,7 +156,7 @@ OperatorFlags effective_flags(const Cluster& cluster, OperatorFlags flags,
   if (!cluster.operator_process) return flags;
   std::vector<std::string> assignments = assignments_in(cluster.operator_process->arguments);
   std::erase_if(assignments, [&](const std::string& one) {
-    return is_overridden(flags, *find_by(kFlagRows, flag_name(one), &FlagRow::name));
+    return contains(flags.given, flag_name(one), flag_name);
   });
   for (const std::string& one : assignments) {
     // Only the running pod knows the value of a variable that is left.

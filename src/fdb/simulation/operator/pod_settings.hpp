@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 
 namespace ballast::fdb {
 

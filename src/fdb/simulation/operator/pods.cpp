@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // How the pods differ from the spec.
-#include "fdb/simulation/pods.hpp"
 
 #include <fmt/format.h>
 

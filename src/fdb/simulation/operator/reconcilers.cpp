@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // One reconcile: the operator's steps in their order.
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 
 #include <algorithm>
 #include <array>
@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "fdb/model/releases.hpp"
-#include "fdb/simulation/coordinators.hpp"
-#include "fdb/simulation/pods.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
+#include "fdb/simulation/operator/pods.hpp"
 
 namespace ballast::fdb {
 

@@ -14,9 +14,8 @@
 #include "fdb/model/names.hpp"
 #include "fdb/model/releases.hpp"
 #include "fdb/simulation/database/assessment.hpp"
-#include "fdb/simulation/exclude.hpp"
+#include "fdb/simulation/operator/exclude.hpp"
 #include "fdb/simulation/operator/reconcilers.hpp"
-#include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

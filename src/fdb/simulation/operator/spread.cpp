@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 // Spreading processes over zones and logical fault domains.
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

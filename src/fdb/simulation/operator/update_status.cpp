@@ -8,8 +8,7 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "fdb/simulation/operator/pods.hpp"
-#include "fdb/simulation/pods.hpp"
-#include "fdb/simulation/reconcilers.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 
 namespace ballast::fdb {
 namespace {

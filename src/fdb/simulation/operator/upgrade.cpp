@@ -12,11 +12,10 @@
 #include "core/contains.hpp"
 #include "fdb/model/names.hpp"
 #include "fdb/model/releases.hpp"
-#include "fdb/simulation/coordinators.hpp"
+#include "fdb/simulation/operator/coordinators.hpp"
 #include "fdb/simulation/operator/pods.hpp"
+#include "fdb/simulation/operator/reconcilers.hpp"
 #include "fdb/simulation/operator/upgrade.hpp"
-#include "fdb/simulation/pods.hpp"
-#include "fdb/simulation/reconcilers.hpp"
 
 namespace ballast::fdb {
 

@@ -6,10 +6,9 @@
 
 #include "core/find.hpp"
 #include "core/strings.hpp"
-#include "tidb/simulation/engine.hpp"
-#include "tidb/simulation/groups.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/v1/volume_replacer.hpp"
+#include "tidb/simulation/v2/groups.hpp"
 
 namespace ballast::tidb {
 

@@ -17,7 +17,6 @@
 #include "report/verdict/system_table.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/model/releases.hpp"
-#include "tidb/simulation/groups.hpp"
 #include "tidb/simulation/input.hpp"
 #include "tidb/simulation/review.hpp"
 #include "tidb/simulation/scheduling.hpp"

@@ -10,10 +10,15 @@
 #include <vector>
 
 #include "tidb/simulation/components/components.hpp"
+#include "tidb/simulation/input.hpp"
 #include "tidb/simulation/scheduling.hpp"
 #include "tidb/simulation/simulation.hpp"
 
 namespace ballast::tidb {
+
+/// The plan under profile v2: groups instead of StatefulSets, instances without ordinals. Instances
+/// that do not exist yet are called "GROUP-COMPONENT-??????".
+Outcome plan_groups(const Input& input);
 
 /// One instance of a group of operator v2.
 struct Instance {

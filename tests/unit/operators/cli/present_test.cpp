@@ -7,7 +7,7 @@
 using namespace ballast;
 
 TEST_CASE("a plan that its own check refutes still gives one JSON document") {
-  operators::CommonSettings settings;
+  operators::OutputOptions settings;
   settings.format = Format::Json;
   cli::Streams streams;
   streams.hold();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Hand-made options take lists as they did in 0.3.0, by name, and in 0.4.0, by Option::list.
+// How a list in the configuration file or the environment reaches an option.
 #include <doctest/doctest.h>
 
 #include <cstdio>
@@ -24,7 +24,7 @@ Uses received(const std::string& name, ListKind kind = ListKind::None) {
     uses.emplace_back(value.value_or(""));
     return ballast::Status();
   };
-  const std::string file = "released-lists-test.toml";
+  const std::string file = "list-options-test.toml";
   std::ofstream(file) << "[hbal]\n" << name << " = ['a,b', 'c']\n";
   const auto parsed =
       ballast::cli::parse_command_line({"hbal", "", "", {}}, {option}, {"--config", file});
@@ -36,20 +36,15 @@ Uses received(const std::string& name, ListKind kind = ListKind::None) {
 
 }  // namespace
 
-TEST_CASE("an option of 0.3.0 takes a list from the file because of its name") {
-  CHECK(received("exclude-instances") == Uses{"a,b,c"});
-  CHECK(received("set") == Uses{"a,b", "c"});
-  CHECK(received("offline") == Uses{"a", "b", "c"});
-}
-
-TEST_CASE("an option of 0.3.0 takes a list from the environment because of its name") {
-  ::setenv("BALLAST_RULES", "['x', 'y']", 1);
-  CHECK(received("rules") == Uses{"x", "y"});
-  ::unsetenv("BALLAST_RULES");
-}
-
-TEST_CASE("an option of 0.4.0 takes a list as it declares, whatever its name") {
+TEST_CASE("an option takes a list from the file as it declares") {
+  CHECK(received("racks", ListKind::Joined) == Uses{"a,b,c"});
+  CHECK(received("racks", ListKind::Repeated) == Uses{"a,b", "c"});
   CHECK(received("racks", ListKind::Names) == Uses{"a", "b", "c"});
-  CHECK(received("offline", ListKind::Joined) == Uses{"a,b,c"});
   CHECK(received("racks") == Uses{"a,b", "c", "note"});
+}
+
+TEST_CASE("an option takes a list from the environment") {
+  ::setenv("BALLAST_RACKS", "['x', 'y']", 1);
+  CHECK(received("racks", ListKind::Repeated) == Uses{"x", "y"});
+  ::unsetenv("BALLAST_RACKS");
 }

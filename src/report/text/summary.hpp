@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "ballast/plan.hpp"
-#include "report/verdict.hpp"
+#include "report/verdict/verdict.hpp"
 
 namespace ballast::report {
 
@@ -32,9 +32,6 @@ struct Outline {
   std::vector<OutlineItem> items;  ///< in the order of their first steps
   std::size_t bookkeeping = 0;     ///< steps that are only counted: status and ConfigMap updates
   std::size_t waits = 0;           ///< likewise
-
-  /// The number or range that stands before an item.
-  [[nodiscard]] std::string label(std::size_t item) const;
 };
 
 /// A longer plan is folded further, so the number of items depends only on the kinds of steps and
@@ -51,11 +48,6 @@ bool is_bookkeeping(std::string_view action);
 std::string step_title(const plan::Step& step, const plan::Subject& subject);
 
 // The short form of a plan: verdict, alerts, changed settings, folded steps and assumptions.
-
-struct RemarkLine {
-  std::string text;
-  bool is_command = false;  ///< it can be pasted, so it must not be wrapped
-};
 
 /// "Warning: text", with indented lines below it.
 struct Remark {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/result.hpp"
-#include "fdb/simulation/spread.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 #include "fdb/simulation/world.hpp"
 
 namespace ballast::fdb {
