@@ -98,7 +98,7 @@ struct Capture {
   Words accepted;               ///< the findings that were waived before it was planned
   std::set<std::string> nodes;  ///< those that run its pods
   bool has_pod_list = false;    ///< the pods of its namespace could be listed
-  std::map<std::size_t, std::string> own_objects;         ///< whole, by their keys in Surroundings
+  std::map<std::size_t, doc::Tree> own_objects;           ///< whole, by their keys in Surroundings
   std::shared_ptr<UserCrds> crds;                         ///< shared by all captures
   std::string environment;                                ///< empty unless it has a namesake
   std::vector<plan::Warning> findings;                    ///< about what the planner does not see

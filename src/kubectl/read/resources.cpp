@@ -355,7 +355,7 @@ class ResourceReader {
     for (Cluster* cluster : candidates) {
       if (!cluster->members.includes(object)) continue;
       Capture& capture = *cluster->capture;
-      capture.own_objects[key] = doc::emit_json(object);
+      capture.own_objects[key] = object;
       if (!is_pod) continue;
       cluster->has_own_pods = true;
       capture.nodes.insert(node);

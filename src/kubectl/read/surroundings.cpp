@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cassert>
 
 #include "core/collect.hpp"
 #include "core/contains.hpp"
@@ -83,22 +82,13 @@ bool holds_key(const doc::Tree& node, std::string_view key) {
 /// Whether an affinity rule of the cluster may look at the labels of pods in other namespaces.
 bool may_select_other_namespaces(const Capture& capture) {
   return std::ranges::any_of(std::array{"namespaces", "namespaceSelector"}, [&](const char* key) {
-    const std::string in_json = fmt::format("\"{}\"", key);
     const auto is_in_input = [&](const auto& input) {
       return holds_key(input.second.document, key);
     };
-    const auto is_in_object = [&](const auto& object) {
-      return object.second.find(in_json) != std::string::npos;
-    };
+    const auto is_in_object = [&](const auto& object) { return holds_key(object.second, key); };
     return std::ranges::any_of(capture.inputs, is_in_input) ||
            std::ranges::any_of(capture.own_objects, is_in_object);
   });
-}
-
-doc::Tree unpacked(const std::string& json) {
-  auto documents = doc::parse_json(json, "");
-  assert(documents && documents->size() == 1);
-  return std::move(documents.value().front());
 }
 
 doc::Tree merged_pod(const std::string& node, const Load& load) {
@@ -148,9 +138,8 @@ std::size_t Surroundings::add_private_object() {
 
 std::size_t Surroundings::add_object(const std::string& name_space, const doc::Tree& reduced) {
   const std::size_t index = objects_.size();
-  Object& object =
-      objects_.emplace_back(Object{name_space, object_name(reduced), doc::emit_json(reduced),
-                                   text_at(reduced, {"kind"}) == "Pod"});
+  Object& object = objects_.emplace_back(
+      Object{name_space, object_name(reduced), reduced, text_at(reduced, {"kind"}) == "Pod"});
   object.is_quota = text_at(reduced, {"kind"}) == "ResourceQuota";
   object.is_policy = object.is_quota || text_at(reduced, {"kind"}) == "PodDisruptionBudget";
   if (!object.is_pod) {
@@ -197,7 +186,7 @@ void Surroundings::add_node(doc::Tree node) {
 
 void Surroundings::add_volume(const doc::Tree& volume) {
   const std::size_t index = volumes_.size();
-  volumes_.push_back(doc::emit_json(volume));
+  volumes_.push_back(volume);
   const doc::Tree& claim = doc::value_at(volume, {"spec", "claimRef"});
   const std::string host = host_of(volume);
   // The scheduling model takes a class without any volume for one that provisions them.
@@ -217,7 +206,7 @@ void Surroundings::add_volume(const doc::Tree& volume) {
 
 void Surroundings::add_storage_class(const doc::Tree& reduced) {
   common_volumes_.push_back(volumes_.size());
-  volumes_.push_back(doc::emit_json(reduced));
+  volumes_.push_back(reduced);
 }
 
 bool Surroundings::can_sample(const Capture& capture) const {
@@ -345,17 +334,17 @@ void Surroundings::add_inputs(Capture& capture, Extent extent) const {
     const Object& object = objects_[i];
     const bool is_near = object.name_space == capture.index.name_space;
     if (const auto own = capture.own_objects.find(i); own != capture.own_objects.end()) {
-      kube.push_back(unpacked(own->second));
+      kube.push_back(own->second);
     } else if (merges && object.is_load && !is_near) {
       Load& load = loads[object.node];
       load.name_space = object.name_space;
       ++load.pods;
       for (const auto& [name, amount] : object.requests) load.requests[name] += amount;
     } else if (contains(operators_, i)) {
-      if (!object.is_pod || capture.has_pod_list) kube.push_back(unpacked(object.json));
-    } else if (!object.json.empty() &&
+      if (!object.is_pod || capture.has_pod_list) kube.push_back(object.tree);
+    } else if (!object.tree.is_null() &&
                (is_near || (object.is_pod ? needs_pods : object.name_space.empty()))) {
-      kube.push_back(unpacked(object.json));
+      kube.push_back(object.tree);
     }
   }
   Objects nodes;
@@ -371,9 +360,8 @@ void Surroundings::add_inputs(Capture& capture, Extent extent) const {
   using operators::SavedInput;
   capture.add_objects("kube.json", &SavedInput::kube, std::move(kube));
   capture.add_objects("nodes.json", &SavedInput::nodes, std::move(nodes));
-  capture.add_objects(
-      "pvs.json", &SavedInput::volumes,
-      mapped(selected.volumes, [&](std::size_t i) { return unpacked(volumes_[i]); }));
+  capture.add_objects("pvs.json", &SavedInput::volumes,
+                      mapped(selected.volumes, [&](std::size_t i) { return volumes_[i]; }));
 }
 
 namespace {

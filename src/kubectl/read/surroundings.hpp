@@ -61,12 +61,10 @@ class Surroundings {
   using Indexes = std::vector<std::size_t>;
   using Names = std::set<std::string>;
 
-  /// A large cluster has so many objects that they wait as JSON, which is several times smaller
-  /// than a tree.
   struct Object {
     std::string name_space;  ///< empty for a cluster-scoped object
     std::string name;
-    std::string json;  ///< empty if only its own cluster needs it
+    doc::Tree tree;  ///< null if only its own cluster needs it
     bool is_pod = false;
     std::string node{};
     kube::Resources requests{};
@@ -86,7 +84,7 @@ class Surroundings {
 
   std::vector<Object> objects_;
   Objects nodes_;
-  Words volumes_;  ///< and StorageClasses, as JSON
+  Objects volumes_;  ///< and StorageClasses
 
   Names label_keys_;  ///< of the nodes
   std::map<std::string, std::size_t> node_indexes_;
