@@ -132,7 +132,8 @@ class Loader {
     // The plugin lists the objects of other clusters on purpose, even if this one has none.
     read_objects(objects, cluster, context_,
                  role_ != ObjectRole::Alone || (was_looked_up_ && !cluster.groups.empty()));
-    if (status) read_database(*status, cluster, now_, context_);
+    // If only the status shows the running groups, a plan without them would create the cluster.
+    if (status) read_database(*status, cluster, now_, context_, is_bare_manifest(*object));
     identify_database(cluster, inputs, evidence_);
     evidence_.reject_foreign(cluster.name_space + "/" + cluster.name, "F016", errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());

@@ -148,7 +148,19 @@ void mark_incomplete(Cluster& cluster) {
   }
 }
 
-void read_processes_of(const MapReader& section, Cluster& cluster, Time now) {
+/// Adds the group of a process, if its ID is one that the operator gives in this cluster.
+ProcessGroup* add_own_group(Cluster& cluster, const std::string& id, const Process& process) {
+  const auto parsed = parse_group_id(id);
+  const auto c = class_of_id(id);
+  if (!parsed || !c || id != group_id(cluster.spec.group_prefix, *c, parsed->number))
+    return nullptr;
+
+  ProcessGroup& group = group_for(cluster, id, *c);
+  if (!process.addresses.empty()) group.addresses = {process.addresses.front().host};
+  return &group;
+}
+
+void read_processes_of(const MapReader& section, Cluster& cluster, Time now, bool adds_groups) {
   const doc::Tree* list = section.find("processes");
   const bool is_empty = list != nullptr && list->is_map() && list->entries().empty();
   if (list == nullptr || (is_empty && !cluster.database.is_available)) {
@@ -173,6 +185,8 @@ void read_processes_of(const MapReader& section, Cluster& cluster, Time now) {
     named += id.empty() || is_elsewhere ? 0U : 1U;
     ProcessGroup* group =
         id.empty() || is_elsewhere ? nullptr : const_cast<ProcessGroup*>(cluster.find(id));
+    if (group == nullptr && adds_groups && !is_elsewhere)
+      group = add_own_group(cluster, id, process);
     if (group == nullptr) {
       cluster.database.foreign.push_back({std::move(id), std::move(process), false});
       continue;
@@ -439,7 +453,7 @@ std::optional<Time> database_time(const doc::Tree& document) {
 }
 
 void read_database(const doc::Tree& document, Cluster& cluster, std::optional<Time> now,
-                   const ReadContext& context) {
+                   const ReadContext& context, bool adds_groups) {
   const MapReader status = MapReader::lenient(&document, "", context.without_notes());
   const MapReader client = status.child("client");
   const MapReader section = status.child("cluster");
@@ -455,7 +469,7 @@ void read_database(const doc::Tree& document, Cluster& cluster, std::optional<Ti
   read_client(client, db);
   read_cluster_section(section, db, at);
   read_live_configuration(section.child("configuration"), cluster);
-  read_processes_of(section, cluster, at);
+  read_processes_of(section, cluster, at, adds_groups);
   mark_coordinators(cluster);
 }
 

@@ -85,9 +85,10 @@ void read_status(const doc::Tree* status, Cluster& cluster, const ReadContext& c
 void read_objects(const std::vector<doc::Tree>& objects, Cluster& cluster,
                   const ReadContext& context, bool has_peers = false);
 
-/// `status json`. Sets `cluster.database` and the processes of the groups.
+/// `status json`. Sets `cluster.database` and the processes of the groups. With `adds_groups`, the
+/// processes also tell which groups exist.
 void read_database(const doc::Tree& document, Cluster& cluster, std::optional<Time> now,
-                   const ReadContext& context);
+                   const ReadContext& context, bool adds_groups = false);
 /// `client.timestamp`, if it is there.
 std::optional<Time> database_time(const doc::Tree& document);
 
