@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: BSD-2-Clause
-"""fetch_content.py BUILD_DIR [--whole]: a project fetches Ballast from a local git URL, builds against it and runs.
+"""fetch_content.py BUILD_DIR: a project fetches Ballast from a local git URL, and compiles the programs of examples/embed against it.
 
-The project links Ballast::plan. With --whole it also builds examples/embed, which compiles all Ganeti libraries and takes minutes.
+With BALLAST_LONG, it also links and runs them. That compiles all libraries, and takes minutes.
 """
+import os
 import pathlib
 import re
 import shutil
@@ -18,17 +19,19 @@ enable_testing()
 include(FetchContent)
 FetchContent_Declare(ballast GIT_REPOSITORY file://{repository} GIT_TAG main)
 FetchContent_MakeAvailable(ballast)
-add_executable(user main.cpp)
-target_link_libraries(user PRIVATE Ballast::plan)
+add_library(user OBJECT user.cpp)
+target_link_libraries(user PRIVATE Ballast::ganeti)
 target_compile_options(user PRIVATE -Werror)
-add_executable(embed EXCLUDE_FROM_ALL ${{ballast_SOURCE_DIR}}/examples/embed/main.cpp)
-target_link_libraries(embed PRIVATE {embed_libraries})
-"""
+{programs}"""
 # The cast is an error if Ballast's warning flags leak into the project.
-MAIN = """#include <ballast/plan/plan.hpp>
-#include <iostream>
-int main(int argc, char**) { std::cout << to_string(ballast::plan::Outcome::Changes) << (long)argc; }
+USER = """#include <ballast/ganeti.hpp>
+#if __has_include("core/result.hpp")
+#error The project sees the private headers.
+#endif
+long widened(int number) { return (long)number; }
 """
+RUNS = {"embed": [ROOT / "data/ganeti/office.data"], "embed-fdb": [ROOT / "data/fdb/orders", "processCounts.storage=9"],
+        "embed-tidb": [ROOT / "data/tidb/billing", "tikv.replicas=9"]}
 
 
 def run(*command):
@@ -50,23 +53,26 @@ def make_repository(repository):
 
 def main():
     compiler = re.search(r"^CMAKE_CXX_COMPILER:\w+=(.*)$", pathlib.Path(sys.argv[1], "CMakeCache.txt").read_text(), re.M)[1]
-    libraries = " ".join(re.findall(r"Ballast::\w+", (ROOT / "examples/embed/CMakeLists.txt").read_text()))
+    programs = (ROOT / "examples/embed/CMakeLists.txt").read_text().partition("find_package(Ballast REQUIRED)")[2]
+    sources = dict(re.findall(r"add_executable\((\S+) (\S+)\)", programs))
     with tempfile.TemporaryDirectory() as name:
         project = pathlib.Path(name)
         make_repository(project / "repository")
-        (project / "CMakeLists.txt").write_text(PROJECT.format(repository=project / "repository", embed_libraries=libraries))
-        (project / "main.cpp").write_text(MAIN)
+        shutil.copytree(ROOT / "examples/embed", project, dirs_exist_ok=True)
+        (project / "CMakeLists.txt").write_text(PROJECT.format(repository=project / "repository", programs=programs))
+        (project / "user.cpp").write_text(USER)
         build = project / "build"
         run("cmake", "-S", project, "-B", build, "-G", "Ninja", f"-DCMAKE_CXX_COMPILER={compiler}")
-        run("cmake", "--build", build)
-        if (output := run(build / "user")) != "changes1":
-            sys.exit(f"the program printed {output!r}")
-        if list(build.rglob("libballast_tidb*")) or list(build.glob("CPack*")):
-            sys.exit("the project built or packaged parts of Ballast that it does not use")
-        if "--whole" in sys.argv:
-            run("cmake", "--build", build, "--target", "embed")
-            print(run(build / "embed", ROOT / "data/ganeti/office.data"))
-    print("fetched, built and run")
+        run("ninja", "-C", build, *(f"CMakeFiles/{target}.dir/{source}.o" for target, source in (sources | {"user": "user.cpp"}).items()))
+        if "ballast_tidb" in run("ninja", "-C", build, "-t", "commands", "embed") or list(build.glob("CPack*")):
+            sys.exit("the project builds or packages parts of Ballast that it does not use")
+
+        if os.environ.get("BALLAST_LONG"):
+            run("ninja", "-C", build, "-j", os.cpu_count())
+            for program, arguments in RUNS.items():
+                if not run(build / program, *arguments):
+                    sys.exit(f"{program} printed nothing")
+    print(f"fetched, and compiled {', '.join(sources.values())}")
 
 
 if __name__ == "__main__":
