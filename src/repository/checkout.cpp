@@ -20,7 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kMostFileBytes = std::size_t{512} << 20U;
-constexpr std::size_t kBulkBytes = std::size_t{64} << 20U;
+constexpr std::size_t kBulkBytes = kBulkMib << 20U;
 constexpr auto kKustomizationNames =
     std::to_array<std::string_view>({"kustomization.yaml", "kustomization.yml", "Kustomization"});
 constexpr std::size_t kMostLinkedFiles = 100'000;

@@ -16,6 +16,9 @@
 
 namespace ballast::repo {
 
+/// No manifest is larger; see File::is_bulk().
+inline constexpr std::size_t kBulkMib = 64;
+
 std::string path_in(std::string_view directory, std::string_view name);
 std::string directory_of(std::string_view path);
 std::string_view name_of(std::string_view path);

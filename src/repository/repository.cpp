@@ -74,8 +74,10 @@ Status read_revisions(const Request& options, const Kustomizer& kustomize, Readi
   if (Status within = budget.status(); !within) return within;
   for (const std::string& path : reading.head.read) {
     if (File* file = reading.both.head.find(path); file != nullptr && file->is_bulk())
-      return fail("a chart or a kustomization needs this file, but it is larger than 64 MiB",
-                  Place{reading.both.head.shown(path)});
+      return fail(
+          fmt::format("a chart or a kustomization needs this file, but it is larger than {} MiB",
+                      kBulkMib),
+          Place{reading.both.head.shown(path)});
   }
   reading.has_database = std::ranges::any_of(reading.base.documents, is_database) ||
                          std::ranges::any_of(reading.head.documents, is_database);
