@@ -24,17 +24,20 @@ class ManifestAndStatus(unittest.TestCase):
         (self.work / name).write_text(json.dumps(document))
         return self.work / name
 
-    def manifest(self, name, storage=5, **fields):
+    def manifest(self, name, storage=5, metadata=(), **fields):
         live = yaml.safe_load((ORDERS / "cluster.yaml").read_text())
         spec = live["spec"] | {"processCounts": live["spec"]["processCounts"] | {"storage": storage}} | fields
-        return self.write(name, {"apiVersion": live["apiVersion"], "kind": live["kind"], "metadata": {"name": "orders", "namespace": "db"}, "spec": spec})
+        return self.write(name, {"apiVersion": live["apiVersion"], "kind": live["kind"], "metadata": {"name": "orders", "namespace": "db"} | dict(metadata),
+                                 "spec": spec})
 
     def status_option(self):
         return f"--status={self.write('status.json', self.status)}"
 
     def test_the_edit_is_planned_on_the_running_groups(self):
-        plan = harness.plan("hfdb", "plan", "--current", self.manifest("base.json"), "--set=processCounts.storage=4", self.status_option())
-        self.assertEqual((plan["totals"].get("added", 0), plan["totals"]["removed"]), (0, 1))
+        for metadata in ({}, {"uid": "5a4c0f1e-3f0b-4c53-9d0e-000000000003"}):
+            current = self.manifest("base.json", metadata=metadata)
+            plan = harness.plan("hfdb", "plan", "--current", current, "--set=processCounts.storage=4", self.status_option())
+            self.assertEqual((plan["totals"].get("added", 0), plan["totals"]["removed"]), (0, 1))
 
     def test_a_cluster_with_another_prefix_is_new(self):
         plan = harness.plan("hfdb", "plan", "--current", self.manifest("base.json", processGroupIDPrefix="east"), self.status_option())

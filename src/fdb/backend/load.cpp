@@ -133,7 +133,8 @@ class Loader {
     read_objects(objects, cluster, context_,
                  role_ != ObjectRole::Alone || (was_looked_up_ && !cluster.groups.empty()));
     // If only the status shows the running groups, a plan without them would create the cluster.
-    if (status) read_database(*status, cluster, now_, context_, is_bare_manifest(*object));
+    const bool lacks_groups = cluster.groups.empty() && entries_of(object->find("status")).empty();
+    if (status) read_database(*status, cluster, now_, context_, lacks_groups);
     identify_database(cluster, inputs, evidence_);
     evidence_.reject_foreign(cluster.name_space + "/" + cluster.name, "F016", errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
