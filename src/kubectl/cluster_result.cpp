@@ -11,6 +11,7 @@
 #include "repository/secrets.hpp"
 #include "repository/text.hpp"
 #include <algorithm>
+#include <array>
 #include <fmt/format.h>
 
 namespace ballast::kubectl {
@@ -141,12 +142,32 @@ bool repairs_base(const Planners::Call& call, const operators::InputSet& inputs,
   return std::ranges::all_of(errors, is_of_base) && errors_on(call, created).empty();
 }
 
+/// Whether only the files, names or edits in the planner's own options keep it from answering.
+bool is_fault_of_options(const Options& options, Capture capture, Planners::Call call) {
+  const operators::InputFiles& files = call.frontend.settings.inputs;
+  const operators::Selection& selection = call.request.selection;
+  const bool has_files = std::ranges::any_of(
+      std::array{&files.kube, &files.nodes, &files.volumes, &files.responses, &files.peers},
+      [](const Words* paths) { return !paths->empty(); });
+  if (!has_files && !call.frontend.settings.has_edit() && selection.name.empty() &&
+      selection.name_space.empty())
+    return false;
+
+  if (options.is_offline) fill_unknown_names(capture);
+  call.request.selection = {.now = selection.now};
+  const auto inputs =
+      Origins().planner_inputs(options, std::move(capture), {.is_fdb = files.is_fdb});
+  return inputs && errors_on(call, *inputs).empty();
+}
+
 /// The row's result if the change is not to blame for the errors.
 std::optional<Unplanned> excuse_errors(const Options& options, const Capture& capture,
                                        const Planners::Call& call,
                                        const operators::InputSet& inputs,
                                        const std::vector<Diagnostic>& errors) {
   if (!options.compares() || !capture.is_touched) return std::nullopt;
+  // Both revisions fail on a mistyped file, and an excuse would then let any change pass.
+  if (is_fault_of_options(options, capture, call)) return std::nullopt;
 
   // The change that repairs an invalid manifest must be able to pass.
   if (options.is_offline && repairs_base(call, inputs, errors)) {

@@ -20,7 +20,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "kubernetes
 import harness
 import roll_pools
 from complete_clusters import json_values
-from laws.clusters import COUNT_PATH, NOW
+from laws.clusters import COUNT_PATH, NOW, Edit
 from laws.trials import Case
 
 COMMON_OPTIONS = ["--allow-unsafe", "--assume-healthy", "--rate=80", "--parallel=3"]
@@ -64,6 +64,12 @@ def substance(result):
     return status, plans and [(plan["steps"], plan.get("blocked"), plan["totals"]) for plan in plans]
 
 
+def manifest_in(directory):
+    """The custom resource as version control has it."""
+    live = json.loads((directory / "cluster.json").read_text())
+    return {key: live[key] for key in ("apiVersion", "kind", "spec")} | {"metadata": {key: live["metadata"][key] for key in ("name", "namespace")}}
+
+
 class Agreement(unittest.TestCase):
     maxDiff = None
 
@@ -96,13 +102,12 @@ class Agreement(unittest.TestCase):
                 options = draw.sample(COMMON_OPTIONS if command == "drain" else OPTIONS[case.db], draw.randint(0, 3))
                 words = [f"--current={directory}", *question, f"--now={NOW}", *options]
                 self.assert_same(answer("ask_library", f"h{case.db}", *words), gated(f"h{case.db}", command, *words), words)
+            self.assertEqual(answer("ask_library", f"h{case.db}", f"--current={directory}", "--help"), (1, None))
 
     def test_offline_plugin_and_planners(self):
         for case, draw, directory in self.cases():
             inputs = [f"--{FILE_OPTIONS.get(file.stem, RESPONSE_OPTION[case.db])}={file}" for file in sorted(directory.iterdir()) if file.stem != "cluster"]
-            current = json.loads((directory / "cluster.json").read_text())
-            manifest = {key: current[key] for key in ("apiVersion", "kind", "spec")}
-            manifest["metadata"] = {key: current["metadata"][key] for key in ("name", "namespace")}
+            manifest = manifest_in(directory)
             base = case.save("base.json", json.dumps(manifest))
             if draw.random() < 0.5:
                 inputs = [word for word in inputs if word.startswith(f"--{RESPONSE_OPTION[case.db]}=")]
@@ -114,6 +119,22 @@ class Agreement(unittest.TestCase):
                 program = gated(f"h{case.db}", "plan", *words)
                 self.assert_same(substance(plugin), substance(program), words)
                 self.assert_same(without_commands(answer("ask_library", f"h{case.db}", *words)), without_commands(program), words)
+
+    def test_what_stops_a_planner_stops_the_gate(self):
+        for case, _, directory in self.cases():
+            manifest = manifest_in(directory)
+            base = case.save("base.json", json.dumps(manifest))
+            desired = case.save("desired.json", json.dumps(Edit("grow", "routine", {COUNT_PATH[case.db]: 15}).applied_to(manifest)))
+            gate = ["kubectl-ballast", "plan", "--offline", "--previous", base, "--json", "--fail-on=danger", "-f"]
+            for option in (RESPONSE_OPTION[case.db], "kube", "nodes", "pvs", "name", "namespace"):
+                harness.run(f"h{case.db}", "plan", "--current", base, "-f", desired, f"--{option}=typo", status=1)
+                harness.run(*gate, desired, "--", f"--{option}=typo", status=1)
+
+            downgrade = "--set=version=" + {"fdb": "7.1.67", "tidb": "v7.5.1"}[case.db]
+            program = gated(f"h{case.db}", "plan", "--current", base, "-f", base, downgrade)
+            self.assertEqual(program[0], 3)
+            self.assertEqual(substance(answer(*gate, base, "--", downgrade)), substance(program))
+            self.with_steps += '"action"' in json.dumps(program)
 
     def test_live_plugin_and_planners(self):
         zones = {f"n{i}": f"z{i % 3}" for i in range(9)}

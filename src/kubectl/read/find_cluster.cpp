@@ -347,7 +347,9 @@ class ClusterFinder {
     if (Capture* known = find_capture(cluster)) return *known;
     positions_[cluster] = captures_.size();
     Capture& capture = captures_.emplace_back();
-    capture.is_touched = !options_.compares();
+    // An edit after "--" changes the cluster, even if both revisions are the same.
+    capture.is_touched =
+        !options_.compares() || options_.planners.settings(cluster.kind->owner).has_edit();
     capture.kind = cluster.kind;
     capture.index.kind = cluster.kind->kind;
     capture.index.name = cluster.name;
