@@ -394,10 +394,11 @@ std::string_view change_kind_word(ChangeKind kind);
 
 namespace ballast {
 
-/// The values of --format.
+/// Text has all steps with their commands and costs, and Brief has them without. The others are the
+/// formats of the programs.
 enum class Format : std::uint8_t { Text, Brief, Json, Shell, Markdown, Html };
 
-/// The plan with all of its steps, without color.
+/// The result has no color.
 std::string render(const plan::Plan& plan, Format format = Format::Text);
 
 }  // namespace ballast

@@ -29,8 +29,8 @@ enum class Fault {
   Internal,  ///< a bug of ours
 };
 
-/// One error: what, where, whose fault. `message` is one line without the place and without the
-/// program's name.
+/// What is wrong, where, and whose fault it is. `message` is one line without the place, except
+/// that an error of the API has the lines that the program would print.
 struct Error {
   std::string message;
   Place place;

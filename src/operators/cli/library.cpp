@@ -14,8 +14,8 @@ namespace ballast::operators {
 Result<plan::Plan> library_plan(const Database& database, cli::GivenOptions given,
                                 const std::vector<std::string>& words) {
   const std::string_view tool = database.program.tool;
-  const auto reject = [&](const std::string& message) {
-    return fail(fmt::format("{}: {}", tool, message));
+  const auto reject = [&](const std::string& message, Fault fault = Fault::Usage) {
+    return fail(Error{fmt::format("{}: {}", tool, message), {}, fault});
   };
 
   Frontend frontend(database);
@@ -31,15 +31,18 @@ Result<plan::Plan> library_plan(const Database& database, cli::GivenOptions give
     return option != nullptr && option->is_for("drain") && !option->is_for("plan");
   });
   const std::string command = is_drain ? "drain" : "plan";
-  if (const auto applied = frontend.configure(command, given); !applied)
-    return reject(applied.error().front().message);
+  const auto parsed = frontend.configure(command, given);
+  if (!parsed) return reject(parsed.error().front().message, parsed.error().front().fault);
+  if (parsed->wish != cli::ParsedLine::Wish::Run)
+    return reject("--help and --version work only in the program");
   frontend.record_command(given, arguments);
   // The library writes nothing, whatever the defaults ask for.
   frontend.settings.output = {};
 
   engine::Answer answer = frontend.request(command).and_then(
       [&](const engine::Request& request) { return frontend.ask(request, command); });
-  if (!answer) return fail(join(error_lines(answer.error()), "\n"));
+  if (!answer)
+    return fail(Error{join(error_lines(answer.error()), "\n"), {}, answer.error().front().fault});
   return std::move(answer->plan).value();
 }
 
