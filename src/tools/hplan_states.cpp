@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "operators/cli/saved_pool.hpp"

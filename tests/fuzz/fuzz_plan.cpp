@@ -15,7 +15,7 @@ void require(bool holds) {
   if (!holds) std::abort();
 }
 
-void render(const ballast::plan::Plan& plan) {
+void render_all(const ballast::plan::Plan& plan) {
   using namespace ballast::report;
   require(!plan_to_text(plan).empty());
   require(!plan_to_shell(plan).empty());
@@ -38,7 +38,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string written = report::plan_to_json(read->plan);
   const auto again = report::plan_from_json(written, "again");
   require(again.has_value() && again->seal_holds && report::plan_to_json(again->plan) == written);
-  render(read->plan);
+  render_all(read->plan);
   plan::Plan plan = std::move(read->plan);
   plan::estimate_time(plan, {100, 2});
   std::vector<bool> keep;

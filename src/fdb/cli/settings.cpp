@@ -9,6 +9,7 @@
 #include "core/collect.hpp"
 #include "fdb/model/releases.hpp"
 #include "fdb/simulation/operator/flags.hpp"
+#include "operators/cli/planner.hpp"
 #include "operators/cli/settings.hpp"
 
 namespace ballast::fdb {

@@ -7,6 +7,7 @@
 
 #include "core/collect.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "operators/cli/planner.hpp"
 
 namespace ballast::operators {

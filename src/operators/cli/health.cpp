@@ -7,6 +7,7 @@
 
 #include "core/collect.hpp"
 #include "core/find.hpp"
+#include "core/strings.hpp"
 #include "core/terminal_text.hpp"
 #include "kube/object.hpp"
 #include "operators/cli/metrics_file.hpp"

@@ -244,7 +244,6 @@ std::string assessment_of(const plan::Plan& plan, const Review& review, Clauses&
     case Level::Caution:
       return because(": ", found.cautions, 6);
     case Level::Unsafe:
-      // Scripts written for earlier releases search the text for "danger:".
       return because(". The danger: ", found.dangers, 3);
     case Level::Blocked:
       break;

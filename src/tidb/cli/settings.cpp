@@ -3,6 +3,7 @@
 
 #include "core/contains.hpp"
 #include "core/strings.hpp"
+#include "operators/cli/planner.hpp"
 #include "operators/cli/settings.hpp"
 #include "tidb/backend/canonical.hpp"
 #include "tidb/model/releases.hpp"

@@ -5,6 +5,7 @@
 
 #include "ballast/ganeti.hpp"
 #include "core/contains.hpp"
+#include "core/find.hpp"
 #include "support/test_files.hpp"
 
 namespace ballast::ganeti {
