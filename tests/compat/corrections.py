@@ -6,6 +6,8 @@ A line about stored files starts with the directory of their release, and its en
 """
 
 CORRECTED = {
+    **{f"current: names in the source: lost: {code}": "No installed program printed this code. Only the example planner for StatefulSets did."
+       for code in ("BEFORE", "CLAIMS_DELETED", "PODS_ASSUMED")},
     **{f"*-{release}: plan fdb-upgrade * fails its check: 1 of 26 steps *step 15 (sync-pod-config *":
        "That release waited a reconcile for the cluster file of unified-image pods, which the operator does not."
        for release in ("5d5f29b4", "81da0b17")},
