@@ -6,6 +6,7 @@
 #include "report/verdict/verdict.hpp"
 
 #include "core/contains.hpp"
+#include "core/find.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
 #include "report/text/words.hpp"

@@ -5,6 +5,7 @@
 #include "doc/access.hpp"
 #include "doc/manifest.hpp"
 #include "fdb/checks/resilience.hpp"
+#include "fdb/simulation/operator/spread.hpp"
 #include "kube/new_nodes.hpp"
 #include "report/verdict/verdict.hpp"
 #include <algorithm>

@@ -20,6 +20,7 @@
 #include "core/collect.hpp"
 #include "core/find.hpp"
 #include "core/numbers.hpp"
+#include "core/strings.hpp"
 #include "fdb/model/cluster.hpp"
 #include "fdb/model/counts.hpp"
 #include "fdb/model/names.hpp"
