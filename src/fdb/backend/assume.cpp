@@ -324,8 +324,7 @@ std::set<std::string> assumed_ids(const ClusterSpec& spec, const ClusterSpec& de
   for (const auto* list :
        {&desired.groups_to_remove, &desired.groups_to_remove_without_exclusion}) {
     for (const std::string& id : *list) {
-      const auto parsed = parse_group_id(id);
-      if (parsed && id == group_id(spec.group_prefix, c, parsed->number)) add(id);
+      if (is_group_id(id, spec.group_prefix, c)) add(id);
     }
   }
   for (int number = 1; ids.size() < count; ++number) add(group_id(spec.group_prefix, c, number));

@@ -94,7 +94,7 @@ class Loader {
         role_(role),
         was_looked_up_(inputs.capture.has_value()),
         is_new_(is_new),
-        now_(selection.now || !inputs.capture ? selection.now : inputs.capture->now),
+        now_(stated_time(selection, inputs)),
         given_now_(selection.now),
         stored_(inputs, inputs.current.back().name()),
         evidence_("status-disagrees", inputs.is_one_capture) {
@@ -756,9 +756,9 @@ class Loader {
   const operators::Selection request_;
   const Options& options_;
   ObjectRole role_;
-  bool was_looked_up_;       ///< the kubectl plugin has asked the API server
-  bool is_new_;              ///< the manifest was given only as the desired state
-  std::optional<Time> now_;  ///< that of --now, or else of the capture
+  bool was_looked_up_;  ///< the kubectl plugin has asked the API server
+  bool is_new_;         ///< the manifest was given only as the desired state
+  std::optional<Time> now_;
   std::optional<Time> given_now_;
   operators::StoredInputs stored_;
   operators::InputEvidence evidence_;

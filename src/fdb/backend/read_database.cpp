@@ -150,10 +150,8 @@ void mark_incomplete(Cluster& cluster) {
 
 /// Adds the group of a process, if its ID is one that the operator gives in this cluster.
 ProcessGroup* add_own_group(Cluster& cluster, const std::string& id, const Process& process) {
-  const auto parsed = parse_group_id(id);
   const auto c = class_of_id(id);
-  if (!parsed || !c || id != group_id(cluster.spec.group_prefix, *c, parsed->number))
-    return nullptr;
+  if (!c || !is_group_id(id, cluster.spec.group_prefix, *c)) return nullptr;
 
   ProcessGroup& group = group_for(cluster, id, *c);
   if (!process.addresses.empty()) group.addresses = {process.addresses.front().host};

@@ -12,20 +12,15 @@ namespace {
 
 using operators::Frontend;
 
-Options& own_options(Frontend& frontend) { return std::any_cast<Options&>(frontend.own); }
-const Options& own_options(const Frontend& frontend) {
-  return std::any_cast<const Options&>(frontend.own);
-}
-
 bool selects_groups(const Frontend& frontend) {
   const engine::Drain& drain = frontend.settings.drain;
-  const Options& own = own_options(frontend);
+  const auto& own = frontend.own_as<Options>();
   return !drain.nodes.empty() || !drain.zones.empty() || !own.drained_classes.empty() ||
          !own.drained_conditions.empty() || !own.drained_node_labels.empty();
 }
 
 engine::OrErrors<void> check_usage(const Frontend& frontend, std::string_view command) {
-  if (command == "spread" && !own_options(frontend).domains)
+  if (command == "spread" && !frontend.own_as<Options>().domains)
     return operators::wrong_usage(
         {"F017", "--domains", "this option is required; give the number of fault domains"});
   if (command == "drain" && !selects_groups(frontend))
@@ -46,7 +41,7 @@ operators::Answer run_subcommand(const Frontend& frontend, std::string_view comm
   const auto inputs =
       request.and_then([&](const auto& asked) { return frontend.read(asked, command); });
   if (!inputs) return tl::unexpected(inputs.error());
-  const Options& options = own_options(frontend);
+  const auto& options = frontend.own_as<Options>();
   const operators::OutputOptions& wanted = frontend.settings.output;
   const operators::Output output = frontend.output(streams);
 
@@ -84,17 +79,19 @@ constinit const operators::Database kDatabase{
           frontend.settings.inputs.is_fdb = true;
         },
     .rows =
-        [](Frontend& frontend) { return option_rows(frontend.settings, own_options(frontend)); },
+        [](Frontend& frontend) {
+          return option_rows(frontend.settings, frontend.own_as<Options>());
+        },
     .set_operator_version =
         [](Frontend& frontend, std::string_view versions) {
-          return set_operator_version(own_options(frontend), versions);
+          return set_operator_version(frontend.own_as<Options>(), versions);
         },
     .is_drain = selects_groups,
     .check_usage = check_usage,
     .answer =
         [](const Frontend& frontend, const engine::InputSet& inputs,
            const engine::Request& request) {
-          return answer(inputs, request, own_options(frontend));
+          return answer(inputs, request, frontend.own_as<Options>());
         },
     .run = run_subcommand};
 

@@ -80,6 +80,11 @@ std::optional<GroupId> parse_group_id(std::string_view text);
 /// The class that an ID names, if it names one.
 std::optional<ProcessClass> class_of_id(std::string_view id);
 std::string group_id(std::string_view prefix, ProcessClass c, int number);
+/// Whether group_id() gives `id` for some number.
+inline bool is_group_id(std::string_view id, std::string_view prefix, ProcessClass c) {
+  const auto parsed = parse_group_id(id);
+  return parsed && id == group_id(prefix, c, parsed->number);
+}
 
 /// `dc1-storage-1-2` -> `dc1-storage-1`; `storage-2` stays.
 std::string group_of_process_id(std::string_view process_id);

@@ -46,6 +46,16 @@ struct Frontend {
   Settings settings;
   std::any own;  ///< the options that only this database has
 
+  /// `Options` must be the type that Database::prepare has put into `own`.
+  template <class Options>
+  Options& own_as() {
+    return std::any_cast<Options&>(own);
+  }
+  template <class Options>
+  [[nodiscard]] const Options& own_as() const {
+    return std::any_cast<const Options&>(own);
+  }
+
   /// Applying a row changes this object, which must therefore stay where it is.
   cli::OptionTable rows() { return database->rows(*this); }
 

@@ -118,6 +118,11 @@ struct Selection {
   std::optional<std::int64_t> now{};  ///< in seconds since the epoch
 };
 
+/// The time of --now, or else that of the capture. None if there is neither.
+inline std::optional<std::int64_t> stated_time(const Selection& selection, const InputSet& inputs) {
+  return selection.now || !inputs.capture ? selection.now : inputs.capture->now;
+}
+
 /// Adds the assignments and the names of a capture. Those of `selection` win.
 Selection with_capture(Selection selection, const InputSet& inputs);
 

@@ -380,14 +380,13 @@ class SummaryPrinter {
   SummaryPrinter(const plan::Plan& plan, bool colour)
       : plan_(plan), summary_(summary_of(plan)), colour_(colour) {}
 
-  std::string run(std::string_view own_lines, bool has_tag) {
+  std::string run(bool has_tag) {
     paragraph(has_tag ? headline_tag(summary_.verdict.safety) : "", summary_.verdict.goal, 2,
               Ink::Strong);
     if (const auto* command = find_by(plan_.notes, kCommandIfRunning, &CodedText::code))
       print_lines({{command->text, true}});
     if (plan_.goal && !summary_.start.empty()) print_goal();
     for (const std::string& line : summary_.changes) paragraph("  ", line, 6);
-    out_ += own_lines;
 
     print_remarks(summary_.alerts);
     print_list("Fullest nodes, before and after:", summary_.fullest);
@@ -511,12 +510,8 @@ class SummaryPrinter {
 
 }  // namespace
 
-std::string summary_with(const plan::Plan& plan, bool colour, std::string_view lines) {
-  return SummaryPrinter(plan, colour).run(lines, true);
-}
-
 std::string untagged_summary(const plan::Plan& plan, bool colour) {
-  return SummaryPrinter(plan, colour).run("", false);
+  return SummaryPrinter(plan, colour).run(false);
 }
 
 std::string headline_tag(Safety safety) {
@@ -526,7 +521,7 @@ std::string headline_tag(Safety safety) {
 }
 
 std::string plan_to_summary(const plan::Plan& plan, bool colour) {
-  return summary_with(plan, colour, "");
+  return SummaryPrinter(plan, colour).run(true);
 }
 
 std::string short_document(const Document& document, const DocumentPage& page, bool is_summary) {

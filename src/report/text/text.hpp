@@ -21,8 +21,7 @@ std::string headline_tag(Safety safety);
 /// The summary without that tag, for the format `brief`, which scripts read.
 std::string untagged_summary(const plan::Plan& plan, bool colour);
 
-/// plan_to_summary() and plan_to_text(), with `lines` before the findings.
-std::string summary_with(const plan::Plan& plan, bool colour, std::string_view lines);
+/// plan_to_text(), with `lines` before the findings.
 std::string full_text_with(const plan::Plan& plan, const TextOptions& options,
                            std::string_view lines);
 

@@ -18,11 +18,6 @@ namespace {
 
 using operators::Frontend;
 
-Options& own_options(Frontend& frontend) { return std::any_cast<Options&>(frontend.own); }
-const Options& own_options(const Frontend& frontend) {
-  return std::any_cast<const Options&>(frontend.own);
-}
-
 bool selects_nodes(const Frontend& frontend) {
   return !frontend.settings.drain.nodes.empty() || !frontend.settings.drain.zones.empty();
 }
@@ -34,7 +29,7 @@ engine::OrErrors<void> check_usage(const Frontend& frontend, std::string_view co
   const operators::OutputOptions& output = frontend.settings.output;
   if (command == "convert" && output.format != Format::Text && !output.is_json())
     return reject("convert only supports --format text and json");
-  if (command == "convert" && own_options(frontend).convert_to.empty())
+  if (command == "convert" && frontend.own_as<Options>().convert_to.empty())
     return reject("convert needs --to clusters, --to groups or --to list");
   if (command == "drain" && !selects_nodes(frontend))
     return reject("drain needs --node NAME or --zone NAME");
@@ -91,7 +86,7 @@ operators::Answer run_subcommand(const Frontend& frontend, std::string_view comm
   const auto inputs =
       request.and_then([&](const auto& asked) { return frontend.read(asked, command); });
   if (!inputs) return tl::unexpected(inputs.error());
-  const auto cluster = load_cluster(*inputs, *request, own_options(frontend));
+  const auto cluster = load_cluster(*inputs, *request, frontend.own_as<Options>());
   if (!cluster) return tl::unexpected(cluster.error());
   return convert(*cluster, frontend, streams);
 }
@@ -110,10 +105,12 @@ constinit const operators::Database kDatabase{
           frontend.settings.drain.is_temporary = true;
         },
     .rows =
-        [](Frontend& frontend) { return option_rows(frontend.settings, own_options(frontend)); },
+        [](Frontend& frontend) {
+          return option_rows(frontend.settings, frontend.own_as<Options>());
+        },
     .set_operator_version =
         [](Frontend& frontend, std::string_view versions) {
-          own_options(frontend).operator_version = versions;
+          frontend.own_as<Options>().operator_version = versions;
           return Status();
         },
     .is_drain = selects_nodes,
@@ -121,7 +118,7 @@ constinit const operators::Database kDatabase{
     .answer =
         [](const Frontend& frontend, const engine::InputSet& inputs,
            const engine::Request& request) {
-          return answer(inputs, request, own_options(frontend));
+          return answer(inputs, request, frontend.own_as<Options>());
         },
     .run = run_subcommand};
 

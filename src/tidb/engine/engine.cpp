@@ -156,7 +156,7 @@ Input LoadedCluster::input_of(const Loaded& state) const {
   }
   input.max_replicas = state.max_replicas;
 
-  const auto now = selection.now || !inputs.capture ? selection.now : inputs.capture->now;
+  const auto now = stated_time(selection, inputs);
   input.options.now = now.value_or(input.live.newest);
   if (!now && input.options.now == 0) input.options.now = inputs.clock;
   for (const std::any& effect : request.effects) std::any_cast<const FixEffect&>(effect)(input);
