@@ -56,6 +56,12 @@ class ManifestAndStatus(unittest.TestCase):
         for command in ([*gate, "--"], ["hfdb", "plan", "--current", base, "-f", smaller]):
             self.assertIn("[no-space]", harness.run(*command, self.status_option(), status=3).stdout)
 
+    def test_a_status_without_the_groups_cannot_judge_two_manifests(self):
+        self.status["cluster"]["processes"] = {}
+        base, smaller = self.manifest("base.json"), self.manifest("smaller.json", storage=1)
+        for command in (["kubectl-ballast", "plan", "--offline", "--previous", base, "-f", smaller, "--"], ["hfdb", "plan", "--current", base, "-f", smaller]):
+            self.assertIn("lists no process", harness.run(*command, self.status_option(), status=1).stderr)
+
 
 if __name__ == "__main__":
     harness.main()

@@ -135,6 +135,7 @@ class Loader {
     // If only the status shows the running groups, a plan without them would create the cluster.
     const bool lacks_groups = cluster.groups.empty() && entries_of(object->find("status")).empty();
     if (status) read_database(*status, cluster, now_, context_, lacks_groups);
+    if (status && lacks_groups && has_desired()) check_groups_known(*status);
     identify_database(cluster, inputs, evidence_);
     evidence_.reject_foreign(cluster.name_space + "/" + cluster.name, "F016", errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
@@ -434,6 +435,18 @@ class Loader {
     const Cluster& cluster = result_.snapshot;
     return entries_of(object.find("status")).empty() && cluster.uid.empty() &&
            cluster.groups.empty() && !cluster.given.database;
+  }
+
+  /// Two manifests describe a change to a running cluster, so a status without its process groups
+  /// must not turn that into a creation. Only a cluster that joins others can be new to it.
+  void check_groups_known(const Tree& status) {
+    const Cluster& cluster = result_.snapshot;
+    if (!cluster.groups.empty()) return;
+    if (cluster.spec.shares_database() && !cluster.database.foreign.empty()) return;
+    errors_.add("F017", "",
+                "the status lists no process of this cluster, and its manifest has no status; give "
+                "the pods with --kube",
+                status.place());
   }
 
   /// Two manifests and nothing else, as in a pull request, describe a change to a running cluster.
