@@ -249,7 +249,7 @@ class Plugin(Questions):
         words = [PLUGIN, "plan", "-n", "db", "--set=tidb.replicas=2", "--then", "-f", "next.json", "--stages=stages", "--json"]
         stages = json.loads(self.ask(*words).stdout)["stages"]
         self.assertEqual([(one["totals"].get("removed", 0), one["totals"].get("added", 0)) for one in stages], [(1, 0), (0, 2)])
-        self.assertEqual(len(list((self.directory / "stages").iterdir())), 2)
+        self.assertEqual(len(list((self.directory / "stages").glob("*.yaml"))), 2)
 
     def test_a_route_can_be_pasted(self):
         self.serve("hfdb")

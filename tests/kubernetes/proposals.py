@@ -106,7 +106,7 @@ class Proposals:
     def written_files(self, name, current, request):
         stages = self.new_path()
         steps = len(self.server.plan(*request, "--stages", stages)["steps"])
-        texts = [path.read_text() for path in sorted(stages.iterdir())]
+        texts = [path.read_text() for path in sorted(stages.glob("*.yaml"))]
         if not texts:
             yield f"{name}: no stages"
         commands = [command + " --dry-run=server" for text in texts for command in re.findall(r"run: (kubectl .*)", text)]

@@ -12,7 +12,7 @@ class Route:
         assert "route" in rejected, rejected["assessment"]
         self.command = rejected["route"]["command"]
         self.stages = self.ask(*shlex.split(self.command), "--save-plan", directory / "route.json")["stages"]
-        self.files = sorted((directory / "stages").iterdir())
+        self.files = sorted((directory / "stages").glob("*.yaml"))
         assert len(self.files) == len(self.stages) > 1
 
     def ask(self, *command, statuses=(0, 3)):

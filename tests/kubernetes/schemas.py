@@ -37,7 +37,7 @@ def random_edits(server, directory, schemas, rng, count):
             if done.returncode == 1:
                 continue
             accepted += 1
-            yield from proposals.rejections(f"{assignment}, stages", [current, *(objects_in(path.read_text()) for path in sorted(stages.glob("*")))])
+            yield from proposals.rejections(f"{assignment}, stages", [current, *(objects_in(path.read_text()) for path in sorted(stages.glob("*.yaml")))])
             converted = server.run("htidb", "convert", "--to", "groups", "--current", source, assignment)
             yield from proposals.rejections(f"{assignment}, as groups", [objects_in(converted.stdout)])
     print(f"  htidb accepted {accepted} of {2 * count} assignments, and {proposals.objects} objects were applied")

@@ -203,7 +203,7 @@ class Tidb(Changes):
         self.assertEqual(self.route(inputs, {"tikv.requests.storage": "400Gi"})[1], ["tikv.replicas=0"])
 
         self.ask(inputs, "plan", "--set=tikv.requests.storage=400Gi", "--stages", directory)
-        for file in sorted(directory.iterdir()):
+        for file in sorted(directory.glob("*.yaml")):
             _, added, budget = yaml.safe_load_all(file.read_text())
             rule, _ = added["spec"]["tikv"]["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
             self.assertEqual(rule["labelSelector"]["matchLabels"]["app.kubernetes.io/instance"], added["metadata"]["name"])

@@ -54,8 +54,8 @@ class Stages(Clusters):
         self.assertNotIn(harness.plan(*shlex.split(route["command"]))["verdict"], REJECTED)
         self.assertIn(route["command"], harness.run(f"h{self.db}", "plan", "--current", inputs, *words, status=(0, 3)).stdout)
 
-        self.assertGreaterEqual(len(list(directory.iterdir())), len(route["stages"]))
-        for file in sorted(directory.iterdir()):
+        self.assertGreaterEqual(len(list(directory.glob("*.yaml"))), len(route["stages"]))
+        for file in sorted(directory.glob("*.yaml")):
             self.assertNotRegex(file.read_text(), r"(?m)^status:|uid:|resourceVersion|generation:|last-applied|ballast/")
             self.assertNotIn(self.ask(inputs, "plan", "--desired", file)["verdict"], REJECTED)
             inputs = self.state(inputs, "--desired", file)
@@ -352,7 +352,7 @@ class Fdb(Stages):
         self.ask(inputs, "plan", "--set=databaseConfiguration.redundancy_mode=three_data_hall",
                  "--set=processes.general.customParameters=[knob_max_trace_lines=2000000]",
                  "--set=processes.storage.podTemplate.spec.containers[foundationdb].env=[{name: MINE, value: x}]", "--stages", directory)
-        processes = yaml.safe_load(max(directory.iterdir()).read_text())["spec"]["processes"]
+        processes = yaml.safe_load(max(directory.glob("*.yaml")).read_text())["spec"]["processes"]
         self.assertEqual([item["name"] for item in processes["storage"]["podTemplate"]["spec"]["containers"][0]["env"]], ["MINE", "ENABLE_NODE_WATCH"])
         self.assertEqual(len(processes["general"]["customParameters"]), 2)
 

@@ -287,7 +287,7 @@ class ReleasedForms(Case):
         plan = self.plan(words=["--stages=stages"], current=[tidb_cluster(), part()], desired=tidb_cluster())
         self.assertEqual(plan["blocked"][0]["code"], "U-DELETE-WITH-DATA")
         self.assertEqual(plan["blocked"][0]["remedies"][0]["set"], ["big.tikv.replicas=0"])
-        first, second = sorted((self.htidb.directory / "stages").iterdir())
+        first, second = sorted((self.htidb.directory / "stages").glob("*.yaml"))
         self.assertEqual(yaml.load(first.read_text(), LOADER)["items"], [tidb_cluster(), part(replicas=0)])
         self.assertIn("kubectl -n db delete tidbcluster big", second.read_text())
         self.assertNotEqual(self.plan(current=[tidb_cluster(), part(replicas=0)], desired=tidb_cluster())["result"], "blocked")
@@ -317,7 +317,7 @@ class ReleasedForms(Case):
             directory = f"stages-{len(current)}"
             self.plan(*assignments, words=["--stages", directory], current=current)
             counts = []
-            for stage in sorted((self.htidb.directory / directory).iterdir()):
+            for stage in sorted((self.htidb.directory / directory).glob("*.yaml")):
                 desired = yaml.load(stage.read_text(), LOADER)
                 plan = self.plan(current=current, desired=desired)
                 counts.append((plan["result"], len(subjects(plan, "create-statefulset")), len(subjects(plan, "scale-in"))))
@@ -326,7 +326,7 @@ class ReleasedForms(Case):
 
     def test_more_than_99_stages_sort_in_order(self):
         self.plan("kv.replicas=3", words=["--stages=stages"], current=edited(groups(), [2, "spec", "replicas"], 104))
-        stages = [yaml.load(path.read_text(), LOADER) for path in sorted((self.htidb.directory / "stages").iterdir())]
+        stages = [yaml.load(path.read_text(), LOADER) for path in sorted((self.htidb.directory / "stages").glob("*.yaml"))]
         self.assertEqual([stage["items"][2]["spec"]["replicas"] for stage in stages], list(range(103, 2, -1)))
 
 
@@ -377,7 +377,7 @@ class Groups(Case):
         self.assertEqual((plan["steps"], [block["code"] for block in plan["blocked"]]), ([], ["B-DELETE-WITH-STORES"]))
         self.assertIn("scale it to 0", plan["blocked"][0]["remedies"][0]["text"])
         state, actions = files["current"], []
-        for path in sorted((self.htidb.directory / "stages").iterdir()):
+        for path in sorted((self.htidb.directory / "stages").glob("*.yaml")):
             stage = yaml.load(path.read_text(), LOADER)["items"]
             actions.append([step["action"] for step in self.plan(current=state, desired=stage)["steps"]])
             state = stage
@@ -425,7 +425,7 @@ class SetInsideConfig(Case):
             with self.subTest(prefix, number=number):
                 assignment = f"--set={prefix}.log.level=warn"
                 self.htidb.plan(assignment, f"--stages=stages-{number}", f"--write-state=state-{number}", current=current)
-                last_stage = yaml.load(max((self.htidb.directory / f"stages-{number}").iterdir()).read_text(), LOADER)
+                last_stage = yaml.load(max((self.htidb.directory / f"stages-{number}").glob("*.yaml")).read_text(), LOADER)
                 for value in (self.htidb.convert(form, assignment, current=current), last_stage.get("items", [last_stage]),
                               list(yaml.load_all((self.htidb.directory / f"state-{number}/desired.yaml").read_text(), LOADER))):
                     for key in path:

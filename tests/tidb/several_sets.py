@@ -38,7 +38,7 @@ class Clusters(unittest.TestCase):
 
         # The stages add every new set before they remove a store, and they end at the manifests that convert writes.
         state, counts = self.current, []
-        for path in sorted((self.htidb.directory / "stages").iterdir()):
+        for path in sorted((self.htidb.directory / "stages").glob("*.yaml")):
             stage = yaml.load(path.read_text(), LOADER)["items"]
             part = self.htidb.plan(NODES, current=state, desired=stage)
             self.assertEqual(part["result"], "changes")

@@ -16,7 +16,6 @@
 #include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include <fmt/format.h>
 
 namespace ballast::operators {
@@ -121,21 +120,6 @@ Status write_saved_plan(const std::string& file, const engine::Response& respons
   return write_file(file, report::plan_to_json(response.plan.value()));
 }
 
-/// Whoever applies the whole directory would also apply the stages of an earlier run.
-std::vector<std::string> leftover_stages(const std::string& directory, const StateFiles& written) {
-  std::vector<std::string> names;
-  std::error_code ignored;
-  for (const auto& entry : std::filesystem::directory_iterator(directory, ignored)) {
-    const std::string name = entry.path().filename().string();
-    if (name.ends_with(".yaml") && !contains(written, name, &StateFiles::value_type::first))
-      names.push_back(name);
-  }
-  if (names.empty()) return {};
-  std::ranges::sort(names);
-  return {visible(fmt::format("{} also has manifests that are no stage of this plan: {}", directory,
-                              listed(names)))};
-}
-
 struct OutputFile {
   std::string option;
   const std::string& path;
@@ -163,12 +147,13 @@ engine::OrErrors<void> Output::write_directories(const engine::Response& respons
   };
 
   warn(response.file_warnings);
-  if (response.stages) {
-    if (const Status written = write_folder(settings_.stage_directory, *response.stages); !written)
-      return reject("--stages", written.error());
+  if (!settings_.stage_directory.empty() &&
+      (response.plan || !contains(settings_.inherited, "stages"))) {
+    const auto warnings =
+        replace_stages(settings_.stage_directory, response.stages.value_or(StateFiles()));
+    if (!warnings) return reject("--stages", warnings.error());
+    warn(*warnings);
   }
-  if (response.plan && !settings_.stage_directory.empty())
-    warn(leftover_stages(settings_.stage_directory, response.stages.value_or(StateFiles())));
   if (response.state) {
     const auto warnings =
         replace_state(settings_.state_directory, *response.state, response.input_names);

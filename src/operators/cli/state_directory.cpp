@@ -24,6 +24,9 @@ namespace fs = std::filesystem;
 
 using Checksums = std::map<std::string, std::string>;
 
+/// It has the format of kStateListing, but another name, because a directory can hold both.
+constexpr std::string_view kStageListing = ".ballast-stages";
+
 bool has_entry(const fs::path& path) {
   std::error_code ignored;
   return fs::exists(fs::symlink_status(path, ignored));
@@ -77,10 +80,9 @@ struct Replacement {
   std::vector<std::string> warnings;
 };
 
-Replacement plan_replacement(const fs::path& directory, const StateFiles& files,
+Replacement plan_replacement(std::string_view option, const fs::path& directory,
+                             const StateListing& old, const StateFiles& files,
                              const std::vector<std::string>& inputs) {
-  StateListing old = read_state_listing(directory.string());
-  if (old.written.empty()) old.written = unlisted_state(directory);
   Replacement result;
   result.listing.superseded = old.superseded;
   for (const auto& [name, text] : files) result.listing.written[name] = sha256_hex(text);
@@ -101,16 +103,18 @@ Replacement plan_replacement(const fs::path& directory, const StateFiles& files,
       continue;
 
     const std::string checksum = sha256_hex(read_earlier_output(path));
+    const bool is_own =
+        lookup(old.written, name) == checksum || lookup(result.listing.written, name) == checksum;
     if (!has_state_name) {
       if (std::exchange(result.listing.superseded[name], checksum) != checksum)
         replaced_inputs.push_back(visible(name));
-    } else if (lookup(old.written, name) != checksum || fs::is_symlink(path, ignored)) {
+    } else if (!is_own || fs::is_symlink(path, ignored)) {
       const std::string& backup = result.backups[name] = backup_name(directory, name);
       result.listing.superseded.erase(name);
       result.listing.superseded[backup] = checksum;
       result.warnings.push_back(
-          fmt::format("renamed {} to {}, because --write-state did not write its content",
-                      visible(path.string()), visible(backup)));
+          fmt::format("renamed {} to {}, because {} did not write its content",
+                      visible(path.string()), visible(backup), option));
     } else if (!is_needed) {
       result.obsolete.push_back(name);
     }
@@ -138,11 +142,52 @@ Result<DirectoryChange> checked_change(const fs::path& directory, DirectoryChang
   return change;
 }
 
+bool has_stage_name(std::string_view name) {
+  const std::size_t digits = name.find_first_not_of("0123456789");
+  return name.ends_with(".yaml") && digits >= 2 && name[digits] == '-';
+}
+
+/// Such a file may be the user's, so it is neither removed nor renamed.
+Status check_no_other_stage(const fs::path& directory, const Checksums& old,
+                            const Checksums& next) {
+  std::error_code ignored;
+  std::vector<std::string> others;
+  for (const fs::directory_entry& entry : fs::directory_iterator(directory, ignored)) {
+    const std::string name = entry.path().filename().string();
+    if (has_stage_name(name) && !old.contains(name) && !next.contains(name))
+      others.push_back(visible(name));
+  }
+  if (others.empty()) return {};
+  std::ranges::sort(others);
+  return fail(fmt::format("{} could be mistaken for a stage of this plan; remove such files, or "
+                          "write the stages to another directory",
+                          joined(others, ", ")),
+              Place{directory.string()});
+}
+
 }  // namespace
 
-Status write_folder(const std::string& folder, const StateFiles& files) {
-  return change_directory(folder, Readers::Default,
-                          [&] { return checked_change(folder, {.files = files}); });
+Result<std::vector<std::string>> replace_stages(const std::string& directory,
+                                                const StateFiles& stages) {
+  if (stages.empty() && !has_entry(directory)) return {};
+
+  Replacement replacement;
+  const Status written = change_directory(directory, Readers::Default, [&] {
+    const StateListing old =
+        parse_state_listing(read_earlier_output(fs::path(directory) / kStageListing));
+    replacement = plan_replacement("--stages", directory, old, stages, {});
+    DirectoryChange change{stages, replacement.obsolete, replacement.backups};
+    if (stages.empty())
+      change.removed.emplace_back(kStageListing);
+    else
+      change.files.emplace(change.files.begin(), kStageListing,
+                           state_listing_text(replacement.listing));
+    return check_no_other_stage(directory, old.written, replacement.listing.written).and_then([&] {
+      return checked_change(directory, std::move(change));
+    });
+  });
+  if (!written) return fail(written.error());
+  return replacement.warnings;
 }
 
 Result<std::vector<std::string>> replace_state(const std::string& directory, const NextState& state,
@@ -155,7 +200,9 @@ Result<std::vector<std::string>> replace_state(const std::string& directory, con
 
   Replacement replacement;
   const Status written = change_directory(directory, Readers::Default, [&] {
-    replacement = plan_replacement(directory, state.files, inputs);
+    StateListing old = read_state_listing(directory);
+    if (old.written.empty()) old.written = unlisted_state(directory);
+    replacement = plan_replacement("--write-state", directory, old, state.files, inputs);
     StateFiles files{{std::string(kStateListing), state_listing_text(replacement.listing)}};
     append_all(files, state.files);
     return checked_change(directory, {std::move(files), replacement.obsolete, replacement.backups});

@@ -10,8 +10,11 @@
 
 namespace ballast::operators {
 
-/// Makes the folder itself, nothing above it: a path that was mistyped must not grow a tree.
-Status write_folder(const std::string& folder, const StateFiles& files);
+/// Replaces the stages of an earlier run, as replace_state() replaces a state, and returns the
+/// warnings to print. Without `stages`, it only removes the earlier ones. Any other numbered
+/// manifest in the directory is an error, because it would be applied as a stage.
+Result<std::vector<std::string>> replace_stages(const std::string& directory,
+                                                const StateFiles& stages);
 
 /// Writes all files of the state or none, and removes those of an older state. Returns the warnings
 /// to print, including those of `state`.
