@@ -125,8 +125,9 @@ void Streams::err_verbatim(std::string_view text) {
   }
 }
 
-void Streams::write_to(std::string file) {
+void Streams::write_to(std::string file, Readers readers) {
   file_ = std::move(file);
+  file_readers_ = readers;
   set_wrap_width(-1);
 }
 
@@ -172,7 +173,7 @@ int run_tool(const Invocation& invocation, Streams& streams, const Tool& tool) {
     const std::string text = streams.take();
     // A run that fails without an answer leaves the file as it is.
     if (status != kDone && text.empty()) return status;
-    const auto written = write_file(*streams.file(), text);
+    const auto written = write_file(*streams.file(), text, streams.file_readers());
     return written ? status : report_failure(streams, invocation.program, written.error(), false);
   }
   streams.flush();

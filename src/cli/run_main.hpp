@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/options.hpp"
+#include "core/file.hpp"
 #include "core/result.hpp"
 
 #include <functional>
@@ -48,8 +49,9 @@ class Streams {
   void forget();
   /// From now on standard output goes into a file, written as a whole at the end of the run.
   /// Its text is not fitted to the terminal.
-  void write_to(std::string file);
+  void write_to(std::string file, Readers readers = Readers::Owner);
   [[nodiscard]] const std::optional<std::string>& file() const { return file_; }
+  [[nodiscard]] Readers file_readers() const { return file_readers_; }
   /// What is still buffered, taken out.
   std::string take() { return std::exchange(buffer_, {}); }
   /// errno of the first write to standard output that failed, other than on a closed pipe; 0: none.
@@ -64,6 +66,7 @@ class Streams {
   bool is_closed_ = false;
   int output_error_ = 0;
   std::optional<std::string> file_;
+  Readers file_readers_ = Readers::Owner;
 };
 
 /// The program's name without folders, and its words.

@@ -62,16 +62,17 @@ struct Move {
 };
 
 /// An error names the file as it would finally be called.
-Status stage_files(const fs::path& directory, const fs::path& staging, Readers readers,
+Status stage_files(const fs::path& directory, const fs::path& staging,
                    const DirectoryChange& change) {
   for (const auto& [name, text] : change.files) {
     const fs::path target = directory / name;
+    ::mkdir((staging / name).parent_path().c_str(), S_IRWXU);
     if (const Status written = write_file((staging / name).string(), text); !written)
       return fail(written.error().message, {target.string()});
 
     std::error_code absent;
     const fs::file_status old = fs::status(target, absent);
-    if (!absent && readers == Readers::Default && !change.renamed.contains(name))
+    if (!absent && !change.renamed.contains(name))
       fs::permissions(staging / name, old.permissions() & fs::perms::all, absent);
   }
   return {};
@@ -99,6 +100,7 @@ std::vector<Move> moves_of(const fs::path& directory, const fs::path& staging,
 Status move_all(const std::vector<Move>& moves) {
   for (auto next = moves.begin(); next != moves.end(); ++next) {
     std::error_code error;
+    ::mkdir(next->to.parent_path().c_str(), S_IRWXU);
     fs::rename(next->from, next->to, error);
     if (!error) continue;
 
@@ -110,7 +112,7 @@ Status move_all(const std::vector<Move>& moves) {
   return {};
 }
 
-Status change_locked(const fs::path& directory, Readers readers,
+Status change_locked(const fs::path& directory,
                      const std::function<Result<DirectoryChange>()>& decide) {
   // Signals are blocked only after the lock is taken, so that the user can interrupt the wait.
   std::optional<BlockedSignals> blocked;
@@ -125,7 +127,7 @@ Status change_locked(const fs::path& directory, Readers readers,
                 {directory.string()});
   }
 
-  Status result = stage_files(directory, staging, readers, *change);
+  Status result = stage_files(directory, staging, *change);
   if (result) result = move_all(moves_of(directory, staging, *change));
   std::error_code ignored;
   fs::remove_all(staging, ignored);
@@ -135,18 +137,16 @@ Status change_locked(const fs::path& directory, Readers readers,
 }  // namespace
 }  // namespace directory_writing
 
-Status change_directory(const std::string& directory, Readers readers,
+Status change_directory(const std::string& directory,
                         const std::function<Result<DirectoryChange>()>& decide) {
-  const mode_t usual_mask = ::umask(S_IRWXG | S_IRWXO);
-  if (readers == Readers::Default) ::umask(usual_mask);
+  const bool is_new = ::mkdir(directory.c_str(), S_IRWXU) == 0;
+  const int reason = errno;
+  std::error_code ignored;
+  if (!std::filesystem::is_directory(directory, ignored))
+    return fail(std::string("cannot create the directory: ") + std::strerror(reason), {directory});
 
-  std::error_code error;
-  const bool is_new = std::filesystem::create_directory(directory, error);
-  Status result = error ? fail("cannot create the directory: " + error.message(), {directory})
-                        : directory_writing::change_locked(directory, readers, decide);
-  if (!result && is_new) std::filesystem::remove(directory, error);
-
-  ::umask(usual_mask);
+  Status result = directory_writing::change_locked(directory, decide);
+  if (!result && is_new) std::filesystem::remove(directory, ignored);
   return result;
 }
 

@@ -216,13 +216,13 @@ class NewFile {
 };
 
 /// Mode and owner as a careful editor leaves them; false where the owner cannot be kept.
-bool take_over(int fd, const std::string& target) {
+bool take_over(int fd, const std::string& target, mode_t new_mode) {
   constexpr mode_t kPermissions = 0777U;
   struct stat old {};
   if (::stat(target.c_str(), &old) != 0) {
     const mode_t mask = ::umask(0);
     ::umask(mask);
-    return ::fchmod(fd, 0666U & ~mask) == 0;
+    return ::fchmod(fd, new_mode & ~mask) == 0;
   }
   struct stat now {};
   if (::fstat(fd, &now) != 0) return false;
@@ -236,24 +236,24 @@ void bring_to_disk(const std::string& folder) {
   if (fd.get() >= 0) ::fsync(fd.get());
 }
 
-RawStatus write_through(const std::string& path, std::string_view content) {
-  const Descriptor fd(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666));
+RawStatus write_through(const std::string& path, std::string_view content, mode_t new_mode) {
+  const Descriptor fd(::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, new_mode));
   if (fd.get() < 0) return failure(errno);
   return write_fully(fd.get(), content);
 }
 
-RawStatus put_in_place(const std::string& target, std::string_view content) {
+RawStatus put_in_place(const std::string& target, std::string_view content, mode_t new_mode) {
   NewFile file(target);
   if (file.get() < 0) return failure(errno);
-  if (!take_over(file.get(), target)) return write_through(target, content);
+  if (!take_over(file.get(), target, new_mode)) return write_through(target, content, new_mode);
   if (auto written = write_fully(file.get(), content); !written) return written;
   if (::fsync(file.get()) != 0) return failure(errno);
   return file.replace();
 }
 
-RawStatus replace_regular(const std::string& target, std::string_view content) {
+RawStatus replace_regular(const std::string& target, std::string_view content, mode_t new_mode) {
   const HeldSignals held;
-  auto replaced = out_of_reach([&] { return put_in_place(target, content); });
+  auto replaced = out_of_reach([&] { return put_in_place(target, content, new_mode); });
   if (replaced) bring_to_disk(folder_of(target));
   return replaced;
 }
@@ -311,17 +311,19 @@ std::string read_earlier_output(const std::string& path) {
   return fd.get() < 0 ? "" : read_all(fd.get(), kMostBytes, false).value_or("");
 }
 
-tl::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content) {
+tl::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content,
+                                             Readers readers) {
+  const mode_t new_mode = readers == Readers::Owner ? 0600 : 0666;
   if (path == "-") return write_fully(STDOUT_FILENO, content);
   if (is_input(path)) return tl::unexpected(FileError{EEXIST, false, true});
-  if (is_not_regular(path)) return write_through(path, content);
+  if (is_not_regular(path)) return write_through(path, content, new_mode);
   const std::string target = resolved(path);
   if (!is_writable_or_new(target)) return failure(errno);
-  auto written = replace_regular(target, content);
+  auto written = replace_regular(target, content, new_mode);
   // A writable file in a directory that takes no new files is still written, only not in one
   // stroke.
   if (!written && ::access(target.c_str(), W_OK) == 0 && written.error().error_number == EACCES) {
-    return write_through(path, content);
+    return write_through(path, content, new_mode);
   }
   return written;
 }
@@ -335,8 +337,8 @@ Status check_writable(const std::string& path) {
   return {};
 }
 
-Status write_file(const std::string& path, std::string_view content) {
-  const auto written = write_file_raw(path, content);
+Status write_file(const std::string& path, std::string_view content, Readers readers) {
+  const auto written = write_file_raw(path, content, readers);
   if (written) return {};
   Error error = describe_file_error(path, written.error());
   if (written.error().error_number == ENOENT)

@@ -2,6 +2,7 @@
 // Reading and writing files.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -36,6 +37,12 @@ tl::expected<std::string, FileError> read_file_up_to(const std::string& path,
 /// The error as a message that names the file.
 Error describe_file_error(const std::string& path, const FileError& error);
 
+/// Who may read a new file. An existing file keeps its mode.
+enum class Readers : std::uint8_t {
+  Owner,    ///< for whatever can hold the text of a manifest or a live object
+  ByUmask,  ///< for metrics and Ganeti's files, which other accounts read
+};
+
 /// Replaces the file's content. A regular file (links followed, a dangling one's target is made;
 /// owner and mode kept, set-uid and set-gid dropped) is written without a name or beside its final
 /// name, brought to the disk and renamed, so that a reader never sees half of it; "-", /dev/stdout,
@@ -45,8 +52,11 @@ Error describe_file_error(const std::string& path, const FileError& error);
 /// one, PATH.PID-N, between two calls, and only where a file was there before; on a file system
 /// without files that have no name, PATH.XXXXXX while it is written. A file whose owner cannot be
 /// kept is written in place.
-Status write_file(const std::string& path, std::string_view content);
-tl::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content);
+Status write_file(const std::string& path, std::string_view content,
+                  Readers readers = Readers::Owner);
+/// The same for the Ganeti tools, which have the messages and the file modes of htools.
+tl::expected<void, FileError> write_file_raw(const std::string& path, std::string_view content,
+                                             Readers readers = Readers::ByUmask);
 
 /// Fails if `path` is a directory, a read-only file, or an input of this run (see guard_inputs).
 /// It writes nothing, so a caller can check several files before it replaces the first.

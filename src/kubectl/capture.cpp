@@ -165,14 +165,9 @@ bool is_as_saved(const Path& file, const doc::Tree& index) {
 Result<Words> earlier_files(const Path& directory) {
   const auto index = own_index(directory);
   if (!index) {
-    std::error_code error;
-    // A save that was killed can leave its staging directory behind.
-    for (const auto& entry : std::filesystem::directory_iterator(directory, error)) {
-      if (!entry.path().filename().string().starts_with(kWriterPrefix))
-        return fail("expected an empty directory, or one that --save has written",
-                    {directory.string()});
-    }
-    return error ? Result<Words>(fail(error.message(), {directory.string()})) : Words();
+    if (is_unused_directory(directory)) return Words();
+    return fail("expected an empty directory, or one that --save has written",
+                {directory.string()});
   }
   Words names{std::string(kSavedIndex)};
   for (const auto& role : doc::entries_of(index->find("files"))) {
@@ -196,32 +191,40 @@ std::string saved_text(const CapturedInput& input) {
   return list.text();
 }
 
-/// The index comes first. After a crash, a planner then reports a missing file instead of using a
-/// part of the capture.
-Result<DirectoryChange> change_for(const Capture& capture, const Path& directory) {
+}  // namespace
+
+bool is_unused_directory(const std::string& directory) {
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator(directory, error)) {
+    if (!entry.path().filename().string().starts_with(kWriterPrefix)) return false;
+  }
+  return !error || error == std::errc::no_such_file_or_directory;
+}
+
+// The index comes first. After a crash, a planner then reports a missing file instead of using a
+// part of the capture.
+operators::StateFiles saved_files(const Capture& capture) {
+  operators::StateFiles files;
+  for (const auto& [name, input] : capture.inputs) files.emplace_back(name, saved_text(input));
+  files.emplace(files.begin(), kSavedIndex, index_with_checksums(capture.index, files));
+  return files;
+}
+
+Result<DirectoryChange> saving_change(operators::StateFiles files, const std::string& directory) {
   auto earlier = earlier_files(directory);
   if (!earlier) return fail(earlier.error());
 
-  DirectoryChange change;
-  for (const auto& [name, input] : capture.inputs) {
-    if (!contains(*earlier, name) && entry_status(directory / name))
-      return fail(not_replaceable(directory / name, "--save did not write this file"));
-    change.files.emplace_back(name, saved_text(input));
+  for (const auto& [name, text] : files) {
+    const Path path = Path(directory) / name;
+    if (std::erase(*earlier, name) == 0 && entry_status(path))
+      return fail(not_replaceable(path, "--save did not write this file"));
   }
-  change.files.emplace(change.files.begin(), kSavedIndex,
-                       index_with_checksums(capture.index, change.files));
-
-  change.removed = filtered(*earlier, [&](const std::string& name) {
-    return name != kSavedIndex && !capture.inputs.contains(name);
-  });
-  return change;
+  return DirectoryChange{.files = std::move(files), .removed = std::move(*earlier)};
 }
 
-}  // namespace
-
 Status write_capture(const Capture& capture, const std::string& directory) {
-  return change_directory(directory, Readers::Owner,
-                          [&] { return change_for(capture, directory); });
+  return change_directory(directory,
+                          [&] { return saving_change(saved_files(capture), directory); });
 }
 
 }  // namespace ballast::kubectl

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "core/directory_writer.hpp"
 #include "kubectl/apply/applier.hpp"
 #include "kubectl/apply/manifests.hpp"
 #include "kubectl/apply/unknown_values.hpp"
@@ -20,6 +21,7 @@
 #include "kubectl/row_verdict.hpp"
 #include "operators/input/files.hpp"
 #include "operators/input/saved_input.hpp"
+#include "operators/input/sources.hpp"
 
 namespace ballast::kubectl {
 
@@ -151,6 +153,13 @@ class TemporaryDirectory {
  private:
   std::string path_;
 };
+
+/// The index and the other files that --save writes.
+operators::StateFiles saved_files(const Capture& capture);
+/// The change that write_capture() would make to save these files.
+Result<DirectoryChange> saving_change(operators::StateFiles files, const std::string& directory);
+/// Whether the directory is missing, or has only what an interrupted writer leaves behind.
+bool is_unused_directory(const std::string& directory);
 
 /// Writes the files and the index, readable only by their owner. The directory must be new, be
 /// empty, or hold an earlier capture. Only unchanged files of that capture are replaced or removed,

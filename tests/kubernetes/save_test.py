@@ -170,5 +170,45 @@ class Files(PluginTest):
         self.expect_rejected("kube.json")
 
 
+class Roll(PluginTest):
+    def setUp(self):
+        super().setUp()
+        self.serve(nodes=[resource("Node", "worker", status={"allocatable": {"cpu": "8", "memory": "8Gi"}})])
+
+    def roll(self, *words, **options):
+        return self.run_tool("kubectl-ballast", "roll", "-n", "db", "--save", self.saved, *words, **options)
+
+    def listing(self):
+        return {str(file.relative_to(self.saved)): file.read_bytes() for file in self.saved.rglob("*") if file.is_file()}
+
+    def test_files_are_private_in_an_existing_directory(self):
+        self.saved.mkdir(0o755)
+        self.assertNotEqual(self.roll().returncode, 1)
+        self.assertLessEqual({"pool.json", "db_tc_shop/current.json"}, self.listing().keys())
+        self.assertEqual([path for path in self.saved.rglob("*") if path.stat().st_mode & 0o077], [])
+
+    def test_failed_write_keeps_the_earlier_save(self):
+        self.roll()
+        before = self.listing()
+        self.serve(tidbclusters=[example("tidb.yaml")[0] | {"status": {"pd": {"phase": "Upgrade"}}}])
+        for size in (0, *(len(text) - 1 for text in before.values())):
+            done = self.roll(preexec_fn=lambda size=size: limits.setrlimit(limits.RLIMIT_FSIZE, (size, size)))
+            self.assertEqual((done.returncode, self.listing()), (1, before))
+        self.assertNotEqual(self.roll().returncode, 1)
+        self.assertNotEqual(self.listing(), before)
+
+    def test_second_save_removes_the_files_that_it_lacks(self):
+        self.roll()
+        self.assertIn("db_tc_shop/pd-store.json", self.listing())
+        self.roll("--no-exec")
+        self.assertNotIn("db_tc_shop/pd-store.json", self.listing())
+
+    def test_foreign_directory(self):
+        self.saved.mkdir()
+        (self.saved / "pool.json").write_text("mine")
+        self.assertIn("expected a new or empty directory", self.roll().stderr)
+        self.assertEqual(self.listing(), {"pool.json": b"mine"})
+
+
 if __name__ == "__main__":
     main()

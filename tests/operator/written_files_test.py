@@ -79,5 +79,38 @@ class Stages(InDirectory):
         self.assertLessEqual({".ballast-state", "current.yaml"}, self.content().keys())
 
 
+class Modes(InDirectory):
+    def modes(self):
+        return {str(path.relative_to(self.work)): path.stat().st_mode & 0o777 for path in self.work.rglob("*")}
+
+    def write_everything(self):
+        for tool, inputs, edit in (("htidb", BILLING, "tikv.replicas=9"), ("hfdb", ORDERS, "processCounts.storage=9")):
+            options = [f"--{name}={tool}-{name}" for name in ("write-state", "stages", "save-plan", "report", "output")]
+            self.run_tool(tool, "plan", inputs, "--set", edit, *options)
+            self.run_tool("hplan", "after", f"{tool}-save-plan", inputs, f"--output={tool}-after")
+        self.run_tool("htidb", "convert", BILLING, "--to=clusters", "--output=converted")
+        self.run_tool("hfdb", "groups", ORDERS, "--write-status=status")
+
+    def test_new_files_are_private(self):
+        self.write_everything()
+        self.assertEqual(len(list(self.work.iterdir())), 14)
+        self.assertEqual({name: mode for name, mode in self.modes().items() if mode & 0o077}, {})
+
+    def test_existing_files_keep_their_mode(self):
+        self.write_everything()
+        for path in self.work.rglob("*"):
+            path.chmod(path.stat().st_mode | 0o040)
+        before = self.modes()
+        self.write_everything()
+        self.assertEqual(self.modes(), before)
+
+    def test_metrics_and_the_files_of_ganeti_follow_the_umask(self):
+        self.run_tool("hfdb", "status", ORDERS, "--metrics=health.prom")
+        self.run_tool("htidb", "plan", BILLING, "--metrics=plan.prom")
+        options = [f"--{name}=hbal-{name}" for name in ("metrics", "save", "save-plan", "report", "output")]
+        self.run_tool("hbal", "-t", DATA / "ganeti/office.data", *options)
+        self.assertEqual(list(self.modes().values()), [0o644] * 8)
+
+
 if __name__ == "__main__":
     harness.main()

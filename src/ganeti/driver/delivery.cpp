@@ -98,7 +98,7 @@ OrExit<void> write_page(const plan::Plan& plan, const std::string& file, Output&
 }
 
 OrExit<void> write_html(const std::string& page, const std::string& file, Output& output) {
-  if (const Status written = write_file(file, page); !written)
+  if (const Status written = write_file(file, page, Readers::ByUmask); !written)
     return tl::unexpected(output.fail_at(written.error()));
   output.note(fmt::format("The report has been written to file '{}'\n", file));
   return {};
@@ -121,7 +121,7 @@ std::string unmet_goals(const plan::Plan& plan, const Output& output) {
 
 OrExit<void> write_metrics(report::Metrics metrics, const std::string& file, Output& output) {
   metrics.label_all({{"cluster", output.cluster()}});
-  if (const Status written = write_file(file, metrics.text()); !written)
+  if (const Status written = write_file(file, metrics.text(), Readers::ByUmask); !written)
     return tl::unexpected(output.fail_at(written.error()));
   return {};
 }
@@ -132,7 +132,9 @@ OrExit<void> write_files(const plan::Plan& plan, const OutputSettings& how, Outp
     if (auto written = write_page(plan, *how.report_file, output); !written) return written;
   }
   if (how.plan_file) {
-    if (const Status written = write_file(*how.plan_file, report::plan_to_json(plan)); !written)
+    if (const Status written =
+            write_file(*how.plan_file, report::plan_to_json(plan), Readers::ByUmask);
+        !written)
       return tl::unexpected(output.fail_at(written.error()));
     output.note(fmt::format("The plan has been written to file '{}'\n", *how.plan_file));
   }

@@ -2,13 +2,11 @@
 // `kubectl ballast roll`: one plan for all clusters.
 #include "kubectl/roll/roll.hpp"
 
-#include <sys/stat.h>
-
 #include <algorithm>
-#include <filesystem>
+#include <map>
 
 #include "core/collect.hpp"
-#include "core/file.hpp"
+#include "core/directory_writer.hpp"
 #include "core/find.hpp"
 #include "doc/access.hpp"
 #include "kube/object.hpp"
@@ -53,17 +51,27 @@ operators::Settings roll_settings(const Options& options) {
   return settings;
 }
 
-/// A save that fails halfway then leaves no index, instead of one for a mix of two states.
-Status clear_saved_pool(const std::string& directory) {
-  std::error_code error;
-  if (::mkdir(directory.c_str(), S_IRWXU) != 0 && !operators::is_saved_pool(directory) &&
-      !std::filesystem::is_empty(directory, error))
+/// The files of each database, by the name of its subdirectory.
+using SavedDatabases = std::map<std::string, operators::StateFiles>;
+
+/// One change covers all databases, so that a failed save cannot mix two states.
+Result<DirectoryChange> pool_change(const std::string& directory, std::string index,
+                                    SavedDatabases databases) {
+  if (!operators::is_saved_pool(directory) && !is_unused_directory(directory))
     return fail("expected a new or empty directory, or one that roll --save has written",
                 {directory});
-  const std::string file = directory + operators::kPoolFile;
-  const std::string_view unfinished = R"({"format":"ballast-pool"})";
-  if (!repo::write_scratch_file(file, unfinished)) return fail("cannot write the file", {file});
-  return {};
+
+  DirectoryChange change;
+  change.files.emplace_back(operators::kPoolFile, std::move(index));
+  for (auto& [subdirectory, files] : databases) {
+    auto part = saving_change(std::move(files), directory + "/" + subdirectory);
+    if (!part) return fail(part.error());
+    const std::string prefix = subdirectory + "/";
+    for (auto& [name, text] : part->files)
+      change.files.emplace_back(prefix + name, std::move(text));
+    for (const std::string& name : part->removed) change.removed.push_back(prefix + name);
+  }
+  return change;
 }
 
 /// What a cluster lacks only for its scheduling concerns the whole pool, or does not matter here.
@@ -125,8 +133,7 @@ Result<operators::Pool> read_pool(const Options& options, std::vector<Capture>& 
         captures.front().error.value_or(Error{"found no nodes; check that you may list them", {}}));
   if (Status valid = check_pool_names(surroundings.pool); !valid) return fail(valid.error());
   const bool saves = !options.save.empty();
-  if (Status cleared = saves ? clear_saved_pool(options.save) : Status(); !cleared)
-    return fail(cleared.error());
+  SavedDatabases saved;
   operators::Pool pool{{}, {}, surroundings.pool, {}, surroundings.cluster_uid};
   for (Capture& listed : captures) {
     Capture capture = std::move(listed);
@@ -145,10 +152,7 @@ Result<operators::Pool> read_pool(const Options& options, std::vector<Capture>& 
     take_pool_assumptions(capture, pool);
     // A wave counts its pods as down until the nodes are back, so the other nodes do not matter.
     surroundings.add_inputs(capture, Surroundings::Extent::Own);
-    const std::string directory =
-        saves ? options.save + "/" + operators::saved_name(unread.label) : "";
-    if (Status written = saves ? write_capture(capture, directory) : Status(); !written)
-      return fail(written.error());
+    if (saves) saved[operators::saved_name(unread.label)] = saved_files(capture);
     if (auto one = pool_of_capture(options, capture)) {
       pool.databases.push_back(std::move(one->databases.front()));
     } else {
@@ -158,10 +162,14 @@ Result<operators::Pool> read_pool(const Options& options, std::vector<Capture>& 
           lacks_status ? capture.status_failure : to_string(one.error());
     }
   }
-  const std::string file = options.save + operators::kPoolFile;
-  if (saves && !repo::write_scratch_file(
-                   file, operators::saved_pool_text(pool, surroundings.pool_text.text())))
-    return fail("cannot write the file", {file});
+  if (!saves) return pool;
+
+  const Status written = change_directory(options.save, [&] {
+    return pool_change(options.save,
+                       operators::saved_pool_text(pool, surroundings.pool_text.text()),
+                       std::move(saved));
+  });
+  if (!written) return fail(written.error());
   return pool;
 }
 

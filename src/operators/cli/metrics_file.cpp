@@ -44,9 +44,11 @@ report::Labels cluster_labels(std::string name_space, std::string name, const st
 }
 
 Status replace_metrics(const std::string& file, MetricSet set, const report::Metrics& metrics) {
-  return write_file(file, set == MetricSet::Plan
-                              ? metrics.text() + stored_metrics(file, MetricSet::Health)
-                              : stored_metrics(file, MetricSet::Plan) + metrics.text());
+  return write_file(file,
+                    set == MetricSet::Plan
+                        ? metrics.text() + stored_metrics(file, MetricSet::Health)
+                        : stored_metrics(file, MetricSet::Plan) + metrics.text(),
+                    Readers::ByUmask);
 }
 
 }  // namespace ballast::operators

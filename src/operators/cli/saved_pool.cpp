@@ -30,7 +30,7 @@ std::string saved_name(std::string label) {
 }
 
 bool is_saved_pool(const std::string& directory) {
-  return read_file_raw(directory + kPoolFile).value_or("").find(R"("ballast-pool")") !=
+  return read_file_raw(directory + "/" + kPoolFile).value_or("").find(R"("ballast-pool")") !=
          std::string::npos;
 }
 
@@ -49,7 +49,7 @@ std::string saved_pool_text(const Pool& pool, const std::string& objects) {
 }
 
 Result<Pool> read_saved_pool(const std::string& directory, const PoolLoader& load) {
-  const std::string file = directory + kPoolFile;
+  const std::string file = directory + "/" + kPoolFile;
   const auto documents = read_file(file).and_then(
       [&](const std::string& text) { return doc::parse_json(text, file); });
   if (!documents) return fail(documents.error());

@@ -11,7 +11,7 @@
 
 namespace ballast::operators {
 
-inline constexpr const char* kPoolFile = "/pool.json";
+inline constexpr const char* kPoolFile = "pool.json";
 
 /// Loads the database of a saved input with the planner for its kind.
 using PoolLoader = std::function<Result<Pool>(const std::string& directory, bool is_fdb)>;

@@ -172,7 +172,7 @@ Result<std::vector<std::string>> replace_stages(const std::string& directory,
   if (stages.empty() && !has_entry(directory)) return {};
 
   Replacement replacement;
-  const Status written = change_directory(directory, Readers::Default, [&] {
+  const Status written = change_directory(directory, [&] {
     const StateListing old =
         parse_state_listing(read_earlier_output(fs::path(directory) / kStageListing));
     replacement = plan_replacement("--stages", directory, old, stages, {});
@@ -199,7 +199,7 @@ Result<std::vector<std::string>> replace_state(const std::string& directory, con
   }
 
   Replacement replacement;
-  const Status written = change_directory(directory, Readers::Default, [&] {
+  const Status written = change_directory(directory, [&] {
     StateListing old = read_state_listing(directory);
     if (old.written.empty()) old.written = unlisted_state(directory);
     replacement = plan_replacement("--write-state", directory, old, state.files, inputs);
