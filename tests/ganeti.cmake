@@ -31,6 +31,7 @@ ballast_script_test(scripts/verdict-changes scripts scripts/verdict_changes.py -
 ballast_script_test(differential/sources differential differential/run.py --bin "${CMAKE_BINARY_DIR}/bin" --no-write
   --tool rapi --tool luxi --tool mond)
 ballast_script_test(sources/bad-servers sources sources/bad_servers.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(sources/passwords sources sources/passwords_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/execute sources sources/execute.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/execute-seeded ganeti sources/execute_seeded.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(sources/move-inputs sources sources/move_inputs.py --bin "${CMAKE_BINARY_DIR}/bin")

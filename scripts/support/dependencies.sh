@@ -11,12 +11,12 @@ build_packages=("g++=command:${CXX:-c++}" cmake=command:cmake ninja-build=comman
 rebuild_packages=(ccache=command:ccache mold=command:mold)
 deb_packages=(dpkg-dev=command:dpkg-shlibdeps file=command:file)
 test_packages=(doctest-dev=header:doctest/doctest.h python3=command:python3 python3-yaml=python:yaml jq=command:jq git=command:git
-  curl=command:curl)
+  curl=command:curl openssl=command:openssl)
 # Debian 12 has ganeti-htools-3.0, and Debian 13 has ganeti-htools-3.1. apt expands the pattern.
 htools_package='ganeti-htools-3.*=file:/usr/lib/ganeti/[0-9]*/usr/bin/htools'
 # A test that needs one of these skips with the reason if it is absent.
 optional_test_packages=("$htools_package" mandoc=command:mandoc
-  python3-jsonschema=python:jsonschema openssl=command:openssl zsh=command:zsh shellcheck=command:shellcheck "${deb_packages[@]}")
+  python3-jsonschema=python:jsonschema zsh=command:zsh shellcheck=command:shellcheck "${deb_packages[@]}")
 # These have services, or depend on packages that do (D-Bus, the man-db timer), so only CI installs them.
 ci_only_packages=(chromium=command:chromium fish=command:fish man-db=command:man prometheus=command:promtool
   prometheus-node-exporter=command:prometheus-node-exporter)

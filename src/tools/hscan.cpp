@@ -57,7 +57,6 @@ class Scanner {
 
   OrExit<void> scan(const std::string& address) {
     const auto& options = rapi_options_once();
-    if (options) output_.note(password_warning(address, *options));
     auto snapshot = options ? load_rapi(address, *options, settings_.load)
                             : Result<Snapshot>(fail(options.error()));
     if (!snapshot && snapshot.error().message.ends_with(ganeti::json::kBadBytes))

@@ -119,10 +119,11 @@ class Live:
 
     def compare_scans(self):
         address, url = f"{NETWORK}.10", f"https://admin:secret@{NETWORK}.10:5080"
+        trust = ["--rapi-ca", self.cluster.folder / "node1/var/lib/ganeti/rapi.pem", "--rapi-any-name"]
         for words in ([], ["--storage"]):
             done = self.ours("hscan", f"-L{self.socket}", *words)
             self.check(done.returncode == 0, f"hscan -L {' '.join(words)}", done.stdout + done.stderr)
-            done = self.ours("hscan", *words, url if words else address)
+            done = self.ours("hscan", *words, *([url, *trust] if words else [address]))
             self.check(done.returncode == 0, f"hscan {' '.join(words)} through the remote API", done.stdout + done.stderr)
             local, remote = self.snapshot("LOCAL.data"), self.snapshot((url.replace(":secret", "") if words else address).replace("/", "_") + ".data")
             self.check(local[:2] == remote[:2], "both snapshots are the same", f"{local}\n{remote}")

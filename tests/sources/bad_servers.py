@@ -5,11 +5,9 @@
 Usage: bad_servers.py --bin DIR      Exit status: 0 all well, 1 not.
 """
 import argparse
-import base64
 import json
 import os
 import pathlib
-import shutil
 import socket
 import subprocess
 import sys
@@ -24,8 +22,6 @@ FILES = {"/2/groups?bulk=1": "groups", "/2/nodes?bulk=1": "nodes", "/2/instances
 JSON = {"Content-Type": "application/json"}
 FAILED = "Error: failed to load data, aborting: "
 NO_USER = "CurlHttpReturnedError (HTTP status 401: the remote API requires a user; pass --rapi-user-file FILE)\n"
-WRONG_USER = ("CurlHttpReturnedError (HTTP status 401: the user or password was rejected; check --rapi-user-file and rapi/users on the "
-              "master)\n")
 
 
 def saved(path):
@@ -34,12 +30,6 @@ def saved(path):
 
 def good(handler):
     return 200, JSON, saved(handler.path)
-
-
-def with_user(handler):
-    if handler.headers.get("Authorization") != "Basic bWU6c2VjcmV0":  # me:secret
-        return 401, {"WWW-Authenticate": "Basic realm=x"}, b'{"code": 401}'
-    return good(handler)
 
 
 def half(handler):
@@ -76,19 +66,10 @@ class Checks:
             self.problems += 1
             print(f"  expected {status} {stderr!r}\n  got      {done.returncode} {done.stderr!r}", flush=True)
 
-    def curl(self, what, address, name, *options, shown=None):
+    def curl(self, what, address, name, *options):
         done = self.run("hinfo", "-m", address, *options)
-        url = f"{shown or address}/2/groups?bulk=1"
-        warning = unchecked(shown) if shown else ""
-        self.expect(what, done, 1, f"{warning}{FAILED}Curl error for '{url}', error {name}")
+        self.expect(what, done, 1, f"{FAILED}Curl error for '{address}/2/groups?bulk=1', error {name}")
         return done
-
-
-def unchecked(address):
-    """What is said before the password is sent to a server whose certificate nobody checks."""
-    where = ("to an unverified server; use --rapi-ca to verify it" if address.lower().startswith("https://")
-             else "without encryption; use https://")
-    return f"Warning: {address}: the password is sent {where}\n"
 
 
 def silent():
@@ -117,30 +98,13 @@ def check_remote_api(checks):
         checks.problems += done.stdout != same.stdout
     checks.curl("refused connection", "127.0.0.1:1", "CurlCouldntConnect\n")
     checks.curl("unknown scheme", "ftp://127.0.0.1:1", "CurlUnspportedProtocol\n")
-    for what, answer, name in [("half an answer", half, "CurlPartialFile\n"), ("401", with_user, NO_USER),
+    for what, answer, name in [("half an answer", half, "CurlPartialFile\n"), ("401", lambda _: (401, JSON, b"{}"), NO_USER),
                                ("another version", other_version, "CurlHttpReturnedError (HTTP status 404: check that the address..."),
                                ("403", lambda _: (403, JSON, b"{}"),
                                 "CurlHttpReturnedError (HTTP status 403: the user lacks permission..."),
                                ("a server that hangs up", lambda _: None, "CurlGotNothing\n")]:
         with servers.web(answer) as address:
             checks.curl(what, "http://" + address, name)
-    with servers.web(with_user) as address:
-        checks.expect("user and password", checks.run("hinfo", "-m", f"http://me:secret@{address}", "-q"), 0,
-                      unchecked(f"http://me:***@{address}"))
-        for scheme in ("", "HTTP://"):
-            checks.expect(f"a password over http, written {scheme!r}, with a certificate to check",
-                          checks.run("hinfo", "-m", f"{scheme}me:secret@{address}", "-q", "--rapi-ca", "/dev/null"), 0,
-                          unchecked(f"{scheme}me:***@{address}"))
-        by_file, home = checks.work / "user", checks.work / "home"
-        by_file.write_text("me secret\n")
-        home.mkdir()
-        (home / ".netrc").write_text("machine other.example login x password y\nmachine 127.0.0.1 login me password secret\n")
-        for what, extra, environment in [("a file", ["--rapi-user-file", by_file], {}), ("~/.netrc", [], {"HOME": str(home)}), (
-                "the environment", [], {"BALLAST_RAPI_USER": "me", "BALLAST_RAPI_PASSWORD": "secret"})]:
-            checks.expect(f"user and password from {what}", checks.run("hinfo", "-m", f"http://{address}", "-q", *extra, **environment), 0,
-                          unchecked(f"http://{address}"))
-        checks.curl("a wrong password, which is not shown", f"http://me:wrong@{address}", WRONG_USER,
-                    shown=f"http://me:***@{address}")
     with servers.web(redirect) as address:
         checks.expect("a redirect is not followed", checks.run("hinfo", "-m", "http://" + address), 1,
                       f"{FAILED}Parsing group data: Invalid JSON: ...")
@@ -157,48 +121,12 @@ def check_remote_api(checks):
         checks.problems += "\nError for 127.0.0.1:1: failed to load data. Details:\n" not in done.stdout
 
 
-def check_passwords(checks):
-    """Whatever a password holds, it reaches the server and nobody else, and is not shown."""
-    for password in ("se/cret", "1/2", "a?b", "a#b", "se@cret", "a:b", "/"):
-        def answer(handler, password=password):
-            told = handler.headers.get("Authorization")
-            return good(handler) if told == "Basic " + base64.b64encode(f"me:{password}".encode()).decode() else (401, {}, b"")
-        with servers.web(answer) as address:
-            checks.expect(f"the password {password}", checks.run("hinfo", "-m", f"http://me:{password}@{address}", "-q"), 0,
-                          unchecked(f"http://me:***@{address}"))
-
-
-def check_credentials(checks):
-    """Of several passwords: the address goes before --rapi-user-file, which goes before the environment."""
-    (checks.work / "wrong").write_text("me guess\n")
-    variables = {"HOME": str(checks.work / "nobody"), "BALLAST_RAPI_USER": "me", "BALLAST_RAPI_PASSWORD": "secret"}
-    with servers.web(with_user) as address:
-        url = "http://" + address
-        refused = f"{FAILED}Curl error for '{url}/2/groups?bulk=1', error "
-        checks.expect("no password", checks.run("hinfo", "-m", url, "-q", HOME=variables["HOME"]), 1, refused + NO_USER)
-        wrong = ["-q", "--rapi-user-file", "wrong"]
-        checks.expect("the file goes before the environment", checks.run("hinfo", "-m", url, *wrong, **variables), 1,
-                      unchecked(url) + refused + WRONG_USER)
-        checks.expect("the address goes before the file", checks.run("hinfo", "-m", f"http://me:secret@{address}", *wrong, **variables), 0,
-                      unchecked(f"http://me:***@{address}"))
-
-
-def make_certificate(work, name):
-    pair = work / f"{name}.pem", work / f"{name}.key"
-    subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", f"/CN={name}", "-addext",
-                    f"subjectAltName=DNS:{name}", "-out", pair[0], "-keyout", pair[1]], check=True, capture_output=True)
-    return pair
-
-
 def check_certificates(checks):
-    if not shutil.which("openssl"):
-        print("skipped: certificates (no openssl)")
-        return
-    own, other = make_certificate(checks.work, "localhost"), make_certificate(checks.work, "elsewhere.example")
+    own, other = servers.make_certificate(checks.work, "localhost"), servers.make_certificate(checks.work, "elsewhere.example")
     with servers.web(good, certificate=own) as address:
         port = address.split(":")[1]
         by_name, by_address = f"https://localhost:{port}", f"https://{address}"
-        checks.expect("no certificate is verified by default", checks.run("hinfo", "-m", by_address, "-q"), 0, "")
+        checks.expect("without a password, no certificate is verified", checks.run("hinfo", "-m", by_address, "-q"), 0, "")
         checks.expect("the certificate that is trusted", checks.run("hinfo", "-m", by_name, "-q", "--rapi-ca", own[0]), 0, "")
         # The words around the cause depend on the release of libcurl.
         done = checks.curl("another certificate", by_name, "CurlSSLCACert: SSL certificate ...", "--rapi-ca", other[0])
@@ -278,8 +206,7 @@ def main():
     args = parser.parse_args()
     with tempfile.TemporaryDirectory(prefix="servers-") as folder:
         checks = Checks(args.bin.resolve(), pathlib.Path(folder))
-        for check in (check_unusable_libcurl, check_remote_api, check_passwords, check_credentials, check_certificates, check_socket,
-                      check_daemons):
+        for check in (check_unusable_libcurl, check_remote_api, check_certificates, check_socket, check_daemons):
             check(checks)
     print(f"{checks.problems} problems")
     return 1 if checks.problems else 0

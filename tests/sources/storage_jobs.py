@@ -175,12 +175,13 @@ def run(checks):
     text = (checks.work / "LOCAL.data").read_text()
     check_snapshot(checks, text)
 
-    with servers.web(Master().web) as address:
-        url = f"http://admin:secret@{address}"
-        done = checks.run("hscan", "--storage", url)
+    certificate = servers.make_certificate(checks.work, "ganeti.example.com")
+    with servers.web(Master().web, certificate=certificate) as address:
+        url = f"https://admin:secret@{address}"
+        done = checks.run("hscan", "--storage", url, "--rapi-ca", certificate[0], "--rapi-any-name")
         checks.check(done.returncode == 0, "hscan --storage by the remote API", done.stdout + done.stderr)
-        checks.check((checks.work / f"http:__admin@{address}.data").read_text() == text, "the same snapshot")
-        done = checks.run("hscan", "--storage", f"http://{address}")
+        checks.check((checks.work / f"https:__admin@{address}.data").read_text() == text, "the same snapshot")
+        done = checks.run("hscan", "--storage", f"https://{address}")
         checks.check(done.returncode == 2 and "HTTP status 401: the remote API requires a user; pass --rapi-user-file" in done.stdout,
                      "without a user", done.stdout)
 

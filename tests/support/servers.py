@@ -5,6 +5,7 @@ import http.server
 import json
 import socketserver
 import ssl
+import subprocess
 import threading
 
 END = b"\x03"
@@ -78,6 +79,16 @@ def web(answer, address=("127.0.0.1", 0), certificate=None):
             context.load_cert_chain(*map(str, certificate))
             server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
         yield from _serving(server, f"{server.server_address[0]}:{server.server_address[1]}")
+
+
+def make_certificate(directory, name, issuer=None):
+    """The files (certificate, key) for a host name. The certificate is self-signed, unless `issuer` is another such pair."""
+    pair = directory / f"{name}.pem", directory / f"{name}.key"
+    signer = ["-CA", issuer[0], "-CAkey", issuer[1]] if issuer else []
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2",
+                    "-subj", f"/CN={name}", "-addext", f"subjectAltName=DNS:{name}", "-out", pair[0], "-keyout", pair[1], *signer],
+                   check=True, capture_output=True)
+    return pair
 
 
 def _serving(server, name):

@@ -155,11 +155,24 @@ Error worded(const std::string& url, const HttpOptions& options, const HttpError
                  {},
                  Fault::Input};
   }
+  if (error.code == kNotEncrypted) {
+    return Error{fmt::format("the password was not sent to '{}', because the connection is not "
+                             "encrypted; use https://, and --rapi-ca for a self-signed certificate",
+                             without_password(url)),
+                 {},
+                 Fault::Input};
+  }
   // What is wrong with a certificate is worth a word; the reference never looks at one.
-  const bool is_untrusted = !options.ca_file.empty() && (error.code == 60 || error.code == 77);
+  const bool is_untrusted = error.code == 60 || error.code == 77;
   std::string more = is_untrusted ? ": " + error.detail : status_text(url, options, error.status);
-  if (is_untrusted && !options.any_host_name && error.detail.find("host name") != std::string::npos)
+  if (is_untrusted && options.ca_file.empty()) {
+    more +=
+        " (the password was not sent; pass the server's certificate with --rapi-ca FILE, and add "
+        "--rapi-any-name if Ganeti generated it)";
+  } else if (is_untrusted && !options.any_host_name &&
+             error.detail.find("host name") != std::string::npos) {
     more += " (Ganeti's own certificates need --rapi-any-name)";
+  }
   return Error{
       fmt::format("Curl error for '{}', error {}{}", without_password(url), error.name, more),
       {},

@@ -9,14 +9,17 @@
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
+#include <iomanip>
 #include <memory>
 #include <optional>
 #include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/input.hpp"
+#include "core/strings.hpp"
 
 #ifndef BALLAST_WITHOUT_HTTP
 #include <curl/curl.h>
@@ -48,6 +51,69 @@ std::string with_password(const std::string& url, std::string_view password,
   std::string changed = url;
   return changed.replace(static_cast<std::size_t>(password.data() - url.data()), password.size(),
                          text);
+}
+
+/// The part between "://" and the path.
+std::string_view authority_of(std::string_view url) {
+  const std::size_t begin = authority_begin(url);
+  return url.substr(begin, url.find_first_of("/?#", begin) - begin);
+}
+
+struct Login {
+  std::string user{};
+  std::string password{};
+};
+
+/// The first entry of ~/.netrc for this host, and for `user` unless that is empty. libcurl's own
+/// reader would fall back to the entry `default`, whose password is meant for other services.
+Login netrc_login(std::string_view host, std::string_view user) {
+  const char* home = std::getenv("HOME");
+  if (home == nullptr) return {};
+  std::istringstream words(read_input(std::string(home) + "/.netrc").value_or(""));
+
+  struct Machine {
+    std::string host{};
+    Login login{};
+  };
+  std::vector<Machine> entries(1);
+  for (std::string word; words >> word;) {
+    if (word.starts_with('#')) {
+      std::getline(words, word);
+    } else if (word == "macdef") {
+      // A macro ends at an empty line.
+      while (std::getline(words, word) && !trimmed(word).empty()) continue;
+    } else if (word == "default") {
+      entries.emplace_back();
+    } else if (word == "machine") {
+      words >> std::quoted(entries.emplace_back().host);
+    } else if (word == "login") {
+      words >> std::quoted(entries.back().login.user);
+    } else if (word == "password") {
+      words >> std::quoted(entries.back().login.password);
+    }
+  }
+
+  const auto found = std::ranges::find_if(entries, [&](const Machine& entry) {
+    return !host.empty() && lower_case(entry.host) == lower_case(host) &&
+           (user.empty() || entry.login.user == user);
+  });
+  return found == entries.end() ? Login() : found->login;
+}
+
+/// The login that does not come from the URL; empty if there is none.
+Login added_login(std::string_view url, const HttpOptions& options) {
+  if (password_in(url)) return {};
+  std::string_view host = authority_of(url);
+  std::string_view user;
+  if (const std::size_t at = host.rfind('@'); at != std::string_view::npos) {
+    user = host.substr(0, at);
+    host.remove_prefix(at + 1);
+  }
+  if (user.empty() && !options.user.empty()) return {options.user, options.password};
+
+  host =
+      host.starts_with('[') ? host.substr(1, host.find(']') - 1) : host.substr(0, host.find(':'));
+  return options.uses_netrc ? netrc_login(host, user) : Login();
 }
 
 }  // namespace
@@ -140,19 +206,27 @@ tl::expected<Libcurl, std::string> load_libcurl() {
   return curl;
 }
 
-void set_security(const Libcurl& libcurl, CURL* handle, const HttpOptions& options) {
-  const bool is_verified = !options.ca_file.empty();
-  libcurl.setopt(handle, CURLOPT_SSL_VERIFYPEER, is_verified ? 1L : 0L);
-  libcurl.setopt(handle, CURLOPT_SSL_VERIFYHOST, is_verified && !options.any_host_name ? 2L : 0L);
-  if (!is_verified) return;
-  libcurl.setopt(handle, CURLOPT_CAINFO, options.ca_file.c_str());
+/// Returns false if libcurl cannot restrict its trust to the certificate.
+bool trust_only(const Libcurl& libcurl, CURL* handle, std::string certificate) {
+  curl_blob blob{certificate.data(), certificate.size(), CURL_BLOB_COPY};
+  if (libcurl.setopt(handle, CURLOPT_CAINFO_BLOB, &blob) != CURLE_OK) return false;
+  libcurl.setopt(handle, CURLOPT_CAINFO, nullptr);
   libcurl.setopt(handle, CURLOPT_CAPATH, nullptr);
+  libcurl.setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
+  return true;
 }
 
-/// The part between "://" and the path.
-std::string_view authority_of(std::string_view url) {
-  const std::size_t begin = authority_begin(url);
-  return url.substr(begin, url.find('/', begin) - begin);
+/// libcurl's default is to verify the certificate and its name with the system's authorities.
+void set_security(const Libcurl& libcurl, CURL* handle, const HttpOptions& options,
+                  bool has_password) {
+  if (!options.ca_file.empty()) {
+    libcurl.setopt(handle, CURLOPT_CAINFO, options.ca_file.c_str());
+    libcurl.setopt(handle, CURLOPT_CAPATH, nullptr);
+    if (options.any_host_name) libcurl.setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
+  } else if (!has_password) {
+    libcurl.setopt(handle, CURLOPT_SSL_VERIFYPEER, 0L);
+    libcurl.setopt(handle, CURLOPT_SSL_VERIFYHOST, 0L);
+  }
 }
 
 /// What ends the user part elsewhere: its name would be taken for the host's, and the rest of the
@@ -167,10 +241,6 @@ std::string with_escaped_password(const std::string& url) {
                                                        : url_part(std::string_view(&c, 1));
   }
   return with_password(url, *password, escaped);
-}
-
-bool has_user(std::string_view url) {
-  return authority_of(url).find('@') != std::string_view::npos;
 }
 
 }  // namespace
@@ -190,7 +260,13 @@ tl::expected<std::string, HttpError> http_get(const std::string& address,
     if (detail.empty()) detail = libcurl.strerror(code);
     return tl::unexpected<HttpError>(HttpError{code, curl_code_name(code), std::move(detail)});
   };
-  const std::string url = with_escaped_password(address);
+  const Login login = added_login(address, options);
+  const bool has_password = password_in(address) || !login.password.empty();
+  std::string url = with_escaped_password(address);
+  if (has_password && authority_begin(url) == 0) url.insert(0, "https://");
+  if (has_password && !lower_case(url).starts_with("https://"))
+    return tl::unexpected(HttpError{kNotEncrypted, "", ""});
+
   const std::unique_ptr<CURL, decltype(libcurl.cleanup)> handle(libcurl.init(), libcurl.cleanup);
   if (!handle) return failed(CURLE_FAILED_INIT, {});
   Body body{{}, options.most_bytes};
@@ -208,15 +284,20 @@ tl::expected<std::string, HttpError> http_get(const std::string& address,
   libcurl.setopt(curl, CURLOPT_ERRORBUFFER, detail.data());
   libcurl.setopt(curl, CURLOPT_WRITEFUNCTION, append);
   libcurl.setopt(curl, CURLOPT_WRITEDATA, &body);
-  set_security(libcurl, curl, options);
-  if (options.uses_netrc) {
-    libcurl.setopt(curl, CURLOPT_NETRC, static_cast<long>(CURL_NETRC_OPTIONAL));
+  set_security(libcurl, curl, options, has_password);
+  if (!login.user.empty() || !login.password.empty()) {
+    libcurl.setopt(curl, CURLOPT_USERNAME, login.user.c_str());
+    libcurl.setopt(curl, CURLOPT_PASSWORD, login.password.c_str());
   }
-  if (!options.user.empty() && !has_user(url)) {
-    libcurl.setopt(curl, CURLOPT_USERNAME, options.user.c_str());
-    libcurl.setopt(curl, CURLOPT_PASSWORD, options.password.c_str());
-  }
-  const CURLcode code = libcurl.perform(curl);
+
+  CURLcode code = libcurl.perform(curl);
+  // A failed handshake sends nothing. The cluster's own certificate needs an attempt of its own,
+  // because the authorities must never be trusted without the check of the name.
+  const bool is_untrusted =
+      code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE;
+  if (is_untrusted && options.ca_file.empty() && !options.own_certificate.empty() &&
+      trust_only(libcurl, curl, options.own_certificate))
+    code = libcurl.perform(curl);
   if (code == CURLE_HTTP_RETURNED_ERROR) {
     long status = 0;
     libcurl.getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
@@ -234,11 +315,8 @@ std::string without_password(const std::string& url) {
   return password ? with_password(url, *password, "***") : url;
 }
 
-bool goes_encrypted(std::string_view url) {
-  constexpr std::string_view kScheme = "https://";
-  return url.size() >= kScheme.size() &&
-         std::equal(kScheme.begin(), kScheme.end(), url.begin(),
-                    [](char one, char other) { return one == (other | ' '); });
+bool sends_password(const std::string& url, const HttpOptions& options) {
+  return password_in(url) || !added_login(url, options).password.empty();
 }
 
 std::string url_part(std::string_view name) {
@@ -253,52 +331,6 @@ std::string url_part(std::string_view name) {
     }
   }
   return part;
-}
-
-}  // namespace ballast::ganeti
-
-namespace ballast::ganeti {
-
-// Where the password of a request comes from, as libcurl looks for it.
-
-namespace {
-
-std::string host_of(const std::string& url) {
-  const std::size_t scheme = url.find("://");
-  std::string host = url.substr(scheme == std::string::npos ? 0 : scheme + 3);
-  host.erase(std::min(host.find_first_of("/?#"), host.size()));
-  host.erase(0, host.rfind('@') + 1);
-  if (host.starts_with('[')) return host.substr(1, host.find(']') - 1);
-  return host.substr(0, host.find(':'));
-}
-
-/// An entry for the host, or the one for all hosts, that has a password.
-bool netrc_has(const std::string& host) {
-  const char* home = std::getenv("HOME");
-  if (home == nullptr) return false;
-  const auto text = read_input(std::string(home) + "/.netrc");
-  if (!text) return false;
-  std::istringstream words(*text);
-  bool is_ours = false;
-  std::string value;
-  for (std::string word; words >> word;) {
-    if (word == "default") {
-      is_ours = true;
-    } else if (word == "machine" && words >> value) {
-      is_ours = value == host;
-    } else if (word == "password" && words >> value && is_ours) {
-      return true;
-    }
-  }
-  return false;
-}
-
-}  // namespace
-
-bool sends_password(const std::string& url, const HttpOptions& options) {
-  if (without_password(url) != url) return true;
-  if (!options.user.empty()) return !options.password.empty();
-  return options.uses_netrc && netrc_has(host_of(url));
 }
 
 namespace {

@@ -19,15 +19,20 @@ inline constexpr std::size_t kMostAnswerBytes = 1'000'000'000;
 
 struct HttpOptions {
   std::chrono::seconds timeout{60};  ///< for one request, connecting included
-  /// PEM file with the certificates that are trusted; empty: nothing is verified, as in the
-  /// reference (Ganeti's own certificates are self-signed).
+  /// The PEM file with the only certificates that are trusted. Without it, a request with a
+  /// password trusts `own_certificate` and the system's authorities. Any other request verifies
+  /// nothing, as in htools, because Ganeti signs its own certificates.
   std::string ca_file;
-  bool any_host_name = false;  ///< with ca_file: the certificate may be made out to any name
+  std::string own_certificate;  ///< the local cluster's, in PEM format; it is valid for any host
+  bool any_host_name = false;   ///< with ca_file: the certificate may be made out to any name
   std::size_t most_bytes = kMostAnswerBytes;  ///< of one answer; a longer one is refused
   std::string user;                           ///< empty: none but the URL's own
   std::string password;
-  bool uses_netrc = false;  ///< where neither the URL nor `user` tells: what ~/.netrc says
+  bool uses_netrc = false;  ///< the host's entry applies if neither the URL nor `user` has a login
 };
+
+/// The code of the error for a password and a URL without encryption. libcurl has no such number.
+inline constexpr int kNotEncrypted = -1;
 
 struct HttpError {
   int code = 0;        ///< libcurl's number
@@ -37,7 +42,8 @@ struct HttpError {
 };
 
 /// The body, whatever it holds. A status of 400 or more is an error, a redirect is not followed.
-/// Only http and https.
+/// Only http and https. A password is sent only over https, to a verified server. A URL without a
+/// scheme means https if there is a password, and otherwise http.
 tl::expected<std::string, HttpError> http_get(const std::string& url, const HttpOptions& options);
 
 /// The address without the password of its user part, fit for a message.
@@ -46,10 +52,6 @@ std::string without_password(const std::string& url);
 /// Whether a request would carry a password: the URL's own, else that of `options`, else one of
 /// ~/.netrc for the host. (A user that the URL names alone is looked up there, too.)
 bool sends_password(const std::string& url, const HttpOptions& options);
-
-/// Whether what is sent there can only be read by the server: the scheme is https, in any case; an
-/// address without one is http.
-bool goes_encrypted(std::string_view url);
 
 /// A name as one part of a URL's path.
 std::string url_part(std::string_view name);

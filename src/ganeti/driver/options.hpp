@@ -32,7 +32,7 @@ struct SourceSettings {
   std::optional<std::string> luxi_socket;  ///< empty: the default socket
   std::optional<std::string> allocator_file;
   std::vector<std::string> simulated;  ///< in the order of the command line
-  std::string rapi_ca_file;            ///< empty: certificates are not verified
+  std::string rapi_ca_file;            ///< see HttpOptions::ca_file
   bool rapi_any_host_name = false;
   std::optional<std::string> rapi_user_file;       ///< "USER PASSWORD"
   std::int64_t timeout_seconds = 60;               ///< of each answer from a network or socket

@@ -37,6 +37,16 @@ OrExit<Snapshot> read_text_file(const std::string& path, const LoadSettings& loa
   return std::move(*snapshot);
 }
 
+/// The first certificate of the local rapi.pem; empty if that is not readable. Any further ones are
+/// those of its issuers, which also sign the certificates of other hosts.
+std::string own_certificate() {
+  constexpr std::string_view kEnd = "-----END CERTIFICATE-----";
+  const std::string text = read_file(below_ganeti_root("/var/lib/ganeti/rapi.pem")).value_or("");
+  const std::size_t begin = text.find("-----BEGIN CERTIFICATE-----");
+  const std::size_t end = text.find(kEnd, begin);
+  return end == std::string::npos ? "" : text.substr(begin, end + kEnd.size() - begin) + "\n";
+}
+
 }  // namespace
 
 std::string below_ganeti_root(std::string_view path) {
@@ -94,7 +104,6 @@ OrExit<Snapshot> read_source(const Settings& settings, Output& output) {
   if (!source.rapi_address.empty()) {
     const auto options = rapi_options(source);
     if (!options) return loaded(fail(options.error()));
-    output.note(password_warning(source.rapi_address, *options));
     return loaded(load_rapi(source.rapi_address, *options, settings.load),
                   rapi_hint(source.rapi_address));
   }
@@ -130,6 +139,7 @@ HttpOptions http_options(const SourceSettings& source) {
 Result<HttpOptions> rapi_options(const SourceSettings& source) {
   HttpOptions options = http_options(source);
   options.uses_netrc = true;
+  options.own_certificate = own_certificate();
   if (source.rapi_user_file) {
     const auto text = read_input(*source.rapi_user_file);
     if (!text) return fail(text.error());
@@ -149,16 +159,6 @@ Result<HttpOptions> rapi_options(const SourceSettings& source) {
 
 std::string shown_address(const std::string& address) {
   return is_rapi_folder(address) ? address : without_password(address);
-}
-
-std::string password_warning(const std::string& address, const HttpOptions& options) {
-  if (is_rapi_folder(address)) return "";
-  const std::string url = rapi_url(address);
-  const bool is_encrypted = goes_encrypted(url);
-  if ((is_encrypted && !options.ca_file.empty()) || !sends_password(url, options)) return "";
-  return fmt::format("Warning: {}: the password is sent {}\n", shown_address(address),
-                     is_encrypted ? "to an unverified server; use --rapi-ca to verify it"
-                                  : "without encryption; use https://");
 }
 
 Result<LuxiClient> connect_luxi(const SourceSettings& source) {
