@@ -287,19 +287,16 @@ class Cluster:
         node.tags.remove(tag)
 
     def node_modify(self, words):
-        options, _, (name,) = parse(words, "", ["offline=", "drained=", "auto-promote"])
-        require(options.get("--offline", "yes") == "yes", "You are setting this node online manually. Continue?")
-        require("--auto-promote" in options, "Not enough master candidates, please pass auto promote option")
+        options, _, (name,) = parse(words, "", ["offline=", "drained=", "auto-promote", "force"])
         node = self.named(self.nodes, name)
+        if options.get("--offline") == "no":
+            require("--force" in options, "You are setting this node online manually. Continue?")
+            require(node.powered, f"Node {name} needs to be turned on before its offline status can be reset")
+            require(node.has_daemon, f"Node {name} is being de-offlined but fails to report its version")
+            node.offline = False
+            return
+        require("--auto-promote" in options, "Not enough master candidates, please pass auto promote option")
         node.offline, node.drained = "--offline" in options, options.get("--drained") == "yes"
-
-    def node_add(self, words):
-        options, _, (name,) = parse(words, "", ["readd", "no-ssh-key-check"])
-        require("--readd" in options, "Node already in the cluster - please retry with '--readd'")
-        require("--no-ssh-key-check" in options, "Host key verification failed.")
-        require(name in self.nodes, "The given name does not resolve")
-        require(self.nodes[name].has_ssh, "Connection refused")
-        self.nodes[name].offline = False
 
     def node_power(self, words):
         options, _, (action, name) = parse(words, "f")

@@ -76,11 +76,11 @@ plan::Step power_on(int n, const std::string& name, const std::string& shown) {
       name + " has booted",
       "socat -u /dev/null " +
           shell_word(fmt::format("TCP:{}:{},connect-timeout=5", name, kNodeDaemonPort))};
-  // Without --no-ssh-key-check, ssh asks to confirm the host key on every re-add.
-  step.commands = {
-      power_control_check(name), gnt::run("gnt-node power -f on " + word),
-      gnt::wait_until(has_booted),
-      gnt::run("gnt-node add --readd --no-ssh-key-check " + shell_operand(name), is_online)};
+  // A re-add would send the cluster's keys over SSH, and cannot verify the host key unattended.
+  // Here, --force only skips the question whether the node should be re-added instead.
+  step.commands = {power_control_check(name), gnt::run("gnt-node power -f on " + word),
+                   gnt::wait_until(has_booted),
+                   gnt::run("gnt-node modify --offline=no --force " + word, is_online)};
   step.done_when.push_back({name + " is online", is_online + " && " + daemon_answers(name)});
   return step;
 }
