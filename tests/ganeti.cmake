@@ -20,6 +20,7 @@ ballast_script_test(scripts/cron scripts scripts/cron.py --bin "${CMAKE_BINARY_D
 ballast_script_test(scripts/exit_statuses scripts scripts/exit_statuses.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/allocator_source scripts scripts/allocator_source.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/list_options scripts scripts/list_options.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(scripts/control_characters scripts scripts/control_characters.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/option_tables scripts scripts/option_tables.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/metrics scripts scripts/metrics.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/node-exporter scripts scripts/node_exporter.py --bin "${CMAKE_BINARY_DIR}/bin")

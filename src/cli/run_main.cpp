@@ -32,6 +32,7 @@
 #include "core/contains.hpp"
 #include "core/file.hpp"
 #include "core/terminal_layout.hpp"
+#include "core/terminal_text.hpp"
 #include "core/version.hpp"
 #include "core/wrap_width.hpp"
 #include "report/formats.hpp"
@@ -78,6 +79,8 @@ void prefer_huge_pages();
 
 namespace {
 
+constexpr std::string_view kEraseLine = "\r\x1b[K";
+
 /// 0, or errno of the write that failed.
 int write_all(int descriptor, std::string_view text) {
   const auto lock = BusyLine::make_way(descriptor, text);
@@ -111,13 +114,17 @@ bool is_ganeti_tool(std::string_view tool) {
 
 }  // namespace
 
-void Streams::out(std::string_view text) { buffer_ += text; }
+void Streams::out(std::string_view text) { buffer_ += visible_lines(text, keeps_colour_); }
 
 void Streams::err(std::string_view text) {
   err_verbatim(fitted(text, is_err_a_terminal() ? terminal_width(err_descriptor_) : 0));
 }
 
-void Streams::err_verbatim(std::string_view text) {
+void Streams::err_verbatim(std::string_view text) { write_err(visible_lines(text)); }
+
+void Streams::erase_err_line() { write_err(kEraseLine); }
+
+void Streams::write_err(std::string_view text) {
   if (is_held_) {
     held_errors_ += text;
   } else {
@@ -135,7 +142,7 @@ bool Streams::is_err_a_terminal() const { return ::isatty(err_descriptor_) == 1;
 
 void Streams::release() {
   is_held_ = false;
-  err_verbatim(held_errors_);
+  write_err(held_errors_);
   held_errors_.clear();
 }
 
@@ -198,6 +205,7 @@ int run_main(int argc, char** argv, const Tool& tool) {
     invocation.words.assign(argv + 1, argv + argc);
   }
   Streams streams;
+  streams.keep_colour(is_colour_wanted());
   const BusyLine busy(invocation.program);
   return run_tool(invocation, streams, tool);
 }
@@ -298,7 +306,6 @@ void prefer_huge_pages() {
 namespace ballast::cli {
 namespace {
 
-constexpr std::string_view kEraseLine = "\r\x1b[K";
 constexpr std::clock_t kSilentTime = CLOCKS_PER_SEC;
 constexpr std::chrono::seconds kQuietStart{2};
 constexpr std::chrono::milliseconds kRefresh{250};

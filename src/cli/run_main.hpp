@@ -30,6 +30,7 @@ constexpr int usage_status(bool detailed_exit_code) {
 /// Standard output and standard error of a tool. Output is buffered; flush() writes it. A closed
 /// pipe is quiet: what is still written goes nowhere and the status stays what it would have been.
 /// Any other failure (a full disk) is kept for run_main, which names it and exits 1.
+/// Both streams escape control and direction characters, apart from newlines and tabs.
 class Streams {
  public:
   explicit Streams(int out_descriptor = 1, int err_descriptor = 2)
@@ -40,6 +41,10 @@ class Streams {
   void err(std::string_view text);
   /// The same without wrapping, for tables and for the output of other programs.
   void err_verbatim(std::string_view text);
+  /// Erases the current line of standard error, which must be a terminal.
+  void erase_err_line();
+  /// Whether standard output lets the colours of a plan through.
+  void keep_colour(bool keeps) { keeps_colour_ = keeps; }
   void flush();
   /// Does a person read standard error?
   [[nodiscard]] bool is_err_a_terminal() const;
@@ -58,10 +63,13 @@ class Streams {
   [[nodiscard]] int output_error() const { return output_error_; }
 
  private:
+  void write_err(std::string_view text);
+
   int out_descriptor_;
   int err_descriptor_;
   std::string buffer_;
   std::string held_errors_;
+  bool keeps_colour_ = false;
   bool is_held_ = false;
   bool is_closed_ = false;
   int output_error_ = 0;

@@ -160,6 +160,25 @@ std::string visible(std::string_view text) {
   return shown;
 }
 
+std::string visible_lines(std::string_view text, bool keeps_colour) {
+  std::string shown;
+  shown.reserve(text.size());
+  while (true) {
+    const auto stop =
+        std::ranges::find_if(text, [](char c) { return c == '\n' || c == '\t' || c == '\x1b'; });
+    const auto length = static_cast<std::size_t>(stop - text.begin());
+    shown += visible(text.substr(0, length));
+    text.remove_prefix(length);
+    if (text.empty()) return shown;
+
+    const auto starts_text = [&](std::string_view code) { return text.starts_with(code); };
+    const bool stays =
+        text.front() != '\x1b' || (keeps_colour && std::ranges::any_of(kColourCodes, starts_text));
+    shown += stays ? std::string(1, text.front()) : visible(text.substr(0, 1));
+    text.remove_prefix(1);
+  }
+}
+
 std::string shell_quoted(std::string_view text) {
   std::string word;
   word.reserve(text.size() + 2);

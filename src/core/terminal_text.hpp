@@ -2,6 +2,7 @@
 // Text for a terminal or a shell: its encoding, width, layout and quoting.
 #pragma once
 
+#include <array>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -39,7 +40,15 @@ bool is_hidden(char32_t code);
 bool has_hidden(std::string_view text);
 
 /// Each of them as \uXXXX (\xXX for a byte that is no UTF-8); any other text stays as it is.
+/// cli::Streams escapes all output, so a message needs this only to keep a value on one line.
 std::string visible(std::string_view text);
+
+/// The only escape sequences in the output: reset, bold, faint, green, yellow and red.
+inline constexpr auto kColourCodes = std::to_array<std::string_view>(
+    {"\x1b[0m", "\x1b[1m", "\x1b[2m", "\x1b[32m", "\x1b[33m", "\x1b[31m"});
+
+/// Like visible(), but newlines and tabs stay, and so do kColourCodes with `keeps_colour`.
+std::string visible_lines(std::string_view text, bool keeps_colour = false);
 
 /// The width of text for terminals: plans and --help.
 inline constexpr std::size_t kTextWidth = 100;

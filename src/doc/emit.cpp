@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <cmath>
+#include <cstdint>
 
 #include "core/contains.hpp"
 #include "core/json_writer.hpp"
@@ -24,11 +27,15 @@ bool has_noncharacter(std::string_view text) {
          text.find("\xEF\xBF\xBF") != std::string_view::npos;
 }
 
+/// Beyond U+FFFF, JSON needs a surrogate pair, which YAML does not allow.
+template <bool IsYaml>
 std::string in_quotes(std::string_view text) {
   return json_string(text, [](std::string& out, char32_t code, std::string_view bytes) {
     if (code == U'\n' || code == U'\t' || code == U'\r') {
       out += json_short_escape(code);
-    } else if ((is_hidden(code) && code < 0x10000) || has_noncharacter(bytes)) {
+    } else if (IsYaml && code > 0xFFFF && is_hidden(code)) {
+      out += fmt::format("\\U{:08x}", static_cast<std::uint32_t>(code));
+    } else if (is_hidden(code) || has_noncharacter(bytes)) {
       out += json_escape(code);
     } else {
       out += bytes;
@@ -82,7 +89,7 @@ bool is_block_safe(std::string_view text) {
 std::string scalar_text(const Tree& node) {
   if (node.is_null()) return "null";
   if (node.kind() != Tree::Kind::String) return node.text();
-  return is_plain_safe(node.text()) ? node.text() : in_quotes(node.text());
+  return is_plain_safe(node.text()) ? node.text() : in_quotes<true>(node.text());
 }
 
 class YamlEmitter {
@@ -104,7 +111,7 @@ class YamlEmitter {
   /// YAML allows a key 1024 characters, unless a question mark announces it.
   void emit_key(const std::string& key, std::size_t indent) {
     constexpr std::size_t kLongest = 1000;
-    const std::string text = is_plain_safe(key) ? key : in_quotes(key);
+    const std::string text = is_plain_safe(key) ? key : in_quotes<true>(key);
     out_ += text.size() <= kLongest ? text : "? " + text + "\n" + std::string(indent, ' ');
   }
 
@@ -171,7 +178,7 @@ std::string json_number(const Tree& node) {
   const auto parsed = parse_json(node.text(), "");
   if (parsed && parsed->size() == 1) return node.text();
   const auto value = node.as_double();
-  return value && std::isfinite(*value) ? plain(*value) : in_quotes(node.text());
+  return value && std::isfinite(*value) ? plain(*value) : in_quotes<false>(node.text());
 }
 
 void write_json(JsonWriter& json, const Tree& node) {
@@ -199,7 +206,7 @@ void write_json(JsonWriter& json, const Tree& node) {
 std::string emit_yaml(const Tree& node) { return YamlEmitter().run(node); }
 
 std::string emit_json(const Tree& node) {
-  JsonWriter json(JsonWriter::Layout::OneLine, in_quotes);
+  JsonWriter json(JsonWriter::Layout::OneLine, in_quotes<false>);
   write_json(json, node);
   return json.take();
 }

@@ -330,6 +330,7 @@ Status present_overview(const Options& options, std::vector<Row> rows, cli::Stre
   const auto is_news = [](const Row& row) {
     return row.needs_attention || row.status == cli::kBlocked;
   };
+  streams.keep_colour(options.output.style().colour);
   if (!options.output.quiet_if_nothing || std::ranges::any_of(rows, is_news))
     streams.out(overview_text(options, rows));
 

@@ -22,7 +22,6 @@ namespace {
 
 constexpr double kSilentSeconds = 1;
 constexpr double kSecondsBetween = 0.2;
-constexpr std::string_view kWipeLine = "\r\x1b[K";
 
 std::string time_left_text(std::string_view how_sure, double seconds) {
   const bool is_long = seconds > 90;
@@ -64,7 +63,7 @@ Progress::Progress(Output& output, std::size_t most_steps)
       next_second_(kSilentSeconds) {}
 
 Progress::~Progress() {
-  if (!line_.empty()) output_.listing(kWipeLine);
+  if (!line_.empty()) output_.erase_progress();
 }
 
 double Progress::seconds() const {
@@ -79,11 +78,12 @@ bool Progress::is_due() {
 
 void Progress::show(std::string line) {
   line_ = std::move(line);
-  output_.listing(fmt::format("{}{}", kWipeLine, line_));
+  output_.erase_progress();
+  output_.listing(line_);
 }
 
 void Progress::say(std::string_view text) {
-  if (!line_.empty()) output_.listing(kWipeLine);
+  if (!line_.empty()) output_.erase_progress();
   output_.say(text);
   output_.flush();
   if (!line_.empty()) output_.listing(line_);

@@ -203,6 +203,7 @@ OrExit<std::vector<std::string>> read_command_line(const Frame& frame, Settings&
                                                    const std::vector<ballast::cli::Option>& options,
                                                    const ballast::cli::Invocation& invocation,
                                                    ballast::cli::Streams& streams) {
+  streams.keep_colour(false);
   ballast::cli::Usage usage = frame.usage;
   if (usage.footer.empty()) usage.footer = help_examples(usage.tool);
   auto opening = ballast::cli::open_command_line(usage, options, invocation.words, streams,

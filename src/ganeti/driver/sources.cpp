@@ -280,7 +280,7 @@ std::string text_json(std::string_view text) {
   return json_string(text, [](std::string& out, char32_t code, std::string_view bytes) {
     if (const std::string_view escape = json_short_escape(code); !escape.empty()) {
       out += escape;
-    } else if (code < 0x20) {
+    } else if (is_hidden(code)) {
       out += json_escape(code);
     } else {
       out += bytes;

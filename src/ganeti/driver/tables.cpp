@@ -150,9 +150,8 @@ bool is_plain(char letter) {
 }  // namespace
 
 std::string machine_line(std::string_view prefix, std::string_view key, std::string_view value) {
-  const bool is_bare = std::all_of(value.begin(), value.end(), is_plain);
-  return is_bare ? fmt::format("{}_{}={}\n", prefix, key, value)
-                 : fmt::format("{}_{}='{}'\n", prefix, key, value);
+  const bool is_bare = std::all_of(value.begin(), value.end(), is_plain) && !has_hidden(value);
+  return fmt::format("{}_{}={}\n", prefix, key, is_bare ? std::string(value) : shell_quoted(value));
 }
 
 namespace {

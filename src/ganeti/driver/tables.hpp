@@ -58,8 +58,8 @@ tl::expected<std::string, NodeId> instance_table(const Cluster& cluster, const S
                                                  const Part& part);
 
 /// "PREFIX_KEY=VALUE" and a newline, as a shell reads it: the value stands between single quotes
-/// unless it has only letters, digits and points. Nothing inside is escaped, as in the reference.
-/// Every code point beyond ASCII is taken as a letter.
+/// unless it has only letters, digits and points. Unlike in htools, a quote inside is escaped.
+/// Every visible code point beyond ASCII is taken as a letter.
 std::string machine_line(std::string_view prefix, std::string_view key, std::string_view value);
 
 /// One storage unit over a set of nodes. Sizes in MiB.

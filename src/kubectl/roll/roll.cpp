@@ -197,6 +197,7 @@ Result<int> run_roll(const Options& options, const std::function<Result<operator
                                              .options = recorded_options(options, settings)});
   if (!response) return fail(response.error());
   if (!settings.output.file.empty()) streams.write_to(settings.output.file);
+  streams.keep_colour(settings.output.style().colour);
   const auto answer = operators::Output(kRollProgram, settings.output, streams).deliver(*response);
   if (!answer) return fail(answer.error().front().message, answer.error().front().place);
   return *answer;

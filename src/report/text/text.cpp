@@ -5,7 +5,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -47,13 +46,13 @@ std::string with_open_names(const std::string& line, const plan::Step& step);
 
 // Colours of a terminal.
 
+/// In the order of kColourCodes.
 enum class Ink { Plain, Strong, Faint, Good, Caution, Alarm };
 
 inline std::string in_ink(const std::string& text, Ink ink, bool colour) {
-  constexpr auto kCodes = std::to_array<std::string_view>(
-      {"", "\x1b[1m", "\x1b[2m", "\x1b[32m", "\x1b[33m", "\x1b[31m"});
   if (!colour || ink == Ink::Plain) return text;
-  return std::string(kCodes.at(static_cast<std::size_t>(ink))) + text + "\x1b[0m";
+  return fmt::format("{}{}{}", kColourCodes.at(static_cast<std::size_t>(ink)), text,
+                     kColourCodes.front());
 }
 
 inline Ink ink_of(Safety safety) {

@@ -5,6 +5,7 @@ An entry excuses only what it names: everything else of the case must be equal."
 import dataclasses
 import re
 import typing
+import unicodedata
 
 
 @dataclasses.dataclass(frozen=True)
@@ -68,7 +69,7 @@ def lone_surrogate(case, reference, ours):
 def error_with_a_lone_surrogate(case, reference, ours):
     """The reference dies in the middle of an error message that holds one; both fail, and say the same until there."""
     said, dies, _ = reference.stderr.partition(case.tool.encode() + b": <stderr>: hPutChar: invalid argument (invalid character)")
-    return bool(dies) and reference.status == ours.status == 1 and ours.stdout == reference.stdout and ours.stderr.startswith(said + b"\xed")
+    return bool(dies) and reference.status == ours.status == 1 and ours.stdout == reference.stdout and ours.stderr.startswith(said + rb"\xed")
 
 
 def reference_takes_too_long(case, reference, ours):
@@ -153,7 +154,7 @@ DIFFERENCES = [
     Difference("an explanation under -v",
                "ours says why instances fit or not, which the reference does not; all other lines are its own", explained_in_between),
     Difference("a lone surrogate in a cluster's error does not end hscan",
-               "the reference cannot print it and dies; ours prints it as it came, and the other clusters are still done",
+               "the reference cannot print it and dies; ours escapes it, and the other clusters are still done",
                lone_surrogate),
     Difference("an error message with a lone surrogate is told to its end",
                "the reference cannot print it and dies with the same status", error_with_a_lone_surrogate),
@@ -183,10 +184,25 @@ def without_added_warnings(case, ours):
     return dataclasses.replace(ours, **{stream: HINT.sub(b"", text, count=1) if ours.status == 1 else text})
 
 
+def with_escapes(outcome):
+    """Ballast prints control and format characters as \\uXXXX, and bytes that are not UTF-8 as \\xXX. Written files keep them."""
+    def shown(character):
+        is_hidden = character not in "\n\t" and unicodedata.category(character) in ("Cc", "Cf", "Zl", "Zp")
+        return f"\\u{ord(character):04x}" if is_hidden else character
+
+    def escaped(stream):
+        return "".join(map(shown, stream.decode(errors="backslashreplace"))).encode()
+
+    return dataclasses.replace(outcome, stdout=escaped(outcome.stdout), stderr=escaped(outcome.stderr))
+
+
 def find(case, reference, ours):
     ours = without_added_warnings(case, ours)
     if ours == reference:
         return "an added warning, or a hint below an error"
+    reference = with_escapes(reference)
+    if ours == reference:
+        return "control characters are escaped"
     for difference in DIFFERENCES:
         if difference.applies(case, reference, ours):
             return difference.name

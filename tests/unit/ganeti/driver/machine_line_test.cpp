@@ -11,5 +11,5 @@ TEST_CASE("values of letters, digits and points stand bare") {
   CHECK(machine_line("P", "K", "b\xc3\xa4r") == "P_K=b\xc3\xa4r\n");
   CHECK(machine_line("P", "K", "uuid-g1") == "P_K='uuid-g1'\n");
   CHECK(machine_line("P", "K", "-800") == "P_K='-800'\n");
-  CHECK(machine_line("P", "K", "it's") == "P_K='it's'\n");
+  CHECK(machine_line("P", "K", "it's") == "P_K='it'\\''s'\n");
 }
