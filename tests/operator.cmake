@@ -8,6 +8,7 @@ ballast_script_test(operator/next-state operator operator/next_state_test.py --b
 ballast_script_test(operator/laws operator operator/laws/run.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/reported-facts operator operator/reported_facts_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-new-groups operator operator/fdb_new_groups_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(operator/questions operator operator/questions_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-manifest operator operator/fdb_manifest_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-peers operator operator/fdb_peers_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-copies operator operator/fdb_copies_test.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -27,7 +27,8 @@ spec:
             - sh
             - -c
             - |
-              kubectl ballast status -A --metrics "$HOME/databases.prom"
+              # The alerts report an unhealthy database, so the job fails only if the check does.
+              kubectl ballast status -A --fail-on never --metrics "$HOME/databases.prom"
               status=$?
               # A failed check writes metrics too, which must replace the earlier ones.
               curl --fail --silent --show-error -X PUT --data-binary "@$HOME/databases.prom" "$PUSHGATEWAY/metrics/job/ballast" || exit

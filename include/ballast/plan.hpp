@@ -407,8 +407,8 @@ namespace ballast::cli {
 
 /// The values of --fail-on.
 enum class FailOn : std::uint8_t {
-  Nothing,
-  Danger,     ///< the plan is blocked or not safe
+  Never,
+  Danger,     ///< the plan is blocked or not safe; the default of the programs
   Unchecked,  ///< a check was not made, or fails because of the change
 };
 

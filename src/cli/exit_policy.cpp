@@ -25,36 +25,24 @@ Standing standing_of(report::Health health) {
           .has_work = health >= report::Health::Caution};
 }
 
-report::Level ExitPolicy::threshold() const {
-  if (fail_on == FailOn::Unchecked) return report::Level::Unchecked;
-  return fail_on == FailOn::Danger ? report::Level::Unsafe : report::Level::Blocked;
-}
-
-bool ExitPolicy::rejects(report::Level level) const {
-  return fail_on != FailOn::Nothing && level >= threshold();
-}
-
 bool fails(const plan::Plan& plan, FailOn level) {
-  return ExitPolicy{level}.rejects(report::review_of(plan).level);
+  return report::is_rejected(report::review_of(plan).level, level);
 }
 
 ExitPolicy policy_of(const PlanOutput& output) {
-  return {.fail_on = output.fail_on,
-          .reports_work = output.detailed_exit_code,
-          .fails_on_block = output.detailed_exit_code};
+  return {.fail_on = output.fail_on.value_or(FailOn::Danger),
+          .reports_work = output.detailed_exit_code};
 }
 
 ExitPolicy stricter_policy(const ExitPolicy& first, const ExitPolicy& second) {
-  static_assert(FailOn::Nothing < FailOn::Danger && FailOn::Danger < FailOn::Unchecked);
+  static_assert(FailOn::Never < FailOn::Danger && FailOn::Danger < FailOn::Unchecked);
   return {.fail_on = std::max(first.fail_on, second.fail_on),
-          .reports_work = first.reports_work || second.reports_work,
-          .fails_on_block = first.fails_on_block || second.fails_on_block};
+          .reports_work = first.reports_work || second.reports_work};
 }
 
 int exit_status(const Standing& standing, const ExitPolicy& policy) {
   if (standing.is_error) return kFailed;
-  if (standing.is_invalid || policy.rejects(standing.level)) return kBlocked;
-  if (policy.fails_on_block && standing.level == report::Level::Blocked) return kBlocked;
+  if (policy.rejects(standing.level)) return kBlocked;
   return policy.reports_work && standing.has_work ? kHasChanges : kDone;
 }
 

@@ -15,9 +15,8 @@ namespace ballast::cli {
 /// All that the exit status needs to know about a result.
 struct Standing {
   report::Level level = report::Level::Unchanged;
-  bool has_work = false;    ///< there is something to do, or to look at
-  bool is_invalid = false;  ///< a saved plan no longer holds, which fails under every policy
-  bool is_error = false;    ///< there is no result
+  bool has_work = false;  ///< there is something to do, or to look at
+  bool is_error = false;  ///< there is no result
 };
 
 Standing standing_of(const plan::Plan& plan, const report::Review& review);
@@ -25,18 +24,14 @@ Standing standing_of(const plan::Plan& plan);
 Standing standing_of(report::Health health);
 
 struct ExitPolicy {
-  FailOn fail_on = FailOn::Nothing;
+  FailOn fail_on = FailOn::Danger;
   bool reports_work = false;  ///< --detailed-exit-code
-  /// By default, a block passes in the Ganeti tools, and in a plan that hplan only reads.
-  bool fails_on_block = true;
 
-  /// The lowest level that fails the run, if blocks do.
-  [[nodiscard]] report::Level threshold() const;
-  /// Whether --fail-on is given, and rejects the level.
-  [[nodiscard]] bool rejects(report::Level level) const;
+  [[nodiscard]] bool rejects(report::Level level) const {
+    return report::is_rejected(level, fail_on);
+  }
 };
 
-/// The policy of the Ganeti tools and of `hplan show`.
 ExitPolicy policy_of(const PlanOutput& output);
 
 /// Fails whenever one of the two does.
@@ -46,9 +41,5 @@ int exit_status(const Standing& standing, const ExitPolicy& policy);
 
 /// The status of a run with several results.
 int worst_status(std::span<const int> statuses);
-
-/// Like print_plan(), under another policy than that of `output`.
-int print_plan_under(const ExitPolicy& policy, plan::Plan plan, const PlanOutput& output,
-                     std::string_view tool, Streams& streams);
 
 }  // namespace ballast::cli

@@ -84,9 +84,7 @@ Status apply_value(const Usage& usage, const Found& found) {
   if (found.value) value = *found.value;
   const Status applied = found.option->apply(value);
   if (applied) return {};
-  // The reference exits with 1 on values that it refuses; ours are wrong usage like any other.
-  const Fault fault = found.option->is_reference ? Fault::Input : Fault::Usage;
-  return fail(Error{value_error(usage, *found.option, applied.error()), {}, fault});
+  return fail(Error{value_error(usage, *found.option, applied.error()), {}, Fault::Usage});
 }
 
 /// The value of each use of the option, as on a command line.

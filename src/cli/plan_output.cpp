@@ -72,6 +72,7 @@ std::string display_plan(const plan::Plan& plan, Format format, const PlanStyle&
                          : report::plan_to_summary(plan, style.colour);
   }
   if (format == Format::Markdown && style.summary) return report::plan_to_comment(plan);
+  if (format == Format::Shell) return report::plan_to_shell(plan, style.fail_on);
   return render_plan(plan, format, style.colour);
 }
 
@@ -82,10 +83,11 @@ Option summary_option(bool& into) {
       [&into] { into = true; });
 }
 
-Option fail_on_option(FailOn& into) {
-  return choice_option(
-      "fail-on", {"danger", "unchecked"}, std::string(kFailOnHelp),
-      [&into](std::size_t i) { into = i == 0 ? FailOn::Danger : FailOn::Unchecked; });
+Option fail_on_option(std::optional<FailOn>& into) {
+  return choice_option("fail-on", {"never", "danger", "unchecked"},
+                       "exit with 3 if the plan is blocked or not safe (danger, the default), if "
+                       "any check fails or was not made (unchecked), or never",
+                       [&into](std::size_t i) { into = static_cast<FailOn>(i); });
 }
 
 std::string render_document(const report::Document& document, const report::DocumentPage& page,
@@ -134,8 +136,8 @@ std::vector<Option> plan_output_options(PlanOutput& output) {
       {"parallel", "show resume undo (all)", kPlanOutputHeading, InPlan::No, field::integer(output.parallel, "N", {1, std::numeric_limits<int>::max()}),
        "in estimates, N transfers run at a time (default: as planned, or 1)"},
       {"detailed-exit-code", "all", kPlanOutputHeading, InPlan::No, field::flag(output.detailed_exit_code),
-       "exit with 2 if there is something to do, 3 if the plan is blocked, and 1 on a usage error"},
-      {fail_on_option(output.fail_on), "show check resume undo", common(kPlanOutputHeading), InPlan::No},
+       std::string(kDetailedExitHelp)},
+      {fail_on_option(output.fail_on), "show check resume undo after", common(kPlanOutputHeading), InPlan::No},
   });
   // clang-format on
 }
@@ -155,20 +157,16 @@ int status_of(const plan::Plan& plan, const PlanOutput& output) {
 }
 
 int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool, Streams& streams) {
-  return print_plan_under(policy_of(output), std::move(plan), output, tool, streams);
-}
-
-int print_plan_under(const ExitPolicy& policy, plan::Plan plan, const PlanOutput& output,
-                     std::string_view tool, Streams& streams) {
   std::int64_t parallel = output.parallel > 0 ? output.parallel : plan::parallel_copies(plan);
   if (parallel == 0) parallel = plan.tool == "hbal" ? plan::kAllTransfers : 1;
   // The moves of a Ganeti plan carry their times, so a resumed plan needs no rate.
   const bool is_outdated = output.parallel > 0 || !plan.totals.seconds_at_least;
   if (output.rate_mib || (is_outdated && !has_operator(plan.system) && plan::is_paced(plan)))
     plan::estimate_time(plan, {output.rate_mib, parallel});
-  const PlanStyle style{!output.file && is_colour_wanted(), output.verbose, output.summary};
+  const PlanStyle style{!output.file && is_colour_wanted(), output.verbose, output.summary,
+                        policy_of(output).fail_on};
   const int status = write_output(display_plan(plan, output.format, style), output, tool, streams);
-  return status == kDone ? exit_status(standing_of(plan), policy) : status;
+  return status == kDone ? status_of(plan, output) : status;
 }
 
 namespace {

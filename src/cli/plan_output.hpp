@@ -28,8 +28,9 @@ std::vector<Option> format_options(Format& into);
 
 struct PlanStyle {
   bool colour = false;
-  bool verbose = false;  ///< text and brief: every step in full instead of the summary
-  bool summary = false;  ///< Markdown: a pull-request comment instead of the full report
+  bool verbose = false;             ///< text and brief: every step in full instead of the summary
+  bool summary = false;             ///< Markdown: a pull-request comment instead of the full report
+  FailOn fail_on = FailOn::Danger;  ///< shell: the script of a rejected plan stops at once
 };
 
 /// What the tools print. render() always prints every step.
@@ -38,12 +39,10 @@ std::string display_plan(const plan::Plan& plan, Format format, const PlanStyle&
 /// --summary. `into` must outlive the parsing.
 Option summary_option(bool& into);
 
-inline constexpr std::string_view kFailOnHelp =
-    "exit with 3 if the plan is blocked or not safe (danger), or if any check fails or was not "
-    "made (unchecked)";
+inline constexpr std::string_view kDetailedExitHelp = "exit with 2 if there is something to do";
 
 /// --fail-on. `into` must outlive the parsing.
-Option fail_on_option(FailOn& into);
+Option fail_on_option(std::optional<FailOn>& into);
 
 /// An answer that is no plan. It has no shell form; its text is the tool's own: both are empty.
 std::string render_document(const report::Document& document, const report::DocumentPage& page,
@@ -57,7 +56,7 @@ struct PlanOutput {
   bool detailed_exit_code = false;
   bool verbose = false;  ///< text: every step in full
   bool summary = false;  ///< Markdown: short enough for a pull-request comment
-  FailOn fail_on = FailOn::Nothing;
+  std::optional<FailOn> fail_on{};
 
   [[nodiscard]] bool is_json() const { return format == Format::Json; }
 };
@@ -71,11 +70,9 @@ std::vector<Option> plan_output_options(PlanOutput& output);
 int write_output(std::string_view text, const PlanOutput& output, std::string_view tool,
                  Streams& streams);
 
-/// kDone, or kHasChanges or kBlocked if `output` asks for them.
 int status_of(const plan::Plan& plan, const PlanOutput& output);
 
-/// Prints the plan, with times estimated again where a rate is given. kDone, kFailed, or
-/// kHasChanges or kBlocked where that was asked for.
+/// Prints the plan, with times estimated again where a rate is given. Returns the exit status.
 int print_plan(plan::Plan plan, const PlanOutput& output, std::string_view tool, Streams& streams);
 
 }  // namespace ballast::cli

@@ -29,6 +29,7 @@
 #include <thread>
 #include <utility>
 
+#include "cli/scan.hpp"
 #include "core/contains.hpp"
 #include "core/file.hpp"
 #include "core/terminal_layout.hpp"
@@ -210,14 +211,31 @@ int run_main(int argc, char** argv, const Tool& tool) {
   return run_tool(invocation, streams, tool);
 }
 
+namespace {
+
+/// Ganeti's tests demand status 2 for a line that htools cannot parse. But whoever asks for
+/// --detailed-exit-code, even in Terraform's spelling, would take that for a plan with changes.
+int status_of_bad_line(const Usage& usage, const std::vector<Option>& options,
+                       const std::vector<std::string>& words) {
+  constexpr int kSyntaxErrorOfHtools = 2;
+  const auto asks_for_detail = [](const std::string& word) {
+    return word.starts_with("--det") || word.starts_with("-det");
+  };
+  std::vector<std::string> arguments;
+  const bool is_as_htools = is_ganeti_tool(usage.tool) &&
+                            !scan_options(usage, options, words, arguments) &&
+                            std::ranges::none_of(words, asks_for_detail);
+  return is_as_htools ? kSyntaxErrorOfHtools : kFailed;
+}
+
+}  // namespace
+
 Opening open_command_line(const Usage& usage, const std::vector<Option>& options,
                           const std::vector<std::string>& words, Streams& streams,
                           std::string_view completion_of_arguments) {
   auto parsed = parse_command_line(usage, options, words);
   if (!parsed) {
-    const bool is_usage = parsed.error().fault == Fault::Usage;
-    const int status =
-        is_usage && !is_given(options, words, "detailed-exit-code") ? kWrongUsage : kFailed;
+    const int status = status_of_bad_line(usage, options, words);
     streams.err(parsed.error().message);
     if (is_json_wanted(options, words)) {
       Error told = parsed.error();

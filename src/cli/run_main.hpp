@@ -15,17 +15,10 @@
 namespace ballast::cli {
 
 /// Exit statuses of the suite.
-inline constexpr int kDone = 0;
-inline constexpr int kFailed = 1;      ///< bad input or any other error
-inline constexpr int kWrongUsage = 2;  ///< wrong command line
-inline constexpr int kHasChanges =
-    2;  ///< only with --detailed-exit-code: done, and the plan has steps
-inline constexpr int kBlocked = 3;  ///< a wanted change cannot be reached
-
-/// Where 2 means that there is something to do, wrong usage is an error like any other.
-constexpr int usage_status(bool detailed_exit_code) {
-  return detailed_exit_code ? kFailed : kWrongUsage;
-}
+inline constexpr int kDone = 0;        ///< the task is complete, or no danger was found
+inline constexpr int kFailed = 1;      ///< any error, also of usage
+inline constexpr int kHasChanges = 2;  ///< only with --detailed-exit-code
+inline constexpr int kBlocked = 3;     ///< do not go ahead
 
 /// Standard output and standard error of a tool. Output is buffered; flush() writes it. A closed
 /// pipe is quiet: what is still written goes nowhere and the status stays what it would have been.
@@ -99,8 +92,7 @@ struct Opening {
 };
 
 /// Parses the command line and serves --help, --version, --help-completion and errors. With --json
-/// an error is told on standard output as a document too; with --detailed-exit-code wrong usage is
-/// exit status 1.
+/// an error is told on standard output as a document too.
 Opening open_command_line(const Usage& usage, const std::vector<Option>& options,
                           const std::vector<std::string>& words, Streams& streams,
                           std::string_view completion_of_arguments = "");

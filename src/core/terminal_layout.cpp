@@ -18,8 +18,19 @@ namespace ballast {
 namespace {
 
 constexpr std::size_t kNarrowest = 40;
+constexpr std::size_t kCommandIndent = 4;
 std::size_t wrap_width = kTextWidth;
 std::size_t output_width = 0;
+
+/// The position of the kCommandMark, if one of the programs follows it.
+std::size_t command_mark_in(std::string_view message) {
+  const std::size_t mark = message.rfind(kCommandMark);
+  if (mark == std::string_view::npos) return mark;
+  const std::string_view rest = message.substr(mark + kCommandMark.size());
+  const auto starts_it = [&](std::string_view program) { return rest.starts_with(program); };
+  constexpr std::array kPrograms{"fdbcli ", "gnt-", "kubectl ", "pd-ctl "};
+  return std::ranges::any_of(kPrograms, starts_it) ? mark : std::string_view::npos;
+}
 
 /// A number stays with its unit, and both sides of an arrow stay together.
 bool sticks(std::string_view before, std::string_view word) {
@@ -62,6 +73,13 @@ std::vector<std::string> unbreakable_words(std::string_view text, std::size_t in
 
 std::vector<std::string> wrapped_at(std::size_t width, std::string_view prefix,
                                     std::string_view text, std::size_t indent) {
+  if (const std::size_t mark = command_mark_in(text); mark != std::string_view::npos) {
+    const std::size_t command = mark + kCommandMark.size();
+    auto lines = wrapped_at(width, prefix, text.substr(0, command - 1), indent);
+    lines.push_back(std::string(indent + kCommandIndent, ' ').append(text.substr(command)));
+    return lines;
+  }
+
   std::vector<std::string> lines{std::string(prefix)};
   std::size_t used = utf8_length(prefix);
   bool has_word = false;
@@ -227,6 +245,17 @@ ScopedWidth::ScopedWidth(int descriptor)
 ScopedWidth::~ScopedWidth() {
   wrap_width = outer_wrap_width_;
   output_width = outer_output_width_;
+}
+
+std::string annotated(std::string message, std::string_view remark) {
+  std::size_t at = message.size();
+  if (const std::size_t mark = command_mark_in(message); mark != std::string::npos) {
+    at = mark;
+    while (at > 0 && !(message[at + 1] == ' ' && contains(std::string_view(".,;"), message[at])))
+      --at;
+    if (at == 0) at = mark;
+  }
+  return message.insert(at, " ").insert(at + 1, remark);
 }
 
 std::vector<std::string> wrapped(std::string_view prefix, std::string_view text,

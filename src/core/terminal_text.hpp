@@ -53,8 +53,17 @@ std::string visible_lines(std::string_view text, bool keeps_colour = false);
 /// The width of text for terminals: plans and --help.
 inline constexpr std::size_t kTextWidth = 100;
 
+/// In a message, this introduces a command to paste, which goes to the end of the message. Only the
+/// programs of Ganeti, Kubernetes and the databases count.
+inline constexpr std::string_view kCommandMark = " run: ";
+
+/// Adds a remark such as "[CODE]" at the end of the message. If the message has a command, the
+/// remark goes before the clause that introduces it, so that it is not pasted too.
+std::string annotated(std::string message, std::string_view remark);
+
 /// `prefix` and `text`, broken at spaces into lines of at most kTextWidth code points. Lines after
-/// the first are indented by `indent`. A word that is too long for a line stays whole.
+/// the first are indented by `indent`. A word that is too long for a line stays whole, and so does
+/// the command after a kCommandMark, on a line of its own.
 std::vector<std::string> wrapped(std::string_view prefix, std::string_view text,
                                  std::size_t indent);
 

@@ -148,6 +148,7 @@ struct PlannerBindings {
     cli::GivenOptions all;
     if (has_format) all.push_back({"format", std::string(cli::word_of(options.output.format))});
     if (options.drain.is_temporary) all.push_back({"temporary"});
+    if (options.is_permanent) all.push_back({"permanent"});
     cli::add_values("node", options.drain.nodes, all);
     cli::add_values("zone", options.drain.zones, all);
     append_all(all, given);
@@ -247,17 +248,17 @@ void add_output_options(CLI::App& app, PlannerBindings& bindings, bool makes_pla
          "--fail-on",
          [&bindings](const std::string& word) {
            bindings.apply({"fail-on", word});
-           bindings.options.has_fail_on = true;
+           bindings.options.has_fail_on = word != "never";
          },
          makes_plan
-             ? "Exit with 3 if a plan is blocked or not safe (danger), or if any check fails "
-               "or was not made (unchecked)"
-             : "Exit with 3 if a cluster is unhealthy (danger), or has any problem or was "
-               "not fully read (unchecked)")
+             ? "Exit with 3 if a plan is blocked or not safe (danger, the default), if any check "
+               "fails or was not made (unchecked), or never"
+             : "Exit with 3 if a cluster is unhealthy (danger, the default), if it has any problem "
+               "or was not fully read (unchecked), or never")
       ->type_name("LEVEL")
       ->group(kCommonGroup)
       ->trigger_on_parse()
-      ->check(CLI::IsMember({"danger", "unchecked"}));
+      ->check(CLI::IsMember({"never", "danger", "unchecked"}));
 }
 
 /// The plugin applies the first stage with a dry run. Only the planner knows the later states.
@@ -365,9 +366,11 @@ void declare_commands(CLI::App& app, PlannerBindings& bindings) {
       ->type_name("NAME")
       ->group(kCommonGroup)
       ->allow_extra_args(false);
+  drain->add_flag("--temporary", options.drain.is_temporary,
+                  "The nodes will come back, so replace nothing; this is the default");
   drain
-      ->add_flag("--temporary", options.drain.is_temporary,
-                 "The nodes will come back, so replace nothing; always assumed for TiDB")
+      ->add_flag("--permanent", options.is_permanent,
+                 "FoundationDB: replace the process groups for good")
       ->group(kCommonGroup);
   for (CLI::App* command : {plan, status, analyze, drain, roll}) {
     // The inherited help flag is in CLI11's default group, whose name depends on its release.
@@ -593,11 +596,10 @@ std::optional<int> parse_options(const std::vector<std::string>& words, Options&
     problem = usage_problem(options);
   }
   if (problem.empty()) return std::nullopt;
-  const int status = cli::usage_status(contains(words, "--detailed-exit-code"));
   streams.err(fmt::format("{}: {}; see kubectl ballast --help\n", kTool, problem));
   if (options.is_json)
-    streams.out(report::error_to_json({problem, {}, Fault::Usage}, kTool, status));
-  return status;
+    streams.out(report::error_to_json({problem, {}, Fault::Usage}, kTool, cli::kFailed));
+  return cli::kFailed;
 }
 
 namespace {

@@ -74,14 +74,14 @@ bool apply_acceptances(const Options& options, Row& row) {
     // The same acceptance must work with and without cluster access.
     if (row.verdict == kMayBeDeleted) findings.back().names.push_back(kDeleted.word());
   }
-  const Level failing = options.planners.policy(row.kind).threshold();
+  const cli::ExitPolicy policy = options.planners.policy(row.kind);
   const auto is_accepted = [&](const std::string& name) {
     return contains(options.accepted, acceptance_of(row, name));
   };
   for (const NamedFinding& finding : findings) {
     for (const std::string& name : finding.names | ranges::views::filter(is_accepted))
       append_once(row.accepted, name);
-    if (finding.level >= std::min(failing, findings.front().level) &&
+    if ((policy.rejects(finding.level) || finding.level >= findings.front().level) &&
         std::ranges::none_of(finding.names, is_accepted))
       append_once(row.unaccepted, finding.names.front());
   }

@@ -68,9 +68,10 @@ void Planners::configure(const std::string& command, const cli::GivenOptions& gi
     planner.parsed =
         planner.frontend.configure(planner.own_command(command), filtered(given, is_own));
     // An error can have kept the flags from being applied.
-    if (!flags.metrics.empty()) planner.frontend.settings.output.metrics = flags.metrics;
-    planner.policy = cli::stricter_policy(operators::policy_of(flags),
-                                          operators::policy_of(planner.frontend.settings.output));
+    operators::OutputOptions& output = planner.frontend.settings.output;
+    if (!flags.metrics.empty()) output.metrics = flags.metrics;
+    if (flags.fail_on) output.fail_on = flags.fail_on;
+    output.detailed_exit_code |= flags.detailed_exit_code;
 
     // Only a roll has both kinds of database in one plan.
     const cli::GivenOption* foreign = find_where(given, std::not_fn(is_own));
@@ -83,8 +84,9 @@ void Planners::configure(const std::string& command, const cli::GivenOptions& gi
 }
 
 cli::ExitPolicy Planners::policy(const ClusterKind* kind) const {
-  if (kind != nullptr) return planner(kind->owner).policy;
-  return cli::stricter_policy(planners_.front().policy, planners_.back().policy);
+  if (kind != nullptr) return settings(kind->owner).output.policy();
+  return cli::stricter_policy(settings(Operator::Fdb).output.policy(),
+                              settings(Operator::TidbV1).output.policy());
 }
 
 std::string Planners::defaults_error(const ClusterKind* kind) const {

@@ -63,7 +63,6 @@ class Planners {
     std::string analysis_command;
     std::vector<cli::Option> options{};
     engine::OrErrors<cli::ParsedLine> parsed{};
-    cli::ExitPolicy policy{};
 
     [[nodiscard]] std::string own_command(const std::string& command) const {
       return command == "analyze" ? analysis_command : command;

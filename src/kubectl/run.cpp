@@ -138,9 +138,15 @@ class PluginRun {
     if (!is_table && demands_plan(results.front()))
       return report_errors(captures_.front(), results.front());
     // A script has no table, and must not look like one without steps.
-    if (options_.output.format == Format::Shell)
-      return fail(rows_.empty() ? "neither revision has a cluster"
-                                : summary_of(options_, rows_.front()));
+    if (options_.output.format == Format::Shell) {
+      const std::string cause =
+          rows_.empty() ? "neither revision has a cluster" : summary_of(options_, rows_.front());
+      const int failed = cli::report_failure(streams_, kTool, {cause, {}}, false);
+      if (status != cli::kBlocked) return failed;
+      // A pipe into the shell would hide the status.
+      streams_.out("#!/bin/sh\nexit 3\n");
+      return status;
+    }
     warn_of_unwritten_files();
     return report_rows(options_, std::move(rows_), status, streams_);
   }
@@ -431,7 +437,6 @@ class PluginRun {
     // Invalid options can have kept the planner from seeing the flags.
     operators::OutputOptions settings = options_.planners.settings(capture.kind->owner).output;
     if (options_.is_json) settings.format = Format::Json;
-    settings.detailed_exit_code = options_.planners.policy(capture.kind).reports_work;
     if (options_.command == "analyze") {
       operators::write_error_metric(
           settings.metrics, {{"namespace", options_.name_space}, {"cluster", options_.cluster}});

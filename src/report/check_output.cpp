@@ -550,6 +550,10 @@ std::string_view Recheck::stage_obstacle() const {
                                                  : "";
 }
 
+bool Recheck::holds_up_stage() const {
+  return progress_.applied < saved_.stages.size() && !stage_obstacle().empty();
+}
+
 std::string Recheck::stage_headline() const {
   constexpr std::array kStates{"is running", "has finished",
                                "is applied, but its progress is unknown"};

@@ -36,6 +36,8 @@ class Recheck {
 
   /// Whether a check now finds a danger or a block that the reviewers of the plan did not see.
   [[nodiscard]] bool has_new_danger() const;
+  /// Whether the plan is a procedure whose next stage must not start.
+  [[nodiscard]] bool holds_up_stage() const;
 
   [[nodiscard]] std::string headline() const;
   [[nodiscard]] std::string text() const;

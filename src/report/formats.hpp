@@ -28,8 +28,8 @@ struct TextOptions {
 /// moment, totals.
 std::string plan_to_text(const plan::Plan& plan, const TextOptions& options = {});
 /// A shell script with `set -e`: a check of the expected state before each phase where the system
-/// can tell, reasons as comments.
-std::string plan_to_shell(const plan::Plan& plan);
+/// can tell, reasons as comments. It stops before its first step unless may_start() holds.
+std::string plan_to_shell(const plan::Plan& plan, cli::FailOn fail_on = cli::FailOn::Danger);
 std::string plan_to_markdown(const plan::Plan& plan);
 /// One self-contained file: no network, no external script.
 std::string plan_to_html(const plan::Plan& plan);

@@ -151,7 +151,7 @@ SystemTable pool_table() {
   return {.checks = kPoolChecks,
           .actions = kPoolActions,
           .phase_word = "wave",
-          .code_format = "{1} [{0}]",
+          .code_place = CodePlace::After,
           .command_word = "run",
           .add_consequences = add_pool_consequences,
           .other_check = "availability"};
@@ -284,7 +284,7 @@ PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today) {
   return check;
 }
 
-std::string roll_script(const plan::Plan& plan) {
+std::string roll_script(const plan::Plan& plan, bool may_start) {
   const auto waves = waves_in(plan);
   const std::string wave_list = joined(waves, "", [](const PlannedWave& wave) {
     return fmt::format("wave {} {}\n", wave.drain->phase, one_line(join(wave.nodes, " ")));
@@ -294,7 +294,9 @@ std::string roll_script(const plan::Plan& plan) {
       {"wave_count", std::to_string(waves.size())},
       {"verdict", one_line(verdict_of(plan).assessment)},
       {"reviewed", reviewed_json(plan)},
-      {"allow_unsafe", plan.options.find("allow_unsafe") == nullptr ? "" : "--allow-unsafe"},
+      {"refusal", std::string(may_start ? "" : kNotStarted)},
+      {"allow_unsafe",
+       may_start && plan.options.find("allow_unsafe") != nullptr ? "--allow-unsafe" : ""},
       {"node_minutes", option_text(plan, "node_minutes")},
       {"label", kPreparedLabel}};
 

@@ -54,6 +54,10 @@ std::string wave_lines(const plan::Plan& plan);
 PlanCheck check_waves(const plan::Plan& saved, const plan::Plan& today);
 
 /// The script below its opening comments. The files in report/shell/roll have its functions.
-std::string roll_script(const plan::Plan& plan);
+std::string roll_script(const plan::Plan& plan, bool may_start);
+
+/// What the script of a rejected plan says below the verdict.
+inline constexpr std::string_view kNotStarted =
+    "No step was started. To run this plan anyway, print its script with --fail-on never.";
 
 }  // namespace ballast::report

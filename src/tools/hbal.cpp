@@ -49,8 +49,9 @@ OrExit<void> present_cluster(ganeti::Snapshot& snapshot, const HbalSettings& set
   if (cluster.instances.empty() && !settings.tool.room) {
     output.say("Cluster is empty, exiting.\n");
     return tl::unexpected(deliver_plan(
-        snapshot, ganeti::whole_part(cluster), settings, false,
-        [&] { return empty_plan(settings); }, output));
+                              snapshot, ganeti::whole_part(cluster), settings, false,
+                              [&] { return empty_plan(settings); }, output)
+                              .status);
   }
   if (verbose) output.note(split_instances_text(snapshot));
   if (has_preamble(settings)) {
@@ -90,16 +91,16 @@ Exit deliver(const ganeti::Snapshot& snapshot, const ganeti::Part& part, const S
              Output& output) {
   warn_of_slow_script(snapshot.cluster, steps, settings, output);
   // find_plan has replayed the steps. Files such as --save-plan are written before the first job.
-  const Exit planned = deliver_plan(snapshot, part, settings, is_forced(snapshot.cluster, settings),
-                                    describe, output);
-  if (!settings.execute || !settings.source.luxi_socket || !may_execute(planned, settings))
-    return planned;
+  const Delivery planned = deliver_plan(snapshot, part, settings,
+                                        is_forced(snapshot.cluster, settings), describe, output);
+  if (!settings.execute || !settings.source.luxi_socket || !planned.may_execute)
+    return planned.status;
   // An empty plan is executed too: after a failed copy, nothing is left to move, but a mirror is
   // degraded.
   const auto execute =
       settings.request.limits.window.by_dependencies ? execute_by_dependencies : execute_balancing;
   const Exit executed = execute(snapshot, steps, settings.tool.first_job_group, settings, output);
-  return executed == ballast::cli::kDone ? planned : executed;
+  return executed == ballast::cli::kDone ? planned.status : executed;
 }
 
 Exit balance_group(const ganeti::Snapshot& snapshot, const ganeti::Part& part,

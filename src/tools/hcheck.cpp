@@ -2,6 +2,7 @@
 // hcheck: is the cluster healthy, would rebalancing mend it, what ails it, and what if a part of it
 // were gone?
 #include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <optional>
 #include <string>
@@ -93,7 +94,7 @@ std::vector<Finding> with_short_names(const Cluster& cluster, std::vector<Findin
 /// The checks of htools ignore --min-disk, so a job that watches it would never report anything.
 std::vector<Finding> min_disk_findings(const Snapshot& snapshot, const HcheckSettings& settings) {
   const ganeti::cli::OutputSettings& how = settings.output;
-  const bool is_watching = how.quiet_if_nothing || how.fail_on != ballast::cli::FailOn::Nothing;
+  const bool is_watching = how.quiet_if_nothing || how.fail_on;
   if (settings.limits.min_disk <= 0 ||
       (!is_watching && ganeti::cli::repeats_htools(settings, snapshot.cluster)))
     return {};
@@ -104,7 +105,7 @@ std::vector<Finding> min_disk_findings(const Snapshot& snapshot, const HcheckSet
 }
 
 /// The checks of the reference and, where wanted, the doctor's; what they found goes to `answer`.
-OrExit<Exit> check_health(const Snapshot& snapshot, const HcheckSettings& settings, Answer& answer,
+OrExit<void> check_health(const Snapshot& snapshot, const HcheckSettings& settings, Answer& answer,
                           Output& output) {
   HealthRun run(snapshot, settings);
   if (auto reported = run.report(output); !reported) return tl::unexpected(reported.error());
@@ -137,7 +138,7 @@ OrExit<Exit> check_health(const Snapshot& snapshot, const HcheckSettings& settin
   if (!answer.is_unhealthy && problems > 0)
     answer.page.headline = "The cluster passes N+1, but has " +
                            counted(static_cast<std::size_t>(problems), "other problem") + ".";
-  return run.status();
+  return {};
 }
 
 /// A question about the whole cluster, which stands alone: "each", "most", "leave=N",
@@ -162,14 +163,14 @@ void say_what_if(const std::string& text, std::size_t lines, const HcheckSetting
   });
 }
 
-Exit answer_each(const Snapshot& snapshot, const HcheckSettings& settings, Answer& answer,
+void answer_each(const Snapshot& snapshot, const HcheckSettings& settings, Answer& answer,
                  Output& output) {
   const auto each = ganeti::cli::what_if_each(answer.document, snapshot.cluster, snapshot.state);
   say_what_if(each.text, 1, settings, answer, output);
-  return each.is_anything_down ? ballast::cli::kFailed : ballast::cli::kDone;
+  answer.is_unhealthy |= each.is_anything_down;
 }
 
-Exit answer_spare(const std::string& question, const Snapshot& snapshot,
+void answer_spare(const std::string& question, const Snapshot& snapshot,
                   const HcheckSettings& settings, Answer& answer, Output& output) {
   report::Document& document = answer.document;
   const auto count = ganeti::cli::asked_to_leave(question);
@@ -182,16 +183,16 @@ Exit answer_spare(const std::string& question, const Snapshot& snapshot,
   } else {
     output.say(fitted(spare.text));
   }
-  return spare.is_short ? ballast::cli::kFailed : ballast::cli::kDone;
+  answer.is_unhealthy |= spare.is_short;
 }
 
-Exit answer_what_if(const Snapshot& snapshot, const Loss& loss, const HcheckSettings& settings,
+void answer_what_if(const Snapshot& snapshot, const Loss& loss, const HcheckSettings& settings,
                     Answer& answer, Output& output) {
   const WhatIf outcome = what_if(snapshot.cluster, snapshot.state, loss);
   say_what_if(ganeti::cli::what_if_text(snapshot.cluster, snapshot.state, loss, outcome), 2,
               settings, answer, output);
   ganeti::cli::add_what_if(answer.document, snapshot.cluster, snapshot.state, loss, outcome);
-  return ganeti::cli::is_anything_down(outcome) ? ballast::cli::kFailed : ballast::cli::kDone;
+  answer.is_unhealthy |= ganeti::cli::is_anything_down(outcome);
 }
 
 /// Nothing was found that somebody should look at.
@@ -227,33 +228,34 @@ Exit run_loaded(const Snapshot& snapshot, const HcheckSettings& settings, Output
     return ganeti::cli::answer_tier(snapshot, settings, *question, output);
   Answer answer;
   report::Document& document = answer.document;
-  Exit status = ballast::cli::kDone;
   if (losses.empty() || settings.tool.doctor) {
     const auto checked = check_health(snapshot, settings, answer, output);
     if (!checked) return checked.error();
-    status = *checked;
     if (!losses.empty()) output.say("\n");
   } else {
     document = ganeti::cli::what_if_document(snapshot, settings);
     if (settings.output.wants_page()) answer.page = ganeti::cli::what_if_page(snapshot, settings);
   }
 
-  if (question != nullptr && !asks_for_plan) {
-    status = std::max(status, *question == "each"
-                                  ? answer_each(snapshot, settings, answer, output)
-                                  : answer_spare(*question, snapshot, settings, answer, output));
-  } else if (question == nullptr && !losses.empty()) {
-    status = std::max(status, answer_what_if(snapshot, *loss, settings, answer, output));
+  if (question == nullptr && !losses.empty()) {
+    answer_what_if(snapshot, *loss, settings, answer, output);
+  } else if (question != nullptr && *question == "each") {
+    answer_each(snapshot, settings, answer, output);
+  } else if (question != nullptr && !asks_for_plan) {
+    answer_spare(*question, snapshot, settings, answer, output);
   }
 
-  // With --fail-on, 1 means only an error, as in the other tools.
-  if (settings.output.fail_on != ballast::cli::FailOn::Nothing) {
-    answer.is_unhealthy |= status != ballast::cli::kDone;
-    status = ballast::cli::exit_status(ballast::cli::standing_of(health_of(snapshot, answer)),
-                                       {.fail_on = settings.output.fail_on});
+  // Ganeti's tests demand status 0 for this text of htools, whatever it reports.
+  const ganeti::cli::OutputSettings& how = settings.output;
+  const bool is_exempt = settings.tool.no_simulation && output.is_text() && !how.fail_on &&
+                         !settings.tool.doctor && losses.empty();
+  const auto standing = ballast::cli::standing_of(health_of(snapshot, answer));
+  Exit status =
+      is_exempt ? ballast::cli::kDone : ballast::cli::exit_status(standing, {how.policy().fail_on});
+  if (asks_for_plan) {
+    status = ballast::cli::worst_status(
+        std::array{status, ganeti::cli::answer_tier(snapshot, settings, *question, output)});
   }
-  if (asks_for_plan)
-    status = std::max(status, ganeti::cli::answer_tier(snapshot, settings, *question, output));
 
   if (const auto delivered = ganeti::cli::deliver_document(
           document, [&] { return answer.page; }, settings.output, output);
@@ -278,7 +280,11 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
   if (!snapshot) return snapshot.error();
   if (const auto limited = ganeti::cli::apply_limits(*snapshot, settings.limits, output); !limited)
     return limited.error();
-  return run_loaded(*snapshot, settings, output);
+
+  // As in htools, a problem has the status of an error, unless an option asks to tell them apart.
+  const Exit status = run_loaded(*snapshot, settings, output);
+  const bool is_as_htools = !settings.output.fail_on && !settings.output.detailed_exit_code;
+  return is_as_htools && status == ballast::cli::kBlocked ? ballast::cli::kFailed : status;
 }
 
 }  // namespace ballast::tools::hcheck

@@ -55,7 +55,7 @@ const cli::Usage& usage() {
       "Prints a saved plan, checks it against the current state, resumes it or undoes it.",
       {("A plan is the output of --json or --save-plan. check, resume, undo and after also need "
         "the cluster: a Ganeti snapshot or -L, or the files or the directory of a database. If the "
-        "plan was made with -f, give that again."),
+        "plan was made with -f and is not yet applied, give that again."),
        "", "Examples:", "  # Check a saved plan against a database, or the local Ganeti cluster.",
        "  hplan check DIR plan.json", "  hplan check -L plan.json",
        "  # Write the remaining steps as a script.",
@@ -233,8 +233,7 @@ class Run {
       : wishes_(wishes),
         file_(std::move(file)),
         streams_(streams),
-        output_(streams, "hplan", "hplan", wishes.output.format, wishes.output.detailed_exit_code) {
-  }
+        output_(streams, "hplan", "hplan", wishes.output.format) {}
 
   int run(const std::string& command) {
     const auto text = read_input(file_);
@@ -257,26 +256,40 @@ class Run {
     warn(ignored_inputs(wishes_.typed, command, command == "show" ? nullptr : &read->plan),
          streams_);
     if (command == "show") {
-      if (!seal_holds_) report::mark_as_edited(read->plan);
       // A plan of another release would otherwise gain or lose keys, and get another checksum.
       const cli::PlanOutput& output = wishes_.output;
       if (seal_holds_ && output.is_json() && !output.rate_mib && output.parallel == 0) {
         const int status = cli::write_output(*text, output, "hplan", streams_);
         return status == cli::kDone ? cli::status_of(read->plan, output) : status;
       }
-      return cli::print_plan(std::move(read->plan), wishes_.output, "hplan", streams_);
+      return print_plan(std::move(read->plan));
     }
     if (static_cast<std::size_t>(wishes_.made) > read->plan.steps.size()) {
       return failure({fmt::format("--made {} is out of range: the plan has {}", wishes_.made,
                                   counted(read->plan.steps.size(), "step")),
                       {}});
     }
+    // A snapshot has no place for the danger.
+    if (command == "after" && !seal_holds_ &&
+        cli::policy_of(wishes_.output).rejects(report::Level::Unsafe))
+      return cli::kBlocked;
     return against_snapshot(command, read->plan);
   }
 
  private:
   int failure(const Error& error) {
     return cli::report_failure(streams_, "hplan", error, wishes_.output.is_json());
+  }
+
+  /// A plan that follows from an edited file is no more trustworthy than that file.
+  [[nodiscard]] plan::Plan with_checksum_result(plan::Plan plan) const {
+    if (!seal_holds_) report::mark_as_edited(plan);
+    return plan;
+  }
+
+  int print_plan(plan::Plan plan) {
+    return cli::print_plan(with_checksum_result(std::move(plan)), wishes_.output, "hplan",
+                           streams_);
   }
 
   int against_snapshot(const std::string& command, const plan::Plan& plan) {
@@ -304,7 +317,7 @@ class Run {
                        ? ganeti::cli::remaining_plan(plan, *scene, wishes_.made, wishes_.is_strict)
                        : ganeti::cli::plan_back(plan, *scene, wishes_.made);
     if (derived && command == "undo") derived->options = undo_options(derived->options);
-    if (derived) return cli::print_plan(std::move(*derived), wishes_.output, "hplan", streams_);
+    if (derived) return print_plan(std::move(*derived));
     const int status = stand_in_the_way(plan, *scene, std::move(derived.error()));
     if (command == "undo" && !wishes_.output.is_json()) hint_at_offline_nodes(plan, *scene);
     return status;
@@ -379,34 +392,18 @@ class Run {
            "the current state",
            {}});
     }
-    const bool is_way_back = command == "undo";
-    cli::ExitPolicy policy = cli::policy_of(wishes_.output);
-    policy.fails_on_block = true;
-    Replan wanted = is_way_back ? Replan::Undo : Replan::Rest;
+    Replan wanted = command == "undo" ? Replan::Undo : Replan::Rest;
     if (command == "after") wanted = Replan::RestAndState;
-    auto today = plan_today(plan, wishes_.planner_options, wanted, policy);
+    auto today = plan_today(plan, wishes_.planner_options, wanted, cli::policy_of(wishes_.output));
     if (!today) return failure(today.error());
     if (const Status same = check_same_cluster(plan, today->plan); !same)
       return failure({same.error().message, {file_}});
 
     warn(today->unused, streams_);
-    if (today->may_lack_desired) {
-      if (wanted != Replan::Rest) {
-        return failure({fmt::format("with these inputs, there is no change to {}. Give the inputs "
-                                    "that the plan was made from, including --desired",
-                                    is_way_back ? "undo" : "apply"),
-                        {}});
-      }
-      streams_.err(
-          "hplan: warning: --desired was not given, so the current spec counts as the desired "
-          "state.\nIf the change has not been applied yet, give the plan's --desired file "
-          "again.\n");
-    }
-
     if (command == "after") return print_next_state(plan, *today);
     if (command == "check")
       return print_check(plan, std::move(today->check), today->plan, today->progress);
-    return cli::print_plan_under(policy, std::move(today->plan), wishes_.output, "hplan", streams_);
+    return print_plan(std::move(today->plan));
   }
 
   /// The next tool of a pipeline sees only the state, so a plan that cannot finish yields none.
@@ -437,17 +434,18 @@ class Run {
            !source.rapi_address.empty();
   }
 
-  int print_check(const plan::Plan& plan, report::PlanCheck found, const plan::Plan& rest,
+  int print_check(const plan::Plan& plan, report::PlanCheck found, plan::Plan remaining,
                   report::StageProgress progress = {}) {
+    const plan::Plan rest = with_checksum_result(std::move(remaining));
     found.seal_holds = seal_holds_;
     const report::Recheck recheck(plan, found, rest, progress);
     const int status = cli::write_output(text_of(plan, recheck), wishes_.output, "hplan", streams_);
     if (status != cli::kDone) return status;
 
-    // A check asks whether the plan still holds, so its steps and its known blocks do not count.
     cli::Standing standing = cli::standing_of(rest);
-    standing.is_invalid = !found.holds() || recheck.has_new_danger();
-    return cli::exit_status(standing, {.fail_on = wishes_.output.fail_on, .fails_on_block = false});
+    if (!found.holds() || recheck.has_new_danger() || recheck.holds_up_stage())
+      standing.level = report::Level::Blocked;
+    return cli::exit_status(standing, cli::policy_of(wishes_.output));
   }
 
   [[nodiscard]] std::string text_of(const plan::Plan& plan, const report::Recheck& recheck) const {
@@ -479,12 +477,11 @@ bool has_form(std::string_view command, Format format) {
 }
 
 int wrong_usage(const Wishes& wishes, const std::string& what, cli::Streams& streams) {
-  const int status = cli::usage_status(wishes.output.detailed_exit_code);
   const Error error{what, {}, Fault::Usage};
   streams.err(
       fmt::format("hplan: {}\nRun 'hplan --help' for the options and examples.\n", error.message));
-  if (wishes.output.is_json()) streams.out(report::error_to_json(error, "hplan", status));
-  return status;
+  if (wishes.output.is_json()) streams.out(report::error_to_json(error, "hplan", cli::kFailed));
+  return cli::kFailed;
 }
 
 int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {

@@ -229,7 +229,7 @@ class Differ {
       : settings_(settings),
         wish_(output),
         streams_(streams),
-        output_(streams, "hplan", "hplan", output.format, output.detailed_exit_code) {}
+        output_(streams, "hplan", "hplan", output.format) {}
 
   int run(const std::string& first_file, const std::string& second_file, bool quiet_if_nothing) {
     const auto first = read(first_file);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "tools/hplan_operators.hpp"
 
+#include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
@@ -8,6 +9,7 @@
 #include "fdb/cli/run.hpp"
 #include "operators/cli/planner.hpp"
 #include "operators/cli/saved_pool.hpp"
+#include "operators/engine/procedure.hpp"
 #include "plan/changes.hpp"
 #include "plan/diff.hpp"
 #include "report/text/words.hpp"
@@ -40,19 +42,25 @@ void add_collecting(std::vector<cli::Option>& options, const cli::Option& row,
   options.push_back(std::move(option));
 }
 
-bool gives_edit(const cli::GivenOptions& given) {
-  return contains(given, "set", &cli::GivenOption::name) ||
-         contains(given, "desired", &cli::GivenOption::name);
-}
-
 Result<operators::Frontend> planner_of(const plan::Plan& saved, const cli::GivenOptions& given) {
   const bool is_fdb = saved.system == plan::System::Fdb ||
                       (saved.system == plan::System::Pool && saved.tool == "hfdb");
   operators::Frontend defaults(is_fdb ? fdb::kDatabase : tidb::kDatabase);
-  if (const Status allowed = cli::check_reapplied(saved.options, defaults.rows()); !allowed)
+  plan::Plan recorded;
+  recorded.profile = saved.profile;
+  if (const auto* options = saved.options.get<ValueMap>())
+    recorded.options =
+        filtered(*options, [](const auto& one) { return one.first != engine::kFromManifests; });
+  if (const Status allowed = cli::check_reapplied(recorded.options, defaults.rows()); !allowed)
     return fail(allowed.error());
 
-  cli::GivenOptions options = cli::options_in_plan(saved, gives_edit(given));
+  const auto is_given = [&](const char* name) {
+    return contains(given, name, &cli::GivenOption::name);
+  };
+  const bool has_other_edit =
+      is_given("set") ||
+      (is_given("desired") && saved.options.find(engine::kFromManifests) == nullptr);
+  cli::GivenOptions options = cli::options_in_plan(recorded, has_other_edit);
   append_all(options, given);
   return planner_with(is_fdb, options);
 }
@@ -139,37 +147,20 @@ Result<PlanToday> plan_today(const plan::Plan& saved, const cli::GivenOptions& g
   const auto planner = planner_of(saved, given);
   if (!planner) return fail(planner.error());
 
-  const auto request_for = [&](bool asks_undo) {
-    engine::Request request = planner->repeated_request(asks_undo);
-    request.saved = &saved;
-    request.tool = "hplan";
-    if (contains(saved.assumptions, engine::kPremise, &CodedText::code) &&
-        !policy.rejects(report::Level::Unchecked))
-      request.comparison.premise = engine::Premise::WhatIsDenied;
-    return request;
-  };
-  const bool is_undo = wanted == Replan::Undo;
-  engine::Request request = request_for(is_undo);
+  engine::Request request = planner->repeated_request(wanted == Replan::Undo);
+  request.saved = &saved;
+  request.tool = "hplan";
+  if (contains(saved.assumptions, engine::kPremise, &CodedText::code) &&
+      !policy.rejects(report::Level::Unchecked))
+    request.comparison.premise = engine::Premise::WhatIsDenied;
   request.wants_state = wanted == Replan::RestAndState;
   const auto inputs = planner->read(request);
   if (!inputs) return fail(joined_errors(inputs.error()));
   engine::Answer answer = planner->answer(*inputs, request);
   if (!answer) return fail(joined_errors(answer.error()));
 
-  const auto is_idle = [](const engine::Answer& today) {
-    return today && today->plan.value().result == plan::Outcome::NoChange;
-  };
-  const bool knows_edit = saved.steps.empty() || !saved.stages.empty() || gives_edit(given) ||
-                          saved.options.find("set") != nullptr ||
-                          saved.options.find("temporary") != nullptr;
-  const bool may_lack_desired = !knows_edit && is_idle(answer) &&
-                                (!is_undo || is_idle(planner->answer(*inputs, request_for(false))));
-  return PlanToday{std::move(answer->plan).value(),
-                   std::move(answer->check).value(),
-                   may_lack_desired,
-                   answer->progress,
-                   std::move(answer->state),
-                   engine::unused_warnings(*inputs)};
+  return PlanToday{std::move(answer->plan).value(), std::move(answer->check).value(),
+                   answer->progress, std::move(answer->state), engine::unused_warnings(*inputs)};
 }
 
 Result<engine::Response> roll_today(const plan::Plan& saved, const cli::GivenOptions& given) {

@@ -35,9 +35,6 @@ Error joined_errors(const std::vector<operators::Diagnostic>& errors);
 struct PlanToday {
   plan::Plan plan;
   report::PlanCheck check;
-  /// A plan records --set but not --desired. Without that file, the planner finds nothing to do
-  /// even if the change was never applied.
-  bool may_lack_desired = false;
   report::StageProgress progress{};
   std::optional<operators::NextState> state{};  ///< none for a plan that leaves no new state
   std::vector<std::string> unused{};            ///< a warning for each input without an effect

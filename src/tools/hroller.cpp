@@ -137,6 +137,7 @@ std::string hint_of(RebootFailure failure, const std::string& stuck) {
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
   auto run = ganeti::cli::start_tool(frame(), ganeti::cli::hroller_table, invocation, streams);
   if (!run) return run.error();
+  ganeti::cli::exempt_listing(run->settings);
   const HrollerSettings& settings = run->settings;
   Output& output = run->output;
   auto read = ganeti::cli::load_snapshot(settings, output);
@@ -179,14 +180,15 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
   const Part part =
       group->is_none() ? whole_part(cluster) : part_of(cluster, snapshot.state, *group);
   return ganeti::cli::deliver_plan(
-      snapshot, part, settings, true,
-      [&] {
-        auto made =
-            reboot_plan(cluster, snapshot.state, part, plan, options, settings.tool.one_step_only);
-        made.options = shaping_options(settings);
-        return made;
-      },
-      output);
+             snapshot, part, settings, true,
+             [&] {
+               auto made = reboot_plan(cluster, snapshot.state, part, plan, options,
+                                       settings.tool.one_step_only);
+               made.options = shaping_options(settings);
+               return made;
+             },
+             output)
+      .status;
 }
 
 }  // namespace ballast::tools::hroller

@@ -23,7 +23,6 @@ namespace {
 using namespace ganeti::cli;  // NOLINT(google-build-using-namespace): the tool is made of these
 using ganeti::Snapshot;
 
-constexpr int kSomeFailed = 2;
 constexpr std::string_view kLocal = "LOCAL";
 
 const Frame& frame() {
@@ -72,7 +71,7 @@ class Scanner {
 
   Exit end() {
     output_.document(document_.rendered(settings_.output.format));
-    return some_failed_ ? kSomeFailed : ballast::cli::kDone;
+    return some_failed_ ? ballast::cli::kFailed : ballast::cli::kDone;
   }
 
  private:

@@ -66,14 +66,13 @@ void hint_at_odd_size(const std::optional<ganeti::InstanceSize>& size, Output& o
 }
 
 std::string_view hint_at_argument(const std::vector<std::string>& words,
-                                  const std::string& argument) {
+                                  const std::string& argument, const cli::Streams& streams) {
   std::error_code ignored;
   if (std::filesystem::exists(argument, ignored))
     return "Read one snapshot with -t FILE. Only --forecast takes files as arguments.";
-  return words.front() == argument
-             ? "It has no subcommands. -h shows the options for the common tasks."
-             : "An option takes one value, and an optional value must be "
-               "attached, as in -pFIELDS or --machine-readable=yes.";
+  return words.front() == argument ? subcommand_hint(streams)
+                                   : "An option takes one value, and an optional value must be "
+                                     "attached, as in -pFIELDS or --machine-readable=yes.";
 }
 
 }  // namespace
@@ -87,8 +86,9 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
   Output& output = started->output;
   if (settings.tool.forecast) return tell_forecast(started->arguments, settings, output);
   if (!started->arguments.empty()) {
-    return output.with_hint(output.fail_with("This program doesn't take any arguments."),
-                            hint_at_argument(invocation.words, started->arguments.front()));
+    return output.with_hint(
+        output.fail_with("This program doesn't take any arguments."),
+        hint_at_argument(invocation.words, started->arguments.front(), streams));
   }
   if (settings.output.summary && settings.output.machine_readable)
     return output.wrong_usage("--summary and --machine-readable cannot be used together");

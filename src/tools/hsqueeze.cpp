@@ -95,6 +95,7 @@ std::string_view saved_when(SqueezeAction action) {
 int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& streams) {
   auto run = ganeti::cli::start_tool(frame(), ganeti::cli::hsqueeze_table, invocation, streams);
   if (!run) return run.error();
+  ganeti::cli::exempt_listing(run->settings);
   const HsqueezeSettings& settings = run->settings;
   Output& output = run->output;
   auto read = ganeti::cli::load_snapshot(settings, output);
@@ -146,7 +147,7 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
         "forthcoming "
         "instances. Add --format text, or any other format, for the corrected plan.\n");
   }
-  const int planned = ganeti::cli::deliver_plan(
+  const ganeti::cli::Delivery planned = ganeti::cli::deliver_plan(
       snapshot, whole_part(snapshot.cluster), settings, false,
       [&] {
         auto made = squeeze_plan(snapshot.cluster, snapshot.state, own);
@@ -155,11 +156,11 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
         return made;
       },
       output);
-  if (!executes || !ganeti::cli::may_execute(planned, settings)) return planned;
+  if (!executes || !planned.may_execute) return planned.status;
   const auto execute = plan.action == SqueezeAction::Squeeze ? ganeti::cli::execute_power_off
                                                              : ganeti::cli::execute_power_on;
   const int executed = execute(snapshot, plan.balance.steps, plan.nodes, settings, output);
-  return executed == ballast::cli::kDone ? planned : executed;
+  return executed == ballast::cli::kDone ? planned.status : executed;
 }
 
 }  // namespace ballast::tools::hsqueeze

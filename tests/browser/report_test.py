@@ -149,7 +149,7 @@ def make_pages(bin_folder, folder):
         plan = folder / f"{name}.json"
         plan.write_bytes(subprocess.run(["bash", "-c", command], cwd=ROOT, env=env, capture_output=True, check=False).stdout)
         file = folder / f"{name}.html"
-        subprocess.run(["hplan", "show", "--html", "--output", str(file), str(plan)], env=env, capture_output=True, check=True)
+        subprocess.run(["hplan", "show", "--html", "--fail-on=never", "--output", str(file), str(plan)], env=env, capture_output=True, check=True)
         yield Page(name, json.loads(plan.read_text()), file)
     for name, command in ANSWERS.items():
         file = folder / f"{name}.html"

@@ -5,7 +5,17 @@ A line about current.json starts with "current: ". Remove its entry when the nex
 A line about stored files starts with the directory of their release, and its entry stays.
 """
 
+# Recorded commands that need an upgrade step of the changelog. With it, all their results must hold.
+UPGRADED = {
+    **{command: f"{command} --fail-on never" for command in (
+        "hbal -t office.data -O hv03 -E -l 3 --json", "htidb show --current stored/saved-tidb --json", "htidb status --current stored/saved-tidb --json")},
+    **{command: f"{command} {option}" for command, option in (
+        ("hfdb drain --current stored/saved-fdb --node worker-1 --format brief", "--permanent"),
+        ("htidb plan --current tidb/tidbcluster-fig3.yaml --now 2019-03-04T10:00:00Z --detailed-exit-code --json", "-f tidb/tidbcluster-fig3.yaml"))},
+}
+
 CORRECTED = {
+    "current: * --no-such-option >/dev/null: lost: exit status 2": "A usage error exits with 1, so that 2 only means that there is something to do.",
     **{f"current: names in the source: lost: {code}": "No installed program printed this code. Only the example planner for StatefulSets did."
        for code in ("BEFORE", "CLAIMS_DELETED", "PODS_ASSUMED")},
     **{f"*-{release}: plan fdb-upgrade * fails its check: 1 of 26 steps *step 15 (sync-pod-config *":

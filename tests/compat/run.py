@@ -18,7 +18,7 @@ def lost_facts(record, run, known):
     """`known` has the facts of the subjects that are not commands. The commands run in their recorded order, because some share out.prom."""
     for subject, facts in json.loads(record.read_text()).items():
         is_exact = any(fact.startswith("output of") for fact in facts)
-        observed = known[subject] if subject in known else observe.observe(run, subject, is_exact)
+        observed = known[subject] if subject in known else observe.observe(run, corrections.UPGRADED.get(subject, subject), is_exact)
         yield from (f"{subject}: lost: {fact}" for fact in facts if fact not in observed)
 
 
@@ -36,11 +36,12 @@ def stored_plan_problems(release, run, directory):
         plan = json.loads((directory / f"stored/{name}.json").read_text())
         (directory / "resaved.json").write_text(json.dumps(as_other_tools_save_it(plan)))
         for file in (f"stored/{name}.json", "resaved.json"):
-            shown = run(f"hplan show --json {file}")
+            shown = run(f"hplan show --json --fail-on never {file}")
             if shown.returncode != 0 or shown.stderr or {**json.loads(shown.stdout), "seal": ""} != {**plan, "seal": ""}:
                 yield f"plan {name} ({file}) does not open whole: {shown.stderr}"
             checked = run(f"hplan check {inputs} {file}")
-            if checked.returncode != 0:
+            is_still_blocked = plan["result"] == "blocked" and checked.returncode == 3 and "steps are valid." in checked.stdout.partition("\n")[0]
+            if checked.returncode != 0 and not is_still_blocked:
                 yield f"plan {name} ({file}) fails its check: {checked.stdout}{checked.stderr}"
 
 

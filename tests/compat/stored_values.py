@@ -63,7 +63,7 @@ def run_edited(programs, release, command, edits):
             text = file.read_text()
             assert old in text, f"{name} lacks {old!r}"
             file.write_text(text.replace(old, new, 1))
-        return run(f"{command} --json")
+        return run(f"{command} --json --fail-on never")
 
 
 def steps(done):

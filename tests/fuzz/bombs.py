@@ -45,10 +45,10 @@ for command in ("hbal -t", "hail", "hplan show", "hfdb plan --current", "htidb p
 bomb("an instance without a size", "hspace --simulate p,2,1t,64g,16 --standard-alloc 0,0,0", 0, "")
 bomb("place without end", f"hspace --simulate p,2,1t,64g,16 -l {HUGE}", 0, "")
 bomb("more nodes", f"hbal -t @f --add-node=u:{BIG}", 1, "", f=CLUSTER)
-bomb("a search of many threads", "hbal -t @f --search=1 --threads=1000000", 2, "", f=CLUSTER)
+bomb("a search of many threads", "hbal -t @f --search=1 --threads=1000000", 1, "", f=CLUSTER)
 bomb("a search of many steps", f"hbal -t @f --search=1 --max-steps={HUGE}", 0, "", f=CLUSTER)
-bomb("many transfers", f"hbal -t @f --rate=100 --parallel={HUGE} --json", 2, "", f=CLUSTER)
-bomb("leave", f"hcheck -t @f --what-if leave={HUGE}", 2, "", f=CLUSTER)
+bomb("many transfers", f"hbal -t @f --rate=100 --parallel={HUGE} --json", 1, "", f=CLUSTER)
+bomb("leave", f"hcheck -t @f --what-if leave={HUGE}", 1, "", f=CLUSTER)
 bomb("a location of nothing", "hcheck -t @f --what-if location=" + "x" * 100000, 1, "", f=CLUSTER)
 bomb("a node of negative size", "hbal -t @f -l 3", 0, "", f=CLUSTER.replace("65536", "-9223372036854775808"))
 bomb("a node of every size", "hbal -t @f -l 3 --json", 0, "", f=CLUSTER.replace("65536", "1e308"))
@@ -89,10 +89,10 @@ def plan(change):
     return json.dumps(document)
 
 
-bomb("a plan of many phases", "hplan show --html @f", 0, "", f=plan(lambda p: p["steps"][-1].update(phase=BIG)))
-bomb("a plan that takes for ever", "hplan show --html @f", 0, "", f=plan(lambda p: p["steps"][0].update(cost={"bytes": 2**63 - 1, "seconds_at_least": 2**63 - 1})))
+bomb("a plan of many phases", "hplan show --html @f", 3, "", f=plan(lambda p: p["steps"][-1].update(phase=BIG)))
+bomb("a plan that takes for ever", "hplan show --html @f", 3, "", f=plan(lambda p: p["steps"][0].update(cost={"bytes": 2**63 - 1, "seconds_at_least": 2**63 - 1})))
 bomb("a plan that waits for a far step", "hplan show @f", 1, "", f=plan(lambda p: p["steps"][0].update(waits_for=[{"step": BIG}])))
-bomb("a part of a plan", f"hplan show @f --steps 1-{BIG}", 2, "", f=plan(lambda p: None))
+bomb("a part of a plan", f"hplan show @f --steps 1-{BIG}", 1, "", f=plan(lambda p: None))
 bomb("protection without end", "hplan show --html @f", 1, "", f=plan(lambda p: p["steps"][0].update(
     unprotected=[{"what": "x", "name": "y", "until_step": BIG}])))
 
@@ -106,12 +106,12 @@ for field, value in [("processCounts: {storage: %d}" % BIG, ""), ("processCounts
 bomb("fdb: many processes", "hfdb plan --current @f", 0, "", limits=(60, 900),  # 90,000 of them are planned
      f=HEAD + "  processCounts: {%s}\n" % ", ".join(
     f"{name}: 10000" for name in ("storage", "log", "stateless", "proxy", "grv_proxy", "commit_proxy", "resolution", "test", "master")))
-bomb("fdb: spread over many zones", f"hfdb spread --domains={BIG} --current @f", 2, "expected a number from 0 to 1000000", f=HEAD)
+bomb("fdb: spread over many zones", f"hfdb spread --domains={BIG} --current @f", 1, "expected a number from 0 to 1000000", f=HEAD)
 bomb("fdb: laughter", "hfdb groups --current @f", 1, "", f=HEAD + "  a0: &a0 [1,1,1,1,1,1,1,1,1]\n" + "".join(
     f"  a{i}: &a{i} [{','.join([f'*a{i - 1}'] * 9)}]\n" for i in range(1, 12)))
 bomb("fdb: merged laughter", "hfdb groups --current @f", 1, "", f=HEAD + "  a0: &a0 {a: 1, b: 2}\n" + "".join(
     f"  a{i}: &a{i} {{<<: [{','.join([f'*a{i - 1}'] * 9)}], c{i}: {{x: *a{i - 1}, y: *a{i - 1}}}}}\n" for i in range(1, 40)))
-bomb("fdb: a long wait", f"hfdb plan --current @f --now {HUGE}", 2, "RFC 3339", f=HEAD)
+bomb("fdb: a long wait", f"hfdb plan --current @f --now {HUGE}", 1, "RFC 3339", f=HEAD)
 bomb("fdb: a quantity", "hfdb plan --current @f --set processes.general.volumeClaimTemplate.spec.resources.requests.storage=1e999999999", 1, "",
      f=HEAD)
 
@@ -125,8 +125,8 @@ bomb("tidb: a far slot", "htidb plan --current @f --set tikv.replicas=4", 0, "Ad
        "  tidb: {replicas: 2, baseImage: pingcap/tidb}\n")
 bomb("tidb: room without end", "htidb plan --current @f --set tikv.replicas=9 --nodes @n", 1, "cannot be read", f=values(),
      n="nodes: [{name: n1, zone: z, allocatable: {cpu: 1e60, memory: 1e60, pods: 9223372036854775807}}]\n")
-bomb("tidb: a long wait", "htidb plan --current @f --pd-failover-period 99999999999999h", 2, "not a duration", f=values())
-bomb("tidb: a far time", f"htidb plan --current @f --now {HUGE}", 2, "RFC 3339", f=values())
+bomb("tidb: a long wait", "htidb plan --current @f --pd-failover-period 99999999999999h", 1, "not a duration", f=values())
+bomb("tidb: a far time", f"htidb plan --current @f --now {HUGE}", 1, "RFC 3339", f=values())
 
 
 def guard():

@@ -67,7 +67,7 @@ class Cluster:
         return "\n".join(lines) + "\n\n"
 
     def plan(self, hbal, *words):
-        command = [hbal, "-t", "/dev/stdin", "--json", *["-O", self.drained] * bool(self.drained), *words]
+        command = [hbal, "-t", "/dev/stdin", "--json", "--fail-on=never", *["-O", self.drained] * bool(self.drained), *words]
         return json.loads(subprocess.run(command, input=self.text(), capture_output=True, text=True, check=True).stdout)
 
     def copy(self):

@@ -89,8 +89,8 @@ def check(binaries, folder, seed):
     for _ in range(5):
         other = reordered(plan, rng)
         (folder / "other.json").write_text(json.dumps(other))
-        checked = subprocess.run([binaries / "hplan", "check", "-t", data, folder / "other.json"], capture_output=True, text=True, check=False)
-        faults += [replay(text, other), checked.stdout + checked.stderr if checked.returncode else None]
+        checked = subprocess.run([binaries / "hplan", "check", "-t", data, folder / "other.json", "--json"], capture_output=True, text=True, check=False)
+        faults += [replay(text, other), checked.stdout if json.loads(checked.stdout)["problems"] else None]
     return [fault for fault in faults if fault], speedup, excuses
 
 

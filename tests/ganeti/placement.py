@@ -88,7 +88,7 @@ class Drain(unittest.TestCase):
 
     def test_options_still_limit_it(self):
         def moved(*more):
-            return [step["subject"]["name"] for step in plan("hbal", self.tight(), "-O", "x", "-E", *more)["steps"]]
+            return [step["subject"]["name"] for step in plan("hbal", self.tight(), "-O", "x", "-E", "--fail-on=never", *more)["steps"]]
         self.assertCountEqual(moved(), ["vm0", "vm1", "vm2", "vm3"])
         self.assertEqual(len(moved("-l", "2")), 2)
         self.assertEqual(moved("--no-disk-moves"), [])

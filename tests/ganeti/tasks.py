@@ -70,7 +70,7 @@ class Refresh(Task):
         self.assertIn("in addition to hv11", self.after(self.file(text.replace(model, model + model.replace("hv10", "hv11")))).stderr)
 
     def test_check_and_resume_do_not_simulate_nodes(self):
-        for command, status in (("check", 3), ("resume", 0)):
+        for command, status in (("check", 3), ("resume", 3)):
             self.assertIn("lacks new-1", run("hplan", command, "-t", OFFICE, "-", input=self.plan, status=status).stderr)
 
 

@@ -241,7 +241,7 @@ class Action(unittest.TestCase):
             repository = self.repository({"db/eu/shop.yaml": SHOP})
             repository.commit({"db/eu/shop.yaml": GROWN})
             self.assertEqual((repository.run_action(inputs), repository.rows()), (0, [PASSED]))
-        for inputs in ({"command": "false | cat"}, {"path": "typo"}, {"path": "/tmp"}, {"values": "prod.yaml"}, {"path": "db", "fail-on": "never"}):
+        for inputs in ({"command": "false | cat"}, {"path": "typo"}, {"path": "/tmp"}, {"values": "prod.yaml"}, {"path": "db", "fail-on": "sometimes"}):
             self.assertEqual(repository.run_action(inputs), 1)
             self.assertIn("were not checked", repository.api.comments[-1]["body"])
 

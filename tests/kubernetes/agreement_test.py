@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """One question has one verdict and one exit status, however it is asked and printed.
 
-The clusters are generated, and a script stands in for kubectl. FrozenExceptions lists the differences that released scripts rely on.
+The clusters are generated, and a script stands in for kubectl.
 """
+import argparse
 import copy
 import json
 import os
@@ -30,7 +31,8 @@ PLAN_FORMATS = [*TABLE_FORMATS, ["--format=markdown", "--summary"], ["--format=s
 DANGERS = {"blocked", "unsafe", "deleted", "unhealthy"}
 DANGER = ("fail-on", "danger", DANGERS)
 UNCHECKED = ("fail-on", "unchecked", DANGERS | {"caution", "unchecked"})
-DETAILED = ("detailed-exit-code", "true", {"blocked"})
+DETAILED = ("detailed-exit-code", "true", DANGERS)
+NEVER = ("fail-on", "never", set())
 DENY_DRY_RUN = f'case "$*" in *--dry-run*) printf %s {shlex.quote(DENIED)} >&2; exit 1 ;; esac\n'
 ZONES = {f"n{i}": f"z{i % 3}" for i in range(6)}
 
@@ -77,6 +79,8 @@ class Questions(unittest.TestCase):
         status = status_for(verdict, policy)
         for output in formats:
             self.ask(*words, flag_of(policy), *output, status=status)
+            if policy is DANGER:
+                self.ask(*words, *output, status=status)
         for env in self.defaults(tool, *policy[:2]):
             self.assertEqual(self.verdict(*words, status=status, env=env), verdict, (words, env))
         return verdict
@@ -107,6 +111,7 @@ class Planners(Questions):
             ("blocked", DANGER, "hfdb", "plan", ORDERS, "--goal=hosts=3"),
             ("safe", DETAILED, "hfdb", "roll", ORDERS, "--max-nodes=1"),
             ("unsafe", DANGER, "htidb", "plan", BILLING, "--set=version=v8.1.0"),
+            ("blocked", NEVER, "htidb", "plan", BILLING, "--set=tikv.replicas=2"),
             ("caution", UNCHECKED, "htidb", "plan", BILLING, "--goal=hosts=2"),
             ("blocked", DETAILED, "htidb", "plan", BILLING, "--set=tikv.replicas=2"),
         ]:
@@ -114,7 +119,7 @@ class Planners(Questions):
                 words = [tool, command, inputs, question, f"--save-plan={self.plan}"]
                 self.assertEqual(self.assert_agreement(tool, words, PLAN_FORMATS, policy), verdict)
                 check = ["hplan", "check", inputs, self.plan]
-                self.assertEqual(self.assert_agreement("hplan", check, TABLE_FORMATS, UNCHECKED), verdict)
+                self.assertEqual(self.assert_agreement("hplan", check, TABLE_FORMATS, policy), verdict)
 
     def test_resume_says_what_the_planner_says(self):
         for tool, inputs, question in [("htidb", BILLING, "--set=pvReclaimPolicy=Delete"), ("htidb", BILLING, "--goal=hosts=2"),
@@ -134,7 +139,8 @@ class Planners(Questions):
     def test_check_notices_a_missed_goal(self):
         self.ask("htidb", "plan", BILLING, "--goal=data=4", f"--save-plan={self.plan}")
         self.assertNotIn("W-GOAL-MISSED", self.ask("hplan", "check", BILLING, self.plan, "--json").stdout)
-        self.assertIn("W-GOAL-MISSED", self.ask("hplan", "check", BILLING, self.plan, "--json", "--set=tidb.replicas=3").stdout)
+        smaller = [f"--set={one.partition('=')[0]}=7" for one in json.loads(self.plan.read_text())["goal"]["set"]]
+        self.assertIn("W-GOAL-MISSED", self.ask("hplan", "check", BILLING, self.plan, "--json", *smaller).stdout)
 
     def test_check_rejects_a_spread(self):
         self.ask("hfdb", "spread", ORDERS, "--domains=3", f"--save-plan={self.plan}")
@@ -145,7 +151,7 @@ class Planners(Questions):
         for words in [*commands, ["htidb", BILLING, "show"], ["htidb", BILLING, "convert", "--to=list"]]:
             for option in ("--save-plan", "--metrics", "--report"):
                 self.plan.unlink(missing_ok=True)
-                errors = self.ask(*words, f"{option}={self.plan}").stderr
+                errors = self.ask(*words, f"{option}={self.plan}", status=(0, 1, 3)).stderr
                 self.assertNotEqual(self.plan.exists(), f"{option} has no effect" in errors or f"{option} belongs to" in errors, (words, option))
         for env in self.defaults("hfdb", "save-plan", "plan.json"):
             self.assertNotIn("--save-plan", self.ask("hfdb", "status", ORDERS, env=env).stderr)
@@ -161,6 +167,8 @@ class Plugin(Questions):
         for tool, policy, index, edit in [
             ("htidb", DANGER, 0, lambda spec: spec["tikv"].update(replicas=5)),
             ("htidb", DANGER, 0, lambda spec: spec["tikv"].update(replicas=9)),
+            ("htidb", DANGER, 0, lambda spec: spec.update(version="v7.1.0")),
+            ("htidb", NEVER, 0, lambda spec: spec.update(version="v7.1.0")),
             ("hfdb", UNCHECKED, 0, lambda spec: spec.update(storageServersPerPod=2)),
             ("hfdb", DETAILED, 1, lambda spec: spec.update(maxUnavailable=4)),
         ]:
@@ -215,6 +223,19 @@ class Plugin(Questions):
             for env in self.defaults(tool, "fail-on", "dagner"):
                 self.assertIn("dagner", self.ask(*words, env=env, status=1).stderr)
 
+    def test_random_edits_and_drains_need_no_option(self):
+        draw = random.Random(harness.OPTIONS.seed)
+        for tool in ("hfdb", "htidb"):
+            base = self.serve(tool)
+            head = copy.deepcopy(base)
+            edit = {"version": draw.choice(["7.1.0", "7.3.70", "7.4.5"]), "storageServersPerPod": draw.randint(1, 2)}
+            if tool == "htidb":
+                edit = {"version": draw.choice(["v7.1.0", "v8.5.6"]), "tikv": head[0]["spec"]["tikv"] | {"replicas": draw.randint(2, 7)}}
+            head[0]["spec"].update(edit)
+            nodes = [f"--node={node}" for node in draw.sample(sorted(ZONES), draw.randint(1, 3))]
+            for words in (self.comparison(base, head), [PLUGIN, "drain", *nodes], [PLUGIN, "roll", *nodes]):
+                self.assert_same_for_all(tool, words, [draw.choice(PLAN_FORMATS)], DANGER)
+
     def test_health_and_drain(self):
         self.serve("htidb")
         self.assertEqual(self.assert_same_for_all("htidb", [PLUGIN, "status", "--no-exec"], TABLE_FORMATS, UNCHECKED), "unchecked")
@@ -239,7 +260,7 @@ class Plugin(Questions):
         self.assertEqual(json.loads(self.ask(PLUGIN, "plan", "-n", "db", "--json").stdout)["options"], {"name": "db", "namespace": "db"})
         self.assertNotIn("ballast-plan", self.ask(PLUGIN, "plan", "-n", "db", "-o", "text", env={"BALLAST_FORMAT": "json"}).stdout)
         self.assertEqual(len(roll_pools.waves(json.loads(self.ask(PLUGIN, "roll", "-A", "--", "--node=n0", "--json").stdout))), 1)
-        self.ask(PLUGIN, "plan", "-n", "db", "--", BILLING, status=2)
+        self.ask(PLUGIN, "plan", "-n", "db", "--", BILLING, status=1)
         self.ask(PLUGIN, "roll", "-A", env={"BALLAST_FAIL_ON": "dagner"}, status=1)
 
     def test_stages_of_manifests_and_assignments(self):
@@ -265,32 +286,31 @@ class Plugin(Questions):
         self.assertEqual(*(self.ask(PLUGIN, "plan", *order, status=(0, 1, 3)).returncode for order in (options, options[::-1])))
 
 
-class FrozenExceptions(Questions):
-    """COMPATIBILITY in ballast-options(7) has the same list."""
-
-    def test_hplan_passes_a_known_block(self):
-        self.ask("htidb", "plan", BILLING, "--set=tikv.replicas=2", f"--save-plan={self.plan}", status=3)
-        self.ask("hplan", "show", self.plan, status=0)
-        self.ask("hplan", "check", BILLING, self.plan, status=0)
-
-    def test_a_check_reports_no_work(self):
-        self.ask("htidb", "plan", BILLING, "--set=tidb.replicas=3", f"--save-plan={self.plan}", "--detailed-exit-code", status=2)
-        self.ask("hplan", "check", BILLING, self.plan, "--detailed-exit-code", status=0)
-
+class Defaults(Questions):
     def test_only_an_unattended_report_doubts_old_inputs(self):
         self.assertEqual(self.verdict("hfdb", "status", ORDERS), "healthy")
         self.assertNotEqual(self.verdict("hfdb", "status", ORDERS, "--metrics=out.prom"), "healthy")
 
-    def test_a_script_needs_a_plan(self):
-        words = [*self.comparison(self.serve("htidb"), []), "-n", "db", "--fail-on=danger"]
-        self.ask(*words, status=3)
-        self.ask(*words, "--format=shell", status=1)
+    def test_a_deletion_fails_although_it_has_no_script(self):
+        words = [*self.comparison(self.serve("htidb"), []), "-n", "db"]
+        self.assertEqual(self.ask(*words, "--format=shell", status=3).stdout, "#!/bin/sh\nexit 3\n")
 
-    def test_a_table_has_no_usage_errors(self):
+    def test_a_usage_error_is_an_error(self):
         self.serve("htidb")
-        self.ask(PLUGIN, "plan", "-n", "db", "--", "--max-passes=9", status=2)
-        self.ask(PLUGIN, "plan", "-A", "--", "--max-passes=9", status=1)
+        for scope in (["-n", "db"], ["-A"]):
+            self.ask(PLUGIN, "plan", *scope, "--", "--max-passes=9", status=1)
+            self.ask(PLUGIN, "plan", *scope, "--detailed-exitcode", status=1)
+
+    def test_a_drain_is_an_eviction(self):
+        self.serve("hfdb")
+        words = [PLUGIN, "drain", "-n", "db", "--node=n0", "--node=n1"]
+        self.assertEqual(self.assert_agreement("hfdb", words, PLAN_FORMATS, DANGER), "blocked")
+        self.assertEqual(*(json.loads(self.ask(*words, *more, "--json").stdout)["blocked"] for more in ([], ["--temporary"])))
+        self.assertIn("processGroupsToRemove", self.ask(*words, "--permanent", "--json").stdout)
+        self.ask(*words, "--permanent", "--temporary", status=1)
 
 
 if __name__ == "__main__":
-    harness.main()
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--seed", type=int, default=1)
+    harness.main(parser)

@@ -251,7 +251,7 @@ class Clusters(ReadOnlyTest):
 
     def test_other_namespaces(self):
         self.serve(tidbclusters=[tidb("shop", **HELM), tidb("shop", "old", **HELM)])
-        self.assertEqual(self.rows("plan", "-A", manifests=[tidb("shop")]), [0, "old tc/shop deleted", "db tc/shop unchanged"])
+        self.assertEqual(self.rows("plan", "-A", manifests=[tidb("shop")]), [3, "old tc/shop deleted", "db tc/shop unchanged"])
         self.serve(tidbclusters=[tidb("shop")])
         done = self.plugin("plan", "-n", "db", "--json", manifests=[tidb("shop"), tidb("cart", "qa")])
         self.assertIn("TidbCluster/cart", assumptions(json.loads(done.stdout))["A-OTHER-NAMESPACES"])

@@ -155,7 +155,7 @@ class Comparison(ReadOnlyTest):
             self.assertEqual(self.offline(base, head, *(f"--accept={one}" for one in accepted))[0], status)
         self.assertEqual([row["accepted"] for row in self.rows], [["deleted"], ["blocked"]])
         for wrong in ("shop", "db/tc/shop=error"):
-            self.assertEqual(self.run_tool("kubectl-ballast", "plan", "-f", "-", "--accept", wrong).returncode, 2)
+            self.assertEqual(self.run_tool("kubectl-ballast", "plan", "-f", "-", "--accept", wrong).returncode, 1)
 
     def offered(self, *words):
         """The entries that the text offers for the last comparison."""

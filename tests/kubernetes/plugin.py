@@ -178,10 +178,10 @@ def test_database_status(server, directory):
     path = local_exec(server, directory, databases.start(server))
     plan = server.plan("kubectl-ballast", "plan", "tc/shop", "-n", NAMESPACE, "--set", "version=v8.5.3", environment=path)
     assert not {"A-NO-DATABASE-STATUS", "A-LEADER", "A-STORES"} & assumptions(plan).keys(), assumptions(plan)
-    plan = server.plan("kubectl-ballast", "drain", "fdb/orders", "-n", NAMESPACE, "--node", "worker-1", "--save", directory / "saved",
+    plan = server.plan("kubectl-ballast", "drain", "--permanent", "fdb/orders", "-n", NAMESPACE, "--node", "worker-1", "--save", directory / "saved",
                        environment=path)
     assert "exclude" in actions(plan) and not {"A-NO-DATABASE-STATUS", "database-assumed"} & assumptions(plan).keys(), assumptions(plan)
-    assert server.plan("hfdb", "drain", "--current", directory / "saved", "--node", "worker-1") == plan
+    assert server.plan("hfdb", "drain", "--permanent", "--current", directory / "saved", "--node", "worker-1") == plan
     for name in ("fdb/orders", "tc/shop"):
         done = server.run("kubectl-ballast", "analyze", name, "-n", NAMESPACE, environment=path)
         assert done.returncode == 0 and name.split("/")[1] in done.stdout, done.stderr
@@ -244,14 +244,15 @@ def test_documented_account(server, directory):
         server.run("kubectl", "delete", "clusterrole,clusterrolebinding", "ballast-read")
 
 
-def test_drain_of_all_clusters(server, _directory):
+def test_drain_of_all_clusters(server, directory):
     """Every database pod that the API server has on the node is in a plan, and those with local volumes stay Pending."""
     pods = server.list("Pod", NAMESPACE)
     node = next(pod["spec"]["nodeName"] for pod in pods if pod["metadata"]["name"] == "shop-tikv-0")
-    rows = server.plan("kubectl-ballast", "drain", "--node", node, "--no-exec", "--allow-unsafe")["tables"]["clusters"]
+    path = local_exec(server, directory, databases.start(server))
+    rows = server.plan("kubectl-ballast", "drain", "--node", node, "--allow-unsafe", environment=path)["tables"]["clusters"]
     steps = [(step["action"], step["subject"]["name"]) for row in rows for step in row["document"]["steps"]]
     assert ("stop-pod", "shop-tikv-0") in steps, steps
-    planned = {name if action.endswith("-pod") else f"orders-{name}" for action, name in steps if action in ("stop-pod", "move-pod", "exclude")}
+    planned = {name if action.endswith("-pod") else f"orders-{name}" for action, name in steps if action in ("stop-pod", "move-pod", "stop-processes")}
     planned |= {f"orders-{target['name']}" for row in rows for step in row["document"]["steps"] for target in step.get("targets", [])}
     on_node = {pod["metadata"]["name"] for pod in pods if pod["spec"].get("nodeName") == node}
     assert on_node <= planned, (on_node, planned)

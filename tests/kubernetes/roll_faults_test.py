@@ -376,7 +376,7 @@ class Checks(MemoryTest):
         for nodes, status in ((["m1"], 0), (["m1", "m2"], 3), (["a1", "m1", "m2"], 3)):
             done = harness.run("kubectl-ballast", "drain", "-A", "--temporary", *(f"--node={node}" for node in nodes), env=self.environment, status=status)
             self.assertEqual("control plane" in done.stdout, status == 3)
-        allowed = harness.run("kubectl-ballast", "drain", "-A", "--temporary", "--node=m1", "--node=m2", "--allow-unsafe", env=self.environment, status=0)
+        allowed = harness.run("kubectl-ballast", "drain", "-A", "--temporary", "--node=m1", "--node=m2", "--allow-unsafe", env=self.environment, status=3)
         self.assertRegex(allowed.stdout, "(?i)control plane.*(unsafe|not safe)")
 
     def test_command_gets_the_environment_of_the_user(self):

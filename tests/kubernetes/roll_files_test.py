@@ -88,7 +88,7 @@ class FoundationDb(Sample):
         self.assertEqual({one: sum(map(len, waves(self.ask("roll", "-l", one)))) for one in counts}, counts)
         for words, message in ((["-l", "pool=x"], "no node matches"), (["-l", "pool in db"], "expected a label"), (["-l", ""], "expected a label"),
                                (["--node", "node-99"], "no node named")):
-            self.assertIn(message, harness.run("hfdb", "roll", "--current", self.inputs, *words, status=2 if "expected" in message else 1).stderr)
+            self.assertIn(message, harness.run("hfdb", "roll", "--current", self.inputs, *words, status=1).stderr)
 
     def test_released_abbreviations_stay_unique(self):
         self.assertEqual(self.ask("plan", "--max", "500", "--se", "storageServersPerPod=2")["options"]["max_passes"], 500)
@@ -170,7 +170,7 @@ class FoundationDb(Sample):
     def test_script_accepts_no_danger(self):
         self.edit_status(lambda cluster: cluster.setdefault("qos", {}).update(worst_data_lag_storage_server={"seconds": 500}))
         self.assertIn("fdb/fdb/sample-cluster outage-lag danger", self.ask("roll")["objects"]["finding"])
-        self.assertNotRegex(harness.run("hfdb", "roll", "--current", self.inputs, "--format", "shell").stdout, "reviewed=.*outage-lag")
+        self.assertNotRegex(harness.run("hfdb", "roll", "--current", self.inputs, "--format", "shell", status=3).stdout, "reviewed=.*outage-lag")
 
     def test_other_pods(self):
         stranger = resource("Pod", "x-log-1", "other", labels={"foundationdb.org/fdb-process-group-id": "log-1"}, spec={"nodeName": "node-9"})

@@ -150,11 +150,12 @@ class Lock(Stop):
         self.output_of("kubectl", "create", "clusterrolebinding", "drainer", "--clusterrole=drainer", "--user=limited")
         self.add_node("s1")
         self.write_script(["s1"], "--node=s1", "--context=limited")
-        self.assertIn("there is no lock", self.fail_on("s1"))
+        self.assertIn("ballast-roll cannot be used", self.run_script(status=1))
+        self.assert_nothing_is_left()
         role = re.search(r"```yaml\n([^`]*name: ballast-roll[^`]*)```", (HERE.parents[1] / "docs/nodes.md").read_text())[1]
         server.run("kubectl", "create", "-f", "-", text=role).check_returncode()
         self.output_of("kubectl", "-n", "kube-system", "create", "rolebinding", "roll", "--role=ballast-roll", "--user=limited")
-        self.assertNotIn("there is no lock", self.run_script("--resume", status=0))
+        self.run_script(status=0)
         self.assert_nothing_is_left()
 
 

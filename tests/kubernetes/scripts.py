@@ -81,9 +81,9 @@ def check(server, directory, _options):
     tools = databases.start(server)
     problems, commands, scripts = [], set(), 0
     requests = [["plan", name, *(f"--set={assignment}" for assignment in assignments)] for name, assignments in EDITS]
-    for request in [*requests, ["drain", "fdb/orders", "--node", databases.NODES[0]]]:
+    for request in [*requests, ["drain", "--permanent", "fdb/orders", "--node", databases.NODES[0]]]:
         label = " ".join(request)
-        made = server.run("kubectl-ballast", *request, "-n", NAMESPACE, "--no-exec", "-o", "shell", "--save-plan", directory / "plan.json")
+        made = server.run("kubectl-ballast", *request, "-n", NAMESPACE, "--no-exec", "-o", "shell", "--fail-on=never", "--save-plan", directory / "plan.json")
         if made.returncode not in (0, 3):
             problems.append(f"{label}: {made.stderr.strip()}")
             continue

@@ -151,8 +151,8 @@ class Live(Sources):
         )
         done = self.ours("hsqueeze", f"-L{self.socket}", "-X", "--minimal-resources", "100000")
         self.check(
-            done.returncode == 0 and not self.offline_nodes() and "Waiting for node3 to boot" in done.stdout,
-            "hsqueeze -X powers them on, and waits for node3",
+            done.returncode == 3 and not self.offline_nodes() and "Waiting for node3 to boot" in done.stdout,
+            "hsqueeze -X powers them on, waits for node3, and reports that they are still not enough",
             done.stdout + done.stderr,
         )
         done = self.ours("hsqueeze", f"-L{self.socket}", "-X", "--minimal-resources", "100000")

@@ -212,7 +212,7 @@ class Live:
         for code in ("instance-against-policy", "primary-on-drained-node"):
             findings = json.loads(self.tool("hcheck", "-L", "--doctor", "--json"))["findings"]
             advice = next(finding["action"] for finding in findings if finding["code"] == code)
-            words = shlex.split(advice)[:4]
+            words = shlex.split(advice.rpartition(" run: ")[2])[:4]
             done = call(self.cluster.command("sh", "-c", 'exec "$@" <&-', "sh", *words))
             self.check(done.returncode == 0 and code not in self.tool("hcheck", "-L", "--doctor", "--json"),
                        f"{shlex.join(words)} fixes {code}", done.stdout + done.stderr)

@@ -92,7 +92,7 @@ def fdb_case(rng, folder):
     names = {group["processGroupID"] for group in groups}
     if rng.random() < 0.15:
         words[0] = "drain"
-        words += ["--zone", rng.choice(groups)["faultDomain"]]
+        words += ["--permanent", "--zone", rng.choice(groups)["faultDomain"]]
     for wish in rng.sample(FDB_WISHES, rng.randint(1, 3)):
         for setting in wish(rng, names):
             words += ["--set", setting]

@@ -161,10 +161,10 @@ class Session:
             path = self.folder / "plan.json"
             path.write_text(told, errors="surrogateescape")
             check = self.run("hplan", "check", "-t", str(data), *ruled, str(path))
-            if check.returncode != 0:
+            if check.returncode != (3 if plan["verdict"] in ("blocked", "unsafe") else 0) or "not valid" in check.stdout:
                 self.faults.append(f"{what}: hplan check says {check.stdout}{check.stderr}\n{text}")
             back = self.run("hplan", "undo", "-t", str(data), *ruled, "--json", str(path)) if plan["steps"] else None
-            if back is not None and back.returncode == 0:
+            if back is not None and json.loads(back.stdout)["kind"] == "plan":
                 self.judge(text, f"{what}, taken back", [], plan, json.loads(back.stdout))
 
 

@@ -275,7 +275,7 @@ class MisplacedFiles(WithFiles):
             for late in (self.edited(tool), sample / "nodes.yaml"):
                 for start in ([sample], ["--current", sample]):
                     for rest in ([], [GROW[tool]]):
-                        self.assertIn("with -f", run(tool, "plan", *start, GROW[tool], "--then", late, *rest, status=2).stderr)
+                        self.assertIn("with -f", run(tool, "plan", *start, GROW[tool], "--then", late, *rest, status=1).stderr)
             run(tool, "plan", "-f", self.edited(tool), "--then", GROW[tool], sample, status=0)
 
     def test_a_saved_procedure_keeps_its_warning(self):

@@ -539,7 +539,7 @@ class Kinds(unittest.TestCase):
         done = commands.run("analyze" if commands.cluster.db == "fdb" else "show", "--metrics", metrics, "--detailed-exit-code")
         self.assertRegex(done.stdout.splitlines()[0], rf"Z: {verdict}\b")
         self.assertIn(f'verdict="{verdict}"', metrics.read_text())
-        self.assertEqual(done.returncode, 2 if HEALTH.index(verdict) >= HEALTH.index("caution") else 0)
+        self.assertEqual(done.returncode, {"caution": 2, "unhealthy": 3}.get(verdict, 0))
 
     def check_plan(self, kind, commands, name, words, effects):
         plugin = EXAMPLES[kind][2]

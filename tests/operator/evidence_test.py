@@ -31,7 +31,7 @@ OPTIONS = argparse.Namespace()
 
 def commands_of(state):
     """Each is the words of one plan."""
-    drain = ["drain", "--node", state.node(2)]
+    drain = ["drain", "--node", state.node(2), *["--permanent"] * (state.system == "fdb")]
     fewer, more = state.stores - 1, state.stores + 1
     edits = {
         "fdb": [f"processCounts.storage={fewer}", f"processCounts.storage={more}", "processCounts.log=5", "version=7.1.61", "version=7.3.63",

@@ -117,7 +117,7 @@ class Copies(unittest.TestCase):
 
     def test_failed_server_does_not_look_like_that_copy(self):
         live = self.directory(database_files(harness.program("hfdb"), {"bank": THREE_HALLS}, is_degraded=True))
-        self.assertNotIn("three data halls", harness.run("hfdb", "status", live).stdout)
+        self.assertNotIn("three data halls", harness.run("hfdb", "status", live, status=3).stdout)
 
     def test_third_replica_counts_only_after_the_copy(self):
         live = self.in_halls("double")

@@ -318,7 +318,8 @@ class SavedPlans(unittest.TestCase):
         del saved["options"]["assume_recoveries"]
         for step in saved["steps"]:
             step["fdb"].pop("timing_model", None)
-        check(saved, self.settled(), 0)
+        # Only the checksum of this imitation is wrong.
+        self.assertEqual(check(saved, self.settled(), 3)["problems"], [])
 
     @staticmethod
     def settled():

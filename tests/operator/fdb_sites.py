@@ -92,8 +92,8 @@ def client_section(groups, sample=20):
 @functools.cache
 def created(program, text):
     with tempfile.TemporaryDirectory() as directory:
-        done = subprocess.run([program, "plan", "--current", "-", "--write-state", directory, "--now", stamp(CREATED)], input=text,
-                              text=True, capture_output=True, check=False)
+        done = subprocess.run([program, "plan", "--current", "-", "--write-state", directory, "--now", stamp(CREATED), "--fail-on=never"],
+                              input=text, text=True, capture_output=True, check=False)
         assert done.returncode == 0, done.stdout + done.stderr
         texts = [pathlib.Path(directory, name).read_text() for name in ("cluster.yaml", "kube.json", "status.json")]
     return json.dumps([yaml.safe_load(texts[0]), json.loads(texts[1]), json.loads(texts[2])])

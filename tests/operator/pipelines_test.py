@@ -88,9 +88,9 @@ class Arguments(Pipes):
             (f"htidb status {BILLING} $T/other.json", 1, "not an input that Ballast knows"),
             ("htidb status $T/plan.json", 1, "use hplan after"),
             (f"hfdb status {ORDERS} data/fdb/density", 1, "already describes the cluster"),
-            (f"hfdb drain node-2 {ORDERS}", 2, "--node node-2"),
-            (f"hfdb plan {ORDERS} version=7.4.1", 2, "--set 'version=7.4.1'"),
-            ("hplan $T/plan.json", 2, "hplan show"),
+            (f"hfdb drain node-2 {ORDERS}", 1, "--node node-2"),
+            (f"hfdb plan {ORDERS} version=7.4.1", 1, "--set 'version=7.4.1'"),
+            ("hplan $T/plan.json", 1, "hplan show"),
         ):
             with self.subTest(command):
                 self.assertIn(part, self.shell(command, status).stderr)
@@ -119,9 +119,9 @@ class StatusAlone(Pipes):
             self.skipTest("the recordings are not beside the checkout")
         for path in statuses:
             with self.subTest(str(path)):
-                alone = self.answer(f"hfdb status - < {path}")["summary"]
+                alone = self.answer(f"hfdb status - < {path}", (0, 3))["summary"]
                 has_manifest = path.name == "status.json"
-                whole = self.answer(f"hfdb status {path.parent}")["summary"] if has_manifest else {"verdict": "unhealthy", "is_available": False}
+                whole = self.answer(f"hfdb status {path.parent}", (0, 3))["summary"] if has_manifest else {"verdict": "unhealthy", "is_available": False}
                 self.assert_agrees(alone, whole)
 
     def test_real_outputs_of_pd_ctl(self):
@@ -132,8 +132,8 @@ class StatusAlone(Pipes):
             self.skipTest("the recordings are not beside the checkout")
         for path in directories:
             with self.subTest(path.name):
-                verdict = self.answer(f"htidb status {path}")["summary"]["verdict"]
-                self.assertEqual(verdict, self.answer(f"htidb status {path}/*")["summary"]["verdict"])
+                verdict = self.answer(f"htidb status {path}", (0, 3))["summary"]["verdict"]
+                self.assertEqual(verdict, self.answer(f"htidb status {path}/*", (0, 3))["summary"]["verdict"])
                 self.assertEqual(verdict, expected.get(path.name, verdict))
                 self.assertNotEqual(verdict, "healthy")
 
@@ -150,7 +150,7 @@ class StatusAlone(Pipes):
         status = fdb_on_plain_hosts()
         processes = status["cluster"]["processes"]
         del processes[next(key for key, process in processes.items() if process["locality"]["machineid"] == "node-1")]
-        summary = self.answer("hfdb status -", text=json.dumps(status))["summary"]
+        summary = self.answer("hfdb status -", (0, 3), json.dumps(status))["summary"]
         self.assertEqual((summary["verdict"], summary["host_failures"]), ("unhealthy", 0))
         self.assertEqual(self.answer("hfdb drain --temporary --node node-2 -", 3, json.dumps(status))["verdict"], "blocked")
 
@@ -184,10 +184,10 @@ class StatusAlone(Pipes):
                 self.assertNotIn("kubectl", self.shell(f"{command} --format {name}").stdout)
 
     def test_other_questions_need_the_manifest(self):
-        for command in ("plan --set version=7.4.1", "drain --node node-2", "roll", "status --set version=7.4.1"):
-            self.assertIn("FoundationDBCluster", self.shell(f"hfdb {command} {ORDERS}/status.json", 2).stderr)
+        for command in ("plan --set version=7.4.1", "drain --permanent --node node-2", "roll", "status --set version=7.4.1"):
+            self.assertIn("FoundationDBCluster", self.shell(f"hfdb {command} {ORDERS}/status.json", 1).stderr)
         for command in ("plan --set version=v8.5.6", "roll", "convert --to groups"):
-            self.assertIn("TidbCluster", self.shell(f"htidb {command} {BILLING}/pd.json", 2).stderr)
+            self.assertIn("TidbCluster", self.shell(f"htidb {command} {BILLING}/pd.json", 1).stderr)
 
     def test_an_unknown_host_is_not_an_empty_one(self):
         self.assertIn("node-1 to node-9", self.shell(f"hfdb drain --temporary --node nod {ORDERS}/status.json", 1).stderr)
@@ -226,11 +226,11 @@ class After(Pipes):
     def test_a_missing_manifest_does_not_pass_for_the_result(self):
         self.shell("echo 'spec: {tikv: {replicas: 7}}' > $T/patch.yaml")
         self.shell(f"htidb plan {BILLING} -f $T/patch.yaml --json > $T/plan.json")
-        self.assertIn("--desired", self.shell(f"hplan after --current {BILLING} $T/plan.json", 1).stderr)
+        self.assertIn("with -f", self.shell(f"hplan after --current {BILLING} $T/plan.json", 1).stderr)
         self.shell(f"hplan after --current {BILLING} -f $T/patch.yaml $T/plan.json | htidb status -")
 
     def test_the_state_after_an_unsafe_plan_is_not_healthy(self):
-        done = self.shell("htidb plan data/tidb/ledger --set tikv.replicas=5 --json | hplan after --current data/tidb/ledger - | htidb status - --json")
+        done = self.shell("htidb plan data/tidb/ledger --set tikv.replicas=5 --json | hplan after --current data/tidb/ledger - | htidb status - --json", 3)
         self.assertIn("Not safe", done.stderr)
         self.assertIn("A-UNSAFE-STATE", done.stdout)
 
@@ -245,7 +245,7 @@ class Summaries(Pipes):
 
     def test_a_blocked_drain_still_names_its_edit(self):
         self.shell(f"hfdb plan {ORDERS} --set automationOptions.removalMode=None --write-state $T/state")
-        self.assertIn("  spec.processGroupsToRemove: none -> storage-2", self.shell("hfdb drain --node node-2 $T/state", 3).stdout)
+        self.assertIn("  spec.processGroupsToRemove: none -> storage-2", self.shell("hfdb drain --permanent --node node-2 $T/state", 3).stdout)
 
     def test_several_values_are_in_one_list(self):
         lines = self.shell(f"htidb plan {BILLING} --set tikv.limits.memory=20Gi --set tidb.replicas=3").stdout.splitlines()

@@ -39,7 +39,7 @@ class Quotas(unittest.TestCase):
                     self.assertEqual(judge(tool, quota(key, 99 + need, 100), "plan", "-", edit), EXCEEDED)
 
     def test_a_replacement_needs_capacity_meanwhile(self):
-        for words in (["plan", "-", "--set=storageServersPerPod=2"], ["drain", "-", "--node=node-2"]):
+        for words in (["plan", "-", "--set=storageServersPerPod=2"], ["drain", "-", "--permanent", "--node=node-2"]):
             for key in ("pods", "limits.memory", "persistentvolumeclaims"):
                 with self.subTest(words, key=key):
                     self.assertEqual(judge("hfdb", quota(key, 20, 20), *words), OPEN if key == "persistentvolumeclaims" else EXCEEDED)

@@ -71,10 +71,10 @@ class FoundationDb(Pipes):
             self.assertEqual("stop all commits" in self.report(bare_metal(hosts=3, fill=fill, mode="double", coordinators=3)), is_tight)
 
     def summary(self, status):
-        return self.answer("hfdb status -", text=json.dumps(status))["summary"]
+        return self.answer("hfdb status - --fail-on never", text=json.dumps(status))["summary"]
 
     def report(self, status):
-        return self.shell("hfdb status -", text=json.dumps(status)).stdout
+        return self.shell("hfdb status - --fail-on never", text=json.dumps(status)).stdout
 
     def test_every_disk_and_every_process_counts_once(self):
         layouts = ((1, 1), (1, 4), (4, 1), (2, 2), (3, 2), (2, 8), (12, 1))

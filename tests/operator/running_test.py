@@ -116,7 +116,7 @@ class FoundationDb(Case):
         paused = self.state("hfdb", DENSITY, *sets("skip=true"))
         self.assertTrue(yaml.safe_load((paused / "cluster.yaml").read_text())["spec"]["skip"])
         self.assertEqual(harness.plan("hfdb", "plan", "--current", paused)["result"], "skipped")
-        for words in (["plan", *sets(edit)], ["drain", "--class=log"]):
+        for words in (["plan", *sets(edit)], ["drain", "--permanent", "--class=log"]):
             with self.subTest(words[0]):
                 plan, resumed = (harness.plan("hfdb", *words, "--current", paused, *sets(f"skip={skip}")) for skip in ("true", "false"))
                 self.assertTrue(plan["steps"])

@@ -69,8 +69,11 @@ class Stages(Clusters):
         self.ask(inputs, "plan", *words, "--save-plan", path)
         return path
 
-    def progress(self, saved, inputs, *words, status=0):
-        stage = harness.plan("hplan", "check", saved, "--current", inputs, *words, status=status)["stage"]
+    def progress(self, saved, inputs, *words):
+        done = harness.run("hplan", "check", saved, "--current", inputs, *words, "--json", status=(0, 3))
+        stage = json.loads(done.stdout)["stage"]
+        if stage["applied"] < stage["count"] or stage["state"] == "finished":
+            self.assertEqual(done.returncode == 0, stage["next_may_start"] or stage["applied"] == stage["count"])
         return stage["applied"], stage["state"], stage["next_may_start"]
 
     def check_progress(self, inputs, first, second):
@@ -135,7 +138,7 @@ class Tidb(Stages):
 
     def test_errors_name_their_stage(self):
         start = ["htidb", "plan", "--current", BILLING, "--set=tikv.replicas=9", "--then"]
-        self.assertIn("a stage is empty", harness.run(*start, status=2).stderr)
+        self.assertIn("a stage is empty", harness.run(*start, status=1).stderr)
         self.assertIn("(stage 2)", harness.run(*start, "--set=tikv.replikas=3", status=1).stderr)
 
     def test_two_upgrades_and_a_new_set(self):
@@ -211,7 +214,8 @@ class Tidb(Stages):
 
     def test_a_set_is_emptied_before_its_deletion(self):
         inputs = self.state(self.write(domain="zone"), "--set=+big.tikv.replicas=3")
-        self.assertEqual(assignments(self.route(inputs, "--desired", self.save(self.manifest()))), [["big.tikv.replicas=0"]])
+        harness.as_saved_input(inputs, self.save(self.manifest()))
+        self.assertEqual(assignments(self.route(inputs)), [["big.tikv.replicas=0"]])
 
     def test_no_order_saves_a_downgrade(self):
         directory = self.new_directory()
@@ -254,7 +258,7 @@ class Tidb(Stages):
         (pod,) = (one for one in objects["items"] if one["kind"] == "Pod" and one["metadata"]["name"].endswith("-tikv-8"))
         pod["metadata"]["deletionTimestamp"] = json.loads(saved.read_text())["now"]
         (state / "kube.json").write_text(json.dumps(objects))
-        self.assertEqual(self.progress(saved, state, status=(0, 3)), (1, "running", False))
+        self.assertEqual(self.progress(saved, state), (1, "running", False))
 
     def test_the_json_follows_the_schemas(self):
         saved = self.saved(BILLING, "--set=tikv.replicas=9", "--then", "--set=version=v8.5.6")
@@ -272,12 +276,12 @@ class Tidb(Stages):
 
     def test_a_finished_round_trip_does_not_start_again(self):
         words = ["--set=tikv.replicas=9", "--then", "--set=tikv.replicas=6"]
-        self.assertEqual(self.progress(self.saved(BILLING, *words), self.state(BILLING, *words), status=(0, 3)), (0, "unknown", False))
+        self.assertEqual(self.progress(self.saved(BILLING, *words), self.state(BILLING, *words)), (0, "unknown", False))
 
     def test_the_next_stage_must_still_fit(self):
         first = "--set=tidb.replicas=3"
         saved = self.saved(self.write(domain="zone"), first, "--then", "--set=tikv.replicas=3")
-        self.assertEqual(self.progress(saved, self.state(self.half_full(), first), status=3), (1, "finished", False))
+        self.assertEqual(self.progress(saved, self.state(self.half_full(), first)), (1, "finished", False))
 
     def test_a_check_needs_the_manifests_and_the_pods(self):
         inputs, first, later = self.half_full(), "--set=tidb.replicas=3", ["--then", "--desired", self.save(self.manifest(replicas=9))]
@@ -286,7 +290,7 @@ class Tidb(Stages):
         self.assertEqual(self.progress(saved, state, *later), (1, "finished", True))
         for other in (["--then", "--desired", self.save(self.manifest())], [*later, "--set=tikv.replicas=6"]):
             self.assertIn("with another edit", harness.run("hplan", "check", saved, "--current", state, *other, status=1).stderr)
-        self.assertEqual(self.progress(saved, state / "current.yaml", *later, status=(0, 3)), (1, "unknown", False))
+        self.assertEqual(self.progress(saved, state / "current.yaml", *later), (1, "unknown", False))
 
 
 class Fdb(Stages):

@@ -131,7 +131,7 @@ class Brief(Case):
     def test_a_block_or_a_danger_is_reported(self):
         for tool, edit in ("hfdb", "version=7.1.57"), ("htidb", "tikv.replicas=2"):
             self.assertLessEqual({"verdict", "blocked"}, self.labels(tool, "--set", edit, status=3))
-        self.assertLessEqual({"verdict", "danger"}, self.labels("hfdb", "--set=databaseConfiguration.redundancy_mode=single"))
+        self.assertLessEqual({"verdict", "danger"}, self.labels("hfdb", "--set=databaseConfiguration.redundancy_mode=single", status=3))
 
     def test_a_failed_gate_prints_the_verdict(self):
         for tool, edit in GROW.items():

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: BSD-2-Clause
 """The exit status of each tool for each kind of wrong call, against the table in docs/automation.md.
 
-0 done; 1 bad input, and what the reference refuses of its own options; 2 wrong usage, which is 1 with --detailed-exit-code, where 2 means that there
-is something to do; 3 blocked. Wrong usage is also told before any input is read: each call names inputs that are not there.
+Every error exits with 1, except for a line that a Ganeti tool cannot parse. Wrong usage is reported before any input is read, so each such call names
+inputs that are not there.
 Usage: exit_statuses.py --bin DIR
 """
 import argparse
@@ -34,7 +34,7 @@ LIVE = ("hbal", "hail", "hspace", "hcheck", "hinfo", "hroller", "hsqueeze", "hsc
 def good_calls(plan):
     """A call that is answered, without its form."""
     calls = {tool: ["-t", OFFICE] for tool in ("hbal", "hspace", "hcheck", "hinfo", "hsqueeze")}
-    calls["hcheck"] += ["--no-simulation"]
+    calls["hcheck"] += ["--no-simulation", "--fail-on=never"]
     calls["hroller"] = ["-t", OFFICE, "--ignore-non-redundant"]
     calls["hail"] = ["-t", OFFICE, GANETI / "new-instance.json"]
     calls["hscan"] = [f"file://{GANETI / 'saved-answers'}"]
@@ -74,10 +74,12 @@ def check_tool(table, tool, good):
     if tool in LIVE:
         usage += [("a value that our option refuses", ["--timeout", "soon"]), ("two forms", ["--json", "--format", "json"] if tool != "hail" else ["--timeout="])]
     for kind, words in usage:
-        table.row(tool, kind, missing_input(tool) + words, 2)
+        is_unparsed = tool in LIVE and words in (["--no-such-option"], ["--format"])
+        table.row(tool, kind, missing_input(tool) + words, 2 if is_unparsed else 1, "-")
         if tool in DETAILED:
             table.row(tool, f"{kind}, detailed", missing_input(tool) + ["--detailed-exit-code"] + words, 1)
-    table.row(tool, "input that is not there", missing_input(tool), 2 if tool == "hscan" else 1, "" if tool in LIVE else tool)
+    table.row(tool, "Terraform's spelling", good + ["-detailed-exitcode" if tool != "hscan" else "--detailed-exitcode"], 1)
+    table.row(tool, "input that is not there", missing_input(tool), 1, "" if tool in LIVE else tool)
     table.row(tool, "help", ["--help"], 0)
     table.row(tool, "version", ["--version"], 0)
     table.row(tool, "a file that cannot be written", good + ["--output", "/no/such/folder/answer"], 1, "/no/such/folder/answer")
@@ -94,8 +96,9 @@ def check_forms(table, tool, good):
     for form in every:
         words = good + ["--format", form]
         if form not in own:
-            table.row(tool, f"form {form}", words, 2, "expected one of " + "|".join(own))
+            table.row(tool, f"form {form}", words, 1, "expected one of " + "|".join(own))
             continue
+        words += ["--fail-on=never"] * (tool == "hroller")
         shown = table.row(tool, f"form {form}", words, 0)
         answer = table.folder / "answer"
         table.row(tool, f"form {form} in a file", words + ["--output", answer], 0)
@@ -128,25 +131,27 @@ def check_reference(table):
     """What htools refuses keeps its statuses, to which scripts are used."""
     for tool in ("hbal", "hspace", "hcheck", "hinfo", "hroller", "hsqueeze"):
         table.row(tool, "an argument too many", ["-t", OFFICE, "extra"], 1, "This program doesn't take any arguments.")
+        if (errors := table.run(tool, ["extra"]).stderr) != "Error: This program doesn't take any arguments.\n":
+            table.problems.append(f"{tool}: Ganeti's tests compare this error as a whole: {errors!r}")
         table.row(tool, "no input at all", [], 1)
     for tool in ("hbal", "hspace", "hcheck", "hroller"):
         table.row(tool, "a node that is not there", ["-t", OFFICE, "-O", "nowhere"], 1)
     table.row("hbal", "a value of the reference's option", ["-t", OFFICE, "-l", "many"], 1)
     table.row("hbal", "a choice of the reference's option", ["-t", OFFICE, "--priority", "urgent"], 1)
     table.row("hbal", "an instance that is not there", ["-t", OFFICE, "--explain", "nobody"], 1)
-    table.row("hbal", "two questions", ["-t", "/no/such/file", "--explain", "a", "--repair"], 2, "cannot be used together")
+    table.row("hbal", "two questions", ["-t", "/no/such/file", "--explain", "a", "--repair"], 1, "cannot be used together")
     table.row("hcheck", "a cluster that is not well", ["-t", OFFICE], 1)
-    table.row("hspace", "keys and a form", ["-t", "/no/such/file", "--machine-readable", "--format", "markdown"], 2, "cannot be used together")
+    table.row("hspace", "keys and a form", ["-t", "/no/such/file", "--machine-readable", "--format", "markdown"], 1, "cannot be used together")
 
 
 def check_planners(table, plan):
     for tool in ("hfdb", "htidb"):
-        table.row(tool, "no subcommand", [], 2)
-        table.row(tool, "an unknown subcommand", ["paln"], 2, 'did you mean "plan"?')
+        table.row(tool, "no subcommand", [], 1)
+        table.row(tool, "an unknown subcommand", ["paln"], 1, 'did you mean "plan"?')
         table.row(tool, "no subcommand, detailed", ["--detailed-exit-code"], 1)
-    table.row("hplan", "no subcommand", [], 2)
-    table.row("hplan", "an unknown subcommand", ["shwo", plan], 2, 'did you mean "show"?')
-    table.row("hplan", "no shell form", ["check", plan, "-t", OFFICE, "--format", "shell"], 2)
+    table.row("hplan", "no subcommand", [], 1)
+    table.row("hplan", "an unknown subcommand", ["shwo", plan], 1, 'did you mean "show"?')
+    table.row("hplan", "no shell form", ["check", plan, "-t", OFFICE, "--format", "shell"], 1)
     table.row("hplan", "a plan for another cluster", ["check", plan, "-t", GANETI / "two-tiers.data"], 1)
     full = table.folder / "full.data"
     full.write_text(re.sub(r"^(hv10\.office\.example\|\d+\|\d+)\|\d+\|", r"\1|1|", OFFICE.read_text(), flags=re.M))

@@ -161,7 +161,7 @@ class FailedCalls(unittest.TestCase):
 
     def plan(self, command):
         """Writes the script, and returns the plan."""
-        self.script.write_text(harness.run(*command.split(), "--format=shell", cwd=harness.ROOT).stdout)
+        self.script.write_text(harness.run(*command.split(), "--format=shell", "--fail-on=never", cwd=harness.ROOT).stdout)
         return harness.plan(*command.split(), cwd=harness.ROOT)
 
     def ganeti(self, command):

@@ -165,7 +165,7 @@ class Script:
         self.name, self.plan, self.start, self.folder, self.problems = name, json.loads(plan_text), start, folder, []
         self.end_status = 3 if self.plan["blocked"] else 0
         (folder / "plan.json").write_text(plan_text)
-        (folder / "plan.sh").write_text(tool(f"hplan show --shell {folder / 'plan.json'}"))
+        (folder / "plan.sh").write_text(tool(f"hplan show --shell --fail-on never {folder / 'plan.json'}"))
         self.end = self.changes = None
         self.steps_of_changes = []
 

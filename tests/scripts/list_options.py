@@ -63,9 +63,10 @@ COMMANDS = {
     "hfdb goal": "plan --current data/fdb/density --nodes nodes.json --json",
     "hfdb peer": f"plan {HALL} --json",
     "hfdb peer-set": f"plan {HALL} --peer data/fdb/halls/hall-b.yaml --json",
-    **{f"hfdb {name}": f"drain {FDB} --kube data/fdb/density/pods.json --json" for name in ("node", "zone", "class", "condition")},
-    "hfdb node-label": f"drain {FDB} --kube data/fdb/density/pods.json --nodes nodes.json --json",
+    **{f"hfdb {name}": f"drain {FDB} --permanent --kube data/fdb/density/pods.json --json" for name in ("node", "zone", "class", "condition")},
+    "hfdb node-label": f"drain {FDB} --permanent --kube data/fdb/density/pods.json --nodes nodes.json --json",
     "htidb": f"plan {TIDB} --json",
+    "htidb features": f"plan {TIDB} --set tidb.replicas=3 --json",
     "htidb node": f"drain {TIDB} --kube {STATE}/kube.json --json",
     "htidb zone": f"drain {TIDB} --kube {STATE}/kube.json --pd {STATE}/pd-store.json --json",
 }

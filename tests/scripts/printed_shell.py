@@ -17,7 +17,7 @@ COMMANDS = (
     "hbal -t data/ganeti/split-units.data",
     "hcheck -t tests/scripts/tiers.data --what-if tier=*:drbd8/ssd --default-storage lvm-vg=xenvg",
     "hsqueeze -t tests/scripts/standby.data --minimal-resources=100",
-    "hfdb drain --current data/fdb/density --node node-2",
+    "hfdb drain --current data/fdb/density --node node-2 --permanent",
     "hfdb roll --current data/fdb/density",
     "htidb drain --current data/tidb/ledger --node node-1",
     "htidb roll --current data/tidb/ledger",

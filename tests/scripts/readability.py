@@ -35,7 +35,7 @@ PLANS = [
     (["hroller", "-t", OFFICE, "--ignore-non-redundant", *BRIEF], "Reboot 10 nodes", "Blocked in part"),
     (["hfdb", "plan", *FDB, "--set", "storageServersPerPod=2"], "storage servers per pod 1 -> 2", "No danger found"),
     (["hfdb", "plan", *FDB, "--set", "databaseConfiguration.redundancy_mode=single"], "double -> single", "Not safe"),
-    (["hfdb", "drain", *FDB, "--node", "node-2"], "Drain node node-2", "No danger found"),
+    (["hfdb", "drain", *FDB, "--permanent", "--node", "node-2"], "Drain node node-2", "No danger found"),
     (["htidb", "plan", *TIDB, "--set", "version=v8.5.2"], "from v8.5.1 to v8.5.2", "No danger found"),
     (["htidb", "plan", *TIDB, "--set", "pd.replicas=1"], "pd pods 3 -> 1", "Needs review: with so few members, PD stops if one fails"),
     (["htidb", "plan", *TIDB, "--set", "tidb.replicas=0"], "tidb pods 2 -> 0", "Not safe. The danger: no TiDB server remains"),

@@ -21,7 +21,7 @@ DENSITY = "--current data/fdb/density/cluster.yaml --kube data/fdb/density/pods.
 FIG5 = "--current data/tidb/figures/values-fig5.yaml --pd data/tidb/state/fig5-healthy/pd-store.json"
 OPERATORS = {
     "density": f"hfdb plan {DENSITY} --set storageServersPerPod=2",
-    "drain": f"hfdb drain {DENSITY} --node node-2",
+    "drain": f"hfdb drain {DENSITY} --node node-2 --permanent",
     "version": f"hfdb plan {DENSITY} --set version=7.3.63",
     "scale in": f"htidb plan {FIG5} --desired data/tidb/examples/06-desired.yaml",
     "sets": "htidb plan --current data/tidb/figures/values-fig1.yaml --desired data/tidb/examples/05-desired.yaml",

@@ -179,7 +179,7 @@ class Summaries(WithScratch):
 
     def test_fault_tolerance_is_a_number(self):
         for command, numbers in ((("hfdb", "plan", "--set", "databaseConfiguration.redundancy_mode=triple"), (1, 1, 2)),
-                                 (("hfdb", "drain", "--node", "node-2"), (1, 1, 1)), (("hfdb", "drain", "--node", "node-2", "--temporary"), (1, 0, 1)),
+                                 (("hfdb", "drain", "--node", "node-2", "--permanent"), (1, 1, 1)), (("hfdb", "drain", "--node", "node-2"), (1, 0, 1)),
                                  (("htidb", "plan", "--set", "tikv.replicas=5"), (1, 0, 0)), (("htidb", "plan", "--set", "version=v8.5.6"), (1, 0, 1)),
                                  (("htidb", "plan", "--set", "tidb.replicas=3"), (1, 1, 1)), (("htidb", "drain", "--zone", "east"), (1, 0, 1))):
             plan = harness.plan(*command, "--current", DENSITY if command[0] == "hfdb" else LEDGER)
@@ -218,7 +218,7 @@ class Grammar(WithScratch):
             self.assertRegex(skipped["text"], "plan.json")
             found["assumptions"].remove(skipped)
             self.assertEqual(expected | {"seal": ""}, found | {"seal": ""})
-            harness.run("hplan", "check", directory / "plan.json", "--current", directory, *NOW)
+            harness.run("hplan", "check", directory / "plan.json", "--current", directory, *NOW, status=3 if expected["verdict"] == "unsafe" else 0)
 
     def test_one_file_can_have_all_objects(self):
         node = {"apiVersion": "v1", "kind": "Node", "metadata": {"name": "node-0", "labels": {"topology.kubernetes.io/zone": "east"}},
@@ -236,7 +236,7 @@ class Grammar(WithScratch):
         harness.run("htidb", "plan", "--current", self.scratch, "--desired", other)
 
     def test_a_drain_first_says_whether_it_can_be_undone(self):
-        for command, start in ((("hfdb", "--current", DENSITY), "Cannot be undone"), (("hfdb", "--current", DENSITY, "--temporary"), "Can be undone"),
+        for command, start in ((("hfdb", "--current", DENSITY, "--permanent"), "Cannot be undone"), (("hfdb", "--current", DENSITY), "Can be undone"),
                                (("htidb", "--current", LEDGER, "--temporary", "--node", "node-1", "--allow-unsafe"), "Can be undone")):
             text = screen(*command, "drain", "--node", "node-2")
             self.assertTrue(re.findall(r"^\S.*", text, re.MULTILINE)[1].startswith(start), text)
@@ -310,7 +310,7 @@ class Status(WithScratch):
         self.assertRegex(harness.run("htidb", "status", *inputs, "--quiet-if-nothing").stdout, "problem .*ledger-tikv-5.*Offline")
 
     def test_halfway_through_a_store_removal(self):
-        harness.run("htidb", "plan", "--current", LEDGER, "--set", "tikv.replicas=5", "--write-state", self.scratch, "--stop-after", 0)
+        harness.run("htidb", "plan", "--current", LEDGER, "--set", "tikv.replicas=5", "--write-state", self.scratch, "--stop-after", 0, status=3)
         path = self.scratch / "pd-store.json"
         stores = json.loads(path.read_text())
         stores["stores"][5]["store"].update(state=1, state_name="Offline")

@@ -47,7 +47,7 @@ class Case(unittest.TestCase):
     def assert_report(self, command, verdict, statuses, is_quiet=False):
         """The metrics are written whether or not the report is quiet."""
         quiet = self.run_tool(*command, "--quiet-if-nothing", "--metrics", "health.prom")
-        self.assertEqual((quiet.returncode, quiet.stdout + quiet.stderr == ""), (0, is_quiet), quiet.stdout + quiet.stderr)
+        self.assertEqual((quiet.returncode, quiet.stdout + quiet.stderr == ""), (statuses[0], is_quiet), quiet.stdout + quiet.stderr)
         self.assertRegex((self.directory / "health.prom").read_text(), rf'\nballast_health{{namespace="\w+",cluster="[\w-]+",verdict="{verdict}"}} 1\n')
         self.assertEqual([self.run_tool(*command, f"--fail-on={level}").returncode for level in ("danger", "unchecked")], statuses)
         self.assertEqual(json.loads(self.run_tool(*command, "--json").stdout)["summary"]["verdict"], verdict)
@@ -213,7 +213,7 @@ class TiDB(Case):
         return self.judge("htidb", "plan", *self.inputs(), *(f"--set={edit}" for edit in edits))
 
     def save(self, *words):
-        self.assertEqual(self.run_tool("htidb", *words, *self.inputs(), "--save-plan", "plan.json").returncode, 0)
+        self.assertEqual(self.run_tool("htidb", *words, *self.inputs(), "--save-plan", "plan.json", "--fail-on=never").returncode, 0)
 
     def check(self, *words):
         return self.run_tool("hplan", "check", "plan.json", *self.inputs(), *words)
@@ -249,10 +249,10 @@ class TiDB(Case):
             text = html.unescape(done.stdout)
             self.assertEqual((done.returncode, 'The verdict is now "not safe"' in text, "RESTART-WITH-DOWN" in done.stdout), (3, True, True), name)
 
-    def test_check_accepts_a_danger_that_was_reviewed(self):
+    def test_check_rejects_a_danger_that_the_saved_plan_has_too(self):
         self.fail_store(0)
         self.save("plan", "--set", "version=v8.5.2")
-        self.assertEqual([self.check().returncode, self.check("--fail-on=danger").returncode], [0, 3])
+        self.assertEqual([self.check().returncode, self.check("--fail-on=never").returncode], [3, 0])
 
     def test_steps_behind_a_new_block_are_not_done(self):
         self.save("drain", "--node", "node-0")

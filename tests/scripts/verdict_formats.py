@@ -98,7 +98,8 @@ def format_problems(name, output, plan, overview):
         for check in plan["checks"]:
             if not has(f"{check['code']} {check['result']} {check['text'] if check['result'] != 'failed' else check['origin']}"):
                 yield f"lacks the check {check['code']}"
-        yield from (f"lacks the warning {warning['code']}" for warning in warnings if not has(warning["text"]))
+        # The steps and the code of a warning stand before the clause that has its command.
+        yield from (f"lacks the warning {warning['code']}" for warning in warnings if not all(map(has, re.split(r"[.,;] (?=(?:\w+ )?run: )", warning["text"]))))
         return
     yield from omissions(plan, has)
     # The overview of the HTML report links each of its numbers to the step that has it.

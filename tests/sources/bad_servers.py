@@ -117,7 +117,7 @@ def check_remote_api(checks):
     with servers.web(good) as address:
         checks.curl("not TLS", "https://" + address, "CurlSSLConnectError\n")
         done = checks.run("hscan", "http://" + address, "127.0.0.1:1")
-        checks.expect("hscan does the others", done, 2, "")
+        checks.expect("hscan does the others", done, 1, "")
         checks.problems += "\nError for 127.0.0.1:1: failed to load data. Details:\n" not in done.stdout
 
 

@@ -88,7 +88,7 @@ class Balancing(MasterTest):
             with self.subTest(words):
                 theirs, ours = lopsided(), lopsided()
                 wanted = self.succeed("hbal", "-X", *words, master=theirs, htools=True)
-                done = self.succeed("hbal", "-X", *words, master=ours)
+                done = self.succeed("hbal", "-X", "--fail-on=never", *words, master=ours)
                 self.assertTrue(theirs.sets)
                 self.assertEqual(as_htools_submits(ours.sets), as_htools_submits(theirs.sets))
                 self.assertEqual(without_ids(done.stdout), without_ids(wanted.stdout))
@@ -97,7 +97,7 @@ class Balancing(MasterTest):
                 self.assertRegex(done.stderr, f"^{re.escape(wanted.stderr)}{warning}$")
 
     def test_reaches_the_printed_state(self):
-        for words in ([], ["--search-steps=2000"], ["-O", "n1", "-E"]):
+        for words in ([], ["--search-steps=2000"], ["-O", "n1", "-E", "--fail-on=never"]):
             with self.subTest(words):
                 master = lopsided()
                 done = self.succeed("hbal", "-X", *words, master=master)
@@ -107,7 +107,7 @@ class Balancing(MasterTest):
     def test_only_the_flag_executes(self):
         master = lopsided()
         self.succeed("hbal", "-C", master=master)
-        self.assertEqual(self.run_tool("hbal", "-X", "--add-node", "default,1,1t,64g,16", master=master).returncode, 2)
+        self.assertEqual(self.run_tool("hbal", "-X", "--add-node", "default,1,1t,64g,16", master=master).returncode, 1)
         (self.work / "defaults.toml").write_text("[hbal]\nexec = true\n")
         self.assertIn("pass -X on the command line", self.run_tool("hbal", "--config", "defaults.toml", master=master).stderr)
         self.environment["BALLAST_EXEC"] = "true"
@@ -172,10 +172,10 @@ class Balancing(MasterTest):
     def test_stop_file(self):
         master = lopsided()
         master.on_submit = (self.work / "stop").touch
-        self.assertIn("stop exists): 1 of", self.succeed("hbal", "-X", master=master).stdout)
-        self.assertIn("stop exists): 0 of", self.succeed("hbal", "-X", master=master).stdout)
-        self.assertEqual(self.run_tool("hbal", "-X", "--detailed-exit-code", master=master).returncode, 1)
-        self.assertEqual(len(master.sets), 1)
+        for words, count in (([], 1), ([], 0), (["--detailed-exit-code"], 0)):
+            done = self.run_tool("hbal", "-X", *words, master=master)
+            self.assertEqual(done.returncode, 3)
+            self.assertIn(f"stop exists): {count} of", done.stdout)
 
     def test_lost_response_to_a_submission(self):
         master = lopsided()
@@ -198,6 +198,9 @@ class Balancing(MasterTest):
         master.add_node("n5", {"xenvg": 400000})
         master.nodes["n1"]["offline"] = master.nodes["n5"]["offline"] = True
         done = self.run_tool("hbal", "-X", master=master)
+        self.assertEqual((done.returncode, master.sets), (3, []))
+        self.assertIn("No job was submitted", done.stderr)
+        done = self.run_tool("hbal", "-X", "--fail-on=never", master=master)
         skipped = set(re.findall(r"skipping move \d+ \((\w+)\)", done.stderr))
         self.assertEqual(done.returncode, 1)
         self.assertIn("lost", skipped)
@@ -230,17 +233,17 @@ class Balancing(MasterTest):
         master, statuses = lopsided(), ["running", "waiting", "queued"]
         master.on_submit = lambda: self.process.send_signal(signal.SIGINT)
         master.on_poll = lambda: statuses.pop() if statuses else None
-        done = self.succeed("hbal", "-X", master=master)
-        self.assertEqual((len(master.sets), statuses), (1, []))
+        done = self.run_tool("hbal", "-X", master=master)
+        self.assertEqual((done.returncode, len(master.sets), statuses), (3, 1, []))
         self.assertIn("Cancel request registered", done.stdout)
         self.assertIn("Exiting early due to user request (SIGINT)", done.stdout)
 
     def test_sigterm_exits_at_once(self):
-        for words, status in (([], 2), (["--detailed-exit-code"], 1)):
+        for words in ([], ["--detailed-exit-code"]):
             master = lopsided()
             master.on_poll = lambda: self.process.send_signal(signal.SIGTERM) or "running"
             done = self.run_tool("hbal", "-X", *words, master=master)
-            self.assertEqual((done.returncode, len(master.sets)), (status, 1))
+            self.assertEqual((done.returncode, len(master.sets)), (3, 1))
             self.assertIn("Got job IDs", done.stdout)
 
     def test_json_stays_one_document(self):
@@ -317,7 +320,7 @@ class ByDependencies(MasterTest):
             master = FakeMaster({f"{half}{i}": {"xenvg": 400000} for half in "ab" for i in (1, 2)})
             for half in "ab":
                 master.add(f"{half}-db", "drbd", [f"{half}2", f"{half}1"], [(10240, "xenvg")])
-            self.succeed("hbal", *self.DRAIN, f"--parallel={parallel}", "--no-disk-moves", master=master)
+            self.succeed("hbal", *self.DRAIN, f"--parallel={parallel}", "--no-disk-moves", "--fail-on=never", master=master)
             self.assertEqual([len(jobs) for jobs in master.sets], sizes)
 
     def test_first_job_group(self):
@@ -354,8 +357,9 @@ class ByDependencies(MasterTest):
         for stop in (lambda: self.process.send_signal(signal.SIGINT), (self.work / "stop").touch):
             master = two_halves()
             master.on_submit = stop
-            self.assertIn("2 of 4 steps started", self.succeed("hbal", *self.DRAIN, "--parallel=2", "--no-instance-moves", master=master).stdout)
-            self.assertEqual(len(master.sets), 1)
+            done = self.run_tool("hbal", *self.DRAIN, "--parallel=2", "--no-instance-moves", master=master)
+            self.assertIn("2 of 4 steps started", done.stdout)
+            self.assertEqual((done.returncode, len(master.sets)), (3, 1))
 
     def test_stop_does_not_separate_instances_that_belong_together(self):
         master = FakeMaster({"n1": {"xenvg": 400000}, "n2": {"xenvg": 400000}})
@@ -480,7 +484,7 @@ class Squeezing(MasterTest):
     def test_power_on_waits_for_the_boot(self):
         master = crowded()
         master.nodes["n3"]["boot_polls"] = 1
-        self.assertIn("Waiting for n3 to boot", self.succeed("hsqueeze", "-X", master=master).stdout)
+        self.assertIn("Waiting for n3 to boot", self.succeed("hsqueeze", "-X", "--fail-on=never", master=master).stdout)
         self.assertFalse(master.nodes["n3"]["offline"])
         # Ganeti reports the size of n3 only now, so the next run moves instances there.
         self.succeed("hsqueeze", "-X", master=master)

@@ -190,7 +190,7 @@ class Scenario:
             self.serve(self.process, self.respond)
         status, errors = self.process.returncode, (self.directory / "first.err").read_text()
         self.log.append(f"status {status}\n{errors}")
-        if status not in (0, 1, 2, -signal.SIGTERM, -signal.SIGKILL) or "internal error" in errors or (status == 1 and not errors):
+        if status not in (0, 1, 3, -signal.SIGTERM, -signal.SIGKILL) or "internal error" in errors or (status == 1 and not errors):
             self.problems.append("the tool crashed or failed silently")
         if status == 0:
             self.check_success(json.loads((self.directory / "first.out").read_text()))

@@ -233,9 +233,9 @@ class Recovery(InputTest):
                 master.instances["dns"]["fields"]["status"] = "ERROR_down"
                 raise JobFailure("Could not start instance", "OpExecError")
         master.op_instance_migrate = migrate
-        for reason in ("Could not start instance", "gnt-instance startup"):
+        for status, reason in ((1, "Could not start instance"), (3, "gnt-instance startup")):
             done = self.run_tool("hbal", "--recover", "-X", master=master)
-            self.assertEqual((done.returncode, master.places()["dns"], master.places()["db"]), (1, ["n2", "n1"], ["n1", "n2"]))
+            self.assertEqual((done.returncode, master.places()["dns"], master.places()["db"]), (status, ["n2", "n1"], ["n1", "n2"]))
             self.assertRegex(done.stderr, f"dns is still down: .*{reason}")
 
     def test_migration_with_a_degraded_mirror_still_makes_room(self):
@@ -260,7 +260,7 @@ class Recovery(InputTest):
         master.add("scratch", "plain", ["n3"], [(1024, "xenvg")])
         self.assertEqual(self.run_tool("hbal", "--recover", "--fail-on=danger", master=master).returncode, 3)
         done = self.run_tool("hbal", "--recover", "-X", master=master)
-        self.assertEqual((done.returncode, done.stderr.splitlines()[-1]), (1, "  scratch stays down on n3: its disks are only on that node"))
+        self.assertEqual((done.returncode, done.stderr.splitlines()[-1]), (3, "  scratch stays down on n3: its disks are only on that node"))
 
 
 class Rates(InputTest):
@@ -384,7 +384,7 @@ class Advice(InputTest):
     def test_diskless_instance_that_stays(self):
         master = draining()
         master.add("router", "diskless", ["n1"])
-        summary = self.summary("-E", master=master)
+        summary = self.summary("-E", "--fail-on=never", master=master)
         self.assertIn("does not move diskless instances", summary)
         self.assertIn("gnt-instance migrate -n NODE router", summary)
         self.assertNotIn("excluded", summary)

@@ -182,17 +182,17 @@ def run(checks):
         checks.check(done.returncode == 0, "hscan --storage by the remote API", done.stdout + done.stderr)
         checks.check((checks.work / f"https:__admin@{address}.data").read_text() == text, "the same snapshot")
         done = checks.run("hscan", "--storage", f"https://{address}")
-        checks.check(done.returncode == 2 and "HTTP status 401: the remote API requires a user; pass --rapi-user-file" in done.stdout,
+        checks.check(done.returncode == 1 and "HTTP status 401: the remote API requires a user; pass --rapi-user-file" in done.stdout,
                      "without a user", done.stdout)
 
     done = checks.run("hinfo", "-t", "LOCAL.data")
     checks.check("drbd8/ssd" in done.stdout and done.returncode == 0, "hinfo reads it, with units", done.stdout + done.stderr)
 
     done = checks.by_luxi(Master(is_job_good=False), "--storage")
-    checks.check(done.returncode == 2 and 'job 1 ended as error: [["OpPrereqError", ["no such storage", "wrong_input"]]]' in done.stdout,
+    checks.check(done.returncode == 1 and 'job 1 ended as error: [["OpPrereqError", ["no such storage", "wrong_input"]]]' in done.stdout,
                  "a job that fails", done.stdout)
     done = checks.by_luxi(Master(ends=False), "--storage", "--timeout=1")
-    checks.check(done.returncode == 2 and "job 1 did not finish within 1 s" in done.stdout, "a job that does not end", done.stdout)
+    checks.check(done.returncode == 1 and "job 1 did not finish within 1 s" in done.stdout, "a job that does not end", done.stdout)
 
 
 def main():

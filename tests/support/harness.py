@@ -65,6 +65,15 @@ def plan(name, *args, status=(0, 3), **options):
     return json.loads(run(name, *args, "--json", status=status, **options).stdout)
 
 
+def as_saved_input(directory, desired):
+    """Turns a written state of TiDB into a directory of kubectl ballast --save. Only there does an omitted TidbCluster count as deleted."""
+    (directory / "desired.yaml").write_text(pathlib.Path(desired).read_text())
+    patterns = {"current": "current.*", "desired": "desired.*", "kube": "kube.*", "nodes": "nodes.*", "pvs": "pvs.*", "pd": "pd-*"}
+    files = {role: sorted(path.name for path in directory.glob(pattern)) for role, pattern in patterns.items()}
+    index = {"format": 1, "kind": "TidbCluster", "files": {role: names for role, names in files.items() if names}}
+    (directory / "index.json").write_text(json.dumps(index))
+
+
 def skip(reason):
     """Ends the script as skipped. The reason says what is missing and how to supply it."""
     print(f"skipped: {reason}")

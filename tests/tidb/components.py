@@ -64,7 +64,7 @@ class Case(unittest.TestCase):
 
 class OperatorV1(Case):
     def test_an_unchanged_cluster_has_no_steps(self):
-        self.assertEqual(self.plan()["result"], "no_change")
+        self.assertEqual(self.plan(desired=whole_cluster())["result"], "no_change")
 
     def test_an_upgrade_restarts_every_pod_in_the_operators_order(self):
         plan = self.plan("version=v8.5.2")

@@ -3,10 +3,15 @@
 """htidb on edits as users make them: live objects, manifests, --set, heterogeneous clusters, groups and pd-ctl output."""
 import json
 import os
+import pathlib
 import subprocess
+import sys
+import tempfile
 import tomllib
 import unittest
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "support"))
+import harness
 import yaml
 from manifests import LOADER, Htidb, codes, edited, group, groups, part, run_tests, subjects, tidb_cluster
 
@@ -32,12 +37,12 @@ class NoChangeIsHidden(Case):
         self.assertEqual(plan["result"], "changes")
         self.assertRegex(plan["headline"], r"adds spec\.newFeature, which the CRD does not have")
         done = self.htidb.run("plan", "--quiet-if-nothing", "--detailed-exit-code", **files)
-        self.assertEqual(done.returncode, 2)
+        self.assertEqual(done.returncode, 3)
         self.assertIn("spec.newFeature", done.stdout.splitlines()[0])
         self.assertIn("spec.newFeature", self.htidb.run("plan", "--format=brief", **files).stderr)
 
     def test_an_unknown_field_that_stays_is_no_change(self):
-        self.assertEqual(self.plan(current=tidb_cluster(newFeature=True))["result"], "no_change")
+        self.assertEqual(self.plan(current=tidb_cluster(newFeature=True), desired=tidb_cluster(newFeature=True))["result"], "no_change")
 
     def test_inherited_fields_restart_the_pods_that_they_reach(self):
         for assignment, pods in [("podSecurityContext.runAsUser=1000", 9), ("spec.imagePullSecrets=[{name: a}]", 9),
@@ -118,7 +123,7 @@ class LiveObjects(Case):
     def test_the_namespace(self):
         elsewhere = edited(tidb_cluster(), "metadata.namespace", "test")
         self.assert_error("E014", current=tidb_cluster(), desired=elsewhere)
-        self.assertEqual(self.plan(words=["-n", "test"], current=[tidb_cluster(), elsewhere])["cluster"]["namespace"], "test")
+        self.assertEqual(self.plan(words=["-n", "test"], current=[tidb_cluster(), elsewhere], desired=elsewhere)["cluster"]["namespace"], "test")
 
     def test_a_foreign_statefulset_is_left_alone(self):
         def statefulset(name, replicas, kind, owner):
@@ -142,7 +147,7 @@ class LiveObjects(Case):
     def test_write_state_writes_all_files_or_none(self):
         state = self.htidb.directory / "state"
         (state / "kube.json").mkdir(parents=True)
-        self.assert_error("kube.json", "--write-state", "state", current=tidb_cluster())
+        self.assert_error("kube.json", "--write-state", "state", current=tidb_cluster(), desired=tidb_cluster())
         self.assertEqual(os.listdir(state), ["kube.json"])
 
 
@@ -284,13 +289,21 @@ class NamesAndStatus(Case):
 
 class ReleasedForms(Case):
     def test_deleting_a_part_with_stores_is_blocked_and_staged_safely(self):
-        plan = self.plan(words=["--stages=stages"], current=[tidb_cluster(), part()], desired=tidb_cluster())
+        def deletion(deleted, *words):
+            saved = pathlib.Path(tempfile.mkdtemp(dir=self.htidb.directory))
+            (saved / "current.json").write_text(json.dumps(tidb_cluster()) + json.dumps(deleted))
+            (saved / "main").write_text(json.dumps(tidb_cluster()))
+            harness.as_saved_input(saved, saved / "main")
+            return self.htidb.plan(saved, *words)
+
+        self.assertEqual(self.plan(current=[tidb_cluster(), part()], desired=tidb_cluster())["result"], "no_change")
+        plan = deletion(part(), "--stages=stages")
         self.assertEqual(plan["blocked"][0]["code"], "U-DELETE-WITH-DATA")
         self.assertEqual(plan["blocked"][0]["remedies"][0]["set"], ["big.tikv.replicas=0"])
         first, second = sorted((self.htidb.directory / "stages").glob("*.yaml"))
         self.assertEqual(yaml.load(first.read_text(), LOADER)["items"], [tidb_cluster(), part(replicas=0)])
         self.assertIn("kubectl -n db delete tidbcluster big", second.read_text())
-        self.assertNotEqual(self.plan(current=[tidb_cluster(), part(replicas=0)], desired=tidb_cluster())["result"], "blocked")
+        self.assertNotEqual(deletion(part(replicas=0))["result"], "blocked")
 
     def test_one_manifest_leaves_the_other_objects_alone(self):
         plan = self.plan(current=[tidb_cluster(), part()], desired=part(replicas=4))
@@ -385,7 +398,7 @@ class Groups(Case):
 
     def test_changes_wait_for_the_end_of_a_suspension(self):
         suspended = edited(groups(), [0, "spec", "suspendAction"], {"suspendCompute": True})
-        self.assertEqual(self.plan(current=suspended)["result"], "no_change")
+        self.assertEqual(self.plan(current=suspended, desired=suspended)["result"], "no_change")
         waiting = self.plan("kv.replicas=5", current=suspended)
         self.assertEqual((waiting["steps"], len(waiting["deferred"])), ([], 1))
         self.assertNotEqual(waiting["result"], "no_change")

@@ -74,7 +74,7 @@ class StuckClusters(Case):
         self.assertEqual(codes(self.plan(**files)), set())
 
     def test_tombstone(self):
-        self.assert_cause("store 1 is Tombstone", pd=stores("Tombstone", "Up", "Up", "Up"))
+        self.assert_cause("store 1 is Tombstone", desired=tidb_cluster(), pd=stores("Tombstone", "Up", "Up", "Up"))
 
     def test_full_store(self):
         self.assert_cause("95% full", pd=stores(*["Up"] * 4, available="5GiB"))
@@ -99,8 +99,10 @@ class StuckClusters(Case):
 
     def test_foreign_annotations_of_the_service(self):
         kube = {"kind": "Service", "metadata": {"name": "shop-tidb", "annotations": {"a": "b", "pingcap.com/last-applied-configuration": "{}"}}}
-        self.assert_cause("annotations of Service", current=edited(tidb_cluster(), "spec.tidb.service.type", "NodePort"), kube=kube)
-        self.assertEqual(codes(self.plan(current=edited(tidb_cluster(), "spec.tidb.service.annotations.a", "b"), kube=kube)), set())
+        current = edited(tidb_cluster(), "spec.tidb.service.type", "NodePort")
+        self.assert_cause("annotations of Service", current=current, desired=current, kube=kube)
+        annotated = edited(tidb_cluster(), "spec.tidb.service.annotations.a", "b")
+        self.assertEqual(codes(self.plan(current=annotated, desired=annotated, kube=kube)), set())
 
     def test_container(self):
         self.assert_cause("OOMKilled", kube=pods("tidb", 2, **waiting(last="OOMKilled")))
@@ -190,7 +192,7 @@ class Symptoms(Case):
         busy = edited(stores(*["Up"] * 4), ["stores", 1, "status", "leader_count"], 500)
         self.assert_only_first("no Region leaders", lambda x: {"pd": edited(busy, ["stores", 0, "status", "leader_count"], x)}, 0, 400)
         current = edited(tidb_cluster(), "spec.pd.config.replication.max-replicas", 3)
-        self.assert_only_first("PD keeps 1", lambda x: {"current": current, "pd": {"replication": {"max-replicas": x}}}, 1, 3)
+        self.assert_only_first("PD keeps 1", lambda x: {"current": current, "desired": current, "pd": {"replication": {"max-replicas": x}}}, 1, 3)
 
     def test_tiflash(self):
         current = tidb_cluster(tiflash={"replicas": 1, "maxFailoverCount": 0, "storageClaims": [{"resources": {"requests": {"storage": "1Ti"}}}]})
@@ -202,7 +204,8 @@ class Symptoms(Case):
     def test_service(self):
         current = edited(tidb_cluster(), "spec.tidb.service.type", "NodePort")
         service = {"kind": "Service", "metadata": {"name": "shop-tidb"}}
-        self.assert_only_first("has type ClusterIP", lambda x: {"current": current, "kube": service | {"spec": {"type": x}}}, "ClusterIP", "NodePort")
+        self.assert_only_first("has type ClusterIP", lambda x: {"current": current, "desired": current, "kube": service | {"spec": {"type": x}}},
+                               "ClusterIP", "NodePort")
 
     def test_a_rollout_or_a_suspension_explains_the_conditions(self):
         rolling = {"phase": "Upgrade", "statefulSet": {"replicas": 2, "currentRevision": "shop-tidb-a", "updateRevision": "shop-tidb-b"}}

@@ -20,7 +20,7 @@ inputs:
   accept:
     description: The findings that may pass, as NAMESPACE/KIND/NAME=FINDING, one per line.
   fail-on:
-    description: danger, or unchecked to fail also if a check fails or was not made.
+    description: danger, unchecked to fail also if a check fails or was not made, or never to only comment.
     default: danger
   cluster:
     description: true to read the cluster of the current kubeconfig too.

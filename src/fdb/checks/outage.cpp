@@ -153,10 +153,9 @@ class OutagePlanner {
       return block(
           "outage", "the database would not be available: " + down.loss(),
           world_.db.maintenance_zone.empty()
-              ? fmt::format(
-                    "take fewer nodes down at a time, wait until no replica is missing, or "
-                    "{} to move the processes away first",
-                    is_status_only(snapshot_) ? "run exclude in fdbcli" : "omit --temporary")
+              ? fmt::format("take fewer nodes down at a time, wait until no replica is missing, or "
+                            "{} to move the processes away first",
+                            is_status_only(snapshot_) ? "run exclude in fdbcli" : "add --permanent")
               : fmt::format("zone {} is under maintenance, and counts as down. When its processes "
                             "are back, run maintenance off in fdbcli",
                             world_.db.maintenance_zone));
@@ -480,7 +479,7 @@ class OutagePlanner {
     const Replacements& replacements = snapshot_.spec.automation.replacements;
     // The operator gives every pod emptyDir volumes for its binaries and trace logs.
     wave_.end_with_notes(
-        "then", true,
+        "then, ", true,
         "wait until hfdb status finds no problem" +
             (replacements.enabled
                  ? fmt::format(". The operator replaces process groups that are down for {} min",

@@ -26,6 +26,14 @@ engine::OrErrors<void> check_usage(const Frontend& frontend, std::string_view co
   if (command == "drain" && !selects_groups(frontend))
     return operators::wrong_usage(
         {"F018", "-", "expected --node, --zone, --class, --condition or --node-label"});
+  const auto& own = frontend.own_as<Options>();
+  const bool replaces = frontend.settings.has_edit() || !own.drained_classes.empty() ||
+                        !own.drained_conditions.empty();
+  if (command == "drain" && replaces && !frontend.settings.is_permanent)
+    return operators::wrong_usage(
+        {"F018", "-",
+         "--class, --condition, --desired and --set need --permanent, because an eviction "
+         "replaces nothing"});
   if (command == "roll" && frontend.settings.has_edit())
     return operators::wrong_usage(
         {"F018", "-", "roll checks the running cluster, so it takes no --desired or --set"});

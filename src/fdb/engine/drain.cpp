@@ -128,15 +128,15 @@ std::set<std::string> nodes_of(const DrainPart& part, const Cluster& snapshot) {
   return nodes;
 }
 
-/// An error if the inputs cannot show what an outage does. `path` is where the error is reported.
-engine::OrErrors<void> check_outage_inputs(const LoadedCluster& cluster, const char* path) {
+/// An error if the inputs cannot show what an outage does.
+engine::OrErrors<void> check_outage_inputs(const LoadedCluster& cluster) {
   if (const auto usable = check_drain_inputs(cluster); !usable)
     return tl::unexpected(usable.error());
   const Cluster& snapshot = cluster.loaded.snapshot;
   const Database& db = snapshot.database;
   if (!db.is_given || (db.is_available && (!db.lists_processes || db.coordinators.empty()))) {
     return engine::rejection(
-        {"F017", path,
+        {"F017", "-",
          fmt::format("the processes and coordinators of the database are unknown; {}",
                      cluster.inputs.is_live
                          ? "this check must run fdbcli in a pod, which needs the "
@@ -146,7 +146,7 @@ engine::OrErrors<void> check_outage_inputs(const LoadedCluster& cluster, const c
   if (const std::string& mode = live_configuration(db, snapshot.spec).redundancy_mode;
       !is_known_redundancy_mode(mode))
     return engine::rejection(
-        {"F017", path, "the redundancy mode " + quoted(mode) + " is not modelled"});
+        {"F017", "-", "the redundancy mode " + quoted(mode) + " is not modelled"});
   return {};
 }
 
@@ -182,7 +182,7 @@ tl::unexpected<std::vector<Diagnostic>> refuse_place(const DrainPart& part,
 }
 
 engine::Answer temporary_drain(const LoadedCluster& cluster) {
-  if (const auto usable = check_outage_inputs(cluster, "--temporary"); !usable)
+  if (const auto usable = check_outage_inputs(cluster); !usable)
     return tl::unexpected(usable.error());
 
   const Cluster& snapshot = cluster.loaded.snapshot;
@@ -218,12 +218,18 @@ void add_instructions(const LoadedCluster& cluster, const std::vector<DrainPart>
   for (const std::string& command : plan.start_commands)
     plan.notes.push_back({"drain-start", std::string(report::kStartNote) + command});
 
-  const bool has_nodes = !selection.nodes.empty() || !selection.node_labels.empty();
-  plan.notes.push_back(
-      {"drain-end",
-       has_nodes ? "when hfdb status shows that the operator has finished, run "
-                   "kubectl drain for the other pods. After the maintenance, run kubectl uncordon"
-                 : "hfdb status shows the progress of the removal"});
+  auto nodes = mapped(selection.node_labels, [](const auto& label) {
+    return "-l " + shell_word(label.first + "=" + label.second);
+  });
+  if (!selection.nodes.empty()) nodes.push_back(joined(selection.nodes, " ", shell_word));
+  const auto drain_of = [](const std::string& some) {
+    return "kubectl drain " + some + " --ignore-daemonsets";
+  };
+  plan.notes.push_back({"drain-end", nodes.empty() || !plan.blocked.empty()
+                                         ? "hfdb status shows the progress of the removal"
+                                         : "when hfdb status shows that the operator has finished, "
+                                           "to evict the other pods, run: " +
+                                               joined(nodes, "; ", drain_of)});
 }
 
 engine::Answer permanent_drain(const LoadedCluster& cluster) {
@@ -269,7 +275,7 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Drain& drain)
 }
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::JoinPool& /*join*/) {
-  if (const auto usable = check_outage_inputs(cluster, "-"); !usable)
+  if (const auto usable = check_outage_inputs(cluster); !usable)
     return tl::unexpected(usable.error());
   const Cluster& snapshot = cluster.loaded.snapshot;
   if (!snapshot.given.pods) return engine::rejection(no_pods_error(cluster.inputs, "-", "nodes"));

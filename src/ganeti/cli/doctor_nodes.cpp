@@ -63,8 +63,8 @@ Finding stranded(const Cluster& cluster, const Node& node, const std::vector<Ins
   if (node.is_drained ||
       std::ranges::any_of(ids, [&](InstanceId id) { return cluster[id].is_running(); })) {
     finding.action = fmt::format(
-        "{}gnt-node migrate -f {} live-migrates its running DRBD and shared-storage instances; "
-        "hbal -E also moves stopped ones; plain and file instances need gnt-instance move",
+        "{}hbal -E moves its DRBD and shared-storage instances, and plain and file instances need "
+        "gnt-instance move. To live-migrate only the running ones, run: gnt-node migrate -f {}",
         node.is_drained ? ""
                         : "instances are reported as running there; if the node is only drained, ",
         name);
@@ -131,8 +131,9 @@ Finding node_finding(const Cluster& cluster, const Node& node, std::string_view 
                              what, fixed(now, 2), fixed(most, 2));
   finding.subject.set("node", node.name).set("group", cluster[node.group].name);
   finding.figures.set("ratio", now).set("limit", most);
-  finding.action = fmt::format("move instances away (hbal --repair), or gnt-group modify {}={} {}",
-                               option, enough(now), shell_operand(cluster[node.group].name));
+  finding.action =
+      fmt::format("move instances away (hbal --repair), or run: gnt-group modify {}={} {}", option,
+                  enough(now), shell_operand(cluster[node.group].name));
   return finding;
 }
 

@@ -41,10 +41,13 @@ struct Advice {
   std::string obstacle{};              ///< what keeps the commands from being enough
 
   void add_to(Finding& finding) const {
-    finding.action = join(commands, ", ");
-    if (!reasons.empty()) finding.action += " (" + join(reasons, "; ") + ")";
-    if (!obstacle.empty()) finding.action += (commands.empty() ? "" : "; then ") + obstacle;
+    finding.action = obstacle;
     if (commands.empty()) return;
+
+    finding.action = fmt::format("{}{}{}{}", obstacle.empty() ? "to fix it" : "to fix a part of it",
+                                 reasons.empty() ? "" : " (" + join(reasons, "; ") + ")",
+                                 obstacle.empty() ? "" : " (then " + obstacle + ")",
+                                 ", run: " + join(commands, " && "));
     finding.commands = commands;
     for (const std::string& reason : reasons) finding.commands.push_back("# " + reason);
     if (!obstacle.empty()) finding.commands.push_back("# then " + obstacle);

@@ -31,7 +31,7 @@ Finding without_storage(const Cluster& cluster, const Node& node) {
     finding.text =
         fmt::format("{} is online but has no storage units, so no disk is placed there", node.name);
     finding.action = fmt::format(
-        "add storage to it, or exclude it from allocation: gnt-node modify --drained=yes "
+        "add storage to it, or, to exclude it from allocation, run: gnt-node modify --drained=yes "
         "--auto-promote {}",
         shell_operand(node.name));
   } else {

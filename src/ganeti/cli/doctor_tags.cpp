@@ -179,7 +179,8 @@ void look_for_misplaced(const Cluster& cluster, const std::vector<Tagged>& all,
       finding.subject.set(std::string(kind) + "s", text_list(names));
     }
     finding.commands = commands_for(cluster, meaning_of(tag, kind), tag, kind, names);
-    finding.action = join(finding.commands, ", ");
+    finding.action =
+        finding.commands.empty() ? "" : "to fix it, run: " + join(finding.commands, " && ");
     findings.push_back(std::move(finding));
   }
 }

@@ -116,7 +116,7 @@ OrExit<Exit> write_answer_plan(const PlanWish& wish, const HailSettings& setting
                                const AllocatorAnswer& answer, Output& output) {
   const bool is_detailed = settings.output.detailed_exit_code;
   if (!is_wanted(wish, settings) && !is_detailed) return ballast::cli::kDone;
-  // As in earlier releases, --explain with --report also gets the detailed status here.
+  if (!has_plan(request) && !is_detailed) return ballast::cli::kDone;
   if (!has_plan(request))
     return ballast::cli::exit_status(standing_without_plan(answer), kDetailedPolicy);
   const AllocatorOptions how = allocator_options(settings);

@@ -88,19 +88,13 @@ std::vector<std::string> HealthRun::broken(Stage stage) const {
   return broken_rules(snapshot_.cluster, is_after ? rebalancing_->state : snapshot_.state, parts_);
 }
 
-Exit HealthRun::status() const {
-  return needs_rebalancing_ && !settings_.tool.no_simulation ? ballast::cli::kFailed
-                                                             : ballast::cli::kDone;
-}
-
 OrExit<void> HealthRun::report(Output& output) {
   const bool no_simulation = settings_.tool.no_simulation;
   // The reference computes only what it prints or needs for its exit status, and so dies less often
   // when it is silent.
   const bool is_asked = settings_.tool.doctor || settings_.output.metrics_file.has_value() ||
                         settings_.output.wants_page();
-  const bool is_gated = settings_.output.fail_on != ballast::cli::FailOn::Nothing;
-  if (is_silent() && no_simulation && !is_asked && !is_gated) return {};
+  if (is_silent() && no_simulation && !is_asked && !settings_.output.fail_on) return {};
   if (auto said = say_initial(output); !said) return said;
   if (is_silent() && !is_asked) return {};
   if (needs_rebalancing_ && !no_simulation)

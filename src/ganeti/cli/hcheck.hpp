@@ -74,9 +74,6 @@ class HealthRun {
   /// Says what the reference says and, where storage counts, the tables of units. An exit status
   /// where the reference would have died.
   OrExit<void> report(Output& output);
-  /// kFailed where rebalancing is needed, even if the simulation mended everything; kDone without
-  /// simulation.
-  [[nodiscard]] Exit status() const;
 
   // Valid after report().
   [[nodiscard]] const std::vector<Part>& parts() const { return parts_; }

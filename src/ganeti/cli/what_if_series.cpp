@@ -306,13 +306,10 @@ Exit answer_tier(const Snapshot& snapshot, const HcheckSettings& settings,
          requested_warnings(snapshot.cluster, snapshot.state, *wish, moves))
       output.say(fitted("Warning: " + warning.text + "\n"));
   }
-  const Exit delivered = deliver_plan(
-      snapshot, whole_part(snapshot.cluster), settings, false,
-      [&] { return described(snapshot, settings, *wish, moves); }, output);
-  if (settings.output.detailed_exit_code) return delivered;
-  const bool is_short =
-      std::ranges::any_of(moves, [](const TierMove& move) { return !move.why.empty(); });
-  return is_short ? std::max<Exit>(delivered, ballast::cli::kFailed) : delivered;
+  return deliver_plan(
+             snapshot, whole_part(snapshot.cluster), settings, false,
+             [&] { return described(snapshot, settings, *wish, moves); }, output)
+      .status;
 }
 
 }  // namespace ballast::ganeti::cli

@@ -148,54 +148,57 @@ OrExit<void> write_files(const plan::Plan& plan, const OutputSettings& how, Outp
   return write_metrics(std::move(metrics), *how.metrics_file, output);
 }
 
-ballast::cli::ExitPolicy exit_policy_of(const OutputSettings& how) {
-  ballast::cli::PlanOutput output;
-  output.detailed_exit_code = how.detailed_exit_code;
-  output.fail_on = how.fail_on;
-  return ballast::cli::policy_of(output);
-}
-
 }  // namespace
 
-bool may_execute(Exit status, const Settings& settings) {
-  const bool is_gated = settings.output.fail_on != ballast::cli::FailOn::Nothing;
-  return status != ballast::cli::kFailed && (!is_gated || status != ballast::cli::kBlocked);
+void exempt_listing(Settings& settings) {
+  OutputSettings& how = settings.output;
+  if (how.format == Format::Text && !how.fail_on && !how.detailed_exit_code && !settings.execute)
+    how.fail_on = ballast::cli::FailOn::Never;
 }
 
-Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& settings, bool force,
-                  const std::function<plan::Plan()>& describe, Output& output) {
+Delivery deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
+                      bool force, const std::function<plan::Plan()>& describe, Output& output) {
   const OutputSettings& how = settings.output;
-  const ballast::cli::ExitPolicy policy = exit_policy_of(how);
-  ballast::cli::Standing standing;
-  std::string unfixed;
-  if (how.report_file || how.plan_file || how.metrics_file || how.quiet_if_nothing ||
-      !output.is_text() || how.detailed_exit_code || how.fail_on != ballast::cli::FailOn::Nothing) {
-    const auto plan = finish_plan(describe(), snapshot, part, settings, force, output);
-    if (!plan) return plan.error();
-    const report::Review review = report::review_of(*plan);
-    standing = ballast::cli::standing_of(*plan, review);
-    // The text of htools has no verdict, so it would not say why the status is 3.
-    if (policy.rejects(standing.level) && output.is_text()) {
-      const report::Verdict verdict = report::lone_verdict(*plan, review);
-      output.note(fmt::format("{}: {}\n", output.role(), report::assessment_text(verdict)));
-    }
-    // A broken rule with a penalty has a warning too, but is not worth a mail.
-    if (how.quiet_if_nothing && !meets_goals(snapshot.cluster, snapshot.state, part))
-      unfixed = unmet_goals(*plan, output);
-    for (const plan::Warning& warning : plan->warnings) {
-      if (report::has_trait(warning.code, report::Trait::Mailed))
-        unfixed += fmt::format("{}: warning: {}\n", output.role(), warning.text);
-    }
-    if (const auto written = write_files(*plan, how, output); !written) return written.error();
-    const ballast::cli::PlanStyle style{.verbose = how.verbosity > 1, .summary = how.summary};
-    if (!output.is_text()) output.document(ballast::cli::display_plan(*plan, how.format, style));
+  const ballast::cli::ExitPolicy policy = how.policy();
+  // Most runs of hbal need the plan only to find out whether it is blocked or not safe.
+  const bool is_shown = how.report_file || how.plan_file || how.metrics_file ||
+                        how.quiet_if_nothing || !output.is_text() || policy.reports_work ||
+                        policy.fail_on == ballast::cli::FailOn::Unchecked;
+  if (!is_shown && policy.fail_on == ballast::cli::FailOn::Never)
+    return {ballast::cli::kDone, true};
+
+  OrExit<plan::Plan> plan = describe();
+  if (is_shown) plan = finish_plan(std::move(*plan), snapshot, part, settings, force, output);
+  if (!plan) return {plan.error()};
+  const report::Review review = report::review_of(*plan);
+  const ballast::cli::Standing standing = ballast::cli::standing_of(*plan, review);
+  // The text of htools has no verdict, so it would not say why the status is 3.
+  if (policy.rejects(review.level) && output.is_text()) {
+    const report::Verdict verdict = report::lone_verdict(*plan, review);
+    output.note(fmt::format("{}: {}\n", output.role(), verdict.assessment));
   }
-  const bool is_bad = standing.level == report::Level::Blocked || policy.rejects(standing.level);
+
+  if (const auto written = write_files(*plan, how, output); !written) return {written.error()};
+  const ballast::cli::PlanStyle style{
+      .verbose = how.verbosity > 1, .summary = how.summary, .fail_on = policy.fail_on};
+  if (!output.is_text()) output.document(ballast::cli::display_plan(*plan, how.format, style));
+
+  const bool is_bad = review.level == report::Level::Blocked || policy.rejects(review.level);
   if (how.quiet_if_nothing && !standing.has_work && !is_bad) {
     keep_only_input_warnings(snapshot, output);
-    if (!unfixed.empty()) output.note(unfixed);
+    // A broken rule with a penalty has a warning too, but is not worth a mail.
+    if (!meets_goals(snapshot.cluster, snapshot.state, part))
+      output.note(unmet_goals(*plan, output));
+    for (const plan::Warning& warning : plan->warnings) {
+      if (report::has_trait(warning.code, report::Trait::Mailed))
+        output.note(fmt::format("{}: warning: {}\n", output.role(), warning.text));
+    }
   }
-  return ballast::cli::exit_status(standing, policy);
+
+  const bool may_start = report::may_start(*plan, review, policy.fail_on);
+  if (settings.execute && !may_start)
+    output.note("No job was submitted. To execute this plan anyway, add --fail-on never.\n");
+  return {ballast::cli::exit_status(standing, policy), may_start};
 }
 
 OrExit<void> deliver_document(const report::Document& document,

@@ -15,15 +15,19 @@ namespace ballast::ganeti::cli {
 
 // The forms of a plan that other programs and people get: --json, --report, the exit status.
 
-/// Where --json or --report asks for the plan: `describe` makes it (without tool, version,
-/// fingerprint and times; without options, it gets the shaping ones), it is replayed on the
-/// snapshot and given. kDone; with --detailed-exit-code kBlocked or kHasChanges. `force`: only the
-/// hard rules were asked for. A plan that does not replay is an internal error: nothing is given.
-Exit deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& settings, bool force,
-                  const std::function<plan::Plan()>& describe, Output& output);
+struct Delivery {
+  Exit status = ballast::cli::kFailed;
+  bool may_execute = false;
+};
 
-/// Whether -X may run a plan for which deliver_plan() returned `status`. --fail-on also stops it.
-bool may_execute(Exit status, const Settings& settings);
+/// Judges the plan, and prints and writes it in the wanted formats. `describe` makes it, without
+/// what finish_plan() adds. `force`: only the hard rules were asked for.
+Delivery deliver_plan(const Snapshot& snapshot, const Part& part, const Settings& settings,
+                      bool force, const std::function<plan::Plan()>& describe, Output& output);
+
+/// For hroller and hsqueeze. Ganeti's tests demand status 0 for their listings in the format of
+/// htools, unless an option asks for more.
+void exempt_listing(Settings& settings);
 
 /// Adds the tool, version, fingerprint, times and the snapshot's warnings, and the options if the
 /// plan has none. It is an internal error if the plan does not replay on the snapshot.

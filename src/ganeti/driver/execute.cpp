@@ -688,11 +688,12 @@ Exit Execution::end(Status status) {
                              fmt::join(left, "\n  ")));
     if (!failed_.empty())
       output_.note("To plan around an instance whose job fails, add --exclude-instances NAME.\n");
-    return ballast::cli::kFailed;
   }
-  // With --detailed-exit-code, the status of the plan would say that it was carried out.
-  const bool is_cut_short = is_stopped_ && settings_.output.detailed_exit_code;
-  return status && problems_.empty() && !is_cut_short ? ballast::cli::kDone : ballast::cli::kFailed;
+  if (!status || !problems_.empty()) return ballast::cli::kFailed;
+  const bool is_unfinished = is_stopped_ || !left.empty();
+  return is_unfinished && settings_.output.policy().rejects(report::Level::Blocked)
+             ? ballast::cli::kBlocked
+             : ballast::cli::kDone;
 }
 
 namespace {

@@ -132,8 +132,7 @@ Cancelled when_output_closes(const Settings& settings) {
   const bool writes_files = writes_commands || how.save_file || how.output_file ||
                             how.report_file || how.plan_file || how.metrics_file;
   if (writes_files || settings.execute || how.node_fields || how.print_instances ||
-      how.detailed_exit_code || how.fail_on != ballast::cli::FailOn::Nothing ||
-      settings.request.options.evacuation)
+      how.detailed_exit_code || how.fail_on || settings.request.options.evacuation)
     return {};
   return [] {
     pollfd output{STDOUT_FILENO, 0, 0};

@@ -30,6 +30,12 @@
 namespace ballast::ganeti::cli {
 namespace {
 
+bool is_named_offline(const Cluster& cluster, NodeId node, const Settings& settings) {
+  return std::ranges::any_of(settings.limits.offline_nodes, [&](const std::string& name) {
+    return resolve_name(cluster.nodes, name) == node.index();
+  });
+}
+
 std::string totals_line(std::string_view label, const Cluster& cluster, const State& state,
                         const Part& part) {
   std::uint64_t memory = 0;  // sums wrap like the reference's
@@ -317,7 +323,17 @@ plan::Plan BalanceReport::plan() const {
                                 snapshot_.cluster[part_.group].name);
   }
   plan.blocked = unrecovered(snapshot_.cluster, result().state, part_, settings_.request.options);
-  if (settings_.request.options.evacuation && !request.aims_at<aim::Recovery>()) {
+  // Whoever executes a plan wants the nodes of -O empty, with or without -E. For a mere rebalance
+  // around such nodes, Ganeti's tests demand status 0.
+  const auto stays_in_use = [&](NodeId id) {
+    const NodeState& node = result().state[id];
+    return is_named_offline(snapshot_.cluster, id, settings_) &&
+           !(node.primaries.empty() && node.secondaries.empty());
+  };
+  const bool is_drain =
+      request.options.evacuation || (settings_.execute && !settings_.has_other_aim() &&
+                                     std::ranges::any_of(part_.nodes, stays_in_use));
+  if (is_drain && !request.aims_at<aim::Recovery>()) {
     add_staying(plan);
   } else if (!plan.blocked.empty()) {
     plan.result = plan::Outcome::Blocked;
@@ -551,9 +567,7 @@ void warn_of_unfinished_drain(const Cluster& cluster, const State& after, const 
   if (settings.output.verbosity == 0 || is_in_summary) return;
   for (const NodeId id : part.nodes) {
     const Node& node = cluster[id];
-    const bool is_named = std::ranges::any_of(
-        settings.limits.offline_nodes,
-        [&](const std::string& name) { return resolve_name(cluster.nodes, name) == id.index(); });
+    const bool is_named = is_named_offline(cluster, id, settings);
     if (!node.is_offline || !(is_named || node.is_drained || settings.request.options.evacuation))
       continue;
     std::vector<std::string> names;

@@ -30,7 +30,6 @@ namespace {
 // Signal handlers can reach only globals.
 volatile std::sig_atomic_t is_run_cancelled = 0;
 volatile std::sig_atomic_t progress_descriptor = STDOUT_FILENO;
-volatile std::sig_atomic_t terminated_status = 2;
 
 void write_in_handler(std::string_view text) {
   const int saved = errno;
@@ -45,7 +44,7 @@ void on_interrupt(int /*signal*/) {
 
 void on_terminate(int /*signal*/) {
   write_in_handler("Double cancel request, exiting now...\n");
-  ::_exit(terminated_status);
+  ::_exit(ballast::cli::kBlocked);
 }
 
 /// The parameters that htools adds to every opcode. Job filters match on the reason trail.
@@ -86,8 +85,6 @@ JobRunner::JobRunner(const LuxiMaster& master, const std::string& comment, const
   output.flush();
   is_run_cancelled = 0;
   progress_descriptor = output.is_text() ? STDOUT_FILENO : STDERR_FILENO;
-  // With --detailed-exit-code, status 2 would mean that the plan was carried out.
-  terminated_status = settings.output.detailed_exit_code ? ballast::cli::kFailed : 2;
   old_interrupt_ = std::signal(SIGINT, on_interrupt);
   old_terminate_ = std::signal(SIGTERM, on_terminate);
 }

@@ -82,8 +82,7 @@ OrExit<Started<Of>> start_tool(const Frame& frame, OptionTable (*own)(Of&),
   auto arguments = read_command_line(
       frame, settings, tool_options(frame.usage.tool, std::move(table)), invocation, streams);
   if (!arguments) return tl::unexpected(arguments.error());
-  Output output(streams, frame.usage.tool, invocation.program, settings.output.format,
-                settings.output.detailed_exit_code);
+  Output output(streams, frame.usage.tool, invocation.program, settings.output.format);
   return Started<Of>{std::move(settings), std::move(*arguments), std::move(output)};
 }
 

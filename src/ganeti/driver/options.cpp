@@ -223,7 +223,7 @@ OptionTable automation_table(Settings& s) {
   fail_on.value_name = "LEVEL";
   Option fail_on_health{fail_on, "hcheck", kAutomationHeading, InPlan::No};
   fail_on_health.id = "fail-on@health";
-  fail_on_health.help = "exit with 3 if the cluster is unhealthy (danger), or also for any warning (unchecked)";
+  fail_on_health.help = "exit with 3 instead of 1 if the cluster is unhealthy (danger), also for any warning (unchecked), or never";
   return {
       {"machine-readable", "hcheck:11 hspace:15", kAutomationHeading, InPlan::No,
        yes_or_no(out.machine_readable), "print KEY=VALUE lines for programs (yes or no)"},
@@ -232,7 +232,7 @@ OptionTable automation_table(Settings& s) {
       {"quiet-if-nothing", "hbal hcheck hsqueeze", common(kAutomationHeading), InPlan::No,
        field::flag(out.quiet_if_nothing), "print nothing if there is nothing to do"},
       {"detailed-exit-code", "hail hbal hcheck hroller hsqueeze", kAutomationHeading, InPlan::No,
-       field::flag(out.detailed_exit_code), "exit with 2 if there is something to do, 3 if the plan is blocked, and 1 on a usage error"},
+       field::flag(out.detailed_exit_code), std::string(ballast::cli::kDetailedExitHelp)},
       {fail_on, "hbal hroller hsqueeze", kAutomationHeading, InPlan::No},
       fail_on_health,
       {"X,exec", "hbal:10 hsqueeze:3", common(kExecuteHeading), InPlan::No,

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/exit_policy.hpp"
 #include "cli/options.hpp"
 #include "cli/plan_output.hpp"
 #include "core/strings.hpp"
@@ -92,8 +93,11 @@ struct OutputSettings {
   std::optional<std::string> metrics_file;  ///< for Prometheus
   bool quiet_if_nothing = false;            ///< say nothing where there is nothing to do
   bool summary = false;                     ///< Markdown: short enough for a pull-request comment
-  ballast::cli::FailOn fail_on = ballast::cli::FailOn::Nothing;
+  std::optional<ballast::cli::FailOn> fail_on{};
 
+  [[nodiscard]] ballast::cli::ExitPolicy policy() const {
+    return {fail_on.value_or(ballast::cli::FailOn::Danger), detailed_exit_code};
+  }
   [[nodiscard]] bool is_json() const { return format == Format::Json; }
   /// A form for people other than the tool's own text is made, printed or written to a file: it
   /// needs a headline.

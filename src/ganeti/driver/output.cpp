@@ -41,21 +41,21 @@ void Output::document(std::string_view text) {
   if (!is_text()) streams_.out(text);
 }
 
-int Output::record(Error error, int status) {
+int Output::record(Error error) {
   error_ = std::move(error);
-  if (json()) document(report::error_to_json(error_, role_, status));
-  return status;
+  if (json()) document(report::error_to_json(error_, role_, ballast::cli::kFailed));
+  return ballast::cli::kFailed;
 }
 
-int Output::fail(std::string_view lines, int status) {
+int Output::fail(std::string_view lines) {
   note(lines);
-  return record({without_prefix(lines), {}, Fault::Input}, status);
+  return record({without_prefix(lines), {}, Fault::Input});
 }
 
 int Output::fail_with(std::string_view message, std::string_view detail) {
   if (detail.empty()) return fail(fmt::format("Error: {}\n", message));
   note(fmt::format("Error: {}\n", message));
-  return record({fmt::format("{}: {}", message, detail), {}, Fault::Input}, ballast::cli::kFailed);
+  return record({fmt::format("{}: {}", message, detail), {}, Fault::Input});
 }
 
 int Output::wrong_usage(std::string_view message) {
@@ -63,9 +63,8 @@ int Output::wrong_usage(std::string_view message) {
 }
 
 int Output::fail_at(const Error& error) {
-  const int status = error.fault == Fault::Usage ? usage_status_ : ballast::cli::kFailed;
   note(fmt::format("{}: {}\n", role_, to_string(error)));
-  return record(error, status);
+  return record(error);
 }
 
 int Output::fail_on_file(const std::string& path, const FileError& error) {
@@ -82,6 +81,11 @@ int Output::with_hint(int status, std::string_view text) {
 constexpr std::string_view kNoDirectory =
     "Give the name of a file, not of a directory. For the directory of a FoundationDB or TiDB "
     "cluster, use hfdb or htidb.";
+
+std::string_view subcommand_hint(const ballast::cli::Streams& streams) {
+  if (!streams.is_err_a_terminal()) return "";
+  return "It has no subcommands. -h shows the options for the common tasks.";
+}
 
 std::string file_hint(const std::string& path, const FileError& error) {
   if (error.is_directory) return std::string(kNoDirectory);
@@ -157,7 +161,8 @@ std::vector<std::string> help_examples(std::string_view tool) {
 
 /// What a user may have meant by an argument, in a tool that takes none.
 std::string argument_hint(const std::vector<ballast::cli::Option>& options,
-                          const std::vector<std::string>& words, const std::string& argument) {
+                          const std::vector<std::string>& words, const std::string& argument,
+                          const ballast::cli::Streams& streams) {
   const auto option_before = [&](std::size_t i, std::size_t distance) {
     return std::ranges::find_if(options, [&](const ballast::cli::Option& option) {
       return i >= distance && (words[i - distance] == "--" + option.name ||
@@ -186,7 +191,7 @@ std::string argument_hint(const std::vector<ballast::cli::Option>& options,
   }
   if (const auto option = option_before(at, 1); option != options.end())
     return fmt::format("{} takes no value: {}.", words[at - 1], option->help);
-  return "It has no subcommands. -h shows the options for the common tasks.";
+  return std::string(subcommand_hint(streams));
 }
 
 /// A storage file in the configuration is meant for live sources. Only one on the command line
@@ -214,9 +219,9 @@ OrExit<std::vector<std::string>> read_command_line(const Frame& frame, Settings&
   const bool takes_arguments = !frame.completion_of_arguments.empty() || frame.hides_arguments;
   if (!opening.arguments.empty() && !takes_arguments) {
     Output output(streams, usage.tool, invocation.program, settings.output.format);
-    return tl::unexpected(
-        output.with_hint(output.fail_with("This program doesn't take any arguments."),
-                         argument_hint(options, invocation.words, opening.arguments.front())));
+    return tl::unexpected(output.with_hint(
+        output.fail_with("This program doesn't take any arguments."),
+        argument_hint(options, invocation.words, opening.arguments.front(), streams)));
   }
   if (settings.output.quiet_if_nothing) streams.hold();
   return std::move(opening.arguments);

@@ -25,13 +25,8 @@ class Output {
  public:
   /// `role` is the tool ("hbal"), `program` the file name it was started by: the reference uses the
   /// one or the other.
-  Output(ballast::cli::Streams& streams, std::string role, std::string program, Format format,
-         bool detailed_exit_code = false)
-      : streams_(streams),
-        role_(std::move(role)),
-        program_(std::move(program)),
-        format_(format),
-        usage_status_(ballast::cli::usage_status(detailed_exit_code)) {}
+  Output(ballast::cli::Streams& streams, std::string role, std::string program, Format format)
+      : streams_(streams), role_(std::move(role)), program_(std::move(program)), format_(format) {}
 
   void say(std::string_view text);       ///< standard output, in the text form
   void note(std::string_view text);      ///< standard error
@@ -49,12 +44,12 @@ class Output {
 
   /// Each writes to standard error and, with --json, an error document to standard output; each
   /// returns the exit status. `lines` are complete (the reference's words), final newline included.
-  [[nodiscard]] int fail(std::string_view lines, int status = ballast::cli::kFailed);
+  [[nodiscard]] int fail(std::string_view lines);
   /// "ROLE: MESSAGE": what the command line says does not go together.
   [[nodiscard]] int wrong_usage(std::string_view message);
   /// "Error: MESSAGE"; the document has `detail` behind it, which the reference does not say.
   [[nodiscard]] int fail_with(std::string_view message, std::string_view detail = "");
-  /// "ROLE: PLACE: MESSAGE": what is ours. The status is the fault's.
+  /// "ROLE: PLACE: MESSAGE": what is ours.
   [[nodiscard]] int fail_at(const Error& error);
   /// "PROGRAM: PATH: openFile: does not exist (...)": a file that cannot be opened, outside the
   /// loading of the snapshot.
@@ -75,16 +70,19 @@ class Output {
   void set_cluster(std::string name) { cluster_ = std::move(name); }
 
  private:
-  int record(Error error, int status);
+  int record(Error error);
 
   ballast::cli::Streams& streams_;
   std::string role_;
   std::string program_;
   Format format_;
-  int usage_status_;
   std::string cluster_;
   Error error_;
 };
+
+/// For a word that may be meant as a subcommand. It is empty unless a person reads it, because
+/// Ganeti's tests compare the whole of standard error.
+std::string_view subcommand_hint(const ballast::cli::Streams& streams);
 
 /// The likely reason why a file cannot be opened; empty if the system's message says it all.
 std::string file_hint(const std::string& path, const FileError& error);

@@ -250,6 +250,28 @@ void tell_left_out(const plan::Plan& plan, const std::vector<plan::StepProblem>&
   }
 }
 
+/// A skipped step misses the goal, unless its instance is gone or no longer needs to be drained.
+void block_on_left_out(const plan::Plan& plan, const std::vector<plan::StepProblem>& left_out,
+                       const Snapshot& now, bool is_drain, plan::Plan& rest) {
+  const auto missed = filtered(
+      left_out,
+      [&](const plan::StepProblem& one) {
+        const plan::Subject& subject = plan.steps[static_cast<std::size_t>(one.step) - 1].subject;
+        if (subject.kind != "instance") return true;
+        const auto index = resolve_name(now.cluster.instances, subject.name);
+        return index && (!is_drain || is_left_behind(now.cluster, now.state, InstanceId(*index)));
+      },
+      [](const plan::StepProblem& one) { return std::to_string(one.step); });
+  if (missed.empty()) return;
+
+  rest.result = plan::Outcome::Blocked;
+  plan::Blocked& blocked = rest.blocked.emplace_back();
+  blocked.code = "LEFT_OUT";
+  blocked.text = fmt::format("{} {} of the saved plan can no longer run",
+                             of_count(missed.size(), "step", "steps"), listed(missed));
+  blocked.remedies.push_back({"make a new plan", {}, {}});
+}
+
 /// Is what is left still worth its cost?
 void tell_worth(const plan::Plan& saved, plan::Plan& rest) {
   if (!rest.score || rest.steps.empty()) return;
@@ -422,6 +444,7 @@ PlanOrProblems remaining_plan(const plan::Plan& plan, const PlanScene& scene, in
   warn_of_unconfirmed(plan, scene, unconfirmed, rest.plan);
   const bool is_drain =
       plan.options.find("evac-mode") != nullptr && !contains(plan.notes, "UNDO", &CodedText::code);
+  block_on_left_out(plan, left_out, scene.snapshot, is_drain, rest.plan);
   set_headline(is_drain ? "Resume the saved drain: run" : "Resume the saved plan: run", plan,
                rest.plan);
   if (!left_out.empty()) {

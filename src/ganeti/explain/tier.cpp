@@ -472,11 +472,12 @@ std::vector<plan::Warning> requested_warnings(const Cluster& cluster, const Stat
            contains(cluster.groups, unit, &Group::metadata_unit);
   };
   if (std::ranges::any_of(request.from, is_default)) {
-    warn("UNIT_STILL_DEFAULT",
-         fmt::format("Ganeti still creates disks or DRBD metadata in {}, also for a new secondary "
-                     "node in this plan. To retire it, first run gnt-cluster modify --vg-name NAME "
-                     "-D drbd:metavg=NAME.",
-                     cluster[request.from.front()].key));
+    warn(
+        "UNIT_STILL_DEFAULT",
+        fmt::format("Ganeti still creates disks or DRBD metadata in {}, also for a new secondary "
+                    "node in this plan. To retire it, first run: gnt-cluster modify --vg-name NAME "
+                    "-D drbd:metavg=NAME",
+                    cluster[request.from.front()].key));
   }
   const std::vector<NodeId> known = nodes_that_cannot_be_emptied(cluster, state);
   std::vector<std::string> names;

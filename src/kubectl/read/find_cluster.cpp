@@ -380,7 +380,8 @@ class ClusterFinder {
     return omitted;
   }
 
-  /// Whether a gate has the output of a chart, whose only cluster is new and may replace this one.
+  /// Whether the input is the output of a chart, whose only cluster is new and may replace this
+  /// one.
   [[nodiscard]] bool is_renamed_in_chart(const Omitted& old) const {
     const auto may_replace = [&](const Manifest& one) {
       const std::string release = object_label(one.object, "app.kubernetes.io/instance");
@@ -388,8 +389,7 @@ class ClusterFinder {
              (release.empty() || release == object_name(one.object) ||
               release == repo::name_of(old.release));
     };
-    return options_.planners.policy(old.cluster.kind).fail_on != cli::FailOn::Nothing &&
-           !options_.compares() && is_helm(old.tool) &&
+    return !options_.compares() && is_helm(old.tool) &&
            std::ranges::any_of(captures_, [&](const Capture& other) {
              return other.kind == old.cluster.kind &&
                     other.index.name_space == old.cluster.name_space &&
@@ -452,7 +452,8 @@ class ClusterFinder {
     if (options_.wants_one_cluster()) return;
     const bool is_lenient = options_.command == "analyze" && captures_.size() == 1 &&
                             !options_.all_namespaces &&
-                            options_.planners.policy(nullptr).fail_on == cli::FailOn::Nothing;
+                            !options_.planners.settings(Operator::Fdb).output.is_gated() &&
+                            !options_.planners.settings(Operator::TidbV1).output.is_gated();
     for (const Unread& one : unread_) {
       if (one.failure.kind == Failure::Kind::UnknownResource) continue;
       // Manifests name their clusters, so an account need not see the other kinds.

@@ -19,6 +19,9 @@
 namespace ballast::kubectl {
 namespace {
 
+/// The script passes this status on, as for any other mistake in its command line.
+constexpr int kWrongScriptUsage = 2;
+
 Reply<Objects> get_lock(Client& client) {
   client.set_namespace("kube-system");
   return client.get("configmap", "ballast-roll");
@@ -127,10 +130,9 @@ class RollStart {
   Decision read_lock() {
     const auto found = get_lock(inquiry_.client);
     if (!found) {
-      // The label on the nodes keeps two rolls apart too, so an account that may only drain can do
-      // without the lock.
+      // A missing permission must not hold up an undo, or a check that changes nothing.
       uses_lock_ = found.error().kind != Failure::Kind::Denied || !own(FactKind::Run).empty() ||
-                   is("prepare") || is("restore");
+                   !(is("abort") || is("check"));
       if (!uses_lock_) return std::nullopt;
       return refuse(cli::kFailed,
                     fmt::format("{} cannot be used: {}", kLockName, found.error().message));
@@ -215,13 +217,13 @@ class RollStart {
 
   Decision match_run() {
     if (is("run") && own_)
-      return refuse(cli::kWrongUsage,
+      return refuse(kWrongScriptUsage,
                     inquiry_.directory + " records an unfinished run; add --resume or --abort");
     if (is("run")) return lock_ ? refuse_other_run() : std::nullopt;
     if (!lock_ && own_) return std::nullopt;
     if (!lock_) {
       if (Decision refusal = refuse_unrecorded_labels(inquiry_.reviewed.nodes)) return refusal;
-      return refuse(cli::kWrongUsage,
+      return refuse(kWrongScriptUsage,
                     fmt::format("there is no run to {}, because neither {} nor {} exists",
                                 inquiry_.operation, inquiry_.directory, kLockName));
     }

@@ -3,20 +3,25 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 
 #include "core/collect.hpp"
+#include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "doc/access.hpp"
+#include "kube/objects.hpp"
 #include "operators/cli/planner.hpp"
+#include "report/text/words.hpp"
 
 namespace ballast::operators {
 namespace {
 
 /// Cron, monitoring and scripts give one of these options.
 bool is_unattended(const OutputOptions& output) {
-  return output.quiet_if_nothing || !output.metrics.empty() ||
-         output.fail_on != cli::FailOn::Nothing || output.detailed_exit_code;
+  return output.quiet_if_nothing || !output.metrics.empty() || output.is_gated() ||
+         output.detailed_exit_code;
 }
 
 engine::Request edit_request(const Frontend& frontend) {
@@ -25,6 +30,36 @@ engine::Request edit_request(const Frontend& frontend) {
   request.tool = frontend.database->program.tool;
   if (!settings.goals.empty()) request.question = parse_goal(settings.goals).value();
   return request;
+}
+
+/// A manifest that is compared with itself always matches.
+bool has_two_states(const InputSet& inputs, const engine::Request& request,
+                    const engine::Response& response) {
+  if (response.plan.value().result != plan::Outcome::NoChange || !request.asks<engine::Edit>() ||
+      !request.selection.sets.empty() || !request.peer_sets.empty() || inputs.capture)
+    return true;
+  // RUNNING:RELEASE asks about an upgrade of the operator.
+  if (const Value* releases = request.options.find("operator_version");
+      releases != nullptr && contains(report::value_text(*releases), ':'))
+    return true;
+
+  const auto has_any = [](const Sources& sources, const auto& is_wanted) {
+    return std::ranges::any_of(sources, [&](const Source& source) {
+      const auto documents = source.documents().value_or(std::vector<doc::Tree>());
+      return std::ranges::any_of(kube::flatten_lists(documents), is_wanted);
+    });
+  };
+  const auto has_status = [](const doc::Tree& object) {
+    return !doc::value_at(object, {"status"}).entries().empty();
+  };
+  // A repository can also have objects such as Services, which show nothing about the cluster.
+  const auto is_made_by_operator = [](const doc::Tree& object) {
+    return contains(split("Pod PersistentVolumeClaim StatefulSet", ' '), text_at(object, {"kind"}));
+  };
+  return (!inputs.current.empty() && !inputs.desired.empty()) ||
+         (!inputs.responses.empty() && response.edit.fits_responses) ||
+         response.edit.shows_progress || has_any(inputs.current, has_status) ||
+         has_any(inputs.kube, is_made_by_operator);
 }
 
 /// Rows refer to what they can change, so this takes a copy.
@@ -77,9 +112,15 @@ engine::OrErrors<engine::Request> Frontend::request(std::string_view command) co
   engine::Request request = edit_request(*this);
   request.wants_state = !wanted.state_directory.empty();
   request.wants_stages = !wanted.stage_directory.empty();
-  request.options = recorded_options(*this);
 
-  if (command == "drain") request.question = settings.drain;
+  // In a saved plan, a drain without `temporary` is permanent, so the default is recorded too.
+  Frontend settled = *this;
+  if (command == "drain") {
+    settled.settings.drain.is_temporary = !settings.is_permanent;
+    request.question = settled.settings.drain;
+  }
+  request.options = recorded_options(std::move(settled));
+
   if (command == "roll") request.question = settings.roll_of_nodes();
   if (is_health_command(command))
     request.question = engine::Health{.has_progress = command == "status",
@@ -103,7 +144,7 @@ engine::OrErrors<InputSet> Frontend::read(const engine::Request& request,
                                           std::string_view command) const {
   InputFiles given = settings.inputs;
   given.ignores_desired = command == "roll" || command == "groups" || command == "fix-addresses" ||
-                          (command == "drain" && settings.drain.is_temporary);
+                          (command == "drain" && !settings.is_permanent);
   given.takes_desired = !given.ignores_desired && !database->is_drain(*this) &&
                         !request.asks<engine::Roll, engine::JoinPool>();
   // A goal edits one cluster, but its state must not lose the others.
@@ -132,7 +173,12 @@ InputSet Frontend::with_later_stages(InputSet inputs) const {
 
 engine::Answer Frontend::ask(const engine::Request& request, std::string_view command) const {
   return read(request, command).and_then([&](const InputSet& inputs) {
-    return answer(inputs, request);
+    engine::Answer found = answer(inputs, request);
+    if (!found || command != "plan" || has_two_states(inputs, request, *found)) return found;
+    return engine::Answer(refusal(
+        {std::string(database->program.usage_code), "-",
+         "there is nothing to compare this manifest with. Give the running cluster or the old "
+         "manifest as an argument, and the change with -f or --set"}));
   });
 }
 

@@ -129,10 +129,6 @@ struct OutputFile {
 
 }  // namespace
 
-cli::ExitPolicy policy_of(const OutputOptions& settings) {
-  return {.fail_on = settings.fail_on, .reports_work = settings.detailed_exit_code};
-}
-
 bool is_news(const plan::Plan& plan, const report::Review& review, const cli::ExitPolicy& policy) {
   return report::needs_attention(plan, review) || policy.rejects(review.level);
 }
@@ -189,7 +185,7 @@ engine::OrErrors<void> Output::write_files(const engine::Response& response) con
 
 void Output::print_plan(const plan::Plan& plan, const engine::PlanDetails& details) const {
   const report::Review review = report::review_of(plan);
-  const cli::ExitPolicy policy = policy_of(settings_);
+  const cli::ExitPolicy policy = settings_.policy();
   const bool expects_silence = settings_.quiet_if_nothing && is_nothing(plan);
   if (expects_silence && !is_news(plan, review, policy)) return;
 
@@ -203,9 +199,8 @@ void Output::print_plan(const plan::Plan& plan, const engine::PlanDetails& detai
   // The brief format of a TiDB drain is its summary, which has the verdict.
   if (settings_.format == Format::Brief && (details.brief || plan.system != plan::System::Tidb)) {
     // No step shows why --fail-on failed, or why --quiet-if-nothing must not be silent.
-    tell_dangers(program_.tool,
-                 brief_detail(settings_, policy.rejects(review.level) || expects_silence, streams_),
-                 plan, streams_);
+    const bool needs_reason = policy.rejects(review.level) || expects_silence;
+    tell_dangers(program_.tool, brief_detail(settings_, needs_reason, streams_), plan, streams_);
   }
 }
 
@@ -239,7 +234,7 @@ void Output::print(const engine::Response& response) const {
   // A file sends no mail, and would otherwise keep the report of an earlier run.
   const judge::HealthVerdict verdict = response.health.value().verdict();
   if (may_be_silent && settings_.file.empty() && !verdict.needs_attention() &&
-      !policy_of(settings_).rejects(cli::standing_of(verdict.health()).level))
+      !settings_.policy().rejects(cli::standing_of(verdict.health()).level))
     return;
   streams_.out(present_health(settings_, *response.health));
   print_remarks(response);
@@ -260,7 +255,7 @@ Answer Output::deliver(const engine::Response& response,
 
   if (response.plan) standing = cli::standing_of(*response.plan);
   if (response.health) standing = cli::standing_of(response.health->verdict().health());
-  return cli::exit_status(standing, policy_of(settings_));
+  return cli::exit_status(standing, settings_.policy());
 }
 
 }  // namespace ballast::operators

@@ -10,8 +10,6 @@
 
 namespace ballast::operators {
 
-cli::ExitPolicy policy_of(const OutputOptions& settings);
-
 /// Whether --quiet-if-nothing prints the plan.
 bool is_news(const plan::Plan& plan, const report::Review& review, const cli::ExitPolicy& policy);
 

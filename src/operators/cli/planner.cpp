@@ -65,8 +65,11 @@ void start_output(const Program& program, const cli::ParsedLine& parsed, OutputO
     settings.quiet_if_nothing = false;
 }
 
-int print_errors(const Program& program, const OutputOptions& settings,
-                 const std::vector<Diagnostic>& diagnostics, int status, cli::Streams& streams) {
+int report_errors(const Program& program, const OutputOptions& settings,
+                  const std::vector<Diagnostic>& diagnostics, cli::Streams& streams) {
+  if (is_broken_plan(diagnostics))
+    return refuse_broken(program, settings, mapped(diagnostics, &Diagnostic::message), streams);
+
   const std::string_view tool = settings.is_plugin ? kPluginProgram : program.tool;
   std::vector<std::string> lines = lines_of(diagnostics);
   const Diagnostic& first = diagnostics.front();
@@ -79,22 +82,12 @@ int print_errors(const Program& program, const OutputOptions& settings,
   for (const std::string& line : lines) streams.err(fmt::format("{}: {}\n", tool, line));
   if (first.fault == Fault::Usage)
     streams.err(fmt::format("Run '{} --help' for the options and examples.\n", tool));
-  if (!settings.is_json()) return status;
+  if (!settings.is_json()) return cli::kFailed;
   const auto errors = mapped(diagnostics, [](const Diagnostic& one) {
     return report::ListedError{one.code, one.path, one.message, one.place};
   });
-  streams.out(report::errors_to_json(joined(lines, "\n"), errors, program.tool, status));
-  return status;
-}
-
-int report_errors(const Program& program, const OutputOptions& settings,
-                  const std::vector<Diagnostic>& errors, cli::Streams& streams) {
-  if (is_broken_plan(errors))
-    return refuse_broken(program, settings, mapped(errors, &Diagnostic::message), streams);
-  const bool is_usage = errors.front().fault == Fault::Usage;
-  return print_errors(program, settings, errors,
-                      is_usage ? cli::usage_status(settings.detailed_exit_code) : cli::kFailed,
-                      streams);
+  streams.out(report::errors_to_json(joined(lines, "\n"), errors, program.tool, cli::kFailed));
+  return cli::kFailed;
 }
 
 std::vector<std::string> error_lines(const std::vector<Diagnostic>& errors) {

@@ -33,8 +33,8 @@ inline tl::unexpected<std::vector<Diagnostic>> wrong_usage(Diagnostic diagnostic
 
 /// The last line of --help.
 inline constexpr std::string_view kExitStatuses =
-    "Exit status: 0 on success, 1 for bad input, 2 for wrong usage, 3 if the plan is blocked. With "
-    "--detailed-exit-code, 2 means that there are steps, and wrong usage gives 1.";
+    "Exit status: 0 if no danger was found, 1 for any error, and 3 if the plan is blocked or not "
+    "safe, or the cluster is unhealthy.";
 
 inline constexpr std::string_view kPluginProgram = "kubectl-ballast";
 
@@ -66,12 +66,9 @@ std::string repeated_options(const cli::GivenOptions& given,
 void start_output(const Program& program, const cli::ParsedLine& parsed, OutputOptions& settings,
                   cli::Streams& streams);
 
-/// Prints the errors, with --json as a document too. Returns `status`.
-int print_errors(const Program& program, const OutputOptions& settings,
-                 const std::vector<Diagnostic>& diagnostics, int status, cli::Streams& streams);
-/// Likewise, and returns the exit status that fits them.
+/// Prints the errors, with --json as a document too. Returns the exit status.
 int report_errors(const Program& program, const OutputOptions& settings,
-                  const std::vector<Diagnostic>& errors, cli::Streams& streams);
+                  const std::vector<Diagnostic>& diagnostics, cli::Streams& streams);
 
 /// One line for each error. There must be at least one.
 std::vector<std::string> error_lines(const std::vector<Diagnostic>& errors);

@@ -33,10 +33,7 @@ class Run {
     const auto parsed = cli::parse_with_origins(usage_, options_, words, output_.inherited);
     if (!parsed) {
       if (cli::is_json_wanted(options_, words)) output_.format = Format::Json;
-      if (cli::is_given(options_, words, "detailed-exit-code")) output_.detailed_exit_code = true;
-      const bool is_syntax = parsed.error().fault == Fault::Usage;
-      return refuse(usage_problem(cli::complaint_of(parsed.error().message, program_.tool)),
-                    is_syntax ? usage_status() : cli::kFailed);
+      return wrong_usage(cli::complaint_of(parsed.error().message, program_.tool));
     }
     if (parsed->wish != Wish::Run) return tell_of_itself(*parsed, words);
     start_output(program_, *parsed, output_, streams_);
@@ -131,18 +128,10 @@ class Run {
     return problem;
   }
 
-  std::vector<Diagnostic> usage_problem(std::string message) const {
-    return {{std::string(program_.usage_code), "-", std::move(message), {}, Fault::Usage}};
-  }
-
   int wrong_usage(std::string message) {
-    return refuse(usage_problem(std::move(message)), usage_status());
-  }
-
-  [[nodiscard]] int usage_status() const { return cli::usage_status(output_.detailed_exit_code); }
-
-  int refuse(const std::vector<Diagnostic>& errors, int status) {
-    return print_errors(program_, output_, errors, status, streams_);
+    const Diagnostic error{
+        std::string(program_.usage_code), "-", std::move(message), {}, Fault::Usage};
+    return report_errors(program_, output_, {error}, streams_);
   }
 
   Frontend frontend_;

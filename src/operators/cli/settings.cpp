@@ -163,7 +163,7 @@ cli::OptionTable output_rows(OutputOptions& output, const SubcommandRoles& roles
       {"v,verbose", gated + " (all) kubectl", cli::common(kPlanOutputHeading), InPlan::No,
        cli::field::action([&output] { ++output.verbosity; }).as_list(cli::ListKind::Repeated), std::move(verbose_help)},
       {"detailed-exit-code", "all kubectl", kPlanOutputHeading, InPlan::No, cli::field::flag(output.detailed_exit_code),
-       "exit with 2 if there are steps and the plan is not blocked"},
+       std::string(cli::kDetailedExitHelp)},
       {gate_option(output, roles), gated, cli::common(kPlanOutputHeading), InPlan::No},
   };
 }
@@ -175,7 +175,8 @@ std::int64_t system_clock() {
 }
 
 cli::PlanStyle OutputOptions::style() const {
-  return {colour.value_or(file.empty() && cli::is_colour_wanted()), verbosity > 0, summary};
+  return {colour.value_or(file.empty() && cli::is_colour_wanted()), verbosity > 0, summary,
+          policy().fail_on};
 }
 
 engine::Roll Settings::roll_of_nodes() const {

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/exit_policy.hpp"
 #include "cli/option_table.hpp"
 #include "operators/engine/engine.hpp"
 #include "operators/input/files.hpp"
@@ -35,11 +36,16 @@ struct OutputOptions {
   std::string stage_directory;
 
   bool detailed_exit_code = false;
-  cli::FailOn fail_on = cli::FailOn::Nothing;
+  std::optional<cli::FailOn> fail_on{};
   /// The long names of the options that a default has set for all subcommands at once.
   std::vector<std::string> inherited;
 
   [[nodiscard]] bool is_json() const { return format == Format::Json; }
+  /// Whether the user has asked for a threshold, which only a script does.
+  [[nodiscard]] bool is_gated() const { return fail_on && fail_on != cli::FailOn::Never; }
+  [[nodiscard]] cli::ExitPolicy policy() const {
+    return {fail_on.value_or(cli::FailOn::Danger), detailed_exit_code};
+  }
   [[nodiscard]] cli::PlanStyle style() const;
 };
 
@@ -51,7 +57,8 @@ struct Settings {
   // The subcommand makes one of these the question of the request.
   std::vector<std::string> goals;  ///< as given, which is how a plan records them
   engine::Drain drain;
-  engine::Roll roll;  ///< it takes its nodes from `drain`, because --node serves both
+  bool is_permanent = false;  ///< of a drain
+  engine::Roll roll;          ///< it takes its nodes from `drain`, because --node serves both
 
   [[nodiscard]] bool has_edit() const {
     return !inputs.desired.empty() || !request.selection.sets.empty();

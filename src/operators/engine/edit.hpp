@@ -33,6 +33,7 @@ struct EditFacts {
   std::vector<doc::Tree> companions{};
   plan::Peak growth{};
   bool shows_progress = false;  ///< the inputs show whether the operator has finished
+  bool fits_responses = true;   ///< the database's own responses show the desired number of servers
   operators::SpreadAdvice spread{};
 
   // These are set only for Request::wants_proposals.

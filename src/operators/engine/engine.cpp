@@ -189,9 +189,15 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
   if (saved != nullptr && !has_saved_stages && !query.inputs.later_stages.empty())
     return rejection({"", "-", "--then cannot be used, because the saved plan has only one stage"});
 
-  Answer answer =
-      has_saved_stages ? recheck_procedure(query, planner) : answer_stages(query, planner);
+  const auto recheck = has_saved_stages ? recheck_procedure : recheck_edit;
+  Answer answer = saved != nullptr ? recheck(query, planner) : answer_stages(query, planner);
   if (!answer) return answer;
+
+  // hplan must apply the assignments to such manifests again. Any others replace the assignments.
+  const InputSet& given = query.inputs;
+  if (auto& plan = answer->plan; plan && saved == nullptr && plan->options.find("set") != nullptr &&
+                                 !given.desired.empty() && !given.capture)
+    plan->options.set(kFromManifests, true);
   return with_unused_inputs(query.inputs, usage_code, std::move(*answer));
 }
 
@@ -206,7 +212,7 @@ OrErrors<void> check_answerable(const InputSet& inputs, const Request& request,
     return {};
 
   std::string_view reason =
-      "the database's own status is enough only for reports and for drain --temporary";
+      "the database's own status is enough only for reports and for a temporary drain";
   if (!inputs.is_database_only()) reason = "the other inputs belong to it";
   return rejection({std::string(usage_code),
                     "",

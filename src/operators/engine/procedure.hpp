@@ -21,7 +21,8 @@ namespace ballast::engine {
 using operators::StageEdit;
 
 /// A stage has this option if its assignments alone do not repeat its edit. The value is the
-/// manifest_digest(), or true if the API server has rewritten the manifests.
+/// manifest_digest(), or true if the API server has rewritten the manifests. In a plan without
+/// stages, it is true if the assignments were made on top of manifests.
 inline constexpr const char* kFromManifests = "from_manifests";
 
 /// Both arguments of a planner.

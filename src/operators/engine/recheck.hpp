@@ -12,6 +12,10 @@ Answer simulate_again(const InputSet& inputs, Request request, const Simulator& 
 /// Turns today's plan into the rest of the saved one, or into its undo.
 report::PlanCheck compare_with_saved(const Request& request, plan::Plan& today);
 
+/// Answers for a saved plan without stages. It fails if the inputs do not show whether the cluster
+/// has the plan's edit.
+Answer recheck_edit(const Query& query, const Planner& planner);
+
 /// Finds the last stage whose edit the cluster has, checks what is left of it, and plans the later
 /// stages on the result. A finished stage stays in the plan without steps, so all keep their
 /// numbers.

@@ -87,7 +87,8 @@ struct InputSet {
   std::optional<SavedInput> capture{};
   std::string directory{};      ///< of the capture, for messages
   bool is_one_capture = false;  ///< the user has added no input about the running cluster
-  bool is_accepted = false;     ///< the plugin has checked the desired manifests with the CRD
+  /// The desired manifests are all that the cluster will have, and were checked with the CRD.
+  bool is_accepted = false;
   bool is_live = false;  ///< the plugin has just read them, so its user cannot give other files
 
   std::int64_t clock = 0;  ///< when the inputs were read, in seconds since the epoch

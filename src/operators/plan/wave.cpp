@@ -104,26 +104,28 @@ void WaveWriter::end_with_notes(std::string_view when, bool has_empty_dir,
   // kubectl takes either names or one selector.
   std::vector<std::string> selections = selectors_;
   if (!cordoned_.empty()) selections.push_back(joined(cordoned_, " ", shell_word));
-  if (!selections.empty()) {
-    plan_.notes.push_back(
-        {"N-DRAIN",
-         fmt::format("{} run: {}{}", when,
-                     joined(selections, "; ",
-                            [&](const auto& one) { return drain_command(one, has_empty_dir); }),
-                     has_empty_dir
-                         ? ". This also deletes the emptyDir volumes of other applications"
-                         : "")});
-  }
-  auto parts = mapped(selections, [](const std::string& one) { return "kubectl uncordon " + one; });
+  const auto note = [&](const char* code, std::string_view moment,
+                        const std::vector<std::string>& commands) {
+    if (!commands.empty())
+      plan_.notes.push_back(
+          {code, fmt::format("{},{}{}", moment, kCommandMark, join(commands, "; "))});
+  };
+
+  note("N-DRAIN",
+       fmt::format(
+           "{}to evict the pods{}", when,
+           has_empty_dir ? ", which deletes the emptyDir volumes of other applications too" : ""),
+       mapped(selections, [&](const auto& one) { return drain_command(one, has_empty_dir); }));
+  note("N-AFTER-DRAIN", "after the maintenance",
+       mapped(selections, [](const std::string& one) { return "kubectl uncordon " + one; }));
+
   std::vector<std::string> commands;
   for (const auto* tasks : {&procedure_.restorations, &procedure_.completions}) {
     for (const Task& task : *tasks)
       append_all(commands, mapped(task.commands, &plan::Command::text));
   }
-  if (!commands.empty()) parts.push_back("when all processes are back, " + joined(commands, "; "));
-  if (!ending.empty()) parts.push_back(ending);
-  if (!parts.empty())
-    plan_.notes.push_back({"N-AFTER-DRAIN", "afterwards: " + joined(parts, "; ")});
+  note("N-AFTER-DRAIN", "when all processes are back", commands);
+  if (!ending.empty()) plan_.notes.push_back({"N-AFTER-DRAIN", "finally, " + ending});
 }
 
 int WaveWriter::end_with_steps(const NameSet& nodes, std::string detail) {

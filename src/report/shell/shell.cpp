@@ -106,8 +106,11 @@ plan::Plan with_serial_time(plan::Plan plan) {
 
 class ScriptPrinter {
  public:
-  explicit ScriptPrinter(const plan::Plan& plan)
+  ScriptPrinter(const plan::Plan& plan, cli::FailOn fail_on)
       : plan_(plan),
+        review_(review_of(plan)),
+        may_start_(may_start(plan, review_, fail_on)),
+        is_rejected_(is_rejected(review_.level, fail_on)),
         is_watch_(has_operator(plan.system)),
         window_seconds_(bounded_fact(plan.options, "max-time")) {}
 
@@ -115,12 +118,12 @@ class ScriptPrinter {
     print_head();
     // The steps can take hours, so the user must learn before the first one that they are not
     // enough.
-    if (!plan_.blocked.empty() && !plan_.steps.empty())
+    if (may_start_ && !plan_.blocked.empty() && !plan_.steps.empty())
       line(
           "echo 'Warning: this plan is blocked and will not reach its goal. The causes are at the "
           "end of this script.' >&2");
     if (is_roll()) {
-      out_ += roll_script(plan_);
+      out_ += roll_script(plan_, may_start_);
     } else {
       for (const PhaseRange& range : phases_of(plan_)) print_phase(range);
     }
@@ -148,7 +151,7 @@ class ScriptPrinter {
 
   void print_head() {
     line("#!/bin/sh");
-    const Verdict verdict = verdict_of(plan_);
+    const Verdict verdict = verdict_from(plan_, review_);
     comment(verdict.goal);
     comment(verdict.assessment);
     for (const std::string& detail : verdict.details) comment(detail);
@@ -181,6 +184,12 @@ class ScriptPrinter {
     comment("shellcheck disable=SC2317 # Some functions are called only indirectly.");
     line("");
     if (std::ranges::any_of(plan_.steps, removes_instance)) line(kRemovalGuard);
+    // A pipe into the shell hides the exit status of the tool that has printed this script.
+    if (!may_start_) {
+      line(fmt::format("echo {} >&2", quoted_line(assessment_text(lone_verdict(plan_, review_)))));
+      line(fmt::format("echo {} >&2", quoted_line(kNotStarted)));
+      line("exit 3\n");
+    }
     ScriptHead head;
     head.steps = plan_.steps.size();
     head.has_gates = std::ranges::any_of(plan_.steps, has_gate);
@@ -394,19 +403,25 @@ class ScriptPrinter {
     // If a resumed plan has steps, the first one waits for the copies of the finished steps.
     const auto* unseen = find_by(plan_.warnings, "SYNC_UNKNOWN", &plan::Warning::code);
     if (unseen != nullptr && plan_.steps.empty()) notice = unseen->text;
+    // Whoever runs a plan wants the nodes of -O empty.
+    const auto* left = find_by(plan_.warnings, "LEFT_ON_OFFLINE", &plan::Warning::code);
+    if (left != nullptr && plan_.options.find("offline") != nullptr) notice = left->text;
     if (notice.empty() && has_goal_commands(plan_))
       notice = "The goal is not reached until you run: " + joined(plan_.goal->commands, "; ");
     if (notice.empty() && plan_.blocked.empty()) notice = unconfirmed_notice();
-    // Earlier releases stored some blocks only as warnings.
-    const bool is_blocked = review_of(plan_).level == Level::Blocked;
-    if (is_blocked && plan_.blocked.empty()) notice = verdict_of(plan_).assessment;
+    // A verdict can have no block to show, such as a danger or the skipped steps of a resumed plan.
+    const bool fails = is_rejected_ || review_.level == Level::Blocked;
+    if (fails && plan_.blocked.empty()) notice = verdict_from(plan_, review_).assessment;
     if (!notice.empty()) line(fmt::format("echo {} >&2", quoted_line(notice)));
-    if (is_blocked || !notice.empty()) return line("exit 3");
+    if (fails || !notice.empty()) return line("exit 3");
     if (is_roll() && !plan_.steps.empty()) return line("echo 'all waves are done'");
     line(plan_.steps.empty() ? "echo 'nothing to do'" : "echo \"all $steps steps are done\"");
   }
 
   const plan::Plan& plan_;
+  Review review_;
+  bool may_start_;
+  bool is_rejected_;
   bool is_watch_;
   std::int64_t window_seconds_;
   std::int64_t more_seconds_ = 0;  ///< that steps without a gate take, before the next one
@@ -415,9 +430,9 @@ class ScriptPrinter {
 
 }  // namespace
 
-std::string plan_to_shell(const plan::Plan& plan) {
-  if (plan.system != plan::System::Ganeti) return ScriptPrinter(plan).run();
-  return ScriptPrinter(with_serial_time(plan)).run();
+std::string plan_to_shell(const plan::Plan& plan, cli::FailOn fail_on) {
+  if (plan.system != plan::System::Ganeti) return ScriptPrinter(plan, fail_on).run();
+  return ScriptPrinter(with_serial_time(plan), fail_on).run();
 }
 
 namespace {

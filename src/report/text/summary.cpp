@@ -16,6 +16,7 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "core/terminal_text.hpp"
 #include "plan/changes.hpp"
 #include "plan/effects.hpp"
 #include "plan/estimate.hpp"
@@ -37,14 +38,16 @@ std::string with_steps(const plan::Plan& plan, std::string text, const std::vect
   const std::set<int> distinct(steps.begin(), steps.end());
   const auto numbers = mapped(distinct, [](int number) { return std::to_string(number); });
   if (text.ends_with('.')) text.pop_back();
-  return fmt::format("{} ({} {})", text, of_count(numbers.size(), "step", "steps"),
-                     listed(numbers, 4));
+  return annotated(
+      std::move(text),
+      fmt::format("({} {})", of_count(numbers.size(), "step", "steps"), listed(numbers, 4)));
 }
 
 std::string with_code(const plan::Plan& plan, const std::string& text, const std::string& code) {
   const bool shows_code =
       has_operator(plan.system) && !text.empty() && text.find(code) == std::string::npos;
-  return shows_code ? fmt::format("{} [{}]", text, code) : text.empty() ? code : text;
+  if (shows_code) return annotated(text, "[" + code + "]");
+  return text.empty() ? code : text;
 }
 
 /// For a plan without differences, because no step lists a number of pods as a changed field. A
@@ -341,8 +344,8 @@ class Summariser {
            level});
   }
 
-  /// The same command is permanent for one database and temporary for the other, so a drain first
-  /// says whether it can be undone, unless it cannot start at all.
+  /// A drain can be permanent or temporary, so it first says whether it can be undone, unless it
+  /// cannot start at all.
   void add_consequences() {
     const auto graver = std::ssize(out_.alerts);
     append_all(out_.alerts, consequences_of(plan_, review_));

@@ -229,8 +229,10 @@ std::string reason_text(const plan::Reason& reason) {
 
 std::string coded_text(plan::System system, const CodedText& coded) {
   if (coded.text.empty()) return coded.code;
-  if (coded.code.empty()) return coded.text;
-  return fmt::format(fmt::runtime(table_of(system).code_format), coded.code, coded.text);
+  const CodePlace place = table_of(system).code_place;
+  if (coded.code.empty() || place == CodePlace::Nowhere) return coded.text;
+  if (place == CodePlace::Before) return coded.code + ": " + coded.text;
+  return annotated(coded.text, "[" + coded.code + "]");
 }
 
 std::string warning_text(plan::System system, const plan::Warning& warning) {
@@ -244,11 +246,10 @@ std::string warning_text(plan::System system, const plan::Warning& warning) {
 std::string warning_line(plan::System system, const plan::Warning& warning) {
   std::string text =
       fmt::format("{}: {}", to_string(warning.severity), warning_text(system, warning));
-  if (!warning.steps.empty()) {
-    text += fmt::format(" ({} {})", of_count(warning.steps.size(), "step", "steps"),
-                        fmt::join(warning.steps, ", "));
-  }
-  return text;
+  if (warning.steps.empty()) return text;
+  return annotated(std::move(text),
+                   fmt::format("({} {})", of_count(warning.steps.size(), "step", "steps"),
+                               fmt::join(warning.steps, ", ")));
 }
 
 std::vector<plan::Warning> dangers_of(const plan::Plan& plan) { return warnings_where(plan, true); }

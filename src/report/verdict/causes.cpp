@@ -65,7 +65,7 @@ std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
   std::string text = cause_of(blocked);
   if (!subject.name.empty()) text = subject_text(subject) + ": " + text;
   return has_operator(plan.system) && text != blocked.code
-             ? fmt::format("{} [{}]", text, blocked.code)
+             ? annotated(text, "[" + blocked.code + "]")
              : text;
 }
 

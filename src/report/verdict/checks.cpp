@@ -9,6 +9,7 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "report/text/summary.hpp"
 #include "report/text/words.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/system_table.hpp"
@@ -398,6 +399,23 @@ bool is_harmful_block(const plan::Plan& plan, const plan::Blocked& blocked) {
 
 bool stops_early(const plan::Plan& plan) {
   return std::ranges::any_of(plan.blocked, [](const auto& one) { return one.gate != kGoalGate; });
+}
+
+bool is_rejected(Level level, cli::FailOn fail_on) {
+  if (fail_on == cli::FailOn::Never) return false;
+  return level >= (fail_on == cli::FailOn::Danger ? Level::Unsafe : Level::Unchecked);
+}
+
+bool may_start(const plan::Plan& plan, const Review& review, cli::FailOn fail_on) {
+  if (!is_rejected(review.level, fail_on)) return true;
+
+  // The other actions take a node or a disk out of service, which needs the whole plan.
+  const auto only_gains = [](const plan::Step& step) {
+    return is_instance_move(step) || step.action == "power_on";
+  };
+  return fail_on == cli::FailOn::Danger && plan.system == plan::System::Ganeti &&
+         std::ranges::all_of(plan.steps, only_gains) &&
+         !contains(review.checks, Level::Unsafe, check_level);
 }
 
 bool is_optional(const Check& check) {

@@ -100,6 +100,12 @@ struct Review {
 /// The checks follow from codes and numbers alone, so a stored plan has the same as a fresh one.
 Review review_of(const plan::Plan& plan);
 
+/// Whether --fail-on with this value rejects the level.
+bool is_rejected(Level level, cli::FailOn fail_on);
+/// Whether a script or -X may make the first step. A Ganeti plan that reaches only a part of its
+/// goal may still move what it can, if nothing else is rejected.
+bool may_start(const plan::Plan& plan, const Review& review, cli::FailOn fail_on);
+
 /// Whether --fail-on danger rejects the plan.
 inline bool is_rejected(const plan::Plan& plan) { return review_of(plan).level >= Level::Unsafe; }
 

@@ -199,7 +199,7 @@ SystemTable fdb_table() {
   return {.checks = kFdbChecks,
           .actions = kFdbActions,
           .phase_word = "reconcile",
-          .code_format = "{1} [{0}]",
+          .code_place = CodePlace::After,
           .count_key = "pods",
           .tracks_data = true,
           .consequences = kFdbConsequences,
@@ -382,7 +382,7 @@ SystemTable tidb_table() {
   // TiDB Operator calls APIs, and restarts a pod by lowering a partition, so it runs no command.
   return {.checks = kTidbChecks,
           .actions = kTidbActions,
-          .code_format = "{0}: {1}",
+          .code_place = CodePlace::Before,
           .command_word = "equivalent to",
           .folds_by_group = true,
           .tracks_data = true,

@@ -59,11 +59,14 @@ struct ConsequenceRow {
   std::string_view undo_text{};
 };
 
+/// Where a text shows its code.
+enum class CodePlace : std::uint8_t { Nowhere, Before, After };
+
 struct SystemTable {
   std::span<const CheckRow> checks;
   std::span<const ActionRow> actions;
   std::string_view phase_word = "phase";
-  std::string_view code_format = "{1}";  ///< how a text ({1}) shows its code ({0})
+  CodePlace code_place = CodePlace::Nowhere;
   std::string_view command_word = "the operator runs";
   std::string_view count_key = "replicas";  ///< the number of pods in Plan::before and Plan::after
   bool folds_by_group = false;  ///< similar steps are shown together only within one group

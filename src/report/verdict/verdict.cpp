@@ -314,8 +314,8 @@ void mark_as_edited(plan::Plan& plan) {
   plan.warnings.insert(
       plan.warnings.begin(),
       {std::string(kEditedCode),
-       plan::Severity::Warning,
-       "The plan file does not match its checksum. Run hplan check before you use it.",
+       plan::Severity::Danger,
+       "The plan file does not match its checksum. Use the original file, or make a new plan.",
        {},
        {}});
 }

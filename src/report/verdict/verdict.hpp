@@ -36,8 +36,7 @@ Verdict verdict_of(const plan::Plan& plan);
 /// `nodes` is Plan::before or Plan::after of a Ganeti plan. Offline nodes are left out.
 std::vector<std::string> nodes_failing_n_plus_one(const Value& nodes);
 
-/// Adds the warning PLAN_EDITED to a plan whose file does not match its checksum. The verdict of
-/// such a plan is never "Safe".
+/// Adds the danger PLAN_EDITED to a plan whose file does not match its checksum.
 void mark_as_edited(plan::Plan& plan);
 
 // The verdict of a health report of an operator's cluster.

@@ -31,12 +31,11 @@ class Loader {
  public:
   /// `invalid` are the errors of an earlier attempt, which the desired side may correct.
   Loader(const operators::InputSet& inputs, const operators::Selection& selection,
-         const Options& options, bool is_way_back, std::vector<Diagnostic> invalid = {})
+         const Options& options, std::vector<Diagnostic> invalid = {})
       : inputs_(inputs),
         request_(selection),
         given_(options),
         invalid_(std::move(invalid)),
-        is_way_back_(is_way_back),
         evidence_("W-INPUTS-DISAGREE", inputs.is_one_capture) {}
 
   tl::expected<Loaded, std::vector<Diagnostic>> load() {
@@ -45,7 +44,6 @@ class Loader {
     sources_.status = read_status(result_.current_documents, sources_.base, errors_);
     sources_.pd = read_pd_output(inputs_.responses, evidence_, errors_);
     for (const std::string& text : given_.orders) add_order(text);
-    if (is_way_back_) turn_round();
     sources_.infra = read_infra(inputs_, sources_.kube, sources_.base, evidence_, errors_);
     if (!errors_.empty()) return tl::unexpected(errors_.told());
 
@@ -150,7 +148,7 @@ class Loader {
   /// A PodDisruptionBudget in the desired manifests is applied with them, so it replaces its
   /// namesake, both for the checks and in the next state.
   void apply_budgets() {
-    if (budgets_.empty() || is_way_back_) return;
+    if (budgets_.empty()) return;
     auto scheduling = std::make_shared<kube::SchedulingState>(*result_.live.scheduling);
     const std::string own = result_.desired.ns.empty() ? result_.live.ns : result_.desired.ns;
     for (doc::Tree& budget : budgets_) {
@@ -247,15 +245,6 @@ class Loader {
     }
   }
 
-  void turn_round() {
-    if (!result_.current)
-      return errors_.add("E020", "-", "undo needs --current, the state to return to");
-    std::swap(*result_.current, result_.desired);
-    std::swap(result_.current_documents, result_.desired_documents);
-    std::swap(current_, desired_);
-    sources_ = {};
-  }
-
   void rank() {
     for (const auto* group : {&inputs_.current, &inputs_.desired, &inputs_.kube, &inputs_.responses,
                               &inputs_.nodes, &inputs_.volumes}) {
@@ -286,7 +275,10 @@ class Loader {
       return;
     }
     if (!invalid_.empty()) accept_corrections(current, desired);
-    apply_manifests(current, desired, errors_);
+    // The plugin and a written state list all objects that remain.
+    const bool is_complete =
+        inputs_.is_accepted || std::ranges::any_of(inputs_.desired, operators::is_tidb_state);
+    apply_manifests(current, desired, is_complete, errors_);
     desired = with_patch(current, desired, errors_);
     if (desired.kind == Documents::Kind::None) return;
     const bool groups = desired.kind == Documents::Kind::Groups;
@@ -389,10 +381,8 @@ class Loader {
   /// The readers have seen the unknown keys by now, because a misspelled key explains a missing
   /// one.
   void prune() {
-    // The way back is not an edit that somebody wrote.
-    PrunedFields pruned =
-        prune_fields(current_, desired_, result_.current_documents, result_.desired_documents,
-                     inputs_.is_accepted || is_way_back_);
+    PrunedFields pruned = prune_fields(current_, desired_, result_.current_documents,
+                                       result_.desired_documents, inputs_.is_accepted);
     pruned_edits_ = std::move(pruned.edits);
     if (!pruned.has_changed) return;
     result_.desired = read_spec(desired_, options_, errors_);
@@ -679,7 +669,6 @@ class Loader {
   const std::optional<Time> saved_at_ = inputs_.capture ? inputs_.capture->now : std::nullopt;
   const Loaded* base_ = nullptr;  ///< if set, it stands in for all inputs but the manifests
   std::vector<Diagnostic> invalid_;
-  bool is_way_back_;
   operators::InputEvidence evidence_;
   Diagnostics errors_;
   Loaded result_;
@@ -703,12 +692,11 @@ SpecOptions selection_of(const operators::Selection& selection, const Options& o
 
 tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::InputSet& inputs,
                                                           const operators::Selection& selection,
-                                                          const Options& options,
-                                                          bool is_way_back) {
-  auto loaded = Loader(inputs, selection, options, is_way_back).load();
-  if (loaded || is_way_back || inputs.current.empty() || inputs.desired.empty()) return loaded;
+                                                          const Options& options) {
+  auto loaded = Loader(inputs, selection, options).load();
+  if (loaded || inputs.current.empty() || inputs.desired.empty()) return loaded;
   // An invalid current spec must not keep the edit that corrects it from being planned.
-  auto corrected = Loader(inputs, selection, options, false, loaded.error()).load();
+  auto corrected = Loader(inputs, selection, options, loaded.error()).load();
   return corrected ? std::move(corrected) : std::move(loaded);
 }
 
@@ -716,7 +704,7 @@ tl::expected<Loaded, std::vector<Diagnostic>> load_edit(const operators::InputSe
                                                         const operators::Selection& selection,
                                                         Options options, const Loaded& base) {
   options.default_name = base.style.default_name;
-  auto loaded = Loader(inputs, selection, options, false).load_on(base);
+  auto loaded = Loader(inputs, selection, options).load_on(base);
   // Only a whole load lets the desired spec correct an invalid current one.
   return loaded ? std::move(loaded) : load_inputs(inputs, selection, options);
 }

@@ -49,14 +49,9 @@ struct Loaded {
 
 /// Reads, merges and validates both sides. The error is everything that is wrong, sorted. All
 /// inputs must have been readable, and `selection` must include what a capture says.
-///
-/// `is_way_back` exchanges the two sides: from the desired state, all of it running well, back to
-/// the current one. What runs now does not count but for nodes and volumes, and it is an error if
-/// there is no current side.
 tl::expected<Loaded, std::vector<Diagnostic>> load_inputs(const operators::InputSet& inputs,
                                                           const operators::Selection& selection,
-                                                          const Options& options,
-                                                          bool is_way_back = false);
+                                                          const Options& options);
 
 /// Reads only the manifests again, and takes the running state from `base`. The selection may
 /// differ from that of `base` in further assignments, which must not adopt any running pod.

@@ -50,13 +50,19 @@ bool has_duplicates(const Documents& side) {
       side.objects, [&](const Tree& object) { return counterpart(side, object) != &object; });
 }
 
-bool describes_whole_cluster(const Documents& current, const Documents& desired) {
+bool describes_whole_cluster(const Documents& current, const Documents& desired, bool is_complete) {
   if (desired.kind == Documents::Kind::Groups) {
     const auto is_group = [](const Tree& one) { return kind_of_object(one).ends_with("Group"); };
     if (std::ranges::none_of(desired.objects, is_group)) return false;
     return std::ranges::any_of(desired.objects, is_v2_cluster) ||
            std::ranges::none_of(current.objects, is_v2_cluster);
   }
+  // Another main TidbCluster does not add to the current one, so the loader must reject it.
+  const auto is_other_cluster = [&](const Tree& one) {
+    return joined_cluster(one).empty() && counterpart(current, one) == nullptr;
+  };
+  if (!is_complete) return std::ranges::any_of(desired.objects, is_other_cluster);
+
   return !std::ranges::all_of(desired.objects, [&](const Tree& part) {
     const std::string joined = joined_cluster(part);
     const auto has = [&](const Documents& side) {
@@ -158,7 +164,8 @@ void select_cluster(Documents& current, Documents& desired, std::string name, st
   }
 }
 
-void apply_manifests(const Documents& current, Documents& desired, Diagnostics& errors) {
+void apply_manifests(const Documents& current, Documents& desired, bool is_complete,
+                     Diagnostics& errors) {
   if (desired.objects.empty() || current.kind != desired.kind) return;
   for (Tree& manifest : desired.objects) {
     const Tree* live = counterpart(current, manifest);
@@ -170,13 +177,15 @@ void apply_manifests(const Documents& current, Documents& desired, Diagnostics& 
       manifest = std::move(*applied);
     }
   }
-  if (describes_whole_cluster(current, desired)) return;
+  if (describes_whole_cluster(current, desired, is_complete)) return;
   std::vector<Tree> all = mapped(current.objects, [&](const Tree& live) {
     const Tree* applied = counterpart(desired, live);
     return applied == nullptr ? live : *applied;
   });
   for (const Tree& manifest : desired.objects) {
-    if (counterpart(current, manifest) == nullptr) all.push_back(manifest);
+    // A repeated object stays repeated, so that the reader reports it.
+    if (counterpart(current, manifest) == nullptr || counterpart(desired, manifest) != &manifest)
+      all.push_back(manifest);
   }
   desired.objects = std::move(all);
 }

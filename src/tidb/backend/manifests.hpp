@@ -48,9 +48,10 @@ void select_cluster(Documents& current, Documents& desired, std::string name, st
 
 /// Turns the desired manifests into the objects that exist after `kubectl apply`.
 ///
-/// Manifests that include the main TidbCluster, or the Cluster and a group, describe the whole
-/// cluster, so an object that they omit is deleted. Any others leave the omitted objects alone.
-void apply_manifests(const Documents& current, Documents& desired, Diagnostics& errors);
+/// Manifests that include the Cluster and a group describe the whole cluster, so a group that they
+/// omit is deleted. An omitted TidbCluster stays, unless `is_complete` is set.
+void apply_manifests(const Documents& current, Documents& desired, bool is_complete,
+                     Diagnostics& errors);
 
 /// An object that the manifests omit stays if an assignment names it, so that it can be scaled in
 /// before its deletion.

@@ -472,7 +472,7 @@ class DrainPlanner {
     });
     append_all(plan_.notes, removals_);
     wave_.end_with_notes(
-        wave_.procedure().preparations.empty() ? "then" : "when the leaders have moved,",
+        wave_.procedure().preparations.empty() ? "then, " : "when the leaders have moved, ",
         has_empty_dir, "");
   }
 

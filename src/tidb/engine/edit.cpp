@@ -3,6 +3,7 @@
 #include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/find.hpp"
+#include "operators/engine/procedure.hpp"
 #include "operators/engine/stage_files.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/operator_flags.hpp"
@@ -113,6 +114,11 @@ engine::OrErrors<void> add_files(const LoadedCluster& cluster, const Input& inpu
   return {};
 }
 
+bool is_creation(const plan::Plan& plan) {
+  return std::ranges::any_of(
+      plan.steps, [](const plan::Step& step) { return step.reason.code == "NEW_CLUSTER"; });
+}
+
 }  // namespace
 
 engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input& input) {
@@ -124,11 +130,6 @@ engine::OrErrors<Planned> checked_plan(const LoadedCluster& cluster, const Input
 
   plan::Plan plan = plan_of(input, outcome, std::move(report.weakest), Value::map());
   return Planned{std::move(outcome), std::move(plan)};
-}
-
-bool is_creation(const plan::Plan& plan) {
-  return std::ranges::any_of(
-      plan.steps, [](const plan::Step& step) { return step.reason.code == "NEW_CLUSTER"; });
 }
 
 engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& /*edit*/) {
@@ -159,8 +160,30 @@ engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo) {
   if (undo.drain)
     return engine::rejection(
         {"", "-", "to end a drain, uncordon the nodes and remove the evict-leader schedulers"});
-  // The loader has exchanged the two sides.
-  return respond(cluster, engine::Edit());
+  if (!cluster.loaded.current ||
+      (cluster.request.saved != nullptr && is_creation(*cluster.request.saved)))
+    return engine::rejection(
+        {"", "-",
+         "the plan creates the cluster, so there is no earlier state to restore. To remove the "
+         "cluster, delete its custom resource; pvReclaimPolicy decides whether its volumes are "
+         "kept"});
+
+  const auto plan_of_query = [&](const engine::Query& query) {
+    return load_cluster(query.inputs, query.request, cluster.options)
+        .and_then([](const LoadedCluster& loaded) { return respond(loaded, engine::Edit()); });
+  };
+  engine::Query forward{cluster.inputs, cluster.request};
+  forward.request.wants_state = true;
+  forward.request.is_trial = false;
+  const engine::Answer end = plan_of_query(forward);
+  if (!end) return tl::unexpected(end.error());
+
+  // The API server has accepted the earlier objects, and they are all that there was.
+  engine::Query back = forward.after(*end).with_edit({.desired = cluster.inputs.current});
+  back.inputs.is_accepted = true;
+  back.request.question = undo;
+  back.request.wants_state = false;
+  return plan_of_query(back);
 }
 
 }  // namespace ballast::tidb

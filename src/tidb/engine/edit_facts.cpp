@@ -133,6 +133,11 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, const Input& input,
                           .companions = budgets_to_apply(cluster, input),
                           .growth = capacity_growth(input, planned.outcome.steps),
                           .shows_progress = input.live.pods_known};
+  facts.fits_responses =
+      input.live.stores_known && total_replicas(input.desired.of(Component::Tikv)) ==
+                                     std::ranges::count_if(input.live.stores, [](const Store& one) {
+                                       return one.state != StoreState::Tombstone;
+                                     });
   if (!cluster.request.wants_proposals) return facts;
 
   for (const engine::EditedObject& object : facts.objects)

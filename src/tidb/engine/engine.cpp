@@ -3,6 +3,8 @@
 #include "core/collect.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
+#include "tidb/backend/documents.hpp"
 #include "tidb/backend/load.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/backend/operator_flags.hpp"
@@ -71,14 +73,6 @@ void edit_added_objects(const engine::InputSet& inputs, const Options& options,
 
 engine::Answer simulate_question(const engine::InputSet& inputs, const engine::Request& request,
                                  const Options& options) {
-  if (request.asks<engine::Undo>() && request.saved != nullptr && is_creation(*request.saved)) {
-    return engine::rejection(
-        {"", "-",
-         "the plan creates the cluster, so there is no earlier state to restore. To remove the "
-         "cluster, delete its custom resource; pvReclaimPolicy decides whether its volumes are "
-         "kept"});
-  }
-
   auto cluster = load_cluster(inputs, request, options);
   if (!cluster) return tl::unexpected(cluster.error());
   if (const auto assumption =
@@ -123,13 +117,24 @@ engine::OrErrors<LoadedCluster> load_cluster(const engine::InputSet& inputs,
   }
 
   if (request.may_have_begun) edit_added_objects(inputs, options, selection);
-  const bool is_undo = request.asks<engine::Undo>();
-  auto loaded = load_inputs(inputs, selection, options, is_undo);
+  auto loaded = load_inputs(inputs, selection, options);
   if (!loaded) return tl::unexpected(loaded.error());
 
+  const auto is_own_pod = [&](const doc::Tree& object) {
+    const std::string& name_space = loaded->desired.ns;
+    return kind_of_object(object) == "Pod" &&
+           (name_space.empty() || namespace_of_object(object) == name_space) &&
+           text_at(object, {"metadata", "labels", "app.kubernetes.io/instance"}) ==
+               loaded->desired.name;
+  };
+  if (inputs.current.empty() && !inputs.capture &&
+      (!inputs.responses.empty() || std::ranges::any_of(loaded->source->objects, is_own_pod)))
+    return engine::rejection({"E020", "-",
+                              "the inputs show that this cluster runs, so it cannot be created. "
+                              "Give the running TidbCluster or Cluster too"});
+
   std::vector<CodedText> assumptions = inputs.assumptions;
-  append_all(assumptions,
-             (is_undo ? loaded->current_documents : loaded->desired_documents).repeated_keys);
+  append_all(assumptions, loaded->desired_documents.repeated_keys);
   append_all(assumptions, loaded->assumptions);
   return LoadedCluster{inputs,
                        request,

@@ -52,9 +52,6 @@ std::string path_prefix(const doc::Tree& object, const ClusterSpec& cluster);
 const doc::Tree* object_of_set(const Documents& side, const ClusterSpec& cluster,
                                const SetSpec& set);
 
-/// Whether the plan creates the cluster.
-bool is_creation(const plan::Plan& plan);
-
 engine::Answer respond(const LoadedCluster& cluster, const engine::Edit& edit);
 engine::Answer respond(LoadedCluster cluster, const engine::Goal& goal);
 engine::Answer respond(const LoadedCluster& cluster, const engine::Undo& undo);

@@ -62,7 +62,7 @@ def wrapped_value(case, reference, ours):
 def lone_surrogate(case, reference, ours):
     """The reference dies where it would print a lone surrogate of a LUXI answer; until there both say the same."""
     dies = b"hscan: <stdout>: commitBuffer: invalid argument (invalid character)\n"
-    return case.tool == "hscan" and reference.stderr == dies and reference.status == 1 and ours.status == 2 \
+    return case.tool == "hscan" and reference.stderr == dies and reference.status == 1 and ours.status == 1 \
         and ours.stdout.startswith(reference.stdout) and ours.stderr == b""
 
 
@@ -139,7 +139,30 @@ def ranked_by_capacity(case, reference, ours):
     return is_best and CHOICE.sub(b"", reference.stdout) == CHOICE.sub(b"", ours.stdout)
 
 
+VERDICT = re.compile(rb"(?m)^hbal: (Blocked|Not safe).*\n")
+
+
+def unfinished_or_unsafe(case, reference, ours):
+    """Only a drain may be blocked. tests/ganeti/go_ahead.py checks with its own model that instances then stay."""
+    stream = "stdout" if case.merged else "stderr"
+    verdict = VERDICT.search(getattr(ours, stream))
+    is_drain = any(word.startswith(("-E", "--ev", "-X", "--exe")) for word in case.arguments())
+    if not verdict or (reference.status, ours.status) != (0, 3) or (verdict[1] == b"Blocked" and not is_drain):
+        return False
+    rest = dataclasses.replace(ours, status=0, **{stream: VERDICT.sub(b"", getattr(ours, stream), count=1)})
+    return rest == reference or find(case, reference, rest) is not None
+
+
+def unread_cluster(case, reference, ours):
+    if case.tool != "hscan" or (reference.status, ours.status) != (2, 1) or b"Command line error" in reference.stderr + reference.stdout:
+        return False
+    rest = dataclasses.replace(ours, status=2)
+    return rest == reference or find(case, reference, rest) is not None
+
+
 DIFFERENCES = [
+    Difference("hbal exits with 3 and prints the verdict", "a drain leaves instances, or a step copies from a node that is down", unfinished_or_unsafe),
+    Difference("hscan exits with 1 for a cluster that it cannot read", "status 2 never means an error in a task", unread_cluster),
     Difference("with storage units, capacity decides instead of the score",
                "the score would fill small volume groups first; ballast-storage(7) has the order", ranked_by_capacity),
     Difference("advice after an error", "ours adds the HTTP status and the option that helps, or how to mark a dead node offline",

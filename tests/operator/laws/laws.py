@@ -7,6 +7,7 @@ Verdicts are compared by the levels of --fail-on, so "unsafe" equals "blocked".
 import json
 import math
 import re
+import subprocess
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator
@@ -16,6 +17,7 @@ from pathlib import Path
 from random import Random
 from typing import Any
 
+import harness
 import yaml
 from complete_clusters import Json
 
@@ -79,6 +81,31 @@ def formats(case: Case, draw: Random) -> Iterator[Trial]:
     yield Trial(f'verdict="{answer.verdict}"' in metrics.read_text(), f"{what} the metric differs", (answer, shown))
     again = case.run("hplan", "show", case.save("plan.json", answer.output))
     yield Trial(opening in again.output, f"{what} hplan show lacks '{opening}'", (answer, again))
+
+
+def exit_status(case: Case, draw: Random) -> Iterator[Trial]:
+    """Without an option, the planner and hplan exit with 3 in every format exactly if the change must not go ahead. Its script then makes no step."""
+    inputs, _ = case.either(draw)
+    for question in [*case.questions, ROLL]:
+        answer = case.ask(question, inputs)
+        if answer.verdict == "error":
+            continue
+        wanted = 3 if answer.level == STOP else 0
+        form = draw.choice(["text", "brief", "markdown", "html", *["shell"] * (question is not STATUS)])
+        runs = [answer, case.run(f"h{case.db}", *question.words, f"--current={inputs}", f"--format={form}")]
+        if question is not STATUS:
+            script = case.run("hplan", "show", case.save("plan.json", answer.output), "--format=shell")
+            runs += [script, case.hplan("check", answer, inputs)]
+        for run in runs:
+            yield Trial(run.status == wanted, f"{question.name}: {answer}, but exit status {run.status}", (answer, run))
+
+        if wanted and question is not STATUS:
+            words = ["true"] if question is ROLL else []
+            done = subprocess.run(["sh", case.save("plan.sh", script.output), *words], capture_output=True, text=True, check=False, timeout=60,
+                                  env=harness.environment({"BALLAST_TIMEOUT": "0"}))
+            yield Trial((done.returncode, done.stdout) == (3, ""), f"{question.name}: {answer}, but its script prints {done.stdout + done.stderr}", (script,))
+            relaxed = case.ask(question, inputs, "--fail-on=never")
+            yield Trial(relaxed.status == 0, f"{question.name}: --fail-on never exits with {relaxed.status}", (relaxed,))
 
 
 def applied(case: Case, _draw: Random) -> Iterator[Trial]:
@@ -357,6 +384,26 @@ def undo(case: Case, _draw: Random) -> Iterator[Trial]:
         yield Trial(direct.level < STOP, f"{edit.name}: the undo is {back}, but the old manifest is {direct}", (answer, back, direct))
 
 
+def sides(case: Case, _draw: Random) -> Iterator[Trial]:
+    """Without the plan's manifest, hplan check passes only once the edit is applied. From then on, hplan undo plans the old manifest or asks for it."""
+    for edit, _ in case.accepted_edits():
+        if edit.adds_object:
+            continue
+        resource = case.cluster.resource
+        old, new = ({key: value for key, value in one.items() if key != "status"} for one in (resource, edit.applied_to(resource)))
+        earlier, desired = (f"--desired={case.save('manifest.json', json.dumps(one))}" for one in (old, new))
+        saved, end = case.ask(NO_EDIT, None, desired), case.state(plan(edit))
+        unapplied, finished = case.hplan("check", saved, case.healthy), case.hplan("check", saved, end)
+        yield Trial(unapplied.status == 1, f"{edit.name}: nothing is applied, but the check exits with {unapplied.status}", (saved, unapplied))
+        yield Trial(finished.status != 1, f"{edit.name}: all is applied, but the check fails: {finished.errors}", (saved, finished))
+
+        direct, back = case.ask(NO_EDIT, end, earlier), case.hplan("undo", saved, end)
+        if back.status == 1:
+            back = case.run("hplan", "undo", case.save("plan.json", saved.output), f"--current={end}", earlier, "--json")
+        is_same = (back.verdict, back.document.get("totals")) == (direct.verdict, direct.document.get("totals"))
+        yield Trial(is_same, f"{edit.name}: the undo is {back}, but the old manifest is {direct}, or the totals differ", (saved, back, direct))
+
+
 # A written state stands for the cluster.
 
 
@@ -464,7 +511,7 @@ def grown(case: Case, _draw: Random) -> Iterator[Trial]:
 
 
 LAWS: list[Law] = [
-    order, names, manifest, formats, applied, fault, fewer_inputs, extra_edit, more_nodes, tolerance, safe_end,
-    promise, pods_fit, fixes, added_nodes, stepwise, goal_reached, goal_cheapest, progress, undo,
+    order, names, manifest, formats, exit_status, applied, fault, fewer_inputs, extra_edit, more_nodes, tolerance, safe_end,
+    promise, pods_fit, fixes, added_nodes, stepwise, goal_reached, goal_cheapest, progress, undo, sides,
     state_complete, state_settled, sequence, drain_is_wave, evicted, control_plane, grown,
 ]

@@ -103,7 +103,7 @@ def plan(*edits: Edit) -> Question:
 
 
 def drain(*nodes: str, is_temporary: bool = True) -> Question:
-    words = ["drain", *["--temporary"] * is_temporary, *(f"--node={node}" for node in nodes)]
+    words = ["drain", *["--permanent"] * (not is_temporary), *(f"--node={node}" for node in nodes)]
     return Question("drain" if is_temporary else "permanent drain", words)
 
 

@@ -10,10 +10,10 @@ using report::Level;
 
 namespace {
 
-/// The statuses without --fail-on, with danger, and with unchecked.
+/// The statuses with --fail-on never, danger and unchecked.
 std::vector<int> statuses_of(const cli::Standing& standing, cli::ExitPolicy policy = {}) {
   std::vector<int> statuses;
-  for (const FailOn level : {FailOn::Nothing, FailOn::Danger, FailOn::Unchecked}) {
+  for (const FailOn level : {FailOn::Never, FailOn::Danger, FailOn::Unchecked}) {
     policy.fail_on = level;
     statuses.push_back(cli::exit_status(standing, policy));
   }
@@ -28,15 +28,14 @@ TEST_CASE("each value of --fail-on is a threshold") {
   CHECK(statuses_of({Level::Unchecked}) == std::vector{0, 0, 3});
   CHECK(statuses_of({Level::Caution}) == std::vector{0, 0, 3});
   CHECK(statuses_of({Level::Unsafe}) == std::vector{0, 3, 3});
-  CHECK(statuses_of({Level::Blocked}) == std::vector{3, 3, 3});
-  CHECK(statuses_of({Level::Blocked}, {.fails_on_block = false}) == std::vector{0, 3, 3});
+  CHECK(statuses_of({Level::Blocked}) == std::vector{0, 3, 3});
+  CHECK(cli::exit_status({Level::Unsafe}, {}) == 3);
 }
 
 TEST_CASE("an error outweighs a failure, which outweighs work") {
   const cli::ExitPolicy detailed{.reports_work = true};
   CHECK(statuses_of({.has_work = true}) == std::vector{0, 0, 0});
   CHECK(statuses_of({.level = Level::Caution, .has_work = true}, detailed) == std::vector{2, 2, 3});
-  CHECK(statuses_of({.has_work = true, .is_invalid = true}, detailed) == std::vector{3, 3, 3});
   CHECK(statuses_of({.level = Level::Blocked, .is_error = true}) == std::vector{1, 1, 1});
 
   CHECK(cli::worst_status({}) == 0);
@@ -63,8 +62,7 @@ TEST_CASE("an edit that the operator applies without a step is work") {
 
 TEST_CASE("the stricter policy has the demands of both") {
   const cli::ExitPolicy both =
-      cli::stricter_policy({FailOn::Unchecked, false, false}, {FailOn::Danger, true, true});
+      cli::stricter_policy({FailOn::Unchecked, false}, {FailOn::Danger, true});
   CHECK(both.fail_on == FailOn::Unchecked);
   CHECK(both.reports_work);
-  CHECK(both.fails_on_block);
 }

@@ -146,7 +146,7 @@ TEST_CASE_FIXTURE(Fixture, "the first value error stops") {
         "Error while parsing command line arguments:\nno good \"bad\"\n"
         "Hint: --max-length takes N: does it.\n");
   CHECK(log == Log{"verbose"});
-  CHECK(parse({"-lbad"}).error().fault == Fault::Input);
+  CHECK(parse({"-lbad"}).error().fault == Fault::Usage);
   CHECK(error({"--maximum=bad"}) == "hbal: option --maximum: no good \"bad\"\n");
   CHECK(parse({"--maximum=bad"}).error().fault == Fault::Usage);
 }

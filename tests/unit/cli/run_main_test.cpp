@@ -83,7 +83,6 @@ TEST_CASE("a run that fails without an answer leaves its output file as it is") 
   };
   CHECK(run("kept\n", kDone) == "kept\n");
   CHECK(run("", kFailed) == "kept\n");
-  CHECK(run("", kWrongUsage) == "kept\n");
   CHECK(run("", kBlocked) == "kept\n");
   CHECK(run("an error\n", kFailed) == "an error\n");
   CHECK(run("", kDone).empty());
@@ -144,13 +143,14 @@ TEST_CASE("open_command_line serves the generic options and errors") {
   CHECK_FALSE(open({"a"}).status);
   CHECK(open({"a"}).arguments == std::vector<std::string>{"a"});
   CHECK(open({"-V"}).status == kDone);
-  CHECK(open({"--foo"}).status == kWrongUsage);
+  CHECK(open({"--foo"}).status == 2);
   CHECK(open({"--foo", "--detailed"}).status == kFailed);
+  CHECK(open({"-detailed-exitcode"}).status == kFailed);
   streams.flush();
   CHECK(Pipes::arrived(pipes.out[0]) == version_text("hbal"));
   CHECK(Pipes::arrived(pipes.err[0])
             .starts_with("Command line error: unrecognized option `--foo'\n\nRun 'hbal --help'"));
-  CHECK(open({"--foo", "--json"}).status == kWrongUsage);
+  CHECK(open({"--foo", "--json"}).status == 2);
   streams.flush();
   CHECK(Pipes::arrived(pipes.out[0]) ==
         "{\n  \"kind\": \"error\",\n  \"format\": \"ballast-error\",\n  \"version\": 1,\n  "

@@ -53,7 +53,8 @@ TEST_CASE("every rendering tells dangers before the steps and before the other w
   const plan::Plan plan = test::dangerous_plan();
   for (const auto& form :
        {std::pair(plan_to_html(plan), "id=\"s1\""), std::pair(plan_to_markdown(plan), "| 1 |"),
-        std::pair(plan_to_shell(plan), "step 1 of 2"), std::pair(plan_to_text(plan), "   1. ")}) {
+        std::pair(plan_to_shell(plan, cli::FailOn::Never), "step 1 of 2"),
+        std::pair(plan_to_text(plan), "   1. ")}) {
     const std::string& text = form.first;
     CAPTURE(text);
     // The verdict quotes the danger, and the rest of the text has it once.
@@ -155,6 +156,12 @@ TEST_CASE("shell: an empty plan does nothing, a blocked one ends with 3") {
   plan::Plan nothing;
   CHECK(has(plan_to_shell(nothing), "\necho 'nothing to do'\n"));
   CHECK(plan_to_shell(test::blocked_plan()).ends_with("\nexit 3\n"));
+}
+
+TEST_CASE("shell: the script of an unsafe plan stops before its first step") {
+  const std::string script = plan_to_shell(test::dangerous_plan());
+  CHECK(script.find("\nexit 3\n") < script.find("\nif begin 1 "));
+  CHECK_FALSE(has(plan_to_shell(test::dangerous_plan(), cli::FailOn::Never), "\nexit 3\n"));
 }
 
 TEST_CASE("Markdown: nothing in a name makes markup or leaves its cell") {

@@ -206,7 +206,7 @@ TEST_CASE("an edited plan is not called safe") {
   mark_as_edited(plan);
   CHECK(plan.warnings.size() == 1);
   CHECK(verdict_of(plan).assessment ==
-        "Needs review: the plan file was edited, so its safety is unknown.");
+        "Not safe. The danger: the plan file was edited, so its safety is unknown.");
 }
 
 TEST_CASE("the verdict depends on fields, not on wording") {

@@ -140,6 +140,7 @@ roll() {
   [ -z "$(values 'done')" ] || say "done earlier: $(values 'done')"
   ! has_wave || finish_interrupted_wave "$@"
   [ "$wave_count" -gt 0 ] || stop 3 "This script has no waves, because its plan was blocked. First write it again, from a new plan."
+  [ -z "$refusal" ] || stop 3 "$verdict" "$refusal"
 
   say "As reviewed: $verdict"
   while read -r _ number members; do
@@ -204,6 +205,7 @@ machine=$({ uname -n; cat /proc/sys/kernel/random/boot_id; readlink /proc/self/n
 case $operation:$wave_count in
   run:0) ;;
   run:* | resume:*)
+    [ "$operation" = resume ] || [ -z "$refusal" ] || stop 3 "$verdict" "$refusal"
     [ $# -gt 0 ] || wrong_usage "the command for each node is missing"
     need "$1"
     roll "$@" ;;

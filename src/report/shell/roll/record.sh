@@ -41,9 +41,10 @@ create_lock() {
   # The server can create it although the call fails or is interrupted.
   is_locked=maybe
   ! change create -f - || return 0
-  case $directory:$(cat "$log") in
+  case $operation:$(cat "$log") in
     *'(AlreadyExists)'*) is_locked=no && stop 3 "Another roll has just taken the lock, $lock_name." ;;
-    ?*.state:*'(Forbidden)'*) has_lock=no && forget run "$holder" ;;
+    abort:*'(Forbidden)'*) has_lock=no && forget run "$holder" ;;
+    *'(Forbidden)'*) is_locked=no && stop 1 "This account may not create $lock_name, and a roll does not start without its lock." ;;
     *) stop 1 "Failed to create $lock_name." ;;
   esac
 }
@@ -93,7 +94,6 @@ lock() {
   esac
   is_locked=yes
   [ "$operation" = abort ] || retries='1 2 3 4 5'
-  [ "$has_lock" = yes ] || warn "Warning: this run cannot use $lock_name, so there is no lock, and no other machine can continue it."
 
   # Hooks keep no directory, because they can run at the same time and on any machine.
   [ -n "$directory" ] || return 0
