@@ -71,12 +71,27 @@ std::vector<std::string> unbreakable_words(std::string_view text, std::size_t in
   return words;
 }
 
+/// A shell reads on after a line that ends with "&&", so a long chain may be broken there. If the
+/// chain has quotes, the operator could be a part of a name.
+void append_command(std::string_view command, std::size_t indent, std::size_t width,
+                    std::vector<std::string>& lines) {
+  constexpr std::string_view kAnd = " && ";
+  const bool may_break =
+      indent + command.size() > width && command.find_first_of("'\"") == std::string_view::npos;
+  for (std::size_t end = command.find(kAnd); may_break && end != std::string_view::npos;
+       end = command.find(kAnd)) {
+    lines.push_back(std::string(indent, ' ').append(command.substr(0, end)).append(" &&"));
+    command.remove_prefix(end + kAnd.size());
+  }
+  lines.push_back(std::string(indent, ' ').append(command));
+}
+
 std::vector<std::string> wrapped_at(std::size_t width, std::string_view prefix,
                                     std::string_view text, std::size_t indent) {
   if (const std::size_t mark = command_mark_in(text); mark != std::string_view::npos) {
     const std::size_t command = mark + kCommandMark.size();
     auto lines = wrapped_at(width, prefix, text.substr(0, command - 1), indent);
-    lines.push_back(std::string(indent + kCommandIndent, ' ').append(text.substr(command)));
+    append_command(text.substr(command), indent + kCommandIndent, width, lines);
     return lines;
   }
 

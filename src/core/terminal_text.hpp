@@ -63,7 +63,7 @@ std::string annotated(std::string message, std::string_view remark);
 
 /// `prefix` and `text`, broken at spaces into lines of at most kTextWidth code points. Lines after
 /// the first are indented by `indent`. A word that is too long for a line stays whole, and so does
-/// the command after a kCommandMark, on a line of its own.
+/// each command after a kCommandMark, which starts a new line.
 std::vector<std::string> wrapped(std::string_view prefix, std::string_view text,
                                  std::size_t indent);
 

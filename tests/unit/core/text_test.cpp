@@ -94,3 +94,15 @@ TEST_CASE("aligned columns reject a row that is longer than the header") {
   CHECK_THROWS_AS(static_cast<void>(aligned_columns({{"A", "B"}, {"one", "two", "three"}})),
                   std::out_of_range);
 }
+
+TEST_CASE("a long chain of commands is broken only where a shell reads on") {
+  const std::string first = "gnt-instance migrate -f " + std::string(40, 'a');
+  const std::string second = "gnt-instance migrate -f " + std::string(40, 'b');
+  using Lines = std::vector<std::string>;
+  CHECK(wrapped("", "Now run: " + first + " && " + second, 0) ==
+        Lines{"Now run:", "    " + first + " &&", "    " + second});
+  CHECK(wrapped("", "Now run: gnt-a && gnt-b", 0) == Lines{"Now run:", "    gnt-a && gnt-b"});
+
+  const std::string with_quotes = first + " 'x && y' && " + second;
+  CHECK(wrapped("", "Now run: " + with_quotes, 0) == Lines{"Now run:", "    " + with_quotes});
+}
