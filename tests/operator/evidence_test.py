@@ -239,7 +239,8 @@ class Identities(Case):
         files = inputs(State("v1"))
         joined = copy.deepcopy(files["current"]) | {"metadata": {"name": "reports", "namespace": "bi"}, "status": {}}
         joined["spec"] = {"version": "v8.5.1", "cluster": {"name": "shop", "namespace": "db"}, "tidb": {"replicas": 1}}
-        self.plan("v1", {"current": joined} | {name: files[name] for name in ("pd-stores", "pd-members", "pd-health")})
+        self.plan("v1", {"current": joined} | {name: files[name] for name in ("pd-stores", "pd-members", "pd-health")},
+                  "plan", "--set", "tidb.replicas=2")
 
     def test_jq_may_round_the_ids(self):
         files = inputs(State("v1"))

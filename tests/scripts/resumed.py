@@ -60,10 +60,10 @@ class ScriptTest(unittest.TestCase):
         (self.folder / "saved.json").write_text(plan)
         return self.on(cluster, "hplan", verb, self.folder / "saved.json", *words, **options)
 
-    def finish(self, plan, start):
+    def finish(self, plan, start, status=0):
         master = Master(copy.deepcopy(start))
         done = self.script(plan, start).run(master)
-        self.assertEqual((done.returncode, master.cluster.harm), (0, []), done.stderr)
+        self.assertEqual((done.returncode, master.cluster.harm), (status, []), done.stderr)
         return master
 
 
@@ -71,8 +71,8 @@ class Interrupted(ScriptTest):
     def tier_plan(self, start, target):
         return self.on(start, "hcheck", "--what-if", f"tier=db:{target}", "--default-storage", "lvm-vg=xenvg")
 
-    def check_every_command(self, plan, start):
-        whole = self.finish(plan, start)
+    def check_every_command(self, plan, start, status=0):
+        whole = self.finish(plan, start, status)
         now, earlier, seen = copy.deepcopy(start), plan, set()
         self.assertGreater(len(whole.changes), 1)
         for words in whole.changes[:-1]:
@@ -84,7 +84,7 @@ class Interrupted(ScriptTest):
             seen.add(snapshot_of(now))
             with self.subTest(after=words, snapshot=snapshot_of(now)):
                 rest = self.hplan("resume", plan, now, "--strict")
-                self.assertEqual(state_of(self.finish(rest, now).cluster), state_of(whole.cluster))
+                self.assertEqual(state_of(self.finish(rest, now, status).cluster), state_of(whole.cluster))
                 self.assertIn("PARTLY_DONE", [warning["code"] for warning in json.loads(rest)["warnings"]])
                 self.hplan("check", rest, now)
                 self.hplan("check", plan, now, status=0 if words[1] == "shutdown" else 3)
@@ -109,7 +109,8 @@ class Interrupted(ScriptTest):
     def test_move_of_several_commands(self):
         for running in (True, False):
             start = cluster_of(Instance("db", "n1", "n2", "drbd", running, [Disk("xenvg", 1024, "db")]))
-            self.check_every_command(self.on(start, "hbal", "-O", "n1", "-O", "n2", "-l", "1"), start)
+            # One move leaves a disk on an offline node, so the script ends as an unfinished task.
+            self.check_every_command(self.on(start, "hbal", "-O", "n1", "-O", "n2", "-l", "1"), start, status=3)
 
     def test_changes_by_somebody_else(self):
         now = cluster_of(one := Instance("db", "n1", "n2", "drbd", disks=[Disk("xenvg", 1024, "db")]))

@@ -62,7 +62,8 @@ TEST_CASE_TEMPLATE("an edit and its undo depend only on the arguments", Database
   const plan::Plan edit = plan_in(Database::ask(request));
   CHECK(edit.totals.added == 1);
   CHECK(edit.now == "2027-01-15T08:00:00Z");
-  CHECK(edit.options == Value::map().set("set", text_list(request.selection.sets)));
+  CHECK(edit.options ==
+        Value::map().set("set", text_list(request.selection.sets)).set("from_manifests", true));
   CHECK(report::plan_to_json(plan_in(Database::ask(request))) == report::plan_to_json(edit));
 
   request.question = engine::Undo();

@@ -175,7 +175,8 @@ TEST_CASE("warnings about data and zones") {
   }
   request.pd = {{"store.json", "{\"stores\": [" + stores + "]}"}};
   CHECK(said(request).contains("W-DRAIN-NO-ROOM"));
-  Case zoned = request_for("", values(3, "  nodeSelector: {zone: a}\n"));
+  const std::string in_zone = "  nodeSelector: {zone: a}\n";
+  Case zoned = request_for(values(3, in_zone), values(4, in_zone));
   zoned.pd = {
       {"config.json", R"({"replication": {"max-replicas": 3, "location-labels": "rack"}})"}};
   CHECK(said(zoned).contains("W-NO-LOCATION-LABEL"));

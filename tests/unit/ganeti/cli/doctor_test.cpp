@@ -127,7 +127,7 @@ TEST_CASE("exclusion: both instances by name, and the way out") {
   const auto conflicts = with_code(text, "exclusion-conflict");
   REQUIRE(conflicts.size() == 1);
   CHECK(conflicts[0].text.find("p, q share the exclusion tag s:x") != std::string::npos);
-  CHECK(conflicts[0].action.find("gnt-instance ") == 0);
+  CHECK(conflicts[0].action.starts_with("to fix it, run: gnt-instance "));
 
   text.nodes = "a|10000|0|9000|10000|9000|8|N|uuid-g|1\nb|10000|0|90|10000|9000|8|N|uuid-g|1\n";
   const std::string tight = with_code(text, "exclusion-conflict").at(0).action;
@@ -143,8 +143,8 @@ TEST_CASE("exclusion: each command counts on those before it") {
   const auto conflicts = with_code(text, "exclusion-conflict");
   REQUIRE(conflicts.size() == 1);
   CHECK(conflicts[0].action ==  // not both to the same node
-        "gnt-instance migrate -f p, gnt-instance replace-disks -n c p, gnt-instance migrate -f p, "
-        "gnt-instance migrate -f q");
+        "to fix it, run: gnt-instance migrate -f p && gnt-instance replace-disks -n c p && "
+        "gnt-instance migrate -f p && gnt-instance migrate -f q");
 }
 
 TEST_CASE("exclusion: more of them than nodes") {
@@ -152,9 +152,9 @@ TEST_CASE("exclusion: more of them than nodes") {
                                  mirrored("r", "a|c", "s:x") + mirrored("t", "a|c", "s:x"));
   text.tags = "htools:iextags:s\n";
   const std::string action = with_code(text, "exclusion-conflict").at(0).action;
-  CHECK(action.starts_with("gnt-instance "));
-  CHECK(action.ends_with(
-      "; then every node already has that tag: add a node, or remove the tag from one instance"));
+  CHECK(action.starts_with(
+      "to fix a part of it (then every node already has that tag: add a node, or remove the tag "
+      "from one instance), run: gnt-instance "));
 }
 
 TEST_CASE("exclusion: another instance makes way first") {
@@ -168,10 +168,10 @@ TEST_CASE("exclusion: another instance makes way first") {
       "r|4096|10240|1|running|Y|b|a|drbd|s:x|1\nbig|5000|10240|1|running|Y|c|a|drbd||1\n";
   text.tags = "htools:iextags:s\n";
   CHECK(with_code(text, "exclusion-conflict").at(0).action ==
-        "gnt-instance migrate -f big, gnt-instance replace-disks -n b big, gnt-instance migrate -f "
-        "big, gnt-instance replace-disks -n c p, gnt-instance migrate -f p (p can move to c after "
-        "big has left; until then, it needs 4096 MiB of memory, but only 3192 MiB is unallocated "
-        "on c)");
+        "to fix it (p can move to c after big has left; until then, it needs 4096 MiB of memory, "
+        "but only 3192 MiB is unallocated on c), run: gnt-instance migrate -f big && gnt-instance "
+        "replace-disks -n b big && gnt-instance migrate -f big && gnt-instance replace-disks -n c "
+        "p && gnt-instance migrate -f p");
 }
 
 TEST_CASE("exclusion: who would have to leave") {
