@@ -63,10 +63,10 @@ Result<DirectoryChange> pool_change(const std::string& directory, std::string in
 
   DirectoryChange change;
   change.files.emplace_back(operators::kPoolFile, std::move(index));
-  for (auto& [subdirectory, files] : databases) {
-    auto part = saving_change(std::move(files), directory + "/" + subdirectory);
+  for (auto& database : databases) {
+    auto part = saving_change(std::move(database.second), directory + "/" + database.first);
     if (!part) return fail(part.error());
-    const std::string prefix = subdirectory + "/";
+    const std::string prefix = database.first + "/";
     for (auto& [name, text] : part->files)
       change.files.emplace_back(prefix + name, std::move(text));
     for (const std::string& name : part->removed) change.removed.push_back(prefix + name);
