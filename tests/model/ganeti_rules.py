@@ -35,6 +35,7 @@ class Instance:
         self.is_forthcoming = len(columns) > 12 and columns[12] == "Y"
         self.runs = self.status in RUNS and not self.is_forthcoming
         self.needs = self.memory if self.status in USES_MEMORY and not self.is_forthcoming else 0
+        self.is_reserved = columns[5] == "Y" and self.status != "ADMIN_offline" and not self.is_forthcoming  # on its secondary, for N+1
 
 
 def sections(text):
