@@ -10,7 +10,7 @@
 
 # hbal needs only these units.
 ballast_unit(COLD core plan doc report cli)
-ballast_unit(HOT ganeti_model ganeti_score ganeti_balance ganeti_allocate ganeti_optimizer)
+ballast_unit(HOT ganeti_model ganeti_score ganeti_failover ganeti_balance ganeti_allocate ganeti_optimizer)
 ballast_unit(COLD ganeti_loading ganeti_planning)
 # The backend cannot join the next unit, because `Value` means json::Value in it and ballast::Value there.
 ballast_unit(COLD ganeti_backend)

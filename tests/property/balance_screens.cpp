@@ -28,7 +28,7 @@ class ExhaustiveFinder final : public StepFinder {
                    const BalanceOptions& options)
       : cluster_(cluster), state_(state), part_(part), options_(options) {}
 
-  StepChoice best(double current) override {
+  StepChoice best(double current, const MoveCheck& allows) override {
     const ScoreSheet sheet(cluster_, state_, part_.nodes);
     const std::vector<NodeId> targets = target_nodes(cluster_, part_);
     StepChoice choice;
@@ -41,7 +41,7 @@ class ExhaustiveFinder final : public StepFinder {
             const double score = sheet.total_with(changed_nodes(*effect));
             const Relocation change{id, &cluster_[id], state_[id], effect->placement, false};
             const double value = score + price_change(cluster_, change, view_of(state_));
-            if (!(value < current)) return;
+            if (!(value < current) || (allows && !allows(id, move, *effect))) return;
             current = value;
             choice = {StepChoice::Kind::Found, id, move, score, value - score};
           });

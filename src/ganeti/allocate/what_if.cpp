@@ -10,7 +10,7 @@
 #include "core/contains.hpp"
 #include "ganeti/allocate/emptying.hpp"
 #include "ganeti/allocate/failure_check.hpp"
-#include "ganeti/allocate/restarts.hpp"
+#include "ganeti/failover/restarts.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/score/metrics.hpp"
 

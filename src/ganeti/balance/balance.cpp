@@ -11,6 +11,7 @@
 #include "ganeti/balance/candidates.hpp"
 #include "ganeti/balance/evacuation.hpp"
 #include "ganeti/balance/finder.hpp"
+#include "ganeti/balance/harm_guard.hpp"
 #include "ganeti/balance/sources.hpp"
 #include "ganeti/model/move.hpp"
 #include "ganeti/model/move_trials.hpp"
@@ -29,15 +30,18 @@ class StagedFinder final : public StepFinder {
     if (screen == Screen::Automatic) evacuator_.emplace(cluster, state, part, options);
   }
 
-  StepChoice best(double current) override {
-    if (evacuator_) {
-      if (const auto choice = evacuator_->best(current)) return *choice;
-      evacuator_.reset();
+  StepChoice best(double current, const MoveCheck& allows) override {
+    if (evacuator_ && !allows) {
+      if (const auto choice = evacuator_->best(current)) return evacuation_ = *choice;
     }
+    evacuator_.reset();
     if (!general_) general_.emplace(cluster_, state_, part_, options_, screen_);
-    return general_->best(current);
+    return general_->best(current, allows);
   }
   void moved(InstanceId instance, const Placement& before) override {
+    // The screen can only follow its own choice.
+    if (instance != evacuation_.instance || state_[instance].primary != evacuation_.move.target)
+      evacuator_.reset();
     if (evacuator_) evacuator_->moved();
     if (general_) general_->moved(instance, before);
   }
@@ -52,6 +56,7 @@ class StagedFinder final : public StepFinder {
  private:
   std::optional<fast::FastFinder> general_;
   std::optional<fast::Evacuator> evacuator_;
+  StepChoice evacuation_;  ///< the last choice of `evacuator_`
   const Cluster& cluster_;
   const State& state_;
   const Part& part_;
@@ -104,12 +109,14 @@ void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
   result.lower_bound = score_lower_bound(cluster, result.state, part.nodes);
   const double stop = result.lower_bound + options.min_score;
   CompanionFinder companions(cluster, result.state, part, options);
+  HarmGuard guard(cluster, result.state, part, options);
   const bool is_joint = companions.is_needed();
   // Makes the move, and tells the finders and whoever watches.
   const auto make = [&](InstanceId instance, Move move, double score) {
     const Placement before = result.state[instance];
     auto effect = evaluate(cluster, result.state, instance, move, options.ignore_soft_errors);
     assert(effect);
+    guard.follow(instance, move, *effect);
     apply(result.state, instance, std::move(*effect));
     result.score_after = score;
     result.steps.push_back({instance, move, before, result.state[instance], score});
@@ -127,10 +134,11 @@ void balance_with(StepFinder& finder, const Cluster& cluster, const Part& part,
       result.stop = BalanceStop::ScoreReached;
       return;
     }
-    const StepChoice choice = finder.best(current);
+    const StepChoice choice = guard.best(finder, current);
     if (is_joint && choice.kind != StepChoice::Kind::ReferenceWouldDie) {
       const double limit = choice.kind == StepChoice::Kind::Found ? choice.score : current;
-      const auto joint = companions.best(limit, steps_left(result, options));
+      const auto joint = companions.best(limit, steps_left(result, options),
+                                         [&](const JointMove& all) { return guard.allows(all); });
       if (joint && is_worth_it(current, joint->score, options)) {
         for (const auto& [instance, move] : joint->moves) {
           make(instance, move, 0);
@@ -185,7 +193,8 @@ double PlainFinder::price_of(InstanceId instance, const MoveEffect& effect) cons
                       view_of(state_));
 }
 
-bool PlainFinder::consider_all(InstanceId instance, StepChoice& best, double& best_score) const {
+bool PlainFinder::consider_all(InstanceId instance, const MoveCheck& allows, StepChoice& best,
+                               double& best_score) const {
   const MoveKinds kinds = move_kinds(cluster_, state_, options_, instance);
   return for_each_move(kinds, state_[instance], targets_, [&](Move move) {
     const auto effect = evaluate(cluster_, state_, instance, move, options_.ignore_soft_errors);
@@ -196,7 +205,7 @@ bool PlainFinder::consider_all(InstanceId instance, StepChoice& best, double& be
     }
     const double score = score_after(instance, *effect);
     const double value = score + price_of(instance, *effect);
-    if (best_score > value) {
+    if (best_score > value && (!allows || allows(instance, move, *effect))) {
       best = {StepChoice::Kind::Found, instance, move, score, value - score};
       best_score = value;
     }
@@ -204,12 +213,12 @@ bool PlainFinder::consider_all(InstanceId instance, StepChoice& best, double& be
   });
 }
 
-StepChoice PlainFinder::best(double current) {
+StepChoice PlainFinder::best(double current, const MoveCheck& allows) {
   StepChoice best;
   double best_score = current;
   for (const InstanceId instance : part_.instances) {
     if (!is_considered(cluster_, state_, options_, instance)) continue;
-    if (!consider_all(instance, best, best_score)) break;
+    if (!consider_all(instance, allows, best, best_score)) break;
   }
   return best;
 }

@@ -13,8 +13,8 @@
 
 namespace ballast::ganeti {
 
-// The reference's balancing loop: in each round the move that lowers the score most, first of
-// equals.
+// The balancing loop of htools: each round takes the move that lowers the score most, and the first
+// of equals. Unlike htools, it skips the moves that harm_guard.hpp rejects.
 
 struct BalanceOptions {
   std::int64_t max_length = -1;  ///< negative: unlimited
@@ -85,6 +85,9 @@ struct StepChoice {
   double price = 0;  ///< of rules that it breaks, less that of rules that it mends
 };
 
+/// Whether a possible move may be taken. Several threads may ask at once. Empty: every move may.
+using MoveCheck = std::function<bool(InstanceId, Move, const MoveEffect&)>;
+
 class StepFinder {
  public:
   StepFinder() = default;
@@ -92,9 +95,9 @@ class StepFinder {
   StepFinder& operator=(const StepFinder&) = delete;
   virtual ~StepFinder() = default;
 
-  /// The move that gives the lowest score below `current`; of equals the earliest in the order of
-  /// candidates.
-  virtual StepChoice best(double current) = 0;
+  /// The allowed move that gives the lowest score below `current`; of equals the earliest in the
+  /// order of candidates. It may leave out the moves of is_harmful_kind() without asking.
+  virtual StepChoice best(double current, const MoveCheck& allows) = 0;
   /// The state has changed by this move, which took the instance away from `before`.
   virtual void moved(InstanceId instance, const Placement& before) = 0;
   /// Does `task` on the calling thread; a finder with others gets ready for the next step
@@ -131,12 +134,13 @@ class PlainFinder final : public StepFinder {
   PlainFinder(const Cluster& cluster, const State& state, const Part& part,
               const BalanceOptions& options, ScoreSheet* sheet);
 
-  StepChoice best(double current) override;
+  StepChoice best(double current, const MoveCheck& allows) override;
   void moved(InstanceId instance, const Placement& before) override;
 
-  /// Lowers `best` to the first best move of the instance that is below `best_score`; false: the
-  /// reference would die here.
-  bool consider_all(InstanceId instance, StepChoice& best, double& best_score) const;
+  /// Lowers `best` to the first best allowed move of the instance that is below `best_score`;
+  /// false: the reference would die here.
+  bool consider_all(InstanceId instance, const MoveCheck& allows, StepChoice& best,
+                    double& best_score) const;
   /// What the move changes in the price of breached rules.
   [[nodiscard]] double price_of(InstanceId instance, const MoveEffect& effect) const;
 

@@ -129,7 +129,9 @@ std::optional<JointMove> joint_move(WorkState& work, const std::vector<InstanceI
   return joint;
 }
 
-std::optional<JointMove> CompanionFinder::best(double limit, std::int64_t most_steps) const {
+std::optional<JointMove> CompanionFinder::best(
+    double limit, std::int64_t most_steps,
+    const std::function<bool(const JointMove&)>& allows) const {
   std::optional<WorkState> work;  // copies the state, and most steps never need it
   std::optional<JointMove> best;
   const std::vector<NodeId> targets = target_nodes(cluster_, part_);
@@ -148,7 +150,7 @@ std::optional<JointMove> CompanionFinder::best(double limit, std::int64_t most_s
       if (bounds[t] >= limit || targets[t] == state_[id].primary) continue;
       if (!work) work.emplace(cluster_, state_, part_, options_);
       auto joint = joint_move(*work, all, targets[t]);
-      if (joint && joint->score < limit) {
+      if (joint && joint->score < limit && allows(*joint)) {
         limit = joint->score;
         best = std::move(joint);
       }

@@ -176,9 +176,11 @@ class CompanionFinder {
   void moved(InstanceId instance, const Placement& before) {
     if (bounds_) bounds_->moved(instance, before);
   }
-  /// The joint move to the lowest score below `limit`, with at most so many steps (negative: any
-  /// number); of equals the first by instance, then by target.
-  [[nodiscard]] std::optional<JointMove> best(double limit, std::int64_t most_steps) const;
+  /// The allowed joint move to the lowest score below `limit`, with at most so many steps
+  /// (negative: any number); of equals the first by instance, then by target.
+  [[nodiscard]] std::optional<JointMove> best(
+      double limit, std::int64_t most_steps,
+      const std::function<bool(const JointMove&)>& allows) const;
 
  private:
   const Cluster& cluster_;

@@ -230,7 +230,7 @@ namespace {
 auto moved_fields(const Instance& one) {
   return std::tie(one.memory_mib, one.disk_mib, one.vcpus, one.spindle_use, one.load, one.status,
                   one.disk_template, one.is_forthcoming, one.is_kept, one.is_unit_unknown,
-                  one.exclusion_tags, one.desired_locations, one.rules);
+                  one.exclusion_tags, one.desired_locations, one.rules, one.migration);
 }
 
 bool is_same_disk(const Disk& a, const Disk& b) {

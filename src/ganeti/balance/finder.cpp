@@ -11,6 +11,7 @@
 #include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/numbers.hpp"
+#include "ganeti/balance/harm_guard.hpp"
 #include "ganeti/balance/limits.hpp"
 #include "ganeti/balance/sources.hpp"
 #include "ganeti/model/move_trials.hpp"
@@ -158,6 +159,12 @@ void FastFinder::read_source(std::size_t index, Scratch& scratch) {
   scratch.irregular -= movable.source.is_irregular ? 1 : 0;
   movable.source = reader_.read(movable.id);
   scratch.irregular += movable.source.is_irregular ? 1 : 0;
+  if (has_harmful_kinds(cluster_, state_, movable.id)) {
+    for (std::size_t k = 0; k < kKinds; ++k) {
+      if (is_harmful_kind(cluster_, state_, movable.id, static_cast<MoveKind>(k)))
+        movable.source.possible[k] = false;
+    }
+  }
   const Placement& placement = state_[movable.id];
   const auto none = static_cast<std::int32_t>(layout_.targets.size());
   const bool is_regular = movable.source.is_considered && !movable.source.is_irregular;
@@ -262,7 +269,8 @@ bool FastFinder::confirm(InstanceId instance, const Candidate& candidate, Scratc
   const Best next{{StepChoice::Kind::Found, instance, move, score, value - score},
                   order_of(candidate.kind, candidate.position),
                   value};
-  if (is_before(next, scratch.best)) scratch.best = next;
+  if (!is_before(next, scratch.best) || (allows_ && !allows_(instance, move, *effect))) return true;
+  scratch.best = next;
   lower_limit(value);
   return true;
 }
@@ -273,7 +281,7 @@ void FastFinder::search_irregular(double current, Best& best) const {
     if (!movable.source.is_considered || !movable.source.is_irregular) continue;
     StepChoice choice;
     double score = current;
-    plain_.consider_all(movable.id, choice, score);
+    plain_.consider_all(movable.id, allows_, choice, score);
     if (choice.kind != StepChoice::Kind::Found) continue;
     const auto position =
         choice.move.target.is_none() ? 0 : layout_.position[choice.move.target.index()];
@@ -333,8 +341,9 @@ double FastFinder::search_by_cache() {
          kCostOfExamination * static_cast<double>(examiner.examined());
 }
 
-StepChoice FastFinder::best(double current) {
+StepChoice FastFinder::best(double current, const MoveCheck& allows) {
   get_ready();
+  allows_ = allows;
   current_ = current;
   limit_ = current;
   Best best{{}, 0, current};

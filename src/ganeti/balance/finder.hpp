@@ -135,7 +135,7 @@ class FastFinder final : public StepFinder {
   FastFinder(const Cluster& cluster, const State& state, const Part& part,
              const BalanceOptions& options, Screen screen);
 
-  StepChoice best(double current) override;
+  StepChoice best(double current, const MoveCheck& allows) override;
   void moved(InstanceId instance, const Placement& before) override;
   void get_ready_during(const std::function<void()>& task) override;
 
@@ -261,6 +261,7 @@ class FastFinder final : public StepFinder {
   double plain_part_ = 0;
   double tolerance_ = 0;
   double current_ = 0;  ///< the score before the step that is sought
+  MoveCheck allows_;    ///< in that step
   /// No candidate above this is the best. Members of the team lower it as they go: what they look
   /// at hangs on who was first, what they find does not.
   alignas(kCacheLine) std::atomic<double> limit_ = 0;

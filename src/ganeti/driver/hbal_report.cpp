@@ -258,8 +258,8 @@ OrExit<void> BalanceReport::print_commands(const std::string& file, Output& outp
   const auto lines = job_set_lines(result().steps, sets, [&](const BalanceStep& step) {
     // The commands of htools would restart an instance that an earlier step has started.
     // They would also migrate from a crashed node if the snapshot says that the instance runs.
-    if ((settings_.request.limits.window.by_dependencies &&
-         is_recovered(cluster, step.instance, step.before)) ||
+    const bool was_down = is_down(cluster, step.instance, snapshot_.state[step.instance]);
+    if ((was_down && is_recovered(cluster, step.instance, step.before)) ||
         (cluster[step.before.primary].has_crashed && cluster[step.instance].is_running()))
       return guarded_commands(cluster, step.instance, step.move, step.before, step.after);
     return commands_of(cluster, step.instance, step.move, step.after);

@@ -309,20 +309,6 @@ void order_for_time(const OrderTask& task, std::optional<double> rate_mib, Balan
   plan = plan_of_steps(task, std::move(order));
 }
 
-bool is_needless_interruption(const Cluster& cluster, const State& state, InstanceId id,
-                              Move move) {
-  const NodeId primary = state[id].primary;
-  if (!cannot_migrate(cluster[id]) || after(state[id], move).primary == primary) return false;
-  if (move.kind == MoveKind::ReplacePrimary) return true;
-  if (cluster[primary].is_offline) return false;
-  const std::int64_t shortfall = n1_shortfall(cluster[primary], state[primary]);
-  if (shortfall == 0) return true;
-  const auto effect = evaluate_unchecked(cluster, state, id, move);
-  return !effect || std::ranges::none_of(changed_nodes(*effect), [&](const auto& changed) {
-    return changed.node == primary && n1_shortfall(cluster[primary], changed.state) < shortfall;
-  });
-}
-
 MoveFilter without_needless_interruptions(const Cluster& cluster) {
   return [&cluster](const State& state, InstanceId id, Move move) {
     return !is_needless_interruption(cluster, state, id, move);

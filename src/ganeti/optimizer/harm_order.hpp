@@ -2,8 +2,8 @@
 // The harm that a step can do, and the orders and greedy plans that avoid it.
 #pragma once
 
-#include "ganeti/allocate/restarts.hpp"
 #include "ganeti/balance/short_way.hpp"
+#include "ganeti/failover/takeovers.hpp"
 #include "ganeti/optimizer/order.hpp"
 #include "ganeti/planning/move_costs.hpp"
 
@@ -18,11 +18,7 @@ enum class Harm : std::uint8_t {
   Forbidden,
 };
 
-/// An instance that cannot migrate live may be interrupted once, to leave an offline node or to
-/// lower an N+1 shortfall.
-bool is_needless_interruption(const Cluster& cluster, const State& state, InstanceId id, Move move);
-
-/// Accepts all other moves. The cluster must outlive the filter.
+/// Rejects what is_needless_interruption() names. The cluster must outlive the filter.
 MoveFilter without_needless_interruptions(const Cluster& cluster);
 
 /// Whether a move of this kind copies while its instance or its source is down. An instance that is

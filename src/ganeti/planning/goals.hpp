@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "ballast/plan.hpp"
-#include "ganeti/allocate/restarts.hpp"
+#include "ganeti/failover/takeovers.hpp"
 #include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti {

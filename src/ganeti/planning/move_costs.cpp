@@ -12,8 +12,8 @@
 #include "core/contains.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
-#include "ganeti/allocate/restarts.hpp"
 #include "ganeti/balance/limits.hpp"
+#include "ganeti/failover/takeovers.hpp"
 #include "ganeti/model/messages.hpp"
 #include "ganeti/model/move_trials.hpp"
 #include "ganeti/planning/goals.hpp"
@@ -141,13 +141,6 @@ std::string measured_rate(const Cluster& cluster, NodeId node) {
                      counted(rates.size(), "finished copy job"));
 }
 
-bool is_down(const Cluster& cluster, InstanceId id, const Placement& at) {
-  const Instance& instance = cluster[id];
-  const Node& node = cluster[at.primary];
-  return instance.uses_memory() &&
-         (is_down(node) || (node.is_offline && instance.is_node_reported_down()));
-}
-
 bool is_recovery(const Cluster& cluster, const BalanceStep& step) {
   return is_down(cluster, step.instance, step.before) && step.after.primary != step.before.primary;
 }
@@ -169,12 +162,6 @@ std::optional<plan::Warning> still_down_warning(const Cluster& cluster, const St
                   listed(mapped(down, [&](InstanceId id) { return cluster[id].name; }), 3),
                   of_count(down.size(), "is", "are"), may_move ? advice : "");
   return plan::Warning{"STAYS_DOWN", plan::Severity::Warning, text, {}, {}};
-}
-
-std::int64_t n1_shortfall(const Node& node, const NodeState& state) {
-  if (node.is_offline) return 0;
-  // A node passes only with more memory than it reserves.
-  return std::max<std::int64_t>(0, state.reserved_mem - unallocated_mem(node, state) + 1);
 }
 
 std::map<NodeId, std::int64_t> deepened_shortfalls(const Cluster& cluster, const State& state,

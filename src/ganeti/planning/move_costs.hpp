@@ -11,6 +11,7 @@
 
 #include "ballast/plan.hpp"
 #include "ganeti/balance/balance.hpp"
+#include "ganeti/failover/outages.hpp"
 #include "ganeti/model/node_checks.hpp"
 #include "ganeti/model/refusal.hpp"
 #include "ganeti/planning/builder.hpp"
@@ -59,10 +60,7 @@ std::string measured_rate(const Cluster& cluster, NodeId node);
 /// Whether a move may be made in a state.
 using MoveFilter = std::function<bool(const State&, InstanceId, Move)>;
 
-// What users of a cluster feel: instances that are down or restarted, and a lack of N+1 memory.
-
-/// Whether the instance should run, but its primary node in this placement is down.
-bool is_down(const Cluster& cluster, InstanceId id, const Placement& at);
+// What the steps of a plan do to outages and to N+1.
 
 /// Whether the step starts an instance that is down on another node.
 bool is_recovery(const Cluster& cluster, const BalanceStep& step);
@@ -73,17 +71,6 @@ bool is_recovered(const Cluster& cluster, InstanceId id, const Placement& at);
 /// None unless an instance is still down after a plan. The advice is left out if none can move.
 std::optional<plan::Warning> still_down_warning(const Cluster& cluster, const State& after,
                                                 const Part& part, std::string_view advice = {});
-
-/// Whether a move from a node that is up interrupts the instance, once it runs.
-inline bool cannot_migrate(const Instance& instance) {
-  const bool is_live =
-      instance.migration == Migration::Unknown || instance.migration == Migration::Live;
-  return instance.uses_memory() && (!is_live || instance.is_shut_down_by_move() ||
-                                    instance.status == InstanceStatus::ErrorWrongNode);
-}
-
-/// The MiB that the node lacks to pass N+1; 0 if it passes or is offline.
-std::int64_t n1_shortfall(const Node& node, const NodeState& state);
 
 /// The nodes whose shortfall a move deepens, each with the deepest that it gets. That can be while
 /// the instance passes through its secondary node.

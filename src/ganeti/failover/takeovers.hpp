@@ -1,48 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// The failure simulation: where the instances of failed nodes start. A recovery, the N+1 verdict,
-// hbal --minimize and hcheck --what-if all ask here. docs/internals/search.md has the method.
+// Which node failures a cluster survives, while instances move.
 #pragma once
 
-#include <functional>
 #include <map>
 #include <optional>
 #include <span>
 #include <vector>
 
-#include "ganeti/model/move.hpp"
+#include "ganeti/failover/restarts.hpp"
 
 namespace ballast::ganeti {
-
-struct Outage {
-  std::vector<InstanceId> down;  ///< Instances that a rule keeps together with these go along.
-  /// The online nodes for instances on shared storage. A DRBD instance can only use its secondary.
-  std::span<const NodeId> hosts;
-  /// A condition besides memory, storage units and the hard placement rules; may be empty.
-  std::function<bool(InstanceId, NodeId)> may_use{};
-  /// Running instances that may migrate to make room. No rule may keep them together with others.
-  std::vector<InstanceId> migratable{};
-  bool uses_minmem = false;
-  bool needs_all = false;  ///< The search ends once it is clear that some instance stays down.
-  /// The search gives up after this many tried moves without progress.
-  std::int64_t patience = 20'000;
-  /// Of the ways that start as many instances, one with few exclusion conflicts is searched.
-  bool avoids_conflicts = false;
-};
-
-struct Restart {
-  InstanceId instance;
-  Move move;
-};
-
-/// Failovers and migrations, in a valid order, that start as many instances as the search can.
-std::vector<Restart> find_restarts(const Cluster& cluster, const State& state,
-                                   const Outage& outage);
-
-/// The move that makes `node` the primary node without a copy.
-inline Move failover_to(const Instance& instance, NodeId node) {
-  return has_secondary(instance.disk_template) ? Move{MoveKind::Failover, {}}
-                                               : Move{MoveKind::FailoverToAny, node};
-}
 
 /// Follows a state, and knows for each online node whether the others could start its instances
 /// with all their memory and without a migration. Instances that are stopped, or whose disks no
@@ -57,15 +24,36 @@ class Takeovers {
   [[nodiscard]] const Stranded& stranded() const { return stranded_; }
   /// Call after each move. Returns false if it adds a node to stranded().
   bool follow(const State& state, InstanceId id, const Placement& before);
+  /// What follow() would return. The move may be reverted afterwards.
+  [[nodiscard]] bool are_kept(const State& state, InstanceId id, const Placement& before) const;
 
  private:
-  void simulate(const State& state, NodeId failed);
+  /// The memory that a failure takes on a host.
+  struct Claim {
+    NodeId node;
+    std::int64_t mib;
+  };
+  struct Takeover {
+    std::vector<Claim> claims{};  ///< one for each host
+    std::vector<InstanceId> left_down{};
+
+    std::int64_t& claim_on(NodeId host);
+  };
+
+  /// The nodes whose takeover the move may have spoilt.
+  [[nodiscard]] std::vector<NodeId> doubtful(const State& state, InstanceId id,
+                                             const Placement& before) const;
+  /// With `needs_all`, the result only tells whether some instance is left down.
+  [[nodiscard]] Takeover simulate(const State& state, NodeId failed, bool needs_all) const;
+  /// None if that does not start all instances, or if one has a placement rule.
+  [[nodiscard]] std::optional<Takeover> first_fit(const State& state, NodeId failed) const;
+  void update(const State& state, NodeId failed);
 
   const Cluster& cluster_;
-  std::map<GroupId, std::vector<NodeId>> online_;
-  /// The MiB that a host gives to each failed node. A simulation is repeated only if they are gone.
-  std::map<NodeId, std::map<NodeId, std::int64_t>> promised_;
-  std::map<NodeId, std::vector<NodeId>> hosts_of_;
+  std::vector<std::vector<NodeId>> online_;  ///< by GroupId
+  /// By failed node: the claims of its last simulation, which is repeated only if they lack memory.
+  std::vector<std::vector<Claim>> claims_of_;
+  std::vector<std::vector<Claim>> claims_on_;  ///< the same by host; each names the failed node
   Stranded stranded_;
 };
 

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "ganeti/allocate/restarts.hpp"
+#include "ganeti/failover/restarts.hpp"
 
 #include <algorithm>
 #include <cassert>
 #include <deque>
 #include <limits>
+#include <map>
 #include <set>
 #include <tuple>
 
@@ -16,13 +17,7 @@
 #include "ganeti/model/tags.hpp"
 
 namespace ballast::ganeti {
-namespace {
 
-std::int64_t usable_mib(const Cluster& cluster, const State& state, NodeId node) {
-  return unallocated_mem(cluster[node], state[node]) - cluster[node].memory_reserve;
-}
-
-/// The conditions for a start besides memory and the places of other instances.
 bool is_suitable_host(const Cluster& cluster, const State& state, InstanceId id, NodeId target) {
   const Instance& instance = cluster[id];
   const Node& node = cluster[target];
@@ -42,13 +37,7 @@ bool is_suitable_host(const Cluster& cluster, const State& state, InstanceId id,
   });
 }
 
-/// Whether the instance runs, and another online node has its disks.
-bool is_taken_over(const Cluster& cluster, const State& state, InstanceId id) {
-  const Mirroring mirroring = mirroring_of(cluster[id].disk_template);
-  const NodeId mirror = mirroring == Mirroring::Internal ? state[id].secondary : NodeId();
-  return cluster[id].uses_memory() &&
-         (mirroring == Mirroring::External || (!mirror.is_none() && !cluster[mirror].is_offline));
-}
+namespace {
 
 /// An assignment of instances to nodes, which may overfill them.
 class Seating {
@@ -595,140 +584,6 @@ std::vector<Restart> find_restarts(const Cluster& cluster, const State& state,
     }
   }
   return restarts;
-}
-
-Takeovers::Takeovers(const Cluster& cluster, const State& state, std::span<const NodeId> nodes)
-    : cluster_(cluster) {
-  for (const NodeId node : nodes) {
-    if (!cluster[node].is_offline) online_[cluster[node].group].push_back(node);
-  }
-  for (const NodeId node : nodes) simulate(state, node);
-}
-
-bool Takeovers::follow(const State& state, InstanceId id, const Placement& before) {
-  const NodeId host = state[id].primary;
-  if (!online_.contains(cluster_[host].group)) return true;
-  std::set<NodeId> doubtful{before.primary, host};
-  const std::int64_t free_mib = usable_mib(cluster_, state, host);
-  for (const auto& [failed, mib] : promised_[host]) {
-    if (mib > free_mib) doubtful.insert(failed);
-  }
-  for (const RuleId rule : cluster_[id].rules) {
-    if (cluster_.rules[rule].kind != RuleKind::Apart) continue;
-    for (const NodeId node : online_[cluster_[host].group]) {
-      for (const auto& members : state[node].rule_members) {
-        if (members.first == rule) doubtful.insert(node);
-      }
-    }
-  }
-  const std::size_t known = stranded_.size();
-  for (const NodeId node : doubtful) simulate(state, node);
-  return stranded_.size() == known;
-}
-
-void Takeovers::simulate(const State& state, NodeId failed) {
-  if (cluster_[failed].is_offline || stranded_.contains(failed)) return;
-  const auto is_shared = [&](InstanceId id) {
-    return mirroring_of(cluster_[id].disk_template) == Mirroring::External;
-  };
-  const std::vector<InstanceId> down = filtered(
-      state[failed].primaries, [&](InstanceId id) { return is_taken_over(cluster_, state, id); });
-  const auto left_down = [&](std::span<const NodeId> hosts, std::int64_t patience) {
-    for (const NodeId host : std::exchange(hosts_of_[failed], {})) promised_[host].erase(failed);
-    std::vector<InstanceId> left = down;
-    for (const auto& [id, move] :
-         find_restarts(cluster_, state, {.down = down, .hosts = hosts, .patience = patience})) {
-      const NodeId host = hosts_of_[failed].emplace_back(after(state[id], move).primary);
-      if (std::erase(left, id) > 0) promised_[host][failed] += cluster_[id].memory_mib;
-    }
-    return left;
-  };
-  std::span<const NodeId> online;
-  if (std::ranges::any_of(down, is_shared)) online = online_[cluster_[failed].group];
-  // In a large group, a few nodes usually have enough room.
-  constexpr std::size_t kFew = 16;
-  if (online.size() > kFew &&
-      left_down(online.subspan(failed.index() % (online.size() - kFew), kFew), 0).empty())
-    return;
-  const auto others = filtered(online, [&](NodeId node) { return node != failed; });
-  if (auto left = left_down(others, Outage{}.patience); !left.empty())
-    stranded_[failed] = std::move(left);
-}
-
-TakeoverEstimate::TakeoverEstimate(const Cluster& cluster, std::vector<NodeId> hosts)
-    : cluster_(cluster),
-      hosts_(std::move(hosts)),
-      allowed_(cluster.instances.size()),
-      usable_mib_(cluster.nodes.size()) {}
-
-std::int64_t TakeoverEstimate::shortage_mib(const State& state, std::span<const NodeId> nodes) {
-  if (nodes.empty()) return 0;
-  for (const NodeId node : node_ids(cluster_))
-    usable_mib_[node.index()] = std::max<std::int64_t>(0, usable_mib(cluster_, state, node));
-  return sum_of(nodes, [&](NodeId failed) {
-    const std::int64_t mib = pack(state, failed, true);
-    return mib == 0 ? 0 : std::min(mib, pack(state, failed, false));
-  });
-}
-
-std::int64_t TakeoverEstimate::pooled_shortage_mib(const State& state, NodeId failed) const {
-  std::int64_t mib = sum_of(state[failed].primaries, [&](InstanceId id) {
-    return is_taken_over(cluster_, state, id) ? cluster_[id].memory_mib : 0;
-  });
-  for (const NodeId host : hosts_) {
-    if (host != failed) mib -= std::max<std::int64_t>(0, usable_mib(cluster_, state, host));
-  }
-  return std::max<std::int64_t>(0, mib);
-}
-
-const std::vector<NodeId>& TakeoverEstimate::hosts_for(const State& state, InstanceId id) {
-  auto& known = allowed_[id.index()];
-  if (!known)
-    known =
-        filtered(hosts_, [&](NodeId host) { return is_suitable_host(cluster_, state, id, host); });
-  return *known;
-}
-
-std::int64_t TakeoverEstimate::pack(const State& state, NodeId failed, bool is_best_fit) {
-  left_mib_ = usable_mib_;
-  shared_.clear();
-  std::int64_t shortage = 0;
-  const auto keeps_rules = [&](InstanceId id, NodeId host) {
-    const Instance& one = cluster_[id];
-    return one.rules.empty() ||
-           !check_rules(cluster_,
-                        {id, &one, state[id], after(state[id], failover_to(one, host)), true},
-                        view_of(state));
-  };
-  const auto start = [&](std::int64_t mib, NodeId host) {
-    const std::int64_t taken = host.is_none() ? 0 : std::min(mib, left_mib_[host.index()]);
-    if (taken > 0) left_mib_[host.index()] -= taken;
-    shortage += mib - taken;
-  };
-  for (const InstanceId id : state[failed].primaries) {
-    if (!is_taken_over(cluster_, state, id)) continue;
-    if (has_secondary(cluster_[id].disk_template)) {
-      const NodeId mirror = state[id].secondary;
-      start(cluster_[id].memory_mib, keeps_rules(id, mirror) ? mirror : NodeId());
-    } else {
-      shared_.emplace_back(cluster_[id].memory_mib, id);
-    }
-  }
-  std::ranges::sort(shared_, std::greater{});
-  for (const auto& [mib, id] : shared_) {
-    NodeId best;
-    std::int64_t best_mib = -1;
-    for (const NodeId host : hosts_for(state, id)) {
-      const std::int64_t left = left_mib_[host.index()];
-      const bool is_better =
-          is_best_fit && best_mib >= mib ? left >= mib && left < best_mib : left > best_mib;
-      if (host == failed || !is_better || !keeps_rules(id, host)) continue;
-      best = host;
-      best_mib = left;
-    }
-    start(mib, best);
-  }
-  return shortage;
 }
 
 }  // namespace ballast::ganeti
