@@ -12,6 +12,7 @@
 
 #include "ganeti/driver/hbal_groups.hpp"
 #include "ganeti/driver/option_tables.hpp"
+#include "ganeti/engine/crashes.hpp"
 #include "ganeti/planning/move_costs.hpp"
 #include "tools/ganeti_tools.hpp"
 
@@ -144,6 +145,7 @@ Exit balance_groups(const ganeti::Snapshot& snapshot, const std::vector<ganeti::
 int run(const cli::Invocation& invocation, cli::Streams& streams) {
   auto started = start_tool(frame(), own_table, invocation, streams);
   if (!started) return started.error();
+  started->settings.load.recovers = true;
   const HbalSettings& settings = started->settings;
   Output& output = started->output;
   if (settings.execute && !settings.limits.added_nodes.empty())
@@ -169,6 +171,10 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   }
   const auto part = choose_group(*snapshot, settings.group, output);
   if (!part) return part.error();
+  // These two options get their aim only later.
+  if (settings.tool.room || settings.tool.only_storage)
+    ganeti::remove_crash_marks(snapshot->cluster);
+  ganeti::decide_recovery(*snapshot, *part, settings.request);
   // Even without a crashed node, -X must not report success while an instance is down.
   snapshot->cluster.is_recovering |= settings.request.aims_at<ganeti::aim::Recovery>();
   // The output of htools has no times.

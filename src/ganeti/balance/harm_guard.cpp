@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/collect.hpp"
 #include "ganeti/failover/outages.hpp"
 #include "ganeti/model/node_checks.hpp"
 #include "ganeti/model/tags.hpp"
@@ -50,52 +49,35 @@ bool is_harmful_kind(const Cluster& cluster, const State& state, InstanceId id, 
 
 HarmGuard::HarmGuard(const Cluster& cluster, const State& state, const Part& part,
                      const BalanceOptions& options)
-    : cluster_(cluster),
-      state_(state),
-      part_(part),
-      options_(options),
-      down_(filtered(part.instances, [&](InstanceId id) {
-        return is_down(cluster, id, state[id]) && is_considered(cluster, state, options, id);
-      })) {}
+    : cluster_(cluster), state_(state), part_(part), options_(options) {}
 
 StepChoice HarmGuard::best(StepFinder& finder, double current) {
-  const MoveCheck is_harmless = [&](InstanceId id, Move move, const MoveEffect& effect) {
-    return !causes_outage(id, move) && keeps_takeovers(id, effect);
-  };
-  const MoveCheck is_acceptable = [&](InstanceId id, Move move, const MoveEffect& effect) {
+  const auto is_acceptable = [&](InstanceId id, Move move, const MoveEffect& effect) {
     return !causes_outage(id, move) && (evacuates(id, move) || keeps_takeovers(id, effect));
   };
-  const auto passes = [&](const MoveCheck& check, const StepChoice& choice) {
-    return check(choice.instance, choice.move, effect_of(state_, choice.instance, choice.move));
-  };
+  const auto effect = [&](const StepChoice& of) { return effect_of(state_, of.instance, of.move); };
 
   StepChoice choice = finder.best(current, {});
-  if (is_found(choice) && !passes(is_acceptable, choice))
+  if (is_found(choice) && !is_acceptable(choice.instance, choice.move, effect(choice)))
     choice = finder.best(current, is_acceptable);
-  if (!is_found(choice)) return choice;
-
-  if (const StepChoice start = start_before(choice, current); is_found(start)) choice = start;
-  if (!evacuates(choice.instance, choice.move) || passes(is_harmless, choice)) return choice;
+  if (!is_found(choice) || !evacuates(choice.instance, choice.move) ||
+      keeps_takeovers(choice.instance, effect(choice)))
+    return choice;
 
   // Only the same instance is tried, so that the others do not take the space that it needs.
-  const MoveCheck is_other_way = [&](InstanceId id, Move move, const MoveEffect& effect) {
-    return evacuates(id, move) && is_harmless(id, move, effect);
-  };
-  const StepChoice other = best_of({choice.instance}, options_, is_other_way, current);
-  return is_found(other) && !is_found(start_before(other, current)) ? other : choice;
+  const StepChoice other = best_evacuation(choice.instance, current);
+  return is_found(other) ? other : choice;
 }
 
 bool HarmGuard::allows(const JointMove& joint) {
-  Trial& now = trial();
-  bool is_evacuation = false;
-  for (const auto& [id, move] : joint.moves) {
-    if (causes_outage(id, move) ||
-        is_found(start_before({.instance = id, .move = move}, joint.score)))
-      return false;
-    is_evacuation = is_evacuation || evacuates(id, move);
-  }
-  if (is_evacuation) return true;
+  const auto any_move = [&](auto test) {
+    return std::ranges::any_of(
+        joint.moves, [&](const auto& made) { return (this->*test)(made.first, made.second); });
+  };
+  if (any_move(&HarmGuard::causes_outage)) return false;
+  if (any_move(&HarmGuard::evacuates)) return true;
 
+  Trial& now = trial();
   for (const auto& [id, move] : joint.moves)
     now.state.make(id, effect_of(now.state.state(), id, move));
   const bool are_kept = std::ranges::all_of(joint.moves, [&](const auto& made) {
@@ -109,7 +91,6 @@ void HarmGuard::follow(InstanceId id, Move move, const MoveEffect& effect) {
   Trial& now = trial();
   now.state.make(id, MoveEffect(effect));
   now.state.forget();
-  if (!is_down(cluster_, id, effect.placement)) std::erase(down_, id);
 
   joined_.emplace_back(id, state_[id]);
   if (move.joined > 1) return;
@@ -152,23 +133,15 @@ bool HarmGuard::keeps_takeovers(InstanceId id, const MoveEffect& effect) {
   return are_kept;
 }
 
-StepChoice HarmGuard::best_of(const std::vector<InstanceId>& instances,
-                              const BalanceOptions& options, const MoveCheck& allows,
-                              double current) const {
+StepChoice HarmGuard::best_evacuation(InstanceId id, double current) {
+  const auto is_harmless = [&](InstanceId /*id*/, Move move, const MoveEffect& effect) {
+    return evacuates(id, move) && !causes_outage(id, move) && keeps_takeovers(id, effect);
+  };
   ScoreSheet sheet(cluster_, state_, part_.nodes);
-  const PlainFinder finder(cluster_, state_, part_, options, &sheet);
   StepChoice best;
-  for (const InstanceId id : instances) finder.consider_all(id, allows, best, current);
+  PlainFinder(cluster_, state_, part_, options_, &sheet)
+      .consider_all(id, is_harmless, best, current);
   return best;
-}
-
-StepChoice HarmGuard::start_before(const StepChoice& choice, double current) {
-  const auto waits = [&](InstanceId id) { return id != choice.instance; };
-  if (!row_of(choice.move.kind).has(Leg::Replace) || std::ranges::none_of(down_, waits)) return {};
-  BalanceOptions without_copies = options_;
-  without_copies.disk_moves = false;
-  if (!is_found(best_of(filtered(down_, waits), without_copies, {}, current))) return {};
-  return best_of(down_, without_copies, {}, current);
 }
 
 }  // namespace ballast::ganeti

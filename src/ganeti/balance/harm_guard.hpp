@@ -5,7 +5,7 @@
 // - End a takeover that the cluster had. That is allowed only to get an instance off an offline
 //   node, if it has no other way.
 // - Restart an instance only for balance.
-// - Copy disks from a node that is down, or while another instance waits to be started.
+// - Copy disks from a node that is down.
 //
 // Most moves are harmless. So the guard checks only the best one, and repeats the search with its
 // check if that fails. Where htools does no harm, the plan is that of htools.
@@ -51,17 +51,13 @@ class HarmGuard {
   [[nodiscard]] bool causes_outage(InstanceId id, Move move) const;
   [[nodiscard]] bool evacuates(InstanceId id, Move move) const;
   bool keeps_takeovers(InstanceId id, const MoveEffect& effect);
-  [[nodiscard]] StepChoice best_of(const std::vector<InstanceId>& instances,
-                                   const BalanceOptions& options, const MoveCheck& allows,
-                                   double current) const;
-  /// The start that has to come before this move, if there is one.
-  StepChoice start_before(const StepChoice& choice, double current);
+  /// The best harmless move that takes the instance off an offline node.
+  StepChoice best_evacuation(InstanceId id, double current);
 
   const Cluster& cluster_;
   const State& state_;
   const Part& part_;
   const BalanceOptions& options_;
-  std::vector<InstanceId> down_;
   std::optional<Trial> trial_;  ///< from the first move on
   std::mutex trial_mutex_;
   /// Joined moves so far, each with the placement before it. Only their end state counts.

@@ -4,6 +4,7 @@
 #include "ganeti/driver/delivery.hpp"
 #include "ganeti/driver/hbal.hpp"
 #include "ganeti/driver/load.hpp"
+#include "ganeti/engine/crashes.hpp"
 
 namespace ballast::ganeti {
 namespace {
@@ -17,7 +18,8 @@ struct SilentRun {
   cli::Output output{streams, "hbal", "hbal", Format::Json};
 };
 
-cli::OrExit<plan::Plan> plan_of_group(const Snapshot& snapshot, const Part& part, SilentRun& run) {
+cli::OrExit<plan::Plan> plan_of_group(Snapshot snapshot, const Part& part, SilentRun& run) {
+  decide_recovery(snapshot, part, run.settings.request);
   const Cluster& cluster = snapshot.cluster;
   const cli::HbalSettings& settings = run.settings;
   if (cluster.instances.empty()) {
@@ -35,6 +37,7 @@ cli::OrExit<plan::Plan> plan_of_group(const Snapshot& snapshot, const Part& part
 Result<SnapshotHandle> load_text_file(const std::string& path) {
   SilentRun run;
   run.settings.source.text_file = path;
+  run.settings.load.recovers = true;
   auto snapshot = cli::load_snapshot(run.settings, run.output);
   if (!snapshot || !cli::apply_limits(*snapshot, run.settings.limits, run.output))
     return fail(run.output.error());

@@ -133,9 +133,8 @@ void note_task(HbalSettings& settings, std::string_view option) {
   settings.load.counts_once = true;
 }
 
-/// --recover and --minimize start the instances that are down, and run steps by dependencies.
-void allow_recovery(HbalSettings& settings) {
-  settings.load.recovers = true;
+/// --recover and --minimize run their steps by dependencies instead of job sets.
+void use_dependencies(HbalSettings& settings) {
   Window& window = settings.request.limits.window;
   if (!window.by_dependencies) window.parallel = kDefaultParallelCopies;
   window.by_dependencies = true;
@@ -193,7 +192,7 @@ Option minimize_value(HbalSettings& settings) {
         {aim::LeastEffort{Minimized::Time}, aim::LeastEffort{Minimized::Data}, aim::Headroom{}});
     settings.request.aim = aims.at(word);
     note_task(settings, "--minimize");
-    allow_recovery(settings);
+    use_dependencies(settings);
   };
   return ballast::cli::choice_option("", {"time", "data", "cost"}, "", choose)
       .recorded_as([&request = settings.request] {
@@ -223,7 +222,7 @@ OptionTable aim_table(HbalSettings& s) {
       {"repair", "hbal", common(kTaskHeading), InPlan::Recorded,
        aim_flag<aim::Repair>(s, "--repair"), "only fix violations, with the quickest moves"},
       {"recover", "hbal", common(kTaskHeading), InPlan::Recorded,
-       aim_flag<aim::Recovery>(s, "--recover").then([&s] { allow_recovery(s); }), "after a crash: start the instances that are down, then restore the mirrors"},
+       aim_flag<aim::Recovery>(s, "--recover").then([&s] { use_dependencies(s); }), "after a crash: start the instances that are down, then restore the mirrors"},
       {"only-above", "hbal", kTaskHeading, InPlan::Recorded,
        relief_value(s), "make only the moves that bring nodes below these levels of memory, disk or cpu"},
       {"make-room", "hbal", kTaskHeading, InPlan::Recorded,

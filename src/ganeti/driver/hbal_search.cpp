@@ -68,17 +68,18 @@ MoveObserver observer_for(Progress& progress, const Cancelled& is_cancelled) {
           .clock = std::bind_front(&Progress::seconds, &progress)};
 }
 
-/// Prints the heading, and each step once a replay has accepted it. With thousands of nodes, the
-/// whole plan takes minutes.
+/// Prints each step once a replay has accepted it, and the heading before the first. With thousands
+/// of nodes, the whole plan takes minutes.
 Result<MovePlan> plan_aloud(const Snapshot& snapshot, const Part& part, MoveRequest request,
                             Progress& progress) {
-  progress.say(PlanText().heading);
   const StepLines lines(snapshot.cluster, part);
   std::optional<StepReplay> replay;  // It copies the state, so it waits for the first step.
   Status is_valid;
   request.observer.on_greedy_step = [&](const BalanceStep& step, std::size_t index) {
-    if (!replay)
+    if (!replay) {
+      progress.say(PlanText().heading);
       replay.emplace(snapshot.cluster, snapshot.state, part, request.options.ignore_soft_errors);
+    }
     if (is_valid) is_valid = replay->make(step);
     if (!is_valid) return;
     progress.say(lines.line(step, index + 1) + "\n");
@@ -133,7 +134,7 @@ OrExit<BalanceReport> find_plan(const Snapshot& snapshot, const Part& part, cons
   if (!plan) return tl::unexpected(output.fail(fmt::format("hbal: {}\n", plan.error().message)));
 
   PlanText text = text_around(snapshot, part, request, *plan);
-  if (is_aloud) text.heading.clear();
+  if (is_aloud && !plan->result.steps.empty()) text.heading.clear();
   if (cluster.is_recovering) describe_recovery(snapshot, part, request.options, *plan, text.remark);
   if (const std::string limits = limits_text(request.limits); !limits.empty()) {
     plan->notes.insert(plan->notes.begin(), {"PLAN_LIMITS", limits});

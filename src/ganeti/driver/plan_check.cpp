@@ -185,8 +185,7 @@ OrExit<Snapshot> read_as_answered(const Settings& settings, Output& output) {
 }
 
 OrExit<Snapshot> read_snapshot(const plan::Plan& plan, Settings settings, Output& output) {
-  settings.load.recovers =
-      plan.options.find("recover") != nullptr || plan.options.find("minimize") != nullptr;
+  settings.load.recovers = plan.tool == "hbal";
   const SourceSettings& source = settings.source;
   const bool is_only_document = source.allocator_file && !source.text_file && !source.luxi_socket &&
                                 source.rapi_address.empty();

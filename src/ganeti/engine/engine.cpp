@@ -8,6 +8,7 @@
 
 #include "core/collect.hpp"
 #include "ganeti/allocate/local_disks.hpp"
+#include "ganeti/balance/harm_guard.hpp"
 #include "ganeti/engine/findings.hpp"
 #include "ganeti/engine/room.hpp"
 #include "ganeti/model/placement_rules.hpp"
@@ -91,12 +92,12 @@ class AimSearch {
   }
 
   Result<AimResult> operator()(const aim::Greedy& /*aim*/) const {
-    const BalanceResult fixes = rule_fixes(problem_);
-    const MoveProblem rest = held(problem_.after(fixes));
+    const BalanceResult urgent = urgent_steps(problem_, false);
+    const MoveProblem rest = held(problem_.after(urgent));
     BalanceResult greedy = greedy_plan(rest);
     stop_at(rest.cluster, rest.start, rest.part, rest.options, request_.search.stop_at_percent,
             greedy);
-    return found(followed_by(fixes, greedy_within(rest, std::move(greedy))));
+    return found(followed_by(urgent, greedy_within(rest, std::move(greedy))));
   }
 
   Result<AimResult> operator()(const aim::LowerScore& aim) const {
@@ -238,8 +239,13 @@ Result<AimResult> find_steps(const Snapshot& snapshot, const MoveProblem& proble
                  .options = problem.options,
                  .is_optimized = !request.aims_at<aim::Greedy>(),
                  .fits = [&](const Steps& steps) { return problem.budget.allows(steps); }};
-  if (request.aims_at<aim::LeastEffort, aim::Headroom>())
+  if (request.aims_at<aim::LeastEffort, aim::Headroom>()) {
     task.may_make = without_needless_interruptions(problem.cluster);
+  } else {
+    task.may_make = [&](const State& state, InstanceId id, Move move) {
+      return !is_harmful_kind(problem.cluster, state, id, move.kind);
+    };
+  }
   if (auto better = better_drain(task, found->plan.result))
     found->plan = {.result = std::move(*better)};
   return found;
@@ -345,7 +351,8 @@ bool are_steps_final(const Snapshot& snapshot, const Part& part, const MoveReque
   const Cluster& cluster = snapshot.cluster;
   return request.aims_at<aim::Greedy>() && request.search.stop_at_percent >= 100 &&
          !budget_for(cluster, request).limits_effort() && cluster.rules.empty() &&
-         !is_own_drain(cluster, request) && !provides_for_local_disks(snapshot, part, request);
+         !cluster.is_recovering && !is_own_drain(cluster, request) &&
+         !provides_for_local_disks(snapshot, part, request);
 }
 
 }  // namespace ballast::ganeti

@@ -7,6 +7,8 @@ import re
 import typing
 import unicodedata
 
+from support import greedy_faults, runner
+
 
 @dataclasses.dataclass(frozen=True)
 class Difference:
@@ -160,6 +162,22 @@ def unread_cluster(case, reference, ours):
     return rest == reference or find(case, reference, rest) is not None
 
 
+def and_the_rest(judge):
+    """For a judge that returns our outcome with the corrected part replaced by that of htools, or None."""
+    def applies(case, reference, ours):
+        rest = judge(case, reference, ours)
+        return rest is not None and rest != ours and (rest == reference or find(case, reference, rest) is not None)
+    return applies
+
+
+def failed_instance_needs_memory(case, reference, ours):
+    corrected = greedy_faults.with_failed_instances_down(case) if reference.status == 0 else None
+    if corrected is None:
+        return False
+    theirs, mine = ours.pair.run(corrected)
+    return mine.stdout == ours.stdout and (runner.compare(corrected, theirs, mine) is None or find(corrected, theirs, mine) is not None)
+
+
 DIFFERENCES = [
     Difference("hbal exits with 3 and prints the verdict", "a drain leaves instances, or a step copies from a node that is down", unfinished_or_unsafe),
     Difference("hscan exits with 1 for a cluster that it cannot read", "status 2 never means an error in a task", unread_cluster),
@@ -191,6 +209,15 @@ DIFFERENCES = [
                "a missing node (secondary outside the group, drbd without secondary) ends the reference with an internal "
                "message; ours says which instance and node in one line, and writes no incomplete file",
                lambda *both: crash_is_one_line(*both) or crash_is_one_line_in_between(*both)),
+    Difference("hbal keeps a takeover", "a step of htools ends it", greedy_faults.plan_judge("ends a takeover", greedy_faults.LAST_RESORT)),
+    Difference("hbal restarts no instance for balance", "a step of htools does", greedy_faults.plan_judge("restarts for balance")),
+    Difference("hbal copies nothing from a node that is down", "a step of htools does", greedy_faults.plan_judge("copies from a node that is down")),
+    Difference("hbal first starts the instances that are down", "htools starts fewer before its first copy",
+               greedy_faults.plan_judge("starts too few instances before a copy")),
+    Difference("hbal counts the memory of a failed instance on a crashed node", "its failover starts it", failed_instance_needs_memory),
+    Difference("hbal -C migrates an instance that it has started", "the commands of htools restart it",
+               and_the_rest(greedy_faults.started_instances_migrate)),
+    Difference("hcheck simulates the plan without harm", "a step of htools does harm", and_the_rest(greedy_faults.simulated_plan)),
 ]
 
 

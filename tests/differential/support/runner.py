@@ -67,6 +67,7 @@ class Outcome:
     stdout: bytes
     stderr: bytes
     written: dict          # name -> bytes of files that the program made or changed
+    pair: "Pair" = dataclasses.field(default=None, compare=False)  # of our outcome: a judge may run both programs again
 
 
 class Pair:
@@ -98,7 +99,7 @@ class Pair:
         return execute(self.links / case.tool, case.for_reference())
 
     def run(self, case):
-        return self.run_reference(case), execute(self.ours / case.tool, case.for_ours())
+        return self.run_reference(case), dataclasses.replace(execute(self.ours / case.tool, case.for_ours()), pair=self)
 
 
 def environment():

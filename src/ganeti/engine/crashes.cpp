@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: BSD-2-Clause
+#include "ganeti/engine/crashes.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "ganeti/planning/move_costs.hpp"
+#include "ganeti/planning/recovery.hpp"
+
+namespace ballast::ganeti {
+namespace {
+
+bool copies(const BalanceStep& step) { return row_of(step.move.kind).has(Leg::Replace); }
+
+/// The plan of the request. It may end after its first copy.
+Steps first_steps(const Snapshot& snapshot, const Part& part, MoveRequest request) {
+  bool has_copied = false;
+  if (are_steps_final(snapshot, part, request)) {
+    request.observer = {
+        .on_greedy_step = [&](const BalanceStep& step, std::size_t) { has_copied = copies(step); },
+        .is_cancelled = [&] { return has_copied; }};
+  }
+  const auto plan = plan_moves(snapshot, part, request);
+  return plan ? plan->result.steps : Steps();
+}
+
+/// Whether a recovery starts instances that the greedy plan starts after a copy, or never.
+bool starts_too_few(const Snapshot& marked, const Snapshot& unmarked, const Part& part,
+                    const MoveRequest& request) {
+  const auto is_start = [&](const BalanceStep& step) { return is_recovery(marked.cluster, step); };
+  BalanceOptions only_starts = request.options;
+  only_starts.max_length = -1;
+  only_starts.disk_moves = false;
+  auto waiting = std::ranges::count_if(
+      recover(marked.cluster, marked.state, part, only_starts).steps, is_start);
+  if (waiting == 0) return false;
+
+  const Steps steps = first_steps(unmarked, part, request);
+  for (const BalanceStep& step : steps) {
+    if (is_start(step)) --waiting;
+    if (copies(step)) return waiting > 0;
+  }
+  return waiting > 0 && std::ssize(steps) != request.options.max_length;
+}
+
+}  // namespace
+
+void remove_crash_marks(Cluster& cluster) {
+  cluster.is_recovering = false;
+  for (Node& node : cluster.nodes) node.has_crashed = false;
+}
+
+void decide_recovery(Snapshot& snapshot, const Part& part, const MoveRequest& request) {
+  if (!snapshot.cluster.is_recovering ||
+      request.aims_at<aim::Recovery, aim::LeastEffort, aim::Headroom>())
+    return;
+  Snapshot unmarked = snapshot;
+  remove_crash_marks(unmarked.cluster);
+  if (!request.aims_at<aim::Greedy>() || !starts_too_few(snapshot, unmarked, part, request))
+    snapshot = std::move(unmarked);
+}
+
+}  // namespace ballast::ganeti
