@@ -124,8 +124,8 @@ def restarts_to_repair(hbal, start, plan, *words):
     return set()
 
 
-def harm_of(cluster, plan, may_make_room, may_restart=()):
-    """Applies the plan, and yields what is wrong with it."""
+def harm_of(cluster, plan, may_make_room, may_restart=(), is_greedy=False):
+    """Applies the plan, and yields what is wrong with it. A greedy step may start an instance and then copy its disks."""
     has_copied = False
     for step in plan["steps"]:
         name = step["subject"]["name"]
@@ -133,7 +133,7 @@ def harm_of(cluster, plan, may_make_room, may_restart=()):
         is_leaving = bool({guest.primary, guest.secondary} & {cluster.crashed, cluster.drained} - {""})
         if step["cost"]["bytes"] and not has_copied:
             has_copied = True
-            for one in (cluster.guests[name] for name in cluster.down()):
+            for one in (cluster.guests[down] for down in cluster.down() if not (is_greedy and down == name)):
                 if any(cluster.free(node) > one.memory for node in ([one.secondary] if one.secondary else before)):
                     yield f"step {step['n']} copies while an instance that fits is down"
         for primary, secondary in places_of(step):
@@ -173,11 +173,10 @@ def check(hbal, seed):
     seen["an instance that stays down"] += bool(end.down())
     if bool(end.down()) != ("STAYS_DOWN" in codes_of(plan)):
         yield f"STAYS_DOWN does not agree with the instances that stay down: {end.down()}"
-    of_greedy = list(harm_of(start.copy(), greedy, False))
-    seen.update(kind for kind in ("is down", "for balance", "deepens") if any(kind in fault for fault in of_greedy))
-    yield from (f"greedy: {fault}" for fault in of_greedy if "does not say" in fault or " takes " in fault)
-    if "LONG_OUTAGE" in codes_of(greedy):
-        seen["a long outage"] += 1
+    of_greedy = list(harm_of(start.copy(), greedy, False, is_greedy=True))
+    deepening = [fault for fault in of_greedy if fault.endswith("deepens an N+1 shortfall")]
+    seen["deepens"] += bool(deepening)
+    yield from (f"greedy: {fault}" for fault in of_greedy if fault not in deepening)
     if sum(step["cost"]["seconds_at_least"] for step in plan["steps"] if step["cost"]["bytes"] or step["ganeti"]["migrated_bytes"]) \
             > plan["totals"].get("seconds_at_least", 0):
         yield "transfers overlap with --parallel=1"
@@ -202,8 +201,8 @@ def main():
     options = parser.parse_args()
     seeds = sorted(HARD_SEEDS.union(range(options.first, options.first + options.seeds)))
     faults = [f"seed {seed}: {fault}" for seed in seeds for fault in check(options.bin / "hbal", seed)]
-    # The clusters must provoke every kind of harm in the greedy plan.
-    kinds = ("is down", "for balance", "deepens", "a deeper shortfall", "a long outage", "a small gain", "a shortened plan", "an instance that stays down")
+    # The clusters must provoke the harm that the greedy plan may do.
+    kinds = ("deepens", "a deeper shortfall", "a small gain", "a shortened plan", "an instance that stays down")
     faults += [f"no cluster had this case: {kind}" for kind in kinds if not seen[kind]]
     print(*faults, dict(seen), sep="\n")
     return 1 if faults else 0

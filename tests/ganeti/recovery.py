@@ -139,12 +139,13 @@ class Takeover(unittest.TestCase):
                     self.assertTrue(all(judge_verdict(cluster, plan_of(cluster, "--minimize=" + rng.choice(["time", "cost"]), SHORT))[1]))
         self.assertEqual(seen, {True, False})
 
-    def test_only_the_default_plan_uses_up_the_room(self):
+    def test_no_plan_uses_up_the_room(self):
         cluster = cluster_of("abc", db=guest(48, "a"), **{f"app{i}": guest(8, "b") for i in range(7)})
         for words in ([], ["--minimize=time", SHORT], ["--minimize=data", SHORT], ["--minimize=cost", SHORT]):
             plan = plan_of(cluster, *words)
             passes, states = judge_verdict(cluster.without(), plan)
-            self.assertEqual((passes, all(states), bool(plan["steps"])), (bool(words), bool(words), True))
+            self.assertEqual((passes, all(states), bool(plan["steps"])), (True, True, True))
+        self.assertFalse(judge_verdict(cluster.without(), plan_of(cluster, "--ignore-soft-errors"))[0])
 
 
 class SavedPlans(unittest.TestCase):
