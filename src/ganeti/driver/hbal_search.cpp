@@ -75,6 +75,7 @@ Result<MovePlan> plan_aloud(const Snapshot& snapshot, const Part& part, MoveRequ
   const StepLines lines(snapshot.cluster, part);
   std::optional<StepReplay> replay;  // It copies the state, so it waits for the first step.
   Status is_valid;
+  request.observer.replays_steps = true;
   request.observer.on_greedy_step = [&](const BalanceStep& step, std::size_t index) {
     if (!replay) {
       progress.say(PlanText().heading);
@@ -87,6 +88,7 @@ Result<MovePlan> plan_aloud(const Snapshot& snapshot, const Part& part, MoveRequ
   };
 
   Result<MovePlan> plan = plan_moves(snapshot, part, request);
+  if (is_valid && replay) is_valid = replay->finish();
   if (is_valid) return plan;
   return fail("internal error: the plan stops here, because " + is_valid.error().message);
 }

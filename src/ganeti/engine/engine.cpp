@@ -336,8 +336,9 @@ Result<MovePlan> plan_moves(const Snapshot& snapshot, const Part& part,
   if (!found) return tl::unexpected(found.error());
   const Steps& steps = found->plan.result.steps;
   const bool is_forced = request.options.ignore_soft_errors || cluster.is_recovering;
+  const bool is_verified = steps.empty() || request.observer.replays_steps;
   if (const Status replayed =
-          steps.empty() ? Status() : replay(cluster, snapshot.state, part, steps, is_forced);
+          is_verified ? Status() : replay(cluster, snapshot.state, part, steps, is_forced);
       !replayed)
     return fail("internal error: the plan is not shown, because " + replayed.error().message);
   if (!problem.budget.allows(steps))

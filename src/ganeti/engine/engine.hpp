@@ -69,10 +69,13 @@ struct MoveObserver {
   std::function<void(double done)> on_progress{};  ///< from 0 to 1
   Cancelled is_cancelled{};
   Clock clock{};  ///< Without it, only the number of trials limits a search.
+  /// The caller replays the steps of `on_greedy_step`, so plan_moves() need not. Precondition:
+  /// are_steps_final().
+  bool replays_steps = false;
 };
 
-/// The options of hbal set the first four fields, and a default request asks for the plan of
-/// htools.
+/// The options of hbal set the first four fields, and a default request asks for the greedy
+/// plan.
 struct MoveRequest {
   MoveAim aim{};
   /// Which moves are allowed. `max_length` also ends the greedy plan with which others are
