@@ -81,15 +81,43 @@ class Scanner {
     return *rapi_options_;
   }
 
+  /// Without --storage, only a cluster that shows a second volume group gets query jobs.
+  template <class QueryStorage>
+  Status add_units(const std::string& name, Snapshot& snapshot, QueryStorage query_storage) {
+    const bool is_requested = settings_.source.query_storage;
+    ganeti::UncheckedDisks unchecked;
+    if (!is_requested) {
+      if (settings_.load.ignore_storage ||
+          std::ranges::any_of(snapshot.cluster.nodes, &ganeti::Node::storage_told))
+        return {};
+      unchecked = find_unchecked_disks(snapshot, ganeti::kLeastExcessOfMasterMib);
+      if (unchecked.instances.empty()) return {};
+    }
+    const auto facts = query_storage(snapshot.cluster);
+    if (facts) {
+      if (is_requested || !has_only_reported_volume_group(snapshot.cluster, *facts))
+        note_unknown(name, ganeti::apply_storage(snapshot, *facts));
+      return {};
+    }
+    if (is_requested) return fail(facts.error());
+
+    // A snapshot without units is safe only if its readers can see which disks not to copy.
+    const std::string text = fmt::format("{}. The query for the storage units failed: {}",
+                                         unchecked.evidence, facts.error().message);
+    if (!std::ranges::includes(evidently_outside(snapshot, ganeti::kLeastExcessOfFileMib).instances,
+                               unchecked.instances))
+      return fail(text + ". To write the snapshot without them, add --ignore-storage.");
+    output_.note(fmt::format("Warning: {}: {}. Plans from this snapshot do not copy those disks.\n",
+                             name, text));
+    return {};
+  }
+
   template <class QueryStorage>
   OrExit<void> finish(const std::string& name, Result<Snapshot> snapshot,
                       QueryStorage query_storage) {
     if (!snapshot) return say_failure(name, snapshot.error());
-    if (settings_.source.query_storage) {
-      const auto facts = query_storage(snapshot->cluster);
-      if (!facts) return say_failure(name, facts.error());
-      note_unknown(name, ganeti::apply_storage(*snapshot, *facts));
-    }
+    if (const Status added = add_units(name, *snapshot, query_storage); !added)
+      return say_failure(name, added.error());
     // A KVM node reports its guests' memory as its own. The text format has no hypervisor column,
     // so the file must carry the corrected value. Everything else is written as the cluster
     // reported it.

@@ -12,7 +12,7 @@ import sys
 import time
 from functools import partial
 
-from drbd import allocation, crash, disks, drain, guide, rebalance, resume
+from drbd import allocation, crash, disks, drain, guide, rebalance, resume, volume_groups
 from drbd.cluster import DIRECTORY, Cluster, Failure
 
 SCENARIOS = {
@@ -26,6 +26,7 @@ SCENARIOS = {
     "guide-package": partial(guide.follow, guide.install_package),
     "allocation": allocation.allocate,
     "rebalance": rebalance.compare,
+    "volume-groups": volume_groups.balance_without_file,
     "headroom": rebalance.headroom,
     "estimate": rebalance.estimate,
 }

@@ -12,6 +12,7 @@ from ganeti_cluster import NETWORK, TWO_GROUPS, call, test_on_cluster
 from sources_live import Live as Sources
 
 DISK_MIB = 5120  # ten fill half of the two ssd groups, which is the most that N+1 allows
+FILE = ["--storage-from", "LOCAL.data"]
 
 
 class Live(Sources):
@@ -28,7 +29,7 @@ class Live(Sources):
         return {(node, group): int(free) for node, group, free in (line.split(":") for line in lines.splitlines())}
 
     def seen_free_space(self, runner, *source):
-        done = runner("hbal", *source, "--storage-from", "LOCAL.data", "-l", "0", "-S", "seen")
+        done = runner("hbal", *source, "-l", "0", "-S", "seen")
         if done.returncode != 0:
             return done.stderr
         rows = [line.split("|") for line in (self.work / "seen.original").read_text().split("\n\n")[1].splitlines()]
@@ -72,8 +73,9 @@ class Live(Sources):
         self.check(done.returncode == 0, "an instance is added to the default volume group without hail", done.stderr)
         real = self.real_free_space()
         for name, seen in (
-            ("hbal -L on the master", self.seen_free_space(self.on_master, "-L")),
-            ("hbal -m without the master's configuration", self.seen_free_space(self.ours, "-m", f"{NETWORK}.10")),
+            ("hbal -L on the master", self.seen_free_space(self.on_master, "-L", *FILE)),
+            ("hbal -L without the file", self.seen_free_space(self.on_master, "-L")),
+            ("hbal -m without the master's configuration", self.seen_free_space(self.ours, "-m", f"{NETWORK}.10", *FILE)),
         ):
             self.check(seen == real, f"{name} has the free space of gnt-node list-storage", f"{seen}\n{real}")
 

@@ -44,7 +44,6 @@ GANETI_EXAMPLES = {
     "reserve": ("-t c.data", "--reserve=drbd8/ssd=1g --reserve=memory=2g"),
     "rules": ("-t c.data", "--rules=c.rules"),
     "select-instances": ("-t c.data", "--select-instances=db,mail"),
-    "state-of-record": ("-t c.data", "--state-of-record"),
     "static-kvm-node-memory": (REQUEST, "--static-kvm-node-memory=0"),
     "storage-from": (REQUEST, "--storage-from=c.data"),
     "together": ("-t c.data", "--together=a"),
@@ -53,7 +52,7 @@ GANETI_EXAMPLES = {
 NOT_REAPPLIED = {
     "the user of hplan chooses the source": "text-data master luxi ialloc-src timeout answer-limit rapi-ca rapi-any-name rapi-user-file",
     "the plan is valid only once the real nodes exist": "add-node",
-    "it does not change the cluster": "exit-on-missing-mond-data",
+    "it has no effect": "exit-on-missing-mond-data state-of-record",
 }
 OPERATOR_INPUTS = {
     "hfdb": ("--current data/fdb/density/cluster.yaml --status data/fdb/density/status.json --now 2026-11-28T12:00:00Z", "processCounts.log=5"),

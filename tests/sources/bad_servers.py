@@ -185,18 +185,15 @@ def check_daemons(checks):
         return 200, JSON, body
 
     words = ["-t", str(data), "--mond"]
-    ignored = "Didn't receive an answer by all MonDs, cpu-avg-load's data will be ignored.\n"
+    missing = "{}: --mond: there is no usable cpu-avg-load report from 127.0.0.3; check that ganeti-mond answers on port 1815, or omit --mond\n"
     with servers.web(daemon, ("127.0.0.2", 1815)):
-        checks.expect("one daemon is not there", checks.run("hinfo", *words), 0,
-                      "Failed to contact node's 127.0.0.3 MonD for DC cpu-avg-load\n" + ignored)
+        checks.expect("one daemon is not there", checks.run("hinfo", *words), 1, missing.format("hinfo"))
         with servers.web(daemon, ("127.0.0.3", 1815)):
             checks.expect("both daemons answer", checks.run("hinfo", *words), 0, "")
         with servers.web(lambda _: (200, JSON, body[:-9]), ("127.0.0.3", 1815)):
-            checks.expect("half a report", checks.run("hinfo", *words), 0, ignored)
+            checks.expect("half a report", checks.run("hinfo", *words), 1, missing.format("hinfo"))
         with servers.web(lambda _: (404, JSON, b"{}"), ("127.0.0.3", 1815)):
-            checks.expect("no such collector", checks.run("hbal", *words, "--exit-on-missing-mond-data"), 1,
-                          "Failed to contact node's 127.0.0.3 MonD for DC cpu-avg-load\n" + ignored
-                          + "Error: Not all required data available\nHint: Check that ganeti-mond runs...")
+            checks.expect("no such collector", checks.run("hbal", *words, "--exit-on-missing-mond-data"), 1, missing.format("hbal"))
     checks.problems += set(asked) != {"/1/report/default/cpu-avg-load"}
 
 

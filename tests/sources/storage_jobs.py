@@ -65,7 +65,6 @@ WANTED_NODES = ["90000,204800,drbd8,hdd;30000,102400,drbd8,ssd;45000,51200,file,
                 "150000,204800,drbd8,hdd;60000,102400,drbd8,ssd;40000,51200,file,/srv/images;150000,204800,lvm-vg,hdd;60000,102400,lvm-vg,ssd"]
 WANTED_DISKS = {"db": "1024,drbd8,ssd;128,drbd8,ssd,metadata;2048,drbd8,hdd;128,drbd8,ssd,metadata", "web": "4096,lvm-vg,hdd",
                 "images": "512,file,/srv/images", "san": "8192,ext,netapp"}
-WARNING = "the storage units of 1 instance cannot be determined: pool\n"
 
 
 class Master:
@@ -169,7 +168,7 @@ def run(checks):
     master = Master()
     done = checks.by_luxi(master, "--storage")
     checks.check(done.returncode == 0, "hscan -L --storage", done.stdout + done.stderr)
-    checks.check(f"Warning: LOCAL: {WARNING}" in done.stderr, "a disk without a unit is told", done.stderr)
+    checks.check("pool" not in done.stderr, "an rbd disk needs no unit", done.stderr)
     checks.check(master.submitted == ["file", "lvm-vg", "instances"], "one job for each kind of storage, one for all instances",
                  master.submitted)
     text = (checks.work / "LOCAL.data").read_text()

@@ -116,6 +116,10 @@ class LuxiFields {
 // The text of requests to the master. Queries have a fixed shape, so they are formatted directly:
 // nlohmann_json would add a tenth to the compile time of the backends.
 
+/// Annotations are the JSON members that every opcode of a run has, such as its priority and
+/// reason.
+inline constexpr std::string_view kNoAnnotations = R"("priority":0,"reason":[])";
+
 /// `arguments` are JSON values, separated by commas.
 inline std::string request_text(std::string_view method, std::string_view arguments) {
   return fmt::format(R"({{"method":"{}","args":[{}]}})", method, arguments);

@@ -288,9 +288,9 @@ Result<std::vector<JobOutcome>> LuxiMaster::wait(const std::vector<std::int64_t>
   return outcomes;
 }
 
-Result<JobOutcome> LuxiMaster::run_query(std::string_view opcode,
+Result<JobOutcome> LuxiMaster::run_query(std::string_view members,
                                          std::optional<std::chrono::seconds> limit) const {
-  const auto submitted = ask("SubmitJob", fmt::format("[{}]", opcode));
+  const auto submitted = ask("SubmitJob", fmt::format("[{{{},{}}}]", members, annotations_));
   if (!submitted) return fail(submitted.error());
   const auto id = job_id(*submitted);
   if (!id) return fail("the master returned no job ID for a query job");
@@ -329,8 +329,8 @@ class MirrorReader {
   MirrorReader(const LuxiMaster& master, std::vector<QueuedJob> queue, Layout layout)
       : master_(master), queue_(std::move(queue)), layout_(std::move(layout)) {}
 
-  std::vector<MirrorFault> read(const std::vector<std::string>& names,
-                                std::optional<std::chrono::seconds> limit) {
+  Result<std::vector<MirrorFault>> read(const std::vector<std::string>& names,
+                                        std::optional<std::chrono::seconds> limit) {
     std::vector<std::string> active;
     for (const std::string& name : names) {
       const Layout::Guest guest = lookup(layout_.instances, name);
@@ -340,7 +340,8 @@ class MirrorReader {
     }
     for (std::size_t first = 0; first < active.size(); first += kInstancesPerQuery) {
       const std::size_t count = std::min(kInstancesPerQuery, active.size() - first);
-      query(std::span(active).subspan(first, count), limit);
+      if (const Status asked = query(std::span(active).subspan(first, count), limit); !asked)
+        return fail(asked.error());
     }
     return std::move(faults_);
   }
@@ -423,12 +424,17 @@ class MirrorReader {
     return values ? lenient::element(values->front(), index) : ballast::Value();
   }
 
-  void query(std::span<const std::string> names, std::optional<std::chrono::seconds> limit) {
+  Status query(std::span<const std::string> names, std::optional<std::chrono::seconds> limit) {
     const auto outcome = master_.run_query(
-        fmt::format(R"({{"OP_ID":"OP_INSTANCE_QUERY_DATA","instances":[{}],"static":false,)"
-                    R"("use_locking":true,"priority":0,"reason":[]}})",
+        fmt::format(R"("OP_ID":"OP_INSTANCE_QUERY_DATA","instances":[{}],"static":false,)"
+                    R"("use_locking":true)",
                     joined(names, ",", quoted_for_json)),
         limit);
+    if (outcome && outcome->status == "canceled") {
+      return fail(
+          "the job that queries the state of the mirrors was canceled. If a job filter rejects it, "
+          "see gnt-filter list");
+    }
     const bool has_data = outcome && outcome->status == "success" && !outcome->results.empty();
     for (const std::string& name : names) {
       const ballast::Value& disks = lenient::member(
@@ -445,6 +451,7 @@ class MirrorReader {
            "If a node is down, mark it offline. For details, run: gnt-instance info " +
                shell_operand(name)});
     }
+    return {};
   }
 
   void judge(const std::string& name, const ValueList& disks) {

@@ -12,6 +12,7 @@
 
 #include "ballast/value.hpp"
 #include "core/result.hpp"
+#include "ganeti/backend/luxi_client.hpp"
 #include "ganeti/model/snapshot.hpp"
 
 namespace ballast::ganeti {
@@ -77,9 +78,13 @@ struct Layout {
 /// are repeated for a few seconds if the connection fails.
 class LuxiMaster {
  public:
-  /// The arguments are those of LuxiClient::connect.
-  LuxiMaster(std::string socket, std::chrono::seconds timeout, std::size_t most_bytes)
-      : socket_(std::move(socket)), timeout_(timeout), most_bytes_(most_bytes) {}
+  /// The first arguments are those of LuxiClient::connect. Query jobs get the `annotations`.
+  LuxiMaster(std::string socket, std::chrono::seconds timeout, std::size_t most_bytes,
+             std::string_view annotations = kNoAnnotations)
+      : socket_(std::move(socket)),
+        timeout_(timeout),
+        most_bytes_(most_bytes),
+        annotations_(annotations) {}
 
   /// The rows of a query. A field without a value is null.
   [[nodiscard]] Result<std::vector<ValueList>> rows(
@@ -100,8 +105,8 @@ class LuxiMaster {
   /// Waits until the jobs have ended.
   [[nodiscard]] Result<std::vector<JobOutcome>> wait(
       const std::vector<std::int64_t>& ids, std::optional<std::chrono::seconds> limit = {}) const;
-  /// Runs one JSON opcode that changes nothing.
-  [[nodiscard]] Result<JobOutcome> run_query(std::string_view opcode,
+  /// Runs one opcode with these JSON members, which changes nothing.
+  [[nodiscard]] Result<JobOutcome> run_query(std::string_view members,
                                              std::optional<std::chrono::seconds> limit) const;
 
  private:
@@ -111,6 +116,7 @@ class LuxiMaster {
   std::string socket_;
   std::chrono::seconds timeout_;
   std::size_t most_bytes_;
+  std::string annotations_;
 };
 
 // Whether DRBD instances have two valid copies of their disks. No snapshot shows this: Ganeti
@@ -131,7 +137,8 @@ struct MirrorFault {
 
 /// The instances among `names` whose mirrors are not known to be in sync. Active disks are read
 /// with query jobs, each of which may take up to `limit`. Inactive disks have no state, so they
-/// count as in sync unless the job queue shows that their last copy failed.
+/// count as in sync unless the job queue shows that their last copy failed. It is an error if
+/// the master cancels a query job, which is how a job filter rejects it.
 Result<std::vector<MirrorFault>> find_mirror_faults(const LuxiMaster& master,
                                                     const std::vector<std::string>& names,
                                                     std::optional<std::chrono::seconds> limit = {});

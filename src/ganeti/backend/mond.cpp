@@ -2,6 +2,8 @@
 // What the monitoring daemons of the nodes have measured.
 #include "ganeti/backend/mond.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
@@ -101,6 +103,8 @@ std::optional<Measurement> to_measurement(Value data, Collector collector) {
   return collector == Collector::CpuAverage ? cpu_average(data) : xen_average(data);
 }
 
+bool must_report(const Node& node) { return !node.is_offline || node.is_drained; }
+
 }  // namespace
 
 std::string_view name_of(Collector collector) {
@@ -145,17 +149,16 @@ std::optional<Measurement> read_monitoring_answer(std::string body, Collector co
 }
 
 Measurements fetch_measurements(const Cluster& cluster, Collector collector,
-                                const HttpOptions& options, std::vector<std::string>& unreachable) {
+                                const HttpOptions& options) {
   Measurements measurements;
   for (const Node& node : cluster.nodes) {
+    // A text snapshot marks a drained node as offline, so only a node without memory is skipped.
+    if (!must_report(node) && !(node.total_mem > 0)) continue;
     const std::string url =
         url_part(node.name) + ":1815/1/report/default/" + std::string(name_of(collector));
     auto body = http_get(url, options);
-    if (!body) {
-      unreachable.push_back(node.name);
-    } else if (auto usable = read_monitoring_answer(std::move(*body), collector)) {
-      measurements[node.name] = std::move(*usable);
-    }
+    auto usable = body ? read_monitoring_answer(std::move(*body), collector) : std::nullopt;
+    if (usable) measurements[node.name] = std::move(*usable);
   }
   return measurements;
 }
@@ -165,16 +168,18 @@ namespace {
 /// A node's load, shared out by virtual CPUs among all whose primary it is.
 void apply_cpu_average(Snapshot& snapshot, const Measurements& measurements) {
   Cluster& cluster = snapshot.cluster;
-  std::vector<double> per_cpu;
+  std::vector<std::optional<double>> per_cpu(cluster.nodes.size());
   for (const NodeId id : node_ids(cluster)) {
+    const auto measured = measurements.find(cluster[id].name);
+    if (measured == measurements.end()) continue;
     NodeState& state = snapshot.state[id];
-    state.load.cpu = measurements.at(cluster[id].name).cpu_total;
-    per_cpu.push_back(state.load.cpu / static_cast<double>(state.used_cpu));
+    state.load.cpu = measured->second.cpu_total;
+    per_cpu[id.index()] = state.load.cpu / static_cast<double>(state.used_cpu);
   }
   for (std::size_t i = 0; i < cluster.instances.size(); ++i) {
     Instance& instance = cluster.instances[i];
-    const NodeId primary = snapshot.state.placements[i].primary;
-    instance.load.cpu = per_cpu[primary.index()] * static_cast<double>(instance.vcpus);
+    if (const auto share = per_cpu[snapshot.state.placements[i].primary.index()])
+      instance.load.cpu = *share * static_cast<double>(instance.vcpus);
   }
 }
 
@@ -182,41 +187,50 @@ void apply_cpu_average(Snapshot& snapshot, const Measurements& measurements) {
 std::map<std::string, double> merged(const Cluster& cluster, const Measurements& measurements) {
   std::map<std::string, double> all;
   for (const Node& node : cluster.nodes) {
-    for (const auto& [name, load] : measurements.at(node.name).cpu_by_instance)
-      all.emplace(name, load);
+    const auto measured = measurements.find(node.name);
+    if (measured == measurements.end()) continue;
+    for (const auto& [name, load] : measured->second.cpu_by_instance) all.emplace(name, load);
   }
   return all;
 }
 
-Applied apply_xen_average(Snapshot& snapshot, const Measurements& measurements) {
+Status apply_xen_average(Snapshot& snapshot, const Measurements& measurements) {
   Cluster& cluster = snapshot.cluster;
   const std::map<std::string, double> all = merged(cluster, measurements);
-  Applied applied;
-  for (const Instance& instance : cluster.instances) {
-    if (!all.contains(instance.name)) applied.instances.push_back(instance.name);
+  std::vector<std::string> missing;
+  for (const InstanceId id : instance_ids(cluster)) {
+    Instance& instance = cluster.instances[id.index()];
+    if (const auto load = all.find(instance.name); load != all.end()) {
+      instance.load.cpu = load->second;
+    } else if (!instance.is_running() || instance.is_forthcoming) {
+      instance.load.cpu = 0;
+    } else if (must_report(cluster[snapshot.state[id].primary])) {
+      missing.push_back(instance.name);
+    }
   }
-  if (!applied.instances.empty()) {
-    std::sort(applied.instances.begin(), applied.instances.end());
-    applied.missing = MissingData::SomeInstances;
-    return applied;
+  if (!missing.empty()) {
+    return fail(fmt::format("the {} reports have no load for {}", name_of(Collector::XenCpuAverage),
+                            listed(missing)));
   }
-  for (Instance& instance : cluster.instances) instance.load.cpu = all.at(instance.name);
   for (NodeState& state : snapshot.state.nodes) {
     state.load.cpu = 0;
     for (const InstanceId id : state.primaries) state.load.cpu += cluster[id].load.cpu;
   }
-  return applied;
+  return {};
 }
 
 }  // namespace
 
-Applied apply_measurements(Snapshot& snapshot, const Measurements& measurements,
-                           Collector collector) {
-  const auto& nodes = snapshot.cluster.nodes;
-  const bool is_complete = std::all_of(nodes.begin(), nodes.end(), [&](const Node& node) {
-    return measurements.contains(node.name);
-  });
-  if (!is_complete) return {MissingData::SomeNodes, {}};
+Status apply_measurements(Snapshot& snapshot, const Measurements& measurements,
+                          Collector collector) {
+  std::vector<std::string> missing;
+  for (const Node& node : snapshot.cluster.nodes) {
+    if (must_report(node) && !measurements.contains(node.name)) missing.push_back(node.name);
+  }
+  if (!missing.empty()) {
+    return fail(
+        fmt::format("there is no usable {} report from {}", name_of(collector), listed(missing)));
+  }
   if (collector == Collector::XenCpuAverage) return apply_xen_average(snapshot, measurements);
   apply_cpu_average(snapshot, measurements);
   return {};

@@ -35,20 +35,14 @@ Result<Measurements> read_monitoring_file(std::string text, Collector collector)
 /// One report, as a daemon gives it; none: not usable.
 std::optional<Measurement> read_monitoring_answer(std::string body, Collector collector);
 
-/// Asks the daemon of every node in turn. `unreachable` gets the names of nodes that could not be
-/// asked.
+/// Asks the daemon of every node that is up, in turn.
 Measurements fetch_measurements(const Cluster& cluster, Collector collector,
-                                const HttpOptions& options, std::vector<std::string>& unreachable);
+                                const HttpOptions& options);
 
-enum class MissingData { None, SomeNodes, SomeInstances };
-
-/// Puts the measured loads in place of the assumed ones, if data of every node, offline ones
-/// included, are there (for Xen: of every instance); otherwise nothing changes.
-struct Applied {
-  MissingData missing = MissingData::None;
-  std::vector<std::string> instances;  ///< with SomeInstances: which, sorted
-};
-Applied apply_measurements(Snapshot& snapshot, const Measurements& measurements,
-                           Collector collector);
+/// Replaces the assumed CPU loads with the measured ones. It is an error if a node that is up, or
+/// for Xen an instance that runs on one, has no measurement. Instances on other nodes keep their
+/// assumed load, and stopped Xen instances have none.
+Status apply_measurements(Snapshot& snapshot, const Measurements& measurements,
+                          Collector collector);
 
 }  // namespace ballast::ganeti

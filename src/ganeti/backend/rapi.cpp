@@ -21,8 +21,7 @@ namespace ballast::ganeti {
 /// Call for all groups, then nodes, then instances, then info.
 class RapiReader {
  public:
-  explicit RapiReader(bool ignore_storage, bool state_of_record = false)
-      : ignore_storage_(ignore_storage), state_of_record_(state_of_record) {}
+  explicit RapiReader(bool ignore_storage) : ignore_storage_(ignore_storage) {}
 
   Status read_group(json::Value object);
   Status read_node(json::Value object);
@@ -32,11 +31,10 @@ class RapiReader {
   Snapshot take() { return builder_.take(); }
 
  private:
-  void read_memory(Instance& instance, FieldReader<>& data, const Owned& backend) const;
+  static void read_memory(Instance& instance, FieldReader<>& data, const Owned& backend);
   Placement read_nodes(const std::string& instance, FieldReader<>& data) const;
 
   bool ignore_storage_;
-  bool state_of_record_;
   bool has_storage_ = false;
   SnapshotBuilder builder_;
   MoveParameters parameters_;
@@ -86,8 +84,8 @@ Status read_info(Result<std::string> body, RapiReader& reader) {
 
 }  // namespace
 
-Result<Snapshot> read_rapi(RapiAnswers answers, bool ignore_storage, bool state_of_record) {
-  RapiReader reader(ignore_storage, state_of_record);
+Result<Snapshot> read_rapi(RapiAnswers answers, bool ignore_storage) {
+  RapiReader reader(ignore_storage);
   Status status = read_list(std::move(answers.groups), "group data",
                             [&](Value object) { return reader.read_group(object); });
   if (status) {
@@ -308,8 +306,9 @@ Status RapiReader::read_info(Value object) {
   return builder_.set_cluster(hypervisor, master);
 }
 
-/// The memory that the instance runs with, or else its record. A running instance needs no record.
-void RapiReader::read_memory(Instance& instance, FieldReader<>& data, const Owned& backend) const {
+/// The configured memory, as the allocator counts it: a ballooned instance may grow to it at any
+/// time. The memory that it runs with serves only if the response lacks that.
+void RapiReader::read_memory(Instance& instance, FieldReader<>& data, const Owned& backend) {
   const auto seen = data.get<Value>("oper_ram");
   if (!data) return;
   std::int64_t recorded = 0;
@@ -323,8 +322,7 @@ void RapiReader::read_memory(Instance& instance, FieldReader<>& data, const Owne
   instance.memory_mib = *json::to_int(seen);
   if (second) return;
   instance.seen_memory_mib = instance.memory_mib;
-  instance.recorded_memory_mib = recorded;
-  if (state_of_record_) instance.memory_mib = recorded;
+  instance.memory_mib = instance.recorded_memory_mib = recorded;
 }
 
 Placement RapiReader::read_nodes(const std::string& instance, FieldReader<>& data) const {

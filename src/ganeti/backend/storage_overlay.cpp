@@ -15,20 +15,12 @@
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "ganeti/backend/storage_query.hpp"
+#include "ganeti/loading/unlimited_units.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/snapshot.hpp"
 #include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
-
-/// The nodes that hold the disks of an instance.
-inline std::vector<NodeId> disk_nodes(const Placement& placement) {
-  if (placement.secondary.is_none()) return {placement.primary};
-  return {placement.primary, placement.secondary};
-}
-
-/// LVM allocates whole extents, and this is their default size.
-constexpr std::int64_t kExtentMib = 4;
 
 constexpr std::int64_t in_whole_extents(std::int64_t mib) {
   return (mib + kExtentMib - 1) / kExtentMib * kExtentMib;
@@ -90,8 +82,6 @@ class SpaceLedger {
 
 namespace {
 
-constexpr std::string_view kUnlimitedKey = "*";
-constexpr std::int64_t kUnlimitedMib = std::int64_t{1} << 30U;
 /// Free space may differ from the computed value by this much, because extents can be larger.
 constexpr std::int64_t kSlackMib = 64;
 
@@ -253,23 +243,13 @@ class Overlayer {
   }
 
   void add_unlimited_units() {
-    for (const DiskTemplate each : {DiskTemplate::Rbd, DiskTemplate::Ext, DiskTemplate::Blockdev}) {
-      const std::string type(*storage_type_of(each));
+    for (const DiskTemplate each : kUnreportedTemplates) {
       const auto is_allowed = [&](const Group& group) {
         return for_new_instances_ && contains(group.policy.disk_templates, each);
       };
-      const auto has_units = [&](const Node& node) {
-        return std::ranges::any_of(
-            node.units, [&](const StorageUnit& unit) { return cluster_[unit.key].type == type; });
-      };
-      const bool is_needed =
-          std::ranges::any_of(cluster_.groups, is_allowed) ||
-          std::ranges::count(cluster_.instances, each, &Instance::disk_template) > 0;
-      if (!is_needed || std::ranges::any_of(cluster_.nodes, has_units)) continue;
-      StorageUnit unit;
-      unit.total_mib = unit.free_mib = kUnlimitedMib;
-      for (Node& node : cluster_.nodes) add_unit(node, unit, {type, std::string(kUnlimitedKey)});
-      unlimited_.push_back(each);
+      if (std::ranges::any_of(cluster_.groups, is_allowed) ||
+          contains(cluster_.instances, each, &Instance::disk_template))
+        add_unlimited_unit(cluster_, each);
     }
   }
 
@@ -286,8 +266,6 @@ class Overlayer {
   /// Tries the sources of a disk's unit, the most reliable one first.
   bool locate(InstanceId id, InstanceId before) {
     Instance& instance = cluster_.instances[id.index()];
-    if (contains(unlimited_, instance.disk_template))
-      return put_all_disks(instance, cluster_, {std::string(kUnlimitedKey), {}});
     if (configuration_ != nullptr && uses_local_disk(instance.disk_template)) {
       const auto found = configuration_->disks.find(instance.name);
       if (found != configuration_->disks.end() && put_disks(instance, cluster_, found->second))
@@ -441,7 +419,6 @@ class Overlayer {
   bool for_new_instances_;
   const MasterConfiguration* configuration_ = nullptr;
   std::string default_group_;  ///< empty if the current values describe no volume group
-  std::vector<DiskTemplate> unlimited_;
   SpaceLedger ledger_;
   std::vector<std::vector<InstanceId>> unlocated_;  ///< LVM instances with unknown units, by node
   std::set<InstanceId> unknown_;
@@ -453,19 +430,6 @@ class Overlayer {
 
 Result<std::vector<std::string>> overlay_storage(Snapshot& current, const StorageOverlay& overlay) {
   return Overlayer(current, overlay).run();
-}
-
-void use_unlimited_units(const Cluster& cluster, std::span<Instance* const> instances) {
-  const auto& keys = cluster.storage_keys;
-  for (Instance* instance : instances) {
-    const auto type = storage_type_of(instance->disk_template);
-    if (!type) continue;
-    const auto key =
-        std::ranges::find(keys, StorageKey{std::string(*type), std::string(kUnlimitedKey)});
-    if (key == keys.end()) continue;
-    for (Disk& disk : instance->disks)
-      disk.unit = StorageKeyId(static_cast<std::size_t>(key - keys.begin()));
-  }
 }
 
 }  // namespace ballast::ganeti

@@ -5,13 +5,21 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <vector>
 
 #include "ganeti/backend/storage_query.hpp"
 
 namespace ballast::ganeti {
+
+/// The nodes that hold the disks of an instance.
+inline std::vector<NodeId> disk_nodes(const Placement& placement) {
+  if (placement.secondary.is_none()) return {placement.primary};
+  return {placement.primary, placement.secondary};
+}
+
+/// LVM allocates whole extents, and this is their default size.
+inline constexpr std::int64_t kExtentMib = 4;
 
 /// What the master's config.data records about volume groups. Requests and queries omit the volume
 /// group of an existing disk, and a query job would wait for the locks of the job that calls hail.
@@ -40,14 +48,9 @@ struct StorageOverlay {
 /// Free space is the saved value, adjusted for every disk that was added, removed, grown or moved
 /// since. The default volume group has the value that `current` reports. A disk whose unit cannot
 /// be determined is charged to every unit that it may be on. If the default volume group of a
-/// node has less free space than expected, disks that left the node are not credited. Ganeti
-/// reports no capacity for rbd, ext and blockdev, so these get a unit "*" on every node that never
-/// fills up.
+/// node has less free space than expected, disks that left the node are not credited.
 ///
 /// Returns the reasons why the saved snapshot is stale, or none if it is not.
 Result<std::vector<std::string>> overlay_storage(Snapshot& current, const StorageOverlay& overlay);
-
-/// Points the disks of new instances at the unit "*" of their type, if the cluster has one.
-void use_unlimited_units(const Cluster& cluster, std::span<Instance* const> instances);
 
 }  // namespace ballast::ganeti

@@ -19,6 +19,7 @@
 #include "ganeti/backend/objects.hpp"
 #include "ganeti/backend/rapi.hpp"
 #include "ganeti/backend/storage_overlay.hpp"
+#include "ganeti/loading/unlimited_units.hpp"
 #include "ganeti/model/storage_units.hpp"
 
 namespace ballast::ganeti {
@@ -131,6 +132,8 @@ Status read_templates(StorageFacts& facts, Value cluster_info) {
   for (const std::string& name : *templates) {
     if (const auto known = parse_disk_template(name)) facts.templates.push_back(*known);
   }
+  facts.default_volume_group =
+      json::required(cluster_info, "volume_group_name", json::to_string).value_or("");
   facts.metadata_groups.of_cluster = metavg_in(cluster_info.member("diskparams"));
   return {};
 }
@@ -295,9 +298,9 @@ std::vector<std::string> apply_storage(Snapshot& snapshot, const StorageFacts& f
   std::vector<std::string> unknown;
   for (Instance& instance : cluster.instances) {
     const auto places = facts.disks.find(instance.name);
-    const bool is_diskless = instance.disk_template == DiskTemplate::Diskless;
-    if (!is_diskless &&
-        (places == facts.disks.end() || !set_disks(instance, cluster, places->second)))
+    if (instance.disk_template == DiskTemplate::Diskless) continue;
+    const bool is_set = places != facts.disks.end() && set_disks(instance, cluster, places->second);
+    if (!is_set && !contains(kUnreportedTemplates, instance.disk_template))
       unknown.push_back(instance.name);
   }
   return unknown;
@@ -397,8 +400,7 @@ template <class Read>
 Status run_luxi_job(LuxiClient& client, std::string_view members, std::chrono::seconds timeout,
                     Read read) {
   const auto submitted = call_luxi(
-      client, "SubmitJob",
-      fmt::format(R"([{{{},"debug_level":0,"priority":0,"dry_run":false,"reason":[]}}])", members));
+      client, "SubmitJob", fmt::format(R"([{{{},"debug_level":0,"dry_run":false}}])", members));
   if (!submitted) return fail(submitted.error());
   const auto id = json::to_int(submitted->result);
   if (!id)
@@ -447,7 +449,10 @@ Status query_metadata_groups(LuxiClient& client, MetadataGroups& names) {
 }  // namespace
 
 Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster,
-                                   std::chrono::seconds timeout) {
+                                   std::chrono::seconds timeout, std::string_view annotations) {
+  const auto run = [&](std::string_view members, auto read) {
+    return run_luxi_job(client, fmt::format("{},{}", members, annotations), timeout, read);
+  };
   StorageFacts facts;
   const auto info = call_luxi(client, "QueryClusterInfo", "");
   if (!info) return fail(info.error());
@@ -455,13 +460,13 @@ Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster,
   const std::vector<std::string> nodes = filtered(cluster.nodes, is_queried, &Node::name);
   for (const std::string& type : queried_types(facts)) {
     if (nodes.empty()) break;  // an empty list would mean all
-    const auto status = run_luxi_job(client, node_query(nodes, type), timeout, [&](Value rows) {
+    const auto status = run(node_query(nodes, type), [&](Value rows) {
       return read_places(facts, type, rows, std::nullopt);
     });
     if (!status) return fail(status.error());
   }
-  Status status = run_luxi_job(client, kInstanceDataQuery, timeout,
-                               [&](Value details) { return read_details(facts, details); });
+  Status status =
+      run(kInstanceDataQuery, [&](Value details) { return read_details(facts, details); });
   if (status && has_several_volume_groups(facts))
     status = query_metadata_groups(client, facts.metadata_groups);
   if (!status) return fail(status.error());

@@ -44,12 +44,14 @@ struct StorageFacts {
   std::map<std::string, std::map<std::string, std::vector<StoragePlace>>> places;
   std::map<std::string, std::vector<DiskPlace>> disks;  ///< by instance, in its disks' order
   MetadataGroups metadata_groups{};
+  std::string default_volume_group{};  ///< empty if it is unknown
 };
 
 /// Submits query jobs to the master and waits for them: one per storage type for all online nodes,
 /// one for all instances. Each must end within `timeout`.
 Result<StorageFacts> query_storage(LuxiClient& client, const Cluster& cluster,
-                                   std::chrono::seconds timeout);
+                                   std::chrono::seconds timeout,
+                                   std::string_view annotations = kNoAnnotations);
 /// The same by the remote API at `url`, one job per node and type, one per instance; needs a user
 /// that may write.
 Result<StorageFacts> query_storage(const std::string& url, const Cluster& cluster,
@@ -81,7 +83,7 @@ bool has_several_volume_groups(const StorageFacts& facts);
 /// Sets the metadata unit of each node group for which `names` has a volume group.
 void set_metadata_units(Cluster& cluster, const MetadataGroups& names);
 
-/// The cluster's "enabled_disk_templates" and drbd:metavg.
+/// The cluster's "enabled_disk_templates", its default volume group and drbd:metavg.
 Status read_templates(StorageFacts& facts, json::Value cluster_info);
 /// Rows [node, name, size, free]; where `node` is given, rows [name, size, free] of that node.
 Status read_places(StorageFacts& facts, std::string_view type, json::Value rows,

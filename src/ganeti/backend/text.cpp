@@ -141,6 +141,7 @@ class TextReader {
                                                                  : ParameterLine::GroupPolicy);
       return policies.read(line, {file_, sections_.line_number(line), 1});
     });
+    policies.inherit();
     cluster.is_saved_in_full = has_parameters(cluster);
     return status;
   }
@@ -242,10 +243,12 @@ Status TextReader::read_node(const std::string_view& line) {
     RowReader row(fields.at[0]);
     read_node_numbers(row, fields, node);
     if (row.failed()) return fail(row.error());
-    if (!node.is_offline && !node.is_master && fields.at[7] != "N")
-      warn("UNKNOWN_ROLE",
-           fmt::format("the role {} counts as online; write Y for offline, M for the master, or N",
-                       quoted(fields.at[7])));
+    if (!node.is_offline && !node.is_master && fields.at[7] != "N") {
+      return fail(fmt::format("node {} has the unknown role {}; write Y for offline, M for the "
+                              "master, or N for another online node",
+                              node.name, quoted(fields.at[7])),
+                  place_of(line, fields.at[7]));
+    }
     if (Status status = read_units(line, fields, node); !status) return status;
   }
   node_index_.put(fields.at[0], static_cast<std::int32_t>(snapshot_.cluster.nodes.size()));

@@ -141,14 +141,17 @@ class PolicyReader {
 
   /// One line: sets the cluster's policy (empty owner) or a group's. `place` is its start.
   Status read(std::string_view line, Place place);
+  /// After the last line: gives the cluster's policy to the groups that have none, as Ganeti does.
+  void inherit();
 
  private:
-  /// Null for the cluster.
+  /// Null for the cluster. A group is marked as having its own policy.
   Result<Group*> group_of(const std::string& owner);
 
   Cluster& cluster_;
   /// Name or UUID -> each group that has it.
   std::unordered_multimap<std::string, GroupId> groups_;
+  std::vector<bool> has_own_policy_;  ///< by GroupId
 };
 
 /// The line without its end.

@@ -198,7 +198,8 @@ std::string spec_text(const InstanceSpec& spec) {
 
 }  // namespace
 
-PolicyReader::PolicyReader(Cluster& cluster) : cluster_(cluster) {
+PolicyReader::PolicyReader(Cluster& cluster)
+    : cluster_(cluster), has_own_policy_(cluster.groups.size()) {
   for (const GroupId id : group_ids(cluster)) {
     const Group& group = cluster[id];
     groups_.emplace(group.name, id);
@@ -211,7 +212,14 @@ Result<Group*> PolicyReader::group_of(const std::string& owner) {
   const auto [first, last] = groups_.equal_range(owner);
   if (first == last || std::next(first) != last)
     return fail(fmt::format("Wrong number of elems found with name {}", owner));
+  has_own_policy_[first->second.index()] = true;
   return &cluster_.groups[first->second.index()];
+}
+
+void PolicyReader::inherit() {
+  for (std::size_t i = 0; i < cluster_.groups.size(); ++i) {
+    if (!has_own_policy_[i]) cluster_.groups[i].policy = cluster_.policy;
+  }
 }
 
 Status PolicyReader::read(std::string_view line, Place place) {

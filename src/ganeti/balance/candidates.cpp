@@ -70,9 +70,15 @@ bool is_considered(const Cluster& cluster, const State& state, const BalanceOpti
 
 MoveKinds move_kinds(const Cluster& cluster, const State& state, const BalanceOptions& options,
                      InstanceId id) {
-  return kinds_for(mirroring_of(cluster[id].disk_template), options,
-                   !is_offline(cluster, state[id].primary),
-                   is_secondary_online(cluster, state[id]));
+  const auto kinds_with = [&](const BalanceOptions& allowed) {
+    return kinds_for(mirroring_of(cluster[id].disk_template), allowed,
+                     !is_offline(cluster, state[id].primary),
+                     is_secondary_online(cluster, state[id]));
+  };
+  if (!cluster[id].is_unit_unknown || cluster.has_storage) return kinds_with(options);
+  BalanceOptions without_copies = options;
+  without_copies.disk_moves = false;
+  return kinds_with(without_copies);
 }
 
 std::vector<NodeId> target_nodes(const Cluster& cluster, const Part& part) {

@@ -210,8 +210,7 @@ Finding memory_finding(const Cluster& cluster, const Part& part,
   finding.subject.set("group", cluster[part.group].name)
       .set("instances", text_list(names_of(cluster, all)));
   finding.figures.set("recorded_bytes", bytes_of(recorded)).set("running_bytes", bytes_of(seen));
-  finding.action =
-      "they get the configured size at their next restart; use --state-of-record to plan with it";
+  finding.action = "they get the configured size at their next restart, and plans already count it";
   return finding;
 }
 
@@ -353,8 +352,8 @@ void look_at_figures(const Patient& patient, Findings& findings) {
       "reported as running)"};
   constexpr Words kDisk{
       "disk", "look for orphan volumes (gnt-cluster verify, gnt-node volumes)",
-      "Ganeti reports only the default volume group; if some disks are in another one, take a "
-      "snapshot with hscan -L --storage and use it with -t"};
+      "Ganeti reports only the default volume group; if some disks are in another one, use -L on "
+      "the master, or take a new snapshot with hscan"};
   compare(patient, memory_accounts(patient), kMemoryTolerance, kMemory, findings);
   // With storage units each unit has its own account.
   if (!patient.cluster.has_storage)

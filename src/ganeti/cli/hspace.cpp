@@ -636,7 +636,8 @@ OptionTable hspace_table(HspaceSettings& s) {
   return {
       // The result records the template and the spindles that were used, which may be the policy's.
       {"disk-template", "hspace:3", common(kTaskHeading), InPlan::No,
-       field::custom("TEMPLATE", "choices=diskless,file,sharedfile,plain,blockdev,drbd,rbd,ext,gluster", std::bind_front(set_template, std::ref(s))),
+       field::custom("TEMPLATE", "choices=diskless,file,sharedfile,plain,blockdev,drbd,rbd,ext,gluster", std::bind_front(set_template, std::ref(s)))
+           .then([&s] { s.load.new_disk_template = s.tool.disk_template; }),
        "disk template of the new instances"},
       {"spindle-use", "hspace:4", kTaskHeading, InPlan::No,
        field::parsed(s.tool.spindle_use, "SPINDLES", "float", set_spindle_use), "spindles that each new instance uses"},

@@ -281,7 +281,8 @@ Execution::Execution(const Snapshot& snapshot, GroupId group, const std::string&
       settings_(settings),
       output_(output),
       master_(socket_of(settings), std::chrono::seconds(settings.source.timeout_seconds),
-              static_cast<std::size_t>(settings.source.most_answer_bytes)),
+              static_cast<std::size_t>(settings.source.most_answer_bytes),
+              job_annotations(settings, output.role())),
       lock_(socket_of(settings)),
       runner_(master_, comment, settings, output),
       watch_(master_, runner_) {
@@ -521,8 +522,7 @@ Status Execution::end_moves(std::span<const BalanceStep> set,
   if (Status done = jobs.and_then(all_succeeded); !done) {
     // A copy that fails leaves its instance with one valid copy, which the user must learn now.
     const auto faults = watch_.mirror_faults(moved.instances);
-    if (faults && !faults->empty())
-      done.error().message += "\nThese mirrors are not in sync:" + fault_lines(*faults);
+    if (faults && !faults->empty()) done.error().message += "\n" + faults_text(*faults);
     return done;
   }
   for (const BalanceStep& step : set) {
@@ -542,7 +542,7 @@ Status Execution::await_mirrors(const NameSet& instances) {
     return fault.kind == MirrorFault::Kind::NodeOffline;
   });
   if (faults->empty()) return {};
-  return fail("These mirrors are not in sync:" + fault_lines(*faults));
+  return fail(faults_text(*faults));
 }
 
 // htools clears the offline flag before it powers the node on, which Ganeti rejects.
@@ -652,7 +652,7 @@ Status Execution::verify() {
   if (Status same = watch_.confirm(nodes_, instances); !same) return same;
   const auto faults = watch_.wait_for_mirrors(instances);
   if (!faults) return fail(faults.error());
-  if (!faults->empty()) return fail("These mirrors are not in sync:" + fault_lines(*faults));
+  if (!faults->empty()) return fail(faults_text(*faults));
   return watch_.ping(nodes_).and_then([&] { return watch_.compare(nodes_); });
 }
 

@@ -192,7 +192,7 @@ OptionTable source_table(Settings& s) {
       {"G,group", "hbal:13 hroller:12 hplan", common(kReadHeading), InPlan::Recorded,
        any_text(s.group, "ID", "onegroup"), "work on this node group (name or UUID)"},
       {"storage", "hscan", common(kReadHeading), InPlan::No,
-       field::flag(source.query_storage), "also read storage units; this submits query jobs to the master"},
+       field::flag(source.query_storage), "read storage units with query jobs, even if all disks are in the default volume group"},
       {"timeout", "hail hbal hcheck hinfo hroller hscan hspace hsqueeze", kReadHeading, InPlan::No,
        field::integer(source.timeout_seconds, "SECONDS", {1, 86'400}), "timeout for each response of RAPI, LUXI or a daemon (default 60)"},
       {"answer-limit", "hail hbal hcheck hinfo hroller hscan hspace hsqueeze", kReadHeading, InPlan::No,
@@ -238,7 +238,7 @@ OptionTable utilisation_table(Settings& s) {
       {"mond-data", "hbal:31 hinfo:12 hplan", kLoadHeading, InPlan::Reapplied,
        any_text(load.monitoring_file, "FILE", "file"), "read the monitoring daemons' responses from FILE"},
       {"exit-on-missing-mond-data", "hbal:32", kLoadHeading, InPlan::No,
-       field::flag(load.monitoring_must_be_complete), "fail if a monitoring daemon does not respond"},
+       field::action([] {}), "no effect: missing monitoring data is always an error"},
       {"mond-xen", "hail:11 hbal:33", kLoadHeading, InPlan::Reapplied,
        field::flag(load.monitoring_xen), "use the Xen metrics of the monitoring daemons"},
   };
@@ -250,8 +250,8 @@ OptionTable model_table(Settings& s) {
   return {
       {"static-kvm-node-memory", "hail:12 hbal:18 hinfo:13 hroller:19 hscan:6 hspace:22 hsqueeze:10 hplan diff", kModelHeading, InPlan::Reapplied,
        whole_number(load.static_kvm_memory, "static node memory"), "assume that a KVM node itself uses N MiB of memory; 0 uses the reported value"},
-      {"state-of-record", "hbal hcheck hinfo hroller hscan hspace hsqueeze hplan", kModelHeading, InPlan::Reapplied,
-       field::flag(load.state_of_record), "with -m: use the configured memory of running instances, as -L and -I always do"},
+      {"state-of-record", "hbal hcheck hinfo hroller hscan hspace hsqueeze hplan", kModelHeading, InPlan::No,
+       field::action([] {}), "no effect: every source counts the configured memory of instances"},
       {"corrected-n1", "hail hbal hcheck hinfo hroller hscan hspace hsqueeze hplan diff", kModelHeading, InPlan::Reapplied,
        yes_or_no(load.corrected_n1).then([&load] { load.uncorrected_n1 = !load.corrected_n1; }).recorded_as([&load] { return load.uncorrected_n1 ? Value("no") : Value(load.corrected_n1); }),
        "base the initial N+1 check on unallocated memory; the default is yes from Ganeti 3.1.0"},

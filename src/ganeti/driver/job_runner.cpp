@@ -47,22 +47,29 @@ void on_terminate(int /*signal*/) {
   ::_exit(ballast::cli::kBlocked);
 }
 
-/// The parameters that htools adds to every opcode. Job filters match on the reason trail.
+std::string htools_release() { return fmt::format("(ganeti) version {}", kReferenceVersion); }
+
+/// The parameters that htools adds to every opcode.
 Opcode annotations_of(const std::string& comment, const Settings& settings,
                       const std::string& tool) {
-  const std::string release = fmt::format("(ganeti) version {}", kReferenceVersion);
-  const std::int64_t now = std::chrono::duration_cast<std::chrono::nanoseconds>(
-                               std::chrono::system_clock::now().time_since_epoch())
-                               .count();
-  const std::string reason =
-      settings.job_reason.value_or(fmt::format("{} {} called", tool, release));
-  return {{"priority", settings.job_priority},
-          {"depends", nullptr},
-          {"comment", comment + " " + release},
-          {"reason", Opcode::array({Opcode::array({tool, reason, now})})}};
+  Opcode annotations = Opcode::parse("{" + job_annotations(settings, tool) + "}");
+  annotations["depends"] = nullptr;
+  annotations["comment"] = comment + " " + htools_release();
+  return annotations;
 }
 
 }  // namespace
+
+std::string job_annotations(const Settings& settings, const std::string& tool) {
+  const std::int64_t now = std::chrono::duration_cast<std::chrono::nanoseconds>(
+                               std::chrono::system_clock::now().time_since_epoch())
+                               .count();
+  const Opcode entry = Opcode::array(
+      {tool, settings.job_reason.value_or(fmt::format("{} {} called", tool, htools_release())),
+       now});
+  return fmt::format(R"("priority":{},"reason":[{}])", settings.job_priority,
+                     entry.dump(-1, ' ', false, Opcode::error_handler_t::replace));
+}
 
 Status all_succeeded(const std::vector<EndedJob>& jobs) {
   const EndedJob* first = find_by(jobs, true, &EndedJob::has_failed);
@@ -248,8 +255,18 @@ tl::unexpected<Error> unreadable(const Error& error) {
 
 }  // namespace
 
-std::string fault_lines(const std::vector<MirrorFault>& faults) {
-  return "\n  " + joined(faults, "\n  ", &MirrorFault::text) + "\n" + faults.front().advice;
+std::string faults_text(const std::vector<MirrorFault>& faults) {
+  std::vector<std::string> parts;
+  for (const bool is_unread : {false, true}) {
+    const auto some = filtered(faults, [&](const MirrorFault& fault) {
+      return (fault.kind == MirrorFault::Kind::Unknown) == is_unread;
+    });
+    if (some.empty()) continue;
+    parts.push_back(fmt::format("These mirrors {}:\n  {}\n{}",
+                                is_unread ? "could not be checked" : "are not in sync",
+                                joined(some, "\n  ", &MirrorFault::text), some.front().advice));
+  }
+  return joined(parts, "\n");
 }
 
 // The snapshot's offline flags depend on options such as -O, so those come from the master.

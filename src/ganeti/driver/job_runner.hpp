@@ -37,6 +37,10 @@ struct EndedJob {
 /// An error that lists the jobs that failed, if there are any.
 Status all_succeeded(const std::vector<EndedJob>& jobs);
 
+/// The priority and the reason trail as JSON members. Every job of a run needs them, also a query,
+/// because job filters match on them.
+std::string job_annotations(const Settings& settings, const std::string& tool);
+
 /// Submits jobs and reports the progress. While it exists, it handles SIGINT and SIGTERM.
 class JobRunner {
  public:
@@ -75,8 +79,9 @@ using NameSet = std::set<std::string>;
 /// For each node or instance, the values of its table in ganeti/backend/objects.hpp.
 using InputValues = std::map<std::string, ValueList>;
 
-/// One indented line for each fault, and the advice for the first.
-std::string fault_lines(const std::vector<MirrorFault>& faults);
+/// A heading, one indented line for each fault, and the advice for the first. Mirrors whose state
+/// could not be read have a heading of their own.
+std::string faults_text(const std::vector<MirrorFault>& faults);
 
 /// Compares the live cluster with what the plan predicts for this point of the run. A request to
 /// stop ends a wait with an error.

@@ -389,28 +389,6 @@ OrExit<Measurements> read_file_measurements(const std::string& path, Collector c
                        "see ballast-sources(7)."));
 }
 
-Measurements ask_daemons(const Cluster& cluster, Collector collector, const SourceSettings& source,
-                         Output& output) {
-  std::vector<std::string> unreachable;
-  Measurements measurements =
-      fetch_measurements(cluster, collector, http_options(source), unreachable);
-  for (const std::string& node : unreachable) {
-    output.note(
-        fmt::format("Failed to contact node's {} MonD for DC {}\n", node, name_of(collector)));
-  }
-  return measurements;
-}
-
-void say_what_is_missing(const Applied& applied, Collector collector, Output& output) {
-  if (applied.missing == MissingData::SomeNodes) {
-    output.note(fmt::format("Didn't receive an answer by all MonDs, {}'s data will be ignored.\n",
-                            name_of(collector)));
-  } else if (applied.missing == MissingData::SomeInstances) {
-    output.note(fmt::format("No CPU information available for {}\n",
-                            shown_list(std::span<const std::string>(applied.instances))));
-  }
-}
-
 }  // namespace
 
 OrExit<void> apply_monitoring(Snapshot& snapshot, const Settings& settings, Output& output) {
@@ -424,15 +402,17 @@ OrExit<void> apply_monitoring(Snapshot& snapshot, const Settings& settings, Outp
     if (!from_file) return tl::unexpected(from_file.error());
     measurements = std::move(*from_file);
   } else if (!load.ignore_dynamic) {
-    measurements = ask_daemons(snapshot.cluster, collector, settings.source, output);
+    measurements = fetch_measurements(snapshot.cluster, collector, http_options(settings.source));
   }
   if (load.ignore_dynamic) return {};
-  const Applied applied = apply_measurements(snapshot, measurements, collector);
-  say_what_is_missing(applied, collector, output);
-  if (applied.missing == MissingData::None || !load.monitoring_must_be_complete) return {};
-  return tl::unexpected(output.with_hint(
-      output.fail_with("Not all required data available"),
-      "Check that ganeti-mond runs on every node, or omit --exit-on-missing-mond-data."));
+  const Status applied = apply_measurements(snapshot, measurements, collector);
+  if (applied) return {};
+  return tl::unexpected(output.fail_at(
+      {fmt::format("{}: {}; {}, or omit --mond", load.monitoring_file.value_or("--mond"),
+                   applied.error().message,
+                   load.monitoring_file ? "complete the file"
+                                        : "check that ganeti-mond answers on port 1815"),
+       {}}));
 }
 
 namespace {

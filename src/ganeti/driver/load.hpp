@@ -51,7 +51,7 @@ OrExit<Part> choose_group(const Snapshot& snapshot, const std::optional<std::str
                           Output& output);
 
 /// --mond: puts measured loads in place of the assumed ones, from the nodes' daemons or from a
-/// file. Says on standard error what is missing; an exit status where the run ends for it.
+/// file. Incomplete data is an error.
 OrExit<void> apply_monitoring(Snapshot& snapshot, const Settings& settings, Output& output);
 
 /// Writes a text that write_text made earlier.

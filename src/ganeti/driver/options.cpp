@@ -237,9 +237,9 @@ OptionTable automation_table(Settings& s) {
       fail_on_health,
       {"X,exec", "hbal:10 hsqueeze:3", common(kExecuteHeading), InPlan::No,
        field::flag(s.execute), "execute the plan by submitting jobs to the master (needs -L)"},
-      {"reason", "hbal:12", kExecuteHeading, InPlan::No,
+      {"reason", "hbal:12 hsqueeze", kExecuteHeading, InPlan::No,
        any_text(s.job_reason, "REASON", "none"), "with -X: the text for the reason trail of the jobs"},
-      {"priority", "hbal:37", kExecuteHeading, InPlan::No,
+      {"priority", "hbal:37 hsqueeze", kExecuteHeading, InPlan::No,
        field::parsed(s.job_priority, "PRIO", "choices=low,normal,high", set_priority), "with -X: the priority of the jobs (low, normal or high)"},
   };
 }

@@ -52,7 +52,6 @@ struct LoadSettings {
   bool ignore_dynamic = false;
   bool monitoring = false;
   std::optional<std::string> monitoring_file;
-  bool monitoring_must_be_complete = false;
   bool monitoring_xen = false;
   std::vector<std::string> exclusion_prefixes;
   std::vector<std::string> selected_instances;
@@ -60,10 +59,10 @@ struct LoadSettings {
   std::int64_t static_kvm_memory = 4096;
   std::vector<StorageKey> default_storage;
   bool ignore_storage = false;
-  bool state_of_record = false;  ///< memory by records, not as instances run
-  bool corrected_n1 = false;     ///< N+1 from the first by the figures that moves go by
-  bool uncorrected_n1 = false;   ///< PipelineOptions::uncorrected_n1
-  bool recovers = false;         ///< PipelineOptions::recovers
+  std::optional<DiskTemplate> new_disk_template{};  ///< of the instances that hspace adds
+  bool corrected_n1 = false;    ///< N+1 from the first by the figures that moves go by
+  bool uncorrected_n1 = false;  ///< PipelineOptions::uncorrected_n1
+  bool recovers = false;        ///< PipelineOptions::recovers
 };
 
 /// What changes the loaded snapshot before anything is computed.

@@ -169,7 +169,7 @@ Result<LuxiClient> connect_luxi(const SourceSettings& source) {
 
 Result<Snapshot> load_rapi(const std::string& address, const HttpOptions& options,
                            const LoadSettings& load) {
-  return read_rapi(fetch_rapi(address, options), load.ignore_storage, load.state_of_record);
+  return read_rapi(fetch_rapi(address, options), load.ignore_storage);
 }
 
 Result<Snapshot> load_luxi(LuxiClient& client, const LoadSettings& load) {

@@ -12,6 +12,7 @@
 #include "ganeti/backend/iallocator.hpp"
 #include "ganeti/backend/luxi.hpp"
 #include "ganeti/backend/transport.hpp"
+#include "ganeti/backend/volume_groups.hpp"
 #include "ganeti/driver/options.hpp"
 #include "ganeti/driver/output.hpp"
 #include "ganeti/model/snapshot.hpp"
@@ -66,17 +67,23 @@ std::string answer_line(const Cluster& cluster, const AllocatorAnswer& answer);
 /// The same form for a request that could not be read: success false, nothing found.
 std::string refusal_line(const std::string& reason);
 
-// The storage file: that of --storage-from, or the default one.
+// Storage units for a source that has none.
 
-/// Applies the units of --storage-from to a snapshot whose pipeline has not run yet. Without the
-/// option, it applies /var/lib/ballast/LOCAL.data if that describes the same cluster. If the file
-/// is stale, or if it is needed and missing, it prints a warning, adds it to the snapshot's input
-/// warnings and returns it; otherwise it returns an empty string. An error names the file.
+/// Gives storage units to a snapshot whose pipeline has not run yet. They come from --storage-from,
+/// else from query jobs if -L shows several volume groups, else from /var/lib/ballast/LOCAL.data if
+/// that describes the same live cluster. Without any of these, disks outside the default volume
+/// group are marked so that no plan copies them. In that case, or if the file is stale, it prints a
+/// warning, adds it to the snapshot's input warnings and returns it; otherwise it returns an empty
+/// string. `for_new_instances` is for hail, which cannot wait for a job. An error names the file.
 Result<std::string> apply_storage_file(Snapshot& snapshot, const Settings& settings,
                                        bool for_new_instances, Output& output);
 
-/// The units for new disks that name none: those of --default-storage, and after them, with a
-/// storage file, the cluster's default volume group.
+/// The disks of a snapshot without storage units that lie outside the default volume group. The
+/// master's configuration decides if it is readable, and otherwise the used space of the nodes.
+UncheckedDisks find_unchecked_disks(const Snapshot& snapshot, std::int64_t least_excess_mib);
+
+/// The units for new disks that name none: those of --default-storage, and after them the cluster's
+/// default volume group.
 std::vector<StorageKey> defaults_for_new_disks(const Cluster& cluster, const Settings& settings);
 
 // The sources of snapshots behind one function.

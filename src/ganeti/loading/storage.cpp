@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <numeric>
 #include <set>
@@ -14,6 +13,7 @@
 #include "core/result.hpp"
 #include "core/strings.hpp"
 #include "ganeti/loading/pipeline.hpp"
+#include "ganeti/loading/unlimited_units.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/snapshot.hpp"
 #include "ganeti/model/storage_units.hpp"
@@ -147,6 +147,10 @@ void set_storage(Snapshot& snapshot, const PipelineOptions& options) {
   cluster.has_storage = std::any_of(cluster.nodes.begin(), cluster.nodes.end(),
                                     [](const Node& node) { return node.storage_told; });
   if (cluster.has_storage) {
+    for (const DiskTemplate each : kUnreportedTemplates) {
+      if (contains(cluster.instances, each, &Instance::disk_template))
+        add_unlimited_unit(cluster, each);
+    }
     resolve_disks(snapshot, options);
     infer_volume_groups(snapshot);
   }
@@ -258,21 +262,15 @@ void warn_disk_sums(const Cluster& cluster, Lines& lines) {
 }
 
 void warn_unknown_units(const Cluster& cluster, Lines& lines) {
-  // Ganeti reports no units for these templates, so --default-storage has none to select.
-  constexpr std::array kUnreported{DiskTemplate::Rbd, DiskTemplate::Ext, DiskTemplate::Blockdev};
   NameList names;
-  std::string_view alternative;
   for (const Instance& instance : cluster.instances) {
-    if (!instance.is_unit_unknown) continue;
-    names.push_back(instance.name);
-    if (contains(kUnreported, instance.disk_template))
-      alternative = ", or --ignore-storage for rbd, ext and blockdev disks";
+    if (instance.is_unit_unknown) names.push_back(instance.name);
   }
   if (names.empty()) return;
   lines.push_back(
-      fmt::format("these instances are not moved, because their storage unit is unknown (use "
-                  "--default-storage TYPE=KEY{}): {}",
-                  alternative, listed(names)));
+      "these instances are not moved, because their storage unit is unknown (use "
+      "--default-storage TYPE=KEY): " +
+      listed(names));
 }
 
 void warn_missing_units(const Snapshot& snapshot, Lines& lines) {

@@ -106,7 +106,8 @@ std::optional<NotThere> RebootScene::fail_over_all(const std::vector<InstanceId>
 }
 
 MaybeRefusal RebootScene::unknown_unit(const InstanceRef& moved, NodeId to) const {
-  if (!cluster_->has_storage || !moved.instance->is_unit_unknown) return std::nullopt;
+  const bool needs_unit = cluster_->has_storage || !has_secondary(moved.instance->disk_template);
+  if (!needs_unit || !moved.instance->is_unit_unknown) return std::nullopt;
   return Refusal{FailReason::Disk, Rule::UnitUnknown, to, -1, {}, 0, 0};
 }
 

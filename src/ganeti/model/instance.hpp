@@ -58,7 +58,7 @@ struct Instance {
   std::vector<std::int32_t> rules;  ///< of placement that it falls under: RuleId, ascending
   bool is_kept = false;             ///< a rule keeps it where it is
   std::int32_t kept_by = -1;        ///< that rule: index into Rules::specs
-  bool is_unit_unknown = false;     ///< storage counts and some disk's unit is not known: not moved
+  bool is_unit_unknown = false;     ///< never copied; if storage units count, not moved at all
   Migration migration = Migration::Unknown;
   std::optional<std::int64_t> min_memory_mib{};  ///< minmem; none: it equals `memory_mib`
   /// AdminDown or AdminOffline, if the instance is stopped but `status` only says that its node is

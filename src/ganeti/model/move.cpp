@@ -273,9 +273,13 @@ MaybeRefusal check_change(const Cluster& cluster, const State& state, InstanceId
   return check({before.secondary, before.primary, 0}, true);
 }
 
-MaybeRefusal unknown_unit(const Cluster& cluster, const State& state, InstanceId id) {
+MaybeRefusal unknown_unit(const Cluster& cluster, const State& state, InstanceId id, Move move) {
   const Instance& instance = cluster[id];
-  if (!cluster.has_storage || !instance.is_unit_unknown) return std::nullopt;
+  if (!instance.is_unit_unknown) return std::nullopt;
+  // Only storage units can show that a node lacks the storage, and a start after a crash must not
+  // wait for that.
+  const bool needs_no_unit = !cluster.has_storage || cluster[state[id].primary].has_crashed;
+  if (needs_no_unit && copied_mib(cluster, id, move) == 0) return std::nullopt;
   Refusal why = refusal(FailReason::Disk, Rule::UnitUnknown, state[id].primary, 0, 0);
   for (std::size_t i = 0; i < instance.disks.size(); ++i) {
     if (!instance.disks[i].unit.is_none()) continue;
@@ -296,11 +300,7 @@ Evaluation evaluate_on(const Cluster& cluster, const NodeStates& nodes, const In
 
 Evaluation evaluate(const Cluster& cluster, const State& state, InstanceId id, Move move,
                     bool force) {
-  if (auto no = unknown_unit(cluster, state, id)) {
-    // A start after a crash needs no disk space.
-    if (!cluster[state[id].primary].has_crashed || copied_mib(cluster, id, move) > 0)
-      return refuse(*no);
-  }
+  if (auto no = unknown_unit(cluster, state, id, move)) return refuse(*no);
   Evaluation effect = evaluate_on(cluster, StatesOf(state), own(cluster, state, id), move,
                                   force ? Checks::Hard : Checks::All);
   if (effect) {

@@ -324,7 +324,7 @@ bool EndState::may_move(const BalanceOptions& options, InstanceId id) const {
   const Instance& instance = cluster_[id];
   const Mirroring mirroring = mirroring_of(instance.disk_template);
   if (mirroring == Mirroring::None || layout_.class_of[id.index()] < 0) return false;
-  if (cluster_.has_storage && instance.is_unit_unknown) return false;
+  if (instance.is_unit_unknown) return false;
   if (!is_considered(cluster_, start_, options, id)) return false;
   const Placement& placement = start_[id];
   const auto is_exclusive_at = [&](NodeId node) {

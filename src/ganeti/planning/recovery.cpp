@@ -81,8 +81,9 @@ class Recovery {
     const Instance& one = cluster_[id];
     const Placement& at = state()[id];
     const auto is_bond = [&](RuleId rule) { return cluster_.rules[rule].is_bond(); };
-    if (!one.uses_memory() || cannot_migrate(one) || !one.auto_balance || one.is_unit_unknown ||
-        is_left_behind(cluster_, state(), id) || std::ranges::any_of(one.rules, is_bond))
+    if (!one.uses_memory() || cannot_migrate(one) || !one.auto_balance ||
+        (cluster_.has_storage && one.is_unit_unknown) || is_left_behind(cluster_, state(), id) ||
+        std::ranges::any_of(one.rules, is_bond))
       return false;
     if (!has_secondary(one.disk_template))
       return mirroring_of(one.disk_template) == Mirroring::External;

@@ -7,7 +7,7 @@ import re
 import typing
 import unicodedata
 
-from support import greedy_faults, runner
+from support import greedy_faults, runner, sources
 
 
 @dataclasses.dataclass(frozen=True)
@@ -202,6 +202,11 @@ DIFFERENCES = [
     Difference("a long value in an error message stays on one line",
                "the reference wraps a value of a LUXI answer at a page width; one line is what scripts and logs can use",
                wrapped_value),
+    Difference("a group without a policy line has the cluster's policy", "htools gives it the built-in one", sources.inherited_policy),
+    Difference("an unknown node role is an error", "htools counts the node as online", sources.unknown_role),
+    Difference("the remote API gives the configured memory", "htools counts what a ballooned instance has now", sources.configured_memory),
+    Difference("incomplete monitoring data is used or rejected", "htools drops all of it and goes on", sources.incomplete_reports),
+    Difference("disks outside the default volume group are not copied", "htools checks the space of another group", sources.unchecked_disks),
     Difference("null disk figures are 0",
                "nodes without LVM report null; the reference cannot read such documents, ours can (users' reports)",
                null_disk_is_zero),

@@ -106,6 +106,8 @@ def rapi(rng, cluster):
         if rng.random() < 0.3:
             del instance["forthcoming"]
         seen = backend["memory"] if line[4] == "running" else rng.choice([None, "-"])
+        if line[4] == "running" and line[0].startswith("inst12"):
+            seen //= 2  # ballooned
         if rng.random() < 0.3:
             del backend["memory"]
         instances.append({**instance, "oper_ram": seen, "beparams": backend})

@@ -14,6 +14,7 @@ GUESTS = (1, 2, 3, 4)
 CANDIDATES = (5, 6)
 NODES = GUESTS + CANDIDATES
 PATIENCE_S = 1200
+STORAGE_FILE = "/var/lib/ballast/LOCAL.data"
 
 
 class Failure(Exception):
@@ -141,13 +142,14 @@ class Cluster:
         listed = self.on_each("vgs --noheadings --nosuffix --units m -o vg_name,vg_free")
         return {(node, group): int(float(free)) for node, text in listed.items() for group, free in map(str.split, text.splitlines())}
 
-    def computed_free_mib(self):
+    def computed_free_mib(self, options):
         """The same, as hbal computes it. It saves nothing if the cluster has no instance."""
-        self.must("rm -f seen.original && hbal -L -l 0 -S seen")
+        self.must(f"rm -f seen.original && hbal -L -l 0 -S seen {options}")
         return free_mib_in(self.must("cat seen.original"))
 
-    def require_true_free_space(self):
-        real, computed = self.free_mib(), self.computed_free_mib()
+    def require_true_free_space(self, options=f"--storage-from={STORAGE_FILE}"):
+        """By default, this checks what hail computes from the storage file. Without the option, hbal would query the nodes."""
+        real, computed = self.free_mib(), self.computed_free_mib(options)
         require(computed == real, f"hbal computes the free space {computed}, but vgs shows {real}")
         return real
 

@@ -7,12 +7,12 @@ import subprocess
 import tempfile
 import textwrap
 
-from .cluster import CANDIDATES, NODES, require, say
+from .cluster import CANDIDATES, NODES, STORAGE_FILE, require, say
 
 GUIDE = pathlib.Path(__file__).resolve().parents[3] / "docs/ganeti.md"
 TOOLS = ("hail", "hbal", "hcheck", "hinfo", "hroller", "hscan", "hspace", "hsqueeze")
 REFRESH = "/etc/cron.daily/ballast-storage"
-SNAPSHOT = pathlib.PurePath("/var/lib/ballast/LOCAL.data")
+SNAPSHOT = pathlib.PurePath(STORAGE_FILE)
 
 
 def shell_blocks():
