@@ -34,7 +34,7 @@ class SourceValues(MasterTest):
         (self.work / "c.data").write_text(SNAPSHOT.format(role=role, policies=policies))
 
     def column(self, field, *words):
-        table = self.succeed("hbal", "-l", "0", f"-pname,{field}", *words).stdout
+        table = self.succeed("hbal", "-l", "0", f"-pname,{field}", *words).stderr
         return re.findall(r"(?m)^ *n\d +(\S+)$", table)[:3]
 
     def measured(self, collector, data_by_node):

@@ -258,9 +258,10 @@ class Warnings(LvmTest):
             master.instances["db"]["nodes"][1] = "n3"
             if has_configuration:
                 self.configure(master)
-            self.assertEqual(self.codes(master), [])
+            self.assertEqual(self.codes(master, "--storage-from", self.file), [])
             master.orphans.update({("n2", "ssd"): 4096, ("n2", "xenvg"): METADATA})
-            self.assertEqual(self.codes(master), ["STORAGE_FILE_STALE"])
+            self.assertEqual(self.codes(master, "--storage-from", self.file), ["STORAGE_FILE_STALE"])
+            self.assertEqual(self.codes(master), [])
             self.assertIn("stale", self.hail(master, allocation("plain", 1, vg="ssd"), "--save=seen")["info"])
             self.assertEqual(self.free_in("seen.pre-ialloc"), self.really_free(master))
 
@@ -288,7 +289,12 @@ class Warnings(LvmTest):
         self.assertEqual(sorted(found()), [("mirror-state-unknown", "warning"), ("storage-file-stale", "warning")])
 
     def test_disks_in_another_group_without_a_file(self):
+        def fail(_):
+            raise JobFailure("no answer")
+
         master = self.mirrored()
+        self.assertEqual(self.codes(master), [])
+        master.op_node_query_storage = fail
         self.assertEqual(self.codes(master), ["NO_STORAGE_FILE"])
         self.configure(master)
         self.assertEqual(self.codes(master), ["NO_STORAGE_FILE"])

@@ -40,7 +40,7 @@ std::vector<SpaceAccount> space_accounts(const Snapshot& snapshot, std::int64_t 
         disks_mib[i] - (node.total_disk - static_cast<double>(node.reported_free_disk));
     if (excess >= static_cast<double>(least_excess_mib)) {
       accounts[i] = SpaceAccount::Exceeded;
-    } else if (excess >= -rounding_mib[i]) {
+    } else if (-excess < static_cast<double>(least_excess_mib) + rounding_mib[i]) {
       accounts[i] = SpaceAccount::Matches;
     }
   }

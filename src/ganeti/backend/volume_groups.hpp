@@ -27,7 +27,7 @@ inline constexpr std::int64_t kLeastExcessOfMasterMib = 1;
 
 /// The instances that may have one, because the disks on one of their nodes exceed its used space
 /// by `least_excess_mib` or more. Both nodes of a DRBD disk use the same volume group, so an
-/// instance is cleared if the disks on its other node match the used space.
+/// instance is cleared if the disks on its other node match the used space as closely.
 UncheckedDisks evidently_outside(const Snapshot& snapshot, std::int64_t least_excess_mib);
 
 /// Whether the facts show one volume group, whose size is the disk space of each node.

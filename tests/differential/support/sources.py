@@ -154,7 +154,7 @@ def outside_default_group(case):
     local = [one for one in instances if one[1] in ("drbd", "plain")]
     excess = {node: sum(mib for _, _, mib, _, nodes in local if node in nodes) - mib_used for node, mib_used in used.items()}
     exceeded = {node for node, mib in excess.items() if mib >= least}
-    matching = {node for node, mib in excess.items() if -EXTENT_MIB * sum(count for *_, count, nodes in local if node in nodes) <= mib < least}
+    matching = {node for node, mib in excess.items() if -least - EXTENT_MIB * sum(count for *_, count, nodes in local if node in nodes) < mib < least}
     return {name: template for name, template, _, _, nodes in local if exceeded & set(nodes) and not matching & set(nodes)}
 
 
