@@ -101,14 +101,14 @@ class Scanner {
     }
     if (is_requested) return fail(facts.error());
 
-    // A snapshot without units is safe only if its readers can see which disks not to copy.
-    const std::string text = fmt::format("{}. The query for the storage units failed: {}",
+    // The readers of a snapshot without units repeat an inference, but lack the configuration.
+    const std::string text = fmt::format("{}. The storage units were not read: {}",
                                          unchecked.evidence, facts.error().message);
-    if (!std::ranges::includes(evidently_outside(snapshot, ganeti::kLeastExcessOfFileMib).instances,
+    if (unchecked.is_configured &&
+        !std::ranges::includes(evidently_outside(snapshot, ganeti::kLeastExcessOfFileMib).instances,
                                unchecked.instances))
       return fail(text + ". To write the snapshot without them, add --ignore-storage.");
-    output_.note(fmt::format("Warning: {}: {}. Plans from this snapshot do not copy those disks.\n",
-                             name, text));
+    output_.note(fmt::format("Warning: {}: {}\n", name, text));
     return {};
   }
 

@@ -52,6 +52,7 @@ std::vector<SpaceAccount> space_accounts(const Snapshot& snapshot, std::int64_t 
 UncheckedDisks configured_outside(const Cluster& cluster,
                                   const MasterConfiguration& configuration) {
   UncheckedDisks found;
+  found.is_configured = true;
   std::set<std::string> all;
   for (const InstanceId id : instance_ids(cluster)) {
     const auto places = configuration.disks.find(cluster[id].name);

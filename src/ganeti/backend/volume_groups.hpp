@@ -15,6 +15,7 @@ namespace ballast::ganeti {
 struct UncheckedDisks {
   std::vector<InstanceId> instances;  ///< ascending
   std::string evidence;               ///< a sentence without its full stop
+  bool is_configured = false;  ///< the evidence is the master's configuration, not an inference
 };
 
 /// The instances that have a disk or DRBD metadata outside the default volume group.

@@ -112,7 +112,7 @@ class StorageSources {
   void keep_unchecked_disks() {
     if (unchecked_.instances.empty()) return;
     if (for_new_instances_) {
-      if (configuration_ && warning_.empty())
+      if (unchecked_.is_configured && warning_.empty())
         warn("NO_STORAGE_FILE", fmt::format("{}. {}", unchecked_.evidence, kFileAdvice));
       return;
     }
@@ -124,7 +124,8 @@ class StorageSources {
     std::string text = fmt::format("{}. No plan copies the disks of {}. {}", unchecked_.evidence,
                                    listed(names), advice());
     // The other tools mostly print what htools prints, so scripts get no line for an inference.
-    if (configuration_ || output_.role() == "hbal") return warn("NO_STORAGE_FILE", std::move(text));
+    if (unchecked_.is_configured || output_.role() == "hbal")
+      return warn("NO_STORAGE_FILE", std::move(text));
     output_.hint("warning: " + text);
     snapshot_.input_warnings.push_back({"NO_STORAGE_FILE", std::move(text)});
   }
