@@ -11,8 +11,9 @@ LEAST_EXCESS_OF_FILE_MIB = 1024
 EXTENT_MIB = 4
 UNCHECKED = re.compile(rb"(?m)^Warning: (\S+: )?(The disks on .* exceed the used space|cannot query the volume groups).*\n(?: .*\n)*")
 STEP = re.compile(rb"(?m)^ +\d+\. (\S+) +\S+ +=> \S+ +\S+ a=(.*)$")
-BAD_ROLE = re.compile(rb"(?m)^\w+: (\S+):(\d+):(\d+): node .* has the unknown role .*\n")
+BAD_ROLE = re.compile(rb"(?m)^\w+: \S+:(\d+):(\d+): node .* has the unknown role .*\n")
 BAD_REPORTS = re.compile(rb"(?m)^\w+: mond\.json: (?:there is no usable \S+ report from|the \S+ reports have no load for) ([^ ,;]+).*\n")
+FIRST_SCORE = re.compile(rb"(?s).*?(Initial|Cluster) score: \S+\n")
 DROPPED = re.compile(rb"Didn't receive an answer by all MonDs|No CPU information available for")
 
 
@@ -36,9 +37,7 @@ def sections_of(content):
 
 
 def snapshot_name(case):
-    words = case.arguments()
-    name = words[words.index("-t") + 1] if "-t" in words else None
-    return name if name in case.files else None
+    return "cluster.data" if "cluster.data" in case.files else None
 
 
 def agrees_after(case, ours, name, content):
@@ -64,11 +63,11 @@ def inherited_policy(case, _reference, ours):
 
 def unknown_role(case, _reference, ours):
     said = BAD_ROLE.search(messages(case, ours))
-    if not said or ours.status != 1 or ours.written or said[1].decode() not in case.files:
+    if not said or ours.status != 1 or ours.written or not snapshot_name(case):
         return False
-    line = runner.cleaned(case.contents()[said[1].decode()], False).split(b"\n")[int(said[2]) - 1]
+    line = runner.cleaned(case.contents()[snapshot_name(case)], False).split(b"\n")[int(said[1]) - 1]
     columns = line.split(b"|")
-    return columns[7] not in (b"Y", b"N", b"M") and len(b"|".join(columns[:7])) + 2 == int(said[3])
+    return columns[7] not in (b"Y", b"N", b"M") and len(b"|".join(columns[:7])) + 2 == int(said[2])
 
 
 def configured_memory(case, _reference, ours):
@@ -99,7 +98,7 @@ def usable_reports(content, collector):
 
 def incomplete_reports(case, reference, ours):
     """htools drops all data. Ballast must name a gap on an online node, or else use the data."""
-    if not DROPPED.search(messages(case, reference)):
+    if "--mond-data" not in case.arguments() or not DROPPED.search(messages(case, reference)):
         return False
     collector = "xen-cpu-avg-load" if "--mond-xen" in case.arguments() else "cpu-avg-load"
     reports = usable_reports(case.contents()["mond.json"], collector)
@@ -122,8 +121,16 @@ def incomplete_reports(case, reference, ours):
     else:
         own = collections.Counter(row[6] for row in instances if row[12:13] != ["Y"])
         data = {row[0]: reports.get(row[0], {"cpu_number": 1, "cpus": [], "cpu_total": own[row[0]]}) for row in nodes}
-    complete = [{"node": node, "reports": [{**report, "data": one}]} for node, one in data.items()]
-    return agrees_after(case, ours, "mond.json", json.dumps(complete).encode())
+    complete = json.dumps([{"node": node, "reports": [{**report, "data": one}]} for node, one in data.items()]).encode()
+    if agrees_after(case, ours, "mond.json", complete):
+        return True
+
+    # htools shares a node's load out by vCPUs, so no file gives each instance of an unmeasured node the load 1. The first score is the same.
+    if "xen" in collector or all(row[6] in reports for row in instances):
+        return False
+    corrected = runner.Pair.current.run_reference(dataclasses.replace(case, files={**case.files, "mond.json": complete}))
+    wanted = FIRST_SCORE.match(corrected.stdout)
+    return bool(wanted) and ours.stdout.startswith(wanted[0]) and ours.status == corrected.status
 
 
 def disks_and_space(case):
