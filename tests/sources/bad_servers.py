@@ -116,7 +116,7 @@ def check_remote_api(checks):
         checks.curl("not TLS, and silent", "https://" + address, "CurlOperationTimeout\n", "--timeout=1")
     with servers.web(good) as address:
         checks.curl("not TLS", "https://" + address, "CurlSSLConnectError\n")
-        done = checks.run("hscan", "http://" + address, "127.0.0.1:1")
+        done = checks.run("hscan", "--ignore-storage", "http://" + address, "127.0.0.1:1")
         checks.expect("hscan does the others", done, 1, "")
         checks.problems += "\nError for 127.0.0.1:1: failed to load data. Details:\n" not in done.stdout
 

@@ -7,6 +7,7 @@ is left beside it.
 Usage: inputs_stay.py --bin DIR      Exit status: 0 all well, 1 not.
 """
 import argparse
+import json
 import os
 import pathlib
 import shutil
@@ -20,8 +21,10 @@ import growing  # noqa: E402
 
 FDB, TIDB = ROOT / "data" / "fdb" / "density", ROOT / "data" / "tidb" / "figures"
 CLUSTER = growing.text(None, [growing.instance(i, primary=0, secondary=1) for i in range(4)])
+REPORT = {"name": "cpu-avg-load", "version": "B", "format_version": 1, "timestamp": 1, "kind": 0, "data": {"cpu_number": 1, "cpus": [1], "cpu_total": 1}}
 FILES = {"cluster": CLUSTER, "cluster.original": CLUSTER, "cluster.alloc": CLUSTER, "cluster.standard": CLUSTER, "cluster.tiered": CLUSTER,
-         "loads": "i0 1 1 1 1\n", "rules": "rules: [{apart: [i0, i1]}]\n", "site": "[hbal]\nmax-cpu = 16\n", "mond": "[]\n"}
+         "loads": "i0 1 1 1 1\n", "rules": "rules: [{apart: [i0, i1]}]\n", "site": "[hbal]\nmax-cpu = 16\n",
+         "mond": json.dumps([{"node": f"n{i}", "reports": [REPORT]} for i in range(4)])}
 HBAL = "hbal -t cluster -U loads --rules rules --config site -l 3"
 # Command, the option that writes, the inputs.
 TABLE = [(command, option, inputs) for command, options, inputs in [

@@ -134,11 +134,12 @@ TEST_CASE("bytes that are not UTF-8 are refused with their place") {
   CHECK(error_of("g|u|preferred||\n\nab\xFF|1\n\n\n") == R"(f.data:3:3: byte "\xff" is not UTF-8)");
 }
 
-TEST_CASE("groups without policy line keep the built-in policy, not the cluster's") {
+TEST_CASE("a group without a policy line has the cluster's policy") {
   ClusterText text = small();
   text.policies = "|1,1,1,1,1,1||plain|7|8\n";
   const Snapshot snapshot = test::load(text);
-  CHECK(snapshot.cluster.groups[0].policy == default_policy());
+  CHECK(snapshot.cluster.groups[0].policy == snapshot.cluster.policy);
+  CHECK(snapshot.cluster.groups[0].policy.vcpu_ratio == 7);
 }
 
 TEST_CASE("what is written reads back as the same bytes") {
