@@ -15,6 +15,8 @@ UPGRADED = {
 }
 
 CORRECTED = {
+    "current: hscan file://saved-answers *: lost: output of 16 lines*": "The remote API gives the configured memory of instances, not their current one.",
+    "current: names in the source: lost: UNKNOWN_ROLE": "An unknown role is an error instead of a warning.",
     "current: * --no-such-option >/dev/null: lost: exit status 2": "A usage error exits with 1, so that 2 only means that there is something to do.",
     **{f"current: names in the source: lost: {code}": "No installed program printed this code. Only the example planner for StatefulSets did."
        for code in ("BEFORE", "CLAIMS_DELETED", "PODS_ASSUMED")},

@@ -121,7 +121,7 @@ class Balancing(MasterTest):
             for i in range(4):
                 master.add(f"db{i}", "drbd", ["n1", "n2"], [(10240, "ssd")])
             return master
-        self.assertIn("Not enough disk space on target node n3 vg ssd", self.run_tool("hbal", "-X", master=cluster()).stderr)
+        self.assertIn("Not enough disk space on target node n3 vg ssd", self.run_tool("hbal", "-X", "--ignore-storage", master=cluster()).stderr)
         master = cluster()
         self.succeed("hscan", "--storage", master=master)
         self.succeed("hbal", "-X", "--storage-from", "LOCAL.data", master=master)
