@@ -5,7 +5,7 @@ import dataclasses
 import json
 import re
 
-from . import known, live, runner
+from support import known, live, runner
 
 LEAST_EXCESS_OF_FILE_MIB = 1024
 EXTENT_MIB = 4
@@ -43,7 +43,7 @@ def snapshot_name(case):
 def agrees_after(case, ours, name, content):
     """Whether htools gives our result if one of its files says explicitly what Ballast concludes."""
     corrected = dataclasses.replace(case, files={**case.files, name: content})
-    return is_same(corrected, runner.Pair.current.run_reference(corrected), ours)
+    return is_same(corrected, ours.pair.run_reference(corrected), ours)
 
 
 def inherited_policy(case, _reference, ours):
@@ -128,7 +128,7 @@ def incomplete_reports(case, reference, ours):
     # htools shares a node's load out by vCPUs, so no file gives each instance of an unmeasured node the load 1. The first score is the same.
     if "xen" in collector or all(row[6] in reports for row in instances):
         return False
-    corrected = runner.Pair.current.run_reference(dataclasses.replace(case, files={**case.files, "mond.json": complete}))
+    corrected = ours.pair.run_reference(dataclasses.replace(case, files={**case.files, "mond.json": complete}))
     wanted = FIRST_SCORE.match(corrected.stdout)
     return bool(wanted) and ours.stdout.startswith(wanted[0]) and ours.status == corrected.status
 
@@ -171,7 +171,7 @@ def unchecked_disks(case, reference, ours):
     if not outside or "--ignore-storage" in case.for_ours().arguments():
         return False
     blind_case = dataclasses.replace(case, ours_words=[*case.ours_words, ["--ignore-storage"]])
-    blind = known.without_added_warnings(case, runner.Pair.current.run_ours(blind_case))
+    blind = known.without_added_warnings(case, ours.pair.run(blind_case)[1])
     if not is_same(blind_case, reference, blind):
         return False
     stream = "stdout" if case.merged else "stderr"
