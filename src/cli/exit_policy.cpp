@@ -29,11 +29,6 @@ bool fails(const plan::Plan& plan, FailOn level) {
   return report::is_rejected(report::review_of(plan).level, level);
 }
 
-ExitPolicy policy_of(const PlanOutput& output) {
-  return {.fail_on = output.fail_on.value_or(FailOn::Danger),
-          .reports_work = output.detailed_exit_code};
-}
-
 ExitPolicy stricter_policy(const ExitPolicy& first, const ExitPolicy& second) {
   static_assert(FailOn::Never < FailOn::Danger && FailOn::Danger < FailOn::Unchecked);
   return {.fail_on = std::max(first.fail_on, second.fail_on),

@@ -32,7 +32,11 @@ struct ExitPolicy {
   }
 };
 
-ExitPolicy policy_of(const PlanOutput& output);
+/// For any settings with the options --fail-on and --detailed-exit-code.
+template <class Options>
+ExitPolicy policy_of(const Options& options) {
+  return {options.fail_on.value_or(ExitPolicy{}.fail_on), options.detailed_exit_code};
+}
 
 /// Fails whenever one of the two does.
 ExitPolicy stricter_policy(const ExitPolicy& first, const ExitPolicy& second);

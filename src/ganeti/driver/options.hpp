@@ -94,9 +94,7 @@ struct OutputSettings {
   bool summary = false;                     ///< Markdown: short enough for a pull-request comment
   std::optional<ballast::cli::FailOn> fail_on{};
 
-  [[nodiscard]] ballast::cli::ExitPolicy policy() const {
-    return {fail_on.value_or(ballast::cli::FailOn::Danger), detailed_exit_code};
-  }
+  [[nodiscard]] ballast::cli::ExitPolicy policy() const { return ballast::cli::policy_of(*this); }
   [[nodiscard]] bool is_json() const { return format == Format::Json; }
   /// A form for people other than the tool's own text is made, printed or written to a file: it
   /// needs a headline.

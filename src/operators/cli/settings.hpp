@@ -43,9 +43,7 @@ struct OutputOptions {
   [[nodiscard]] bool is_json() const { return format == Format::Json; }
   /// Whether the user has asked for a threshold, which only a script does.
   [[nodiscard]] bool is_gated() const { return fail_on && fail_on != cli::FailOn::Never; }
-  [[nodiscard]] cli::ExitPolicy policy() const {
-    return {fail_on.value_or(cli::FailOn::Danger), detailed_exit_code};
-  }
+  [[nodiscard]] cli::ExitPolicy policy() const { return cli::policy_of(*this); }
   [[nodiscard]] cli::PlanStyle style() const;
 };
 

@@ -97,7 +97,7 @@ Summary procedure_summary(const plan::Plan& procedure) {
   // that no stage does for the user.
   for (const plan::Plan& stage : procedure.stages) {
     if (const auto* task = find_by(stage.notes, "N-MONITOR-ENTRY", &CodedText::code))
-      summary.remarks.push_back({kNoteLabel, annotated(task->text, "[" + task->code + "]")});
+      summary.remarks.push_back({kNoteLabel, followed_by_code(task->text, task->code)});
     for (const Remark& remark : summary_of(stage).remarks) {
       if (remark.label != kNoteLabel && !contains(summary.remarks, remark.text, &Remark::text))
         summary.remarks.push_back(remark);

@@ -46,7 +46,7 @@ std::string with_steps(const plan::Plan& plan, std::string text, const std::vect
 std::string with_code(const plan::Plan& plan, const std::string& text, const std::string& code) {
   const bool shows_code =
       has_operator(plan.system) && !text.empty() && text.find(code) == std::string::npos;
-  if (shows_code) return annotated(text, "[" + code + "]");
+  if (shows_code) return followed_by_code(text, code);
   return text.empty() ? code : text;
 }
 

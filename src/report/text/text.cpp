@@ -530,7 +530,7 @@ std::string short_document(const Document& document, const DocumentPage& page, b
   std::string text = one_line(page.headline) + "\n";
   for (const Finding& finding : findings) {
     text += fmt::format("{}: {}\n", severity_word(finding.severity),
-                        annotated(one_line(finding.text), "[" + finding.code + "]"));
+                        followed_by_code(one_line(finding.text), finding.code));
     if (is_summary && !finding.action.empty()) text += "    -> " + one_line(finding.action) + "\n";
   }
   return fitted(text);

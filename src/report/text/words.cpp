@@ -227,12 +227,16 @@ std::string reason_text(const plan::Reason& reason) {
   return text;
 }
 
+std::string followed_by_code(std::string text, const std::string& code) {
+  return annotated(std::move(text), "[" + code + "]");
+}
+
 std::string coded_text(plan::System system, const CodedText& coded) {
   if (coded.text.empty()) return coded.code;
   const CodePlace place = table_of(system).code_place;
   if (coded.code.empty() || place == CodePlace::Nowhere) return coded.text;
   if (place == CodePlace::Before) return coded.code + ": " + coded.text;
-  return annotated(coded.text, "[" + coded.code + "]");
+  return followed_by_code(coded.text, coded.code);
 }
 
 std::string warning_text(plan::System system, const plan::Warning& warning) {

@@ -34,6 +34,8 @@ std::string difference_text(const plan::Difference& difference);
 std::string cost_text(const plan::Cost& cost);
 std::string wait_text(const plan::Wait& wait);
 std::string reason_text(const plan::Reason& reason);
+/// The text with "[CODE]" at its end, or before a command that ends it.
+std::string followed_by_code(std::string text, const std::string& code);
 /// The text, behind its code where people look it up by that: TiDB's have a meaning of their own in
 /// htidb(1).
 std::string coded_text(plan::System system, const CodedText& coded);

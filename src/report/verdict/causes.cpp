@@ -64,9 +64,8 @@ std::string cause_text(const plan::Plan& plan, const plan::Blocked& blocked) {
   if (subject.kind == "pod" || subject.kind == "process_group") subject.group.clear();
   std::string text = cause_of(blocked);
   if (!subject.name.empty()) text = subject_text(subject) + ": " + text;
-  return has_operator(plan.system) && text != blocked.code
-             ? annotated(text, "[" + blocked.code + "]")
-             : text;
+  return has_operator(plan.system) && text != blocked.code ? followed_by_code(text, blocked.code)
+                                                           : text;
 }
 
 bool is_planners_block(const plan::Plan& plan, const plan::Blocked& blocked) {
