@@ -115,7 +115,7 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
   // With -X, the printed plan has to be the one that is executed.
   if (executes && takes_reserved_places(plan, snapshot.state))
     plan = plan_squeeze(snapshot.cluster, snapshot.state, squeeze_options(settings, true));
-  const bool is_as_htools = !executes && ganeti::cli::repeats_htools(settings, snapshot.cluster);
+  const bool is_as_htools = false;
   if (!executes && !is_as_htools) plan = safe_plan(snapshot, settings, std::move(plan));
   if (plan.reference_would_die) {
     say_before_death(snapshot.cluster, plan, settings, output);
