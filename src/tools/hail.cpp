@@ -64,7 +64,7 @@ OrExit<ganeti::Snapshot> choose_cluster(ganeti::IallocatorDocument& document,
     return tl::unexpected(measured.error());
   if (const auto ruled = apply_rules(document.snapshot, settings.limits, output, newcomers); !ruled)
     return tl::unexpected(ruled.error());
-  document.snapshot.cluster.is_saved_in_full = !repeats_htools(settings, document.snapshot.cluster);
+  document.snapshot.cluster.is_saved_in_full = needs_parameters(document.snapshot.cluster);
   return std::move(document.snapshot);
 }
 
@@ -196,7 +196,6 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   PlanWish wish;
   auto started = start_tool(frame(), hail_table, invocation, streams, hail_file_table(wish));
   if (!started) return started.error();
-  follow_local_release(started->settings.load);
   const HailSettings& settings = started->settings;
   Output output(streams, "hail", invocation.program, Format::Text);
   if (started->arguments.empty()) {

@@ -177,9 +177,13 @@ int run(const cli::Invocation& invocation, cli::Streams& streams) {
   ganeti::decide_recovery(*snapshot, *part, settings.request);
   // Even without a crashed node, -X must not report success while an instance is down.
   snapshot->cluster.is_recovering |= settings.request.aims_at<ganeti::aim::Recovery>();
-  // The output of htools has no times.
-  if (settings.request.limits.window.by_dependencies ||
-      !repeats_htools(settings, snapshot->cluster))
+  // The rates cost a query, so a greedy plan gets them only if it is limited by time or shows it.
+  const ganeti::Window& window = settings.request.limits.window;
+  const OutputSettings& how = settings.output;
+  const bool shows_times =
+      !output.is_text() || how.report_file || how.plan_file || how.metrics_file;
+  if (shows_times || window.seconds || window.by_dependencies || settings.has_other_aim() ||
+      !settings.request.aims_at<ganeti::aim::Greedy>())
     measure_copy_rates(*snapshot, settings);
   return balance_group(*snapshot, *part, settings, output);
 }

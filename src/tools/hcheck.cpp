@@ -91,13 +91,9 @@ std::vector<Finding> with_short_names(const Cluster& cluster, std::vector<Findin
   return findings;
 }
 
-/// The checks of htools ignore --min-disk, so a job that watches it would never report anything.
+/// The counts of htools have no line for them.
 std::vector<Finding> min_disk_findings(const Snapshot& snapshot, const HcheckSettings& settings) {
-  const ganeti::cli::OutputSettings& how = settings.output;
-  const bool is_watching = how.quiet_if_nothing || how.fail_on;
-  if (settings.limits.min_disk <= 0 ||
-      (!is_watching && ganeti::cli::repeats_htools(settings, snapshot.cluster)))
-    return {};
+  if (settings.limits.min_disk <= 0) return {};
   return mapped(full_units(snapshot.cluster, snapshot.state, whole_part(snapshot.cluster)),
                 [](const Violation& unit) {
                   return Finding{Severity::Warning, "unit-nearly-full", unit.text};
@@ -109,32 +105,37 @@ OrExit<void> check_health(const Snapshot& snapshot, const HcheckSettings& settin
                           Output& output) {
   HealthRun run(snapshot, settings);
   if (auto reported = run.report(output); !reported) return tl::unexpected(reported.error());
-  if (output.json() || settings.output.metrics_file || settings.output.wants_page())
-    answer.document = ganeti::cli::health_document(snapshot, run, settings);
+  const bool has_document =
+      output.json() || settings.output.metrics_file || settings.output.wants_page();
+  if (has_document) answer.document = ganeti::cli::health_document(snapshot, run, settings);
   if (settings.output.wants_page()) answer.page = ganeti::cli::health_page(snapshot, run);
+  std::vector<Finding>& findings = answer.document.findings;
   if (settings.tool.doctor) {
     const Rebalancing plan = run.rebalancing() ? *run.rebalancing()
                                                : rebalance(snapshot.cluster, snapshot.state,
                                                            run.parts(), settings.request.options);
-    std::vector<Finding> findings =
+    findings =
         examine({snapshot.cluster, snapshot.state, run.parts(), settings.request.options, plan});
     ganeti::cli::add_source_findings(snapshot, settings.source, findings);
-    const std::vector<Finding> shortened = with_short_names(snapshot.cluster, findings);
-    output.say(fitted(ganeti::cli::doctor_text(shortened)));
-    const bool is_only_summary =
-        settings.output.format == Format::Brief && !settings.output.report_file;
-    answer.document.findings = is_only_summary ? shortened : findings;
+    output.say(fitted(ganeti::cli::doctor_text(with_short_names(snapshot.cluster, findings))));
     answer.page.no_findings = "No problems found.";
   } else {
-    answer.document.findings = min_disk_findings(snapshot, settings);
-    for (const Finding& finding : answer.document.findings) {
+    if (has_document) {
+      findings = counted_problems(
+          {snapshot.cluster, snapshot.state, run.parts(), settings.request.options, {}},
+          settings.capacity_checks);
+    }
+    for (Finding& finding : min_disk_findings(snapshot, settings)) {
       if (output.is_text()) output.note("Warning: " + finding.text + "\n");
+      findings.push_back(std::move(finding));
     }
   }
+  if (settings.output.format == Format::Brief && !settings.output.report_file)
+    findings = with_short_names(snapshot.cluster, std::move(findings));
 
   answer.is_unhealthy = run.needs_rebalancing();
   const auto problems = std::ranges::count_if(
-      answer.document.findings, [](const Finding& one) { return one.severity != Severity::Note; });
+      findings, [](const Finding& one) { return one.severity != Severity::Note; });
   if (!answer.is_unhealthy && problems > 0)
     answer.page.headline = "The cluster passes N+1, but has " +
                            counted(static_cast<std::size_t>(problems), "other problem") + ".";

@@ -368,6 +368,7 @@ class Run {
   int print_after(const plan::Plan& plan, const ganeti::cli::PlanScene& scene) {
     auto after = ganeti::cli::snapshot_after(plan, scene, wishes_.made);
     if (!after) return stand_in_the_way(plan, scene, std::move(after.error()));
+    after->cluster.is_saved_in_full = true;
     return cli::write_output(ganeti::write_text(after->cluster, after->state), wishes_.output,
                              "hplan", streams_);
   }
@@ -519,7 +520,6 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
   wishes.typed = cli::scan_options(usage(), options, invocation.words, arguments)
                      .value_or(cli::GivenOptions());
   wishes.settings.output.format = wishes.output.format;
-  wishes.settings.load.counts_once = true;  // as when the plan was saved
   if (words[0] == "diff") {
     if (words.size() == 3) {
       warn(ignored_inputs(wishes.typed, "diff", nullptr), streams);

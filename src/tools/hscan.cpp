@@ -100,8 +100,6 @@ class Scanner {
     const std::string text = ganeti::write_text(snapshot->cluster, snapshot->state);
     ganeti::PipelineOptions options;
     options.static_kvm_memory = settings_.load.static_kvm_memory;
-    options.corrected_n1 = settings_.load.corrected_n1;
-    options.uncorrected_n1 = settings_.load.uncorrected_n1;
     if (const auto done = run_pipeline(*snapshot, options); !done)
       return say_failure(name, done.error());
     for (const std::string& warning : snapshot->warnings)

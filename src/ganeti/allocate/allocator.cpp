@@ -7,6 +7,7 @@
 #include <set>
 #include <string_view>
 #include <unordered_set>
+#include <utility>
 
 #include "core/collect.hpp"
 #include "core/strings.hpp"
@@ -128,10 +129,26 @@ class Answering {
   }
 
   void operator()(const NodeEvacuateRequest& request) {
-    Evacuator evacuation(scope_, store_);
-    evacuation.watch(watch_.evacuation);
-    evacuate_nodes(evacuation, request);
-    finish(std::move(evacuation.result()));
+    const bool is_all = request.mode == EvacuateMode::All;
+    bool in_place = is_all && options_.evacuate_in_place;
+    const ScopedCluster before = scope_;
+    EvacuateResult result = evacuate_nodes(request, in_place, {});
+
+    // Two new nodes for each instance need more capacity than emptying one node does.
+    if (is_all && !in_place && !result.failed.empty()) {
+      ScopedCluster with_new_pairs = std::exchange(scope_, before);
+      EvacuateResult other = evacuate_nodes(request, true, {});
+      in_place = other.failed.size() < result.failed.size();
+      if (in_place) result = std::move(other);
+      if (!in_place) scope_ = std::move(with_new_pairs);
+    }
+
+    // An explanation must see only the run that gives the response.
+    if (watch_.evacuation) {
+      scope_ = before;
+      result = evacuate_nodes(request, in_place, watch_.evacuation);
+    }
+    finish(std::move(result));
   }
 
   void operator()(const RelocateRequest& request) {
@@ -147,11 +164,9 @@ class Answering {
     if (request.from != std::vector<NodeId>{expected}) {
       return fail_with(unsupported(is_internal ? "secondary" : "primary", expected, request.from));
     }
-    Evacuator evacuation(scope_, store_);
-    evacuation.watch(watch_.evacuation);
-    evacuate_nodes(evacuation, {{request.instance},
-                                is_internal ? EvacuateMode::Secondary : EvacuateMode::Primary});
-    const EvacuateResult& result = evacuation.result();
+    const EvacuateResult result = evacuate_nodes(
+        {{request.instance}, is_internal ? EvacuateMode::Secondary : EvacuateMode::Primary}, false,
+        watch_.evacuation);
     if (!result.failed.empty()) return fail_with(result.failed.front().text);
     answer_.info = "success";
     succeed();
@@ -220,12 +235,12 @@ class Answering {
     return mirrored;
   }
 
-  void evacuate_nodes(Evacuator& evacuation, const NodeEvacuateRequest& request) const {
+  EvacuateResult evacuate_nodes(const NodeEvacuateRequest& request, bool in_place,
+                                const Evacuator::Seen& seen) {
     std::set<NodeId> excluded;
     for (const NodeId node : scope_.nodes) {
       if (cluster_[node].is_offline) excluded.insert(node);
     }
-    const bool in_place = options_.evacuate_in_place && request.mode == EvacuateMode::All;
     const NodeId common = in_place ? common_node(request) : NodeId();
     for (const InstanceId id : request.instances) {
       const Record& record = scope_.instances.at(id.value());
@@ -252,7 +267,10 @@ class Answering {
       }
       leaving.push_back({id, std::move(plan)});
     }
+    Evacuator evacuation(scope_, store_);
+    evacuation.watch(seen);
     evacuation.evacuate_all(leaving);
+    return std::move(evacuation.result());
   }
 
   /// The one node that all listed instances share: the node that is being emptied.
@@ -274,9 +292,10 @@ class Answering {
     if (record.instance->disk_template != DiskTemplate::Drbd || secondary.is_none()) return {};
     const bool primary_off = cluster_[primary].is_offline;
     const bool secondary_off = cluster_[secondary].is_offline;
-    if (primary_off != secondary_off) return primary_off ? primary : secondary;
-    if (primary_off || common.is_none()) return {};
-    return common;
+    if (!primary_off && !secondary_off) return common;
+    const NodeId kept = primary_off ? secondary : primary;
+    if (cluster_[kept].is_offline || kept == common) return {};
+    return primary_off ? primary : secondary;
   }
 
   static std::string unsupported(std::string_view word, NodeId expected,

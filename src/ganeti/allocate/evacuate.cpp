@@ -55,6 +55,14 @@ std::optional<std::vector<TargetPair>> promising_pairs(const ScopedCluster& scop
 
 namespace {
 
+/// htools has no reason code for a secondary that Ganeti would reject.
+std::string failover_text(const ScopedCluster& scope, const Refusal& refusal) {
+  if (refusal.rule != Rule::TargetOffline) return std::string(text_of(refusal.reason));
+  const Node& node = (*scope.cluster)[refusal.node];
+  return fmt::format("the secondary node {} is {}", node.name,
+                     node.is_drained ? "drained" : "offline");
+}
+
 Placer placer_for(const ScopedCluster& scope, const Record& record) {
   return {*scope.cluster, view_of(scope), scope.nodes, *record.instance, record.placement};
 }
@@ -87,7 +95,7 @@ Outcome<Evacuator::Moved> Evacuator::fail_over_only(const Record& record, const 
   Overlay overlay(scope_);
   Moved moved{record, {}, {{move_kind(record), NodeId()}}};
   if (auto no = fail_over(overlay, moved.record, plan.force))
-    return tl::unexpected(std::string(text_of(no->reason)));
+    return tl::unexpected(failover_text(scope_, *no));
   moved.states = overlay.changed();
   return moved;
 }
@@ -208,8 +216,9 @@ Outcome<Evacuator::Moved> Evacuator::move_in_place(const Record& record, const P
   if (record.placement.primary != plan.leaving) return move_half(record, plan, {}, overlay);
   Record failed_over = record;
   if (auto no = fail_over(overlay, failed_over, plan.force)) {
-    return tl::unexpected("Can't find any good nodes for relocation: " +
-                          failed_step("Failing over to the secondary", *no));
+    return tl::unexpected(
+        "Can't find any good nodes for relocation: Failing over to the secondary: " +
+        failover_text(scope_, *no));
   }
   return move_half(failed_over, plan, {{move_kind(record), NodeId()}}, overlay);
 }
@@ -326,13 +335,19 @@ std::string failed_step(std::string_view step, const Refusal& refusal) {
   return std::string(step) + ": " + std::string(text_of(refusal.reason));
 }
 
+bool fails_over_first(const Cluster& cluster, const Placement& placement) {
+  const Node& primary = cluster[placement.primary];
+  const bool is_secondary_closed =
+      !placement.secondary.is_none() && cluster[placement.secondary].is_offline;
+  return primary.is_offline && !(primary.is_drained && is_secondary_closed);
+}
+
 Outcome<Halfway> move_primary(const ScopedCluster& scope, const Record& record, NodeId target,
                               bool force) {
   Halfway half{Overlay(scope), record, {}};
-  const NodeId primary = record.placement.primary;
-  if ((*scope.cluster)[primary].is_offline) {
+  if (fails_over_first(*scope.cluster, record.placement)) {
     if (auto no = fail_over(half.overlay, half.record, force)) {
-      return tl::unexpected(failed_step("Failing over to the secondary", *no));
+      return tl::unexpected("Failing over to the secondary: " + failover_text(scope, *no));
     }
     half.job.push_back({move_kind(record), NodeId()});
   }

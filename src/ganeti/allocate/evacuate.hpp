@@ -9,6 +9,10 @@
 
 namespace ballast::ganeti::alloc {
 
+/// Whether an instance that leaves both its nodes starts with a failover. A drained primary is up,
+/// so it can be the source of the first copy if the secondary cannot take the instance.
+bool fails_over_first(const Cluster& cluster, const Placement& placement);
+
 /// What evacuations do to the scope, one instance after the other.
 class Evacuator {
  public:

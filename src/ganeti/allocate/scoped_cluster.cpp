@@ -45,7 +45,14 @@ void Overlay::make(Record& record, MoveEffect&& effect) {
 
 MaybeRefusal fail_over(Overlay& overlay, Record& record, bool force) {
   overlay.scope().look_up(record.placement);
-  return make(overlay, record, {MoveKind::Failover, NodeId()}, force);
+  const NodeId secondary = record.placement.secondary;
+  if (!overlay.cluster()[secondary].is_offline)
+    return make(overlay, record, {MoveKind::Failover, NodeId()}, force);
+  // Ganeti rejects a migration or failover to such a node. The reasons of htools come first.
+  Overlay trial = overlay;
+  Record moved = record;
+  if (auto no = make(trial, moved, {MoveKind::Failover, NodeId()}, force)) return no;
+  return Refusal{FailReason::Internal, Rule::TargetOffline, secondary, -1, {}, 0, 0};
 }
 
 MaybeRefusal fail_over_to(Overlay& overlay, Record& record, NodeId target, bool force) {

@@ -100,14 +100,9 @@ class Failure {
     return hit;
   }
 
-  /// Each once, though an allocator request attaches it twice.
   [[nodiscard]] std::vector<InstanceId> hit_primaries(NodeId node) const {
-    std::vector<InstanceId> hit;
-    for (const InstanceId id : before_[node].primaries) {
-      const bool is_known = contains(hit, id);
-      if (!is_known && damage_.is_hit(cluster_[id], node)) hit.push_back(id);
-    }
-    return hit;
+    return filtered(before_[node].primaries,
+                    [&](InstanceId id) { return damage_.is_hit(cluster_[id], node); });
   }
 
   /// Starts the instances of one group, and returns those that stay down.
@@ -299,7 +294,8 @@ GroupHealth check_group(const Cluster& cluster, const State& state, const Part& 
     if (conflicting_primaries(figures) > 0) count(HealthCheck::TagConflicts, 1);
     if (cluster[node].is_offline) {
       count(HealthCheck::OfflinePrimaries, figures.primaries.size());
-      count(HealthCheck::OfflineSecondaries, 1);
+      count(HealthCheck::OfflineSecondaries, figures.secondaries.size());
+      if (cluster[node].is_vm_capable) ++health.offline_nodes;
     } else if (figures.fails_n1) {
       count(HealthCheck::FailsN1, 1);
     }

@@ -84,7 +84,7 @@ enum class HealthCheck : std::uint8_t {
   FailsN1,             ///< online nodes that are not N+1 happy
   TagConflicts,        ///< nodes with conflicting primaries, offline ones too
   OfflinePrimaries,    ///< primaries on offline nodes
-  OfflineSecondaries,  ///< number of offline nodes, whatever lives there: a quirk that is kept
+  OfflineSecondaries,  ///< secondaries on offline nodes
   NotEvacuable,        ///< nodes that cannot be evacuated, offline ones too
 };
 inline constexpr std::size_t kHealthChecks = 5;
@@ -97,6 +97,8 @@ struct GroupHealth {
   /// The last count cannot be made: the secondary of a drbd instance is outside the group. The
   /// reference dies there.
   bool is_incomplete = false;
+  /// An offline node without instances is no problem, so this is not one of the counts.
+  std::int64_t offline_nodes = 0;
 };
 
 GroupHealth check_group(const Cluster& cluster, const State& state, const Part& part,

@@ -81,36 +81,27 @@ class CapacityPlanner::Impl {
   CapacityRun fixed(const InstanceSize& size) {
     if (is_suppressed()) return suppressed_run(size);
     if (standard_ && standard_->last_size == size) return *standard_;
-    return fill(size, limit());
+    return fill(size);
   }
 
   CapacityRun tiered(std::span<const InstanceSize> sizes) {
     if (is_suppressed()) return suppressed_run(sizes.front());
-    CapacityRun run{{cluster_, state_, cluster_.instances.size()}, std::nullopt, false, {}};
-    std::optional<CapacityFiller> filler;
+    CapacityFiller filler(cluster_, state_, ready_scene());
+    ReasonCounts failures{};
     for (const InstanceSize& size : sizes) {
-      CapacityFiller::Limit left = limit();
-      const auto placed = static_cast<std::int64_t>(filler ? filler->placed() : 0);
-      if (left && *left <= placed) continue;
-      if (left) *left -= placed;
-      if (!filler) filler.emplace(cluster_, state_, ready_scene());
-      run.failures = filler->fill_shrinking(size, left);
-      run.last_size = filler->last_size();
+      failures = filler.fill_shrinking(size, limit());
+      if (std::cmp_equal(filler.placed(), options_.max_length)) break;
     }
-    if (filler) run.filled = filler->take();
-    return run;
+    return {filler.take(), failures, false, filler.last_size()};
   }
 
   ThoroughRun thorough(std::span<const InstanceSize> sizes, const InstanceSize& standard) {
     CapacityRun usual = tiered(sizes);
     if (usual.is_suppressed) return {std::move(usual), 0, 0, 0, {}};
-    const CapacityFiller::Limit limit =
-        options_.max_length < 0 ? std::nullopt : CapacityFiller::Limit(options_.max_length);
     constexpr std::int64_t kMostWork = 60'000'000;  // It takes two to three seconds.
-    alloc::ThoroughSearch search(cluster_, state_, ready_scene(), standard, limit, kMostWork);
-    const CapacityRun alone = fill(standard, limit);
-    if (limit == this->limit()) standard_ = alone;
-    return search.run(sizes, std::move(usual), alone);
+    alloc::ThoroughSearch search(cluster_, state_, ready_scene(), standard, limit(), kMostWork);
+    standard_ = fill(standard);
+    return search.run(sizes, std::move(usual), *standard_);
   }
 
   std::vector<FullNode> why_full(const CapacityRun& run) {
@@ -119,14 +110,14 @@ class CapacityPlanner::Impl {
   }
 
  private:
-  CapacityRun fill(const InstanceSize& size, CapacityFiller::Limit limit) {
+  CapacityRun fill(const InstanceSize& size) {
     CapacityFiller filler(cluster_, state_, ready_scene());
-    const ReasonCounts failures = filler.fill(size, limit);
+    const ReasonCounts failures = filler.fill(size, limit());
     return {filler.take(), failures, false, size};
   }
 
   [[nodiscard]] CapacityFiller::Limit limit() const {
-    return options_.max_length == -1 ? std::nullopt : CapacityFiller::Limit(options_.max_length);
+    return options_.max_length < 0 ? std::nullopt : CapacityFiller::Limit(options_.max_length);
   }
 
   bool is_unallocable(GroupId group) {

@@ -17,8 +17,8 @@
 
 namespace ballast::ganeti {
 
-// How many more instances fit: imaginary ones are placed until nothing fits any more. Same choices,
-// counts and ends as the reference.
+// How many more instances fit: imaginary ones are placed until nothing fits any more. Each goes
+// where hail would put it.
 
 /// What each new instance asks for. Memory and disk in MiB; `spindles` are those of its one disk,
 /// which count on nodes with exclusive storage.
@@ -40,15 +40,12 @@ struct CapacityOptions {
   /// Nodes that lack N+1 memory or cannot be emptied as things are stop nothing; but no more
   /// instances may be without a place when such a node fails.
   bool no_worse = false;
-  std::int64_t max_length = -1;  ///< -1: no limit; other negative values: capacity.cpp
+  std::int64_t max_length = -1;  ///< the most instances of a run; negative: no limit
   /// Storage unit of the new disks by group; empty where storage does not count.
   std::vector<StorageKeyId> units;
   /// The disks of each new instance, which share its disk size in the proportion of their sizes.
   /// One without a unit gets that of `units`. Empty: one disk.
   std::vector<Disk> disks{};
-  /// With `capacity_checks`, new DRBD instances must keep their group globally N+1 redundant, as
-  /// in hail. The hspace of htools places them without that test.
-  bool tests_mirrored = false;
 };
 
 inline constexpr std::size_t kReasonCount = 9;
@@ -64,8 +61,8 @@ struct FilledCluster {
 
 struct CapacityRun {
   FilledCluster filled;
-  /// Why the last attempt failed, candidate by candidate; none where no size was tried at all.
-  std::optional<ReasonCounts> failures;
+  /// Why the last attempt failed, candidate by candidate.
+  ReasonCounts failures{};
   bool is_suppressed = false;  ///< bad nodes: nothing was tried, `failures` is one FailN1
   InstanceSize last_size;      ///< of that last attempt
 };
@@ -113,7 +110,7 @@ class CapacityPlanner {
   OrCapacityFailure<CapacityRun> fixed(const InstanceSize& size);
   /// Each size of the list in turn, shrinking where it no longer fits.
   OrCapacityFailure<CapacityRun> tiered(std::span<const InstanceSize> sizes);
-  /// Tiers whose sizes are searched; see below. Here max_length counts what is placed.
+  /// Tiers whose sizes are searched; see below.
   OrCapacityFailure<ThoroughRun> thorough(std::span<const InstanceSize> sizes,
                                           const InstanceSize& standard);
   /// Who refuses one more of the run's last size; see below.
@@ -174,7 +171,7 @@ struct SmallerSize {
 struct ThoroughRun {
   CapacityRun run;                   ///< the one that is worth most
   double worth = 0;                  ///< never below the next two
-  double usual_worth = 0;            ///< of the reference's tiers; with a limit, of what it counts
+  double usual_worth = 0;            ///< of tiered()
   std::size_t standard_placed = 0;   ///< how many of the standard size fit: that is their worth
   std::vector<SmallerSize> smaller;  ///< the largest of each figure of which more fit
   /// False if the search stopped at its limit of work. `worth` is then a lower bound, and `smaller`

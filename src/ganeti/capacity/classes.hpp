@@ -152,6 +152,9 @@ class EqualNodes {
 
 class CapacityFinder {
  public:
+  using Pair = std::pair<NodeId, NodeId>;  ///< primary, secondary
+  using PairFilter = std::function<bool(Pair)>;
+
   /// All three must outlive this. `state` may change between the calls, if it is told.
   CapacityFinder(const Cluster& cluster, const State& state,
                  std::span<const CapacityCandidate> candidates);
@@ -169,14 +172,14 @@ class CapacityFinder {
   /// not help.
   std::optional<Attempt> attempt_accepted(const std::function<Verdict(NodeId)>& judge,
                                           const Acceptance& accept = {});
-  /// The same for a mirrored instance in a cluster with storage units. `accept` sees the pairs
-  /// roughly from best to worst, and only those that can still win.
-  Attempt attempt_accepted_pair(const Acceptance& accept);
+  /// The same for a mirrored instance. `passes` sees the pairs roughly from best to worst, and only
+  /// those that can still win.
+  std::optional<Attempt> attempt_accepted_pair(const PairFilter& passes);
+  [[nodiscard]] Placed placed_on(NodeId primary, NodeId secondary = {}) const;
 
  private:
   /// The nodes to choose from; empty: all.
   using NodeFilter = std::function<bool(NodeId)>;
-  using Pair = std::pair<NodeId, NodeId>;  ///< primary, secondary
 
   [[nodiscard]] const Running& running();
   [[nodiscard]] bool is_usable();
@@ -185,8 +188,7 @@ class CapacityFinder {
     double score;
   };
   /// With storage units, the Placer chooses, and the classes only say where the instance fits.
-  [[nodiscard]] std::optional<Pair> find_by_placer(const NodeFilter& filter,
-                                                   const Acceptance& accept_pair = {});
+  [[nodiscard]] std::optional<Pair> find_by_placer(const NodeFilter& filter);
   [[nodiscard]] std::optional<Pair> find_pair();
   /// Offers the pairs of these classes whose bounds are not above `best`. Both are sorted by bound.
   void offer_classes(std::span<const BoundedClass> primaries,
@@ -204,7 +206,6 @@ class CapacityFinder {
   [[nodiscard]] std::optional<NodeId> find_single(const NodeFilter& filter);
   [[nodiscard]] NodeId best_exactly(std::span<const NodeId> nodes);
   void count_single_failures(ReasonCounts& failures);
-  [[nodiscard]] Placed placed_on(NodeId primary, NodeId secondary = {}) const;
 
   const Cluster& cluster_;
   const State& state_;
@@ -214,6 +215,7 @@ class CapacityFinder {
   std::optional<Running> with_pair_;  ///< kept to reuse its memory
   CapacityClasses classes_;
   const Wanted* wanted_ = nullptr;
+  PairFilter passes_;  ///< set only during attempt_accepted_pair()
   bool is_pair_;
   bool has_negative_memory_;  ///< htools accepts it, and such an instance lowers a reserve
   bool found_infinite_ = false;

@@ -14,6 +14,8 @@ namespace ballast::ganeti::alloc {
 namespace {
 
 constexpr std::int64_t kSmallBurst = 10;
+/// The mirrored instances that share one test by counting.
+constexpr std::int64_t kCountedBurst = 32;
 /// After so many sizes in vain, it pays to ask whether any smaller one can fit.
 constexpr std::size_t kLongDescent = 4;
 
@@ -43,8 +45,7 @@ bool answer_of(Evacuation evacuation) {
 
 std::vector<GroupId> groups_that_test_pairs(const Cluster& cluster, const State& state,
                                             const CapacityOptions& options) {
-  if (!options.capacity_checks || !options.tests_mirrored || !has_secondary(options.disk_template))
-    return {};
+  if (!options.capacity_checks || !has_secondary(options.disk_template)) return {};
   const auto has_no_reserve = [&](InstanceId id) {
     return !has_secondary(cluster[id].disk_template) || !cluster[id].auto_balance;
   };
@@ -94,7 +95,34 @@ ReasonCounts CapacityFiller::fill(const InstanceSize& size, Limit limit) {
   // If a burst of mirrored instances fails the test, htools places it again without one. So only
   // its abnormal ends need the bursts.
   const bool is_plain = is_mirrored() && !has_broken_instance_ && size.memory_mib != 0;
-  return (is_plain ? fill_plainly(size, true, limit) : fill_in_bursts(size, limit)).failures;
+  if (!is_plain) return fill_in_bursts(size, limit).failures;
+  if (tests_pairs() && worse_.is_empty() && size.memory_mib > 0 && size.disk_mib >= 0)
+    limit = fill_while_counted(size, limit);
+  return fill_plainly(size, true, limit).failures;
+}
+
+// What counting proves for a state also holds with fewer instances. So one proof at the end of a
+// burst stands for the test of each of its instances, and once it fails, it does so for good.
+CapacityFiller::Limit CapacityFiller::fill_while_counted(const InstanceSize& size, Limit limit) {
+  const auto holds = [&](NodeId node) { return check_.simulator().count(node) == Verdict::Holds; };
+  const auto group_holds = [&](const auto& group) {
+    return std::ranges::all_of(group.second, holds);
+  };
+  keeps_burst_ = true;
+  while (is_counting_enough_ && limit != 0 && !failed_.contains(size)) {
+    const std::size_t before = cluster_.instances.size();
+    fill_plainly(size, false, std::min(kCountedBurst, limit.value_or(kCountedBurst)));
+    if (cluster_.instances.size() == before) break;
+
+    const std::int64_t effort = check_.effort();
+    is_counting_enough_ = std::ranges::all_of(tested_by_group_, group_holds);
+    spend(check_.effort() - effort);
+    if (!is_counting_enough_) remove_all_after(before);
+    if (limit) *limit -= static_cast<std::int64_t>(cluster_.instances.size() - before);
+    trial_.forget();
+  }
+  keeps_burst_ = false;
+  return limit;
 }
 
 CapacityFiller::Ended CapacityFiller::fill_plainly(const InstanceSize& size, bool is_tested,
@@ -152,11 +180,26 @@ Attempt CapacityFiller::attempt_tested(const Wanted& wanted, Limit limit) {
 }
 
 Attempt CapacityFiller::search_tested_pairs(const Wanted& wanted) {
+  const auto passes = [&](CapacityFinder::Pair pair) {
+    return !is_hopeless_ && !is_rejected(pair, wanted.size()) &&
+           stays_redundant(wanted, finder_.placed_on(pair.first, pair.second));
+  };
+  if (tests_pairs()) {
+    if (auto attempt = finder_.attempt_accepted_pair(passes)) return *std::move(attempt);
+  }
   const Acceptance accept = [&](const Placed& placed) { return stays_redundant(wanted, placed); };
-  if (tests_pairs() && cluster_.has_storage) return finder_.attempt_accepted_pair(accept);
   for (const CapacityCandidate& candidate : scene_.candidates)
     spend(kPairWork * std::ssize(candidate.secondaries));
   return place_one_by_one(cluster_, state(), wanted, scene_.candidates, accept);
+}
+
+// A larger instance leaves less room for a failure.
+bool CapacityFiller::is_rejected(CapacityFinder::Pair pair, const InstanceSize& size) const {
+  const auto known = rejected_.find(pair);
+  if (known == rejected_.end()) return false;
+  const InstanceSize& least = known->second;
+  return least.memory_mib <= size.memory_mib && least.disk_mib <= size.disk_mib &&
+         least.vcpus == size.vcpus && least.spindles == size.spindles;
 }
 
 CapacityFiller::Ended CapacityFiller::fill_in_bursts(const InstanceSize& size, Limit limit) {
@@ -219,6 +262,7 @@ void CapacityFiller::forget() {
   failed_.clear();
   fitting_.clear();
   judged_.clear();
+  rejected_.clear();
 }
 
 void CapacityFiller::remove_all_after(std::size_t count) {
@@ -308,30 +352,40 @@ bool CapacityFiller::stays_redundant(const Wanted& wanted, const Placed& placed)
   const Verdict verdict = judge(primary, wanted);
   if (verdict != Verdict::Unknown && (verdict == Verdict::Fails || worse_.is_empty()))
     return verdict == Verdict::Holds;
+  const CapacityFinder::Pair pair(primary, placed.placement.secondary);
+  if (is_rejected(pair, wanted.size())) return false;
   const bool answer = with_placed(wanted, placed, [&] {
     return tests_pairs() ? passes_group_test(primary) : passes_test(primary);
   });
-  if (!answer) note_rejection();
-  return answer;
+  if (answer) return true;
+  if (tests_pairs()) rejected_[pair] = wanted.size();
+  note_rejection();
+  return false;
 }
 
 ReasonCounts CapacityFiller::fill_shrinking(const InstanceSize& size, Limit limit) {
   // Smaller and smaller sizes are tried below a size that no longer fits. Once one of them fits,
   // the larger ones are done with; until then each of them still has its other reasons to answer.
   std::vector<Tier> tiers;
-  Tier next{size, {}, limit};
+  Tier next{size, {}};
   ReasonCounts result{};
+  using Descent = std::pair<std::size_t, FailReason>;
+  std::optional<Descent> bisected;
   for (;;) {
     for (std::optional<InstanceSize> smaller = next.size; smaller;) {
       next.size = *smaller;
       const std::size_t before = placed();
-      result = next.failures = fill(next.size, next.limit);
+      result = next.failures =
+          fill(next.size, limit ? Limit(*limit - static_cast<std::int64_t>(before)) : limit);
       if (placed() > before) tiers.clear();
-      const auto count = static_cast<std::int64_t>(placed());
-      if (next.limit && *next.limit <= count) break;
-      if (next.limit) *next.limit -= count;
+      if (limit && std::cmp_equal(*limit, placed())) return result;
       tiers.push_back(next);
-      smaller = shrunk(next.size, by_frequency(next.failures).back());
+      const FailReason reason = by_frequency(next.failures).back();
+      smaller = shrunk(next.size, reason);
+      // One bisection is cheaper than a test of the rejected pairs with each size on the way down.
+      if (smaller && !rejected_.empty() &&
+          std::exchange(bisected, Descent(placed(), reason)) != Descent(placed(), reason))
+        (void)may_pass_by(reason, *smaller);
     }
     std::optional<InstanceSize> fitting;
     while (!fitting) {
@@ -408,10 +462,12 @@ bool CapacityFiller::may_pass_by(FailReason reason, const InstanceSize& size) {
 
   for (; !sizes.empty(); sizes.pop_back()) {
     const Attempt attempt = ask(sizes.back());
-    if (attempt.placed) return true;
+    if (attempt.placed) break;
     if (attempt.failures[static_cast<std::size_t>(FailReason::N1)] > 0) return false;
   }
-  return false;
+  // The last size that fails here rejects its pairs for all larger ones.
+  (void)std::ranges::partition_point(sizes, [&](const InstanceSize& one) { return !fits(one); });
+  return !sizes.empty();
 }
 
 Attempt CapacityFiller::ask(const InstanceSize& size) {

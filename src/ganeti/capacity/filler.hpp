@@ -39,7 +39,7 @@ class NoWorse {
 
 /// The groups in which a new DRBD instance needs the global N+1 test, in index order. They have an
 /// instance for which no secondary node reserves memory, so the new one may take what that needs
-/// after a failure. Empty unless the options ask for such instances and for this test.
+/// after a failure. Empty unless the options ask for such instances and for capacity checks.
 std::vector<GroupId> groups_that_test_pairs(const Cluster& cluster, const State& state,
                                             const CapacityOptions& options);
 
@@ -65,8 +65,7 @@ struct CapacityScene {
 
 class CapacityFiller {
  public:
-  /// A limit on the number of new instances; none: no limit. Negative: as
-  /// CapacityOptions::max_length.
+  /// A limit on the number of new instances; none: no limit.
   using Limit = std::optional<std::int64_t>;
 
   /// If `budget` is given, the filler subtracts its work from it, in the unit of
@@ -79,7 +78,7 @@ class CapacityFiller {
   /// One size until nothing fits. Why the last attempt failed; where the limit ended the run, the
   /// counts of a last attempt that would have succeeded.
   ReasonCounts fill(const InstanceSize& size, Limit limit);
-  /// As fill, then with ever smaller sizes.
+  /// As fill, then with ever smaller sizes. This limit includes the instances of earlier calls.
   ReasonCounts fill_shrinking(const InstanceSize& size, Limit limit);
 
   /// Whether one more of that size could be placed now.
@@ -98,7 +97,6 @@ class CapacityFiller {
   struct Tier {
     InstanceSize size;
     ReasonCounts failures;
-    Limit limit;
   };
 
   Ended fill_plainly(const InstanceSize& size, bool is_tested, Limit limit);
@@ -106,8 +104,13 @@ class CapacityFiller {
   Attempt attempt_plain(const InstanceSize& size, bool with_failures);
   /// One that keeps the cluster redundant; the counts of failures as attempt_accepted().
   Attempt attempt_tested(const Wanted& wanted, Limit limit);
-  /// The slow way to do that for a mirrored instance, after the best pair has failed the test.
+  /// The same for a mirrored instance, after the best pair has failed the test.
   Attempt search_tested_pairs(const Wanted& wanted);
+  /// Whether the pair has failed the test with an instance that is no larger.
+  [[nodiscard]] bool is_rejected(CapacityFinder::Pair pair, const InstanceSize& size) const;
+  /// Places mirrored instances for as long as counting proves that they would pass the test.
+  /// Returns the rest of the limit.
+  Limit fill_while_counted(const InstanceSize& size, Limit limit);
   Ended fill_in_bursts(const InstanceSize& size, Limit limit);
   [[nodiscard]] std::int64_t burst_of(const InstanceSize& size, bool is_huge) const;
   void add(const Wanted& wanted, Placed&& placed);
@@ -135,7 +138,8 @@ class CapacityFiller {
   std::optional<InstanceSize> fit_by(FailReason reason, const InstanceSize& size);
   /// False if too few nodes have room however far the size shrinks for this reason.
   [[nodiscard]] bool may_fit_by(FailReason reason, InstanceSize size) const;
-  /// The same for the global N+1 test of a mirrored instance.
+  /// The same for the global N+1 test of a mirrored instance. Afterwards is_rejected() knows the
+  /// pairs that fail on the way down.
   bool may_pass_by(FailReason reason, const InstanceSize& size);
   std::optional<InstanceSize> fit_by_any(const Tier& tier);
   Attempt ask(const InstanceSize& size);
@@ -160,6 +164,7 @@ class CapacityFiller {
   std::map<GroupId, std::vector<NodeId>> tested_by_group_;
   /// Only if the cluster was empty and no instance is mirrored, because most nodes are equal then.
   std::optional<EqualNodes> equal_nodes_;
+  bool is_counting_enough_ = true;         ///< for fill_while_counted()
   bool is_hopeless_ = false;               ///< no further instance can pass the test
   std::optional<std::size_t> hopeful_at_;  ///< placed() when that was last found to be false
   bool has_broken_instance_ = false;       ///< a redundancy test may end the reference
@@ -169,10 +174,12 @@ class CapacityFiller {
   std::vector<NodeId> ahead_;
   InstanceSize ahead_size_;
   /// What is known of the present state, forgotten with each new instance: sizes that nothing
-  /// takes, what fit_by found, and the verdicts of judge() by the first of equal nodes.
+  /// takes, what fit_by found, the verdicts of judge() by the first of equal nodes, and the last
+  /// size with which a pair failed the test.
   std::map<InstanceSize, ReasonCounts> failed_;
   std::map<std::pair<FailReason, InstanceSize>, std::optional<InstanceSize>> fitting_;
   std::map<std::pair<NodeId, InstanceSize>, Verdict> judged_;
+  std::map<CapacityFinder::Pair, InstanceSize> rejected_;
 };
 
 /// One step smaller where that answers the reason; none: it cannot.

@@ -76,8 +76,7 @@ Attempt CapacityFinder::attempt(bool with_failures) {
   return found;
 }
 
-std::optional<CapacityFinder::Pair> CapacityFinder::find_by_placer(const NodeFilter& filter,
-                                                                   const Acceptance& accept_pair) {
+std::optional<CapacityFinder::Pair> CapacityFinder::find_by_placer(const NodeFilter& filter) {
   std::vector<NodeId> primaries;
   std::vector<NodeId> secondaries;
   for (const ClassId id : classes_.live()) {
@@ -90,7 +89,7 @@ std::optional<CapacityFinder::Pair> CapacityFinder::find_by_placer(const NodeFil
     if (!is_pair_) return !filter || filter(at.primary);
     const std::int64_t peer_mib = peer_memory(state_[at.secondary], at.primary);
     return classes_.as_secondary(classes_.of(at.secondary), peer_mib).fits() &&
-           (!accept_pair || accept_pair(placed_on(at.primary, at.secondary)));
+           (!passes_ || passes_({at.primary, at.secondary}));
   };
   const auto best = best_placement(cluster_, state_, *wanted_, primaries, secondaries, is_allowed);
   if (!best) return std::nullopt;
@@ -141,7 +140,8 @@ bool is_same_answer(const MaybeRefusal& a, const MaybeRefusal& b) {
 
 }  // namespace
 
-// Of equal scores the last pair wins, so each reserved amount is scored on its last pair only.
+// Of equal scores the last pair wins, so each reserved amount is scored only on its last pair that
+// passes.
 void CapacityFinder::offer_pairs(const Running& with_primary, ClassId primary, ClassId secondary,
                                  std::optional<ScoredPair>& best) {
   using ranges::views::reverse;
@@ -165,8 +165,11 @@ void CapacityFinder::offer_pairs(const Running& with_primary, ClassId primary, C
                     static_cast<double>(common_location_tags(cluster_[first], cluster_[second])));
     const ScoredPair next{{first, second}, both.score()};
     if (!std::isfinite(next.score)) found_infinite_ = true;
-    if (!best || next.score < best->score || (next.score == best->score && best->pair < next.pair))
+    if (!best || next.score < best->score ||
+        (next.score == best->score && best->pair < next.pair)) {
+      if (passes_ && !passes_(next.pair)) continue;
       best = next;
+    }
     if (peer_mib == 0 && !has_negative_memory_ &&
         is_reserve_decisive(both, next.score, cluster_[second]))
       return;
@@ -411,14 +414,22 @@ std::optional<Attempt> CapacityFinder::attempt_accepted(const std::function<Verd
   return attempt;
 }
 
-Attempt CapacityFinder::attempt_accepted_pair(const Acceptance& accept) {
-  assert(is_pair_ && cluster_.has_storage);
-  Attempt attempt;
-  const auto best = find_by_placer({}, [&](const Placed& placed) {
-    if (accept(placed)) return true;
-    ++attempt.failures[static_cast<std::size_t>(FailReason::N1)];
+std::optional<Attempt> CapacityFinder::attempt_accepted_pair(const PairFilter& passes) {
+  assert(is_pair_);
+  found_infinite_ = !is_usable();
+  if (found_infinite_) return std::nullopt;
+  std::set<Pair> rejected;
+  passes_ = [&](Pair pair) {
+    if (!rejected.contains(pair) && passes(pair)) return true;
+    rejected.insert(pair);
     return false;
-  });
+  };
+  const auto best = cluster_.has_storage ? find_by_placer({}) : find_pair();
+  passes_ = nullptr;
+  if (found_infinite_) return std::nullopt;
+
+  Attempt attempt;
+  attempt.failures[static_cast<std::size_t>(FailReason::N1)] = std::ssize(rejected);
   count_pair_failures(attempt.failures);
   if (best) attempt.placed = placed_on(best->first, best->second);
   return attempt;

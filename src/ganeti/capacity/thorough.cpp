@@ -239,9 +239,7 @@ CapacityRun ThoroughSearch::fill_from(const InstanceSize& first) {
 void ThoroughSearch::keep_if_better(CapacityRun tried, ThoroughRun& best) const {
   const double worth = worth_of(tried.filled, standard_, counts_disk(scene_));
   const bool is_fewer = worth >= best.worth && tried.filled.placed() < best.run.filled.placed();
-  // A limit of 0 lets the usual tiers end without trying anything.
-  const bool is_first = !best.run.failures && worth >= best.worth;
-  if (worth <= best.worth * (1 + kTie) && !is_fewer && !is_first) return;
+  if (worth <= best.worth * (1 + kTie) && !is_fewer) return;
   best.worth = worth;
   best.run = std::move(tried);
 }

@@ -48,15 +48,28 @@ std::vector<Finding> examine(const Patient& patient) {
   return findings;
 }
 
-namespace doctor {
+std::vector<Finding> counted_problems(const Patient& patient, bool capacity_checks) {
+  std::vector<Finding> all;
+  for (const auto look : {doctor::look_at_offline_nodes, doctor::look_at_redundancy,
+                          doctor::list_exclusion_conflicts, doctor::look_at_rules})
+    look(patient, all);
 
-std::vector<InstanceId> each_once(const std::vector<InstanceId>& ids) {
-  std::vector<InstanceId> once;
-  for (const InstanceId id : ids) {
-    if (!contains(once, id)) once.push_back(id);
-  }
-  return once;
+  // A node that cannot be evacuated because its secondary fails N+1 is the same problem.
+  const auto repeats_n1 = [&](const Finding& stuck) {
+    return std::ranges::any_of(all, [&](const Finding& other) {
+      const Value* peer = other.subject.find("peer");
+      return peer != nullptr && *peer == *stuck.subject.find("node");
+    });
+  };
+  std::vector<Finding> findings = filtered(all, [&](const Finding& one) {
+    if (one.code == "node-not-evacuable") return capacity_checks && !repeats_n1(one);
+    return one.code != "rule-with-price-broken";
+  });
+  for (Finding& finding : findings) finding.action.clear();
+  return findings;
 }
+
+namespace doctor {
 
 std::vector<std::string> names_of(const Cluster& cluster, const std::vector<InstanceId>& ids) {
   return mapped(ids, [&](InstanceId id) { return cluster[id].name; });
@@ -242,7 +255,7 @@ void look_at_assumed_figures(const Patient& patient, Findings& findings) {
     std::vector<InstanceId> other_memory;
     std::vector<InstanceId> usual_load;
     std::size_t measured = 0;
-    for (const InstanceId id : each_once(part.instances)) {
+    for (const InstanceId id : part.instances) {
       if (runs_otherwise(cluster[id])) other_memory.push_back(id);
       if (has_usual_load(cluster[id]))
         usual_load.push_back(id);
@@ -273,7 +286,7 @@ struct Account {
   [[nodiscard]] std::int64_t missing() const { return total - node - instances - free; }
 };
 
-/// Sums by node. Counted from the placements: an allocator request attaches instances twice.
+/// Sums by node.
 std::vector<Account> memory_accounts(const Patient& patient) {
   std::vector<Account> accounts;
   for (const Node& node : patient.cluster.nodes)

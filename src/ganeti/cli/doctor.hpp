@@ -40,6 +40,10 @@ std::span<const DoctorCheck> doctor_checks();
 /// The findings of all checks, in their order.
 std::vector<Finding> examine(const Patient& patient);
 
+/// The nodes and instances behind the counts of hcheck, without remedies. It does not read
+/// `patient.rebalancing`.
+std::vector<Finding> counted_problems(const Patient& patient, bool capacity_checks);
+
 }  // namespace ballast::ganeti
 
 namespace ballast::ganeti::cli {
@@ -65,6 +69,8 @@ void look_at_figures(const Patient& patient, Findings& findings);
 void look_at_storage_figures(const Patient& patient, Findings& findings);
 void look_at_offline_nodes(const Patient& patient, Findings& findings);
 void look_at_redundancy(const Patient& patient, Findings& findings);
+/// As look_at_exclusion(), without the search for moves that fix the conflicts.
+void list_exclusion_conflicts(const Patient& patient, Findings& findings);
 void look_at_exclusion(const Patient& patient, Findings& findings);
 void look_at_locations(const Patient& patient, Findings& findings);
 void look_at_rules(const Patient& patient, Findings& findings);
@@ -77,8 +83,6 @@ void look_at_assumed_figures(const Patient& patient, Findings& findings);
 void look_at_unit_room(const Patient& patient, Findings& findings);
 void look_at_missing_storage(const Patient& patient, Findings& findings);
 
-/// In their order, without those that came before: an allocator request attaches instances twice.
-std::vector<InstanceId> each_once(const std::vector<InstanceId>& ids);
 std::vector<std::string> names_of(const Cluster& cluster, const std::vector<InstanceId>& ids);
 
 }  // namespace ballast::ganeti::doctor

@@ -87,13 +87,12 @@ Finding unmirrored(const Cluster& cluster, const Node& node, const std::vector<I
   return finding;
 }
 
-/// Like htools, hcheck calls such a cluster unhealthy, so the report must name the cause.
 Finding empty_node(const Node& node) {
   Finding finding;
   finding.severity = Severity::Note;
   finding.code = "empty-offline-node";
-  finding.text = fmt::format("{} is {} and has no instances; hcheck counts it as a problem",
-                             node.name, node.is_drained ? "drained" : "offline");
+  finding.text = fmt::format("{} is {} and has no instances", node.name,
+                             node.is_drained ? "drained" : "offline");
   finding.subject.set("node", node.name);
   finding.action = "bring the node back after its maintenance, or remove it from the cluster";
   return finding;
@@ -109,9 +108,9 @@ void look_at_offline_nodes(const Patient& patient, Findings& findings) {
     if (node.is_vm_capable && state.primaries.empty() && state.secondaries.empty())
       findings.push_back(empty_node(node));
     if (!state.primaries.empty())
-      findings.push_back(stranded(patient.cluster, node, each_once(state.primaries)));
+      findings.push_back(stranded(patient.cluster, node, state.primaries));
     if (!state.secondaries.empty())
-      findings.push_back(unmirrored(patient.cluster, node, each_once(state.secondaries)));
+      findings.push_back(unmirrored(patient.cluster, node, state.secondaries));
   }
 }
 
@@ -228,7 +227,7 @@ void look_at_templates(const Patient& patient, const Part& part, Findings& findi
 void look_at_policy(const Patient& patient, Findings& findings) {
   for (const Part& part : patient.parts) {
     for (const NodeId node : part.nodes) look_at_node(patient, node, findings);
-    for (const InstanceId id : each_once(part.instances)) look_at_size(patient, id, findings);
+    for (const InstanceId id : part.instances) look_at_size(patient, id, findings);
     look_at_templates(patient, part, findings);
   }
 }
@@ -240,7 +239,7 @@ namespace {
 
 /// Instances that would start on the node if `peer` failed.
 std::vector<InstanceId> would_start(const Patient& patient, NodeId node, NodeId peer) {
-  return filtered(each_once(patient.state[node].secondaries), [&](InstanceId id) {
+  return filtered(patient.state[node].secondaries, [&](InstanceId id) {
     return patient.state[id].primary == peer && patient.cluster[id].uses_secondary_memory();
   });
 }

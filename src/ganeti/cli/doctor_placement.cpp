@@ -125,6 +125,13 @@ Finding conflict_finding(const Cluster& cluster, const Conflict& conflict, const
 
 }  // namespace
 
+void list_exclusion_conflicts(const Patient& patient, Findings& findings) {
+  for (const NodeId node : node_ids(patient.cluster)) {
+    for (const Conflict& conflict : conflicts_on(patient, node))
+      findings.push_back(conflict_finding(patient.cluster, conflict, {}));
+  }
+}
+
 void look_at_exclusion(const Patient& patient, Findings& findings) {
   for (const Part& part : patient.parts) {
     Parting parting(patient, part);

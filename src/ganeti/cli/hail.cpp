@@ -138,9 +138,7 @@ namespace {
 
 /// `dies`: there is no such text.
 std::string state_after(const Snapshot& snapshot, const AllocatorAnswer& answer, bool& dies) {
-  Cluster cluster = snapshot.cluster.is_saved_in_full
-                        ? with_free_memory_of(snapshot.cluster, answer.state)
-                        : snapshot.cluster;
+  Cluster cluster = with_free_memory_of(snapshot.cluster, answer.state);
   State state = answer.state;
   cluster.instances.clear();
   state.placements.clear();

@@ -18,6 +18,7 @@
 #include "ganeti/driver/option_tables.hpp"
 #include "ganeti/driver/tables.hpp"
 #include "ganeti/model/messages.hpp"
+#include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/repair.hpp"
 
 namespace ballast::ganeti::cli {
@@ -39,32 +40,6 @@ bool is_incomplete(std::span<const GroupHealth> groups) {
                      [](const GroupHealth& group) { return group.is_incomplete; });
 }
 
-/// check_groups counts a node that is not vm_capable as offline, as htools does.
-std::vector<GroupHealth> checked_groups(const Cluster& cluster, const State& state,
-                                        std::span<const Part> parts,
-                                        const HcheckSettings& settings) {
-  std::vector<GroupHealth> groups = check_groups(cluster, state, parts, settings.capacity_checks);
-  if (repeats_htools(settings, cluster)) return groups;
-  for (std::size_t p = 0; p < groups.size(); ++p) {
-    groups[p].counts[static_cast<std::size_t>(HealthCheck::OfflineSecondaries)] -=
-        std::ranges::count_if(parts[p].nodes,
-                              [&](NodeId id) { return !cluster[id].is_vm_capable; });
-  }
-  return groups;
-}
-
-void warn_of_nodes_counted_as_offline(const Cluster& cluster, Output& output) {
-  std::vector<std::string> names;
-  for (const Node& node : cluster.nodes) {
-    if (!node.is_vm_capable) names.push_back(node.name);
-  }
-  if (names.empty()) return;
-  output.note(fmt::format(
-      "Warning: like htools, this output counts nodes that are not vm_capable as a problem: {}. "
-      "Add --format text, or any other format, to leave them out.\n",
-      listed(names)));
-}
-
 std::string_view headline(bool no_simulation, bool needs_rebalancing) {
   if (no_simulation) return "Running in no-simulation mode.\n";
   return needs_rebalancing ? "Cluster needs rebalancing.\n"
@@ -83,9 +58,20 @@ bool HealthRun::is_silent() const {
   return how.verbosity < 1 && !how.machine_readable && how.format == Format::Text;
 }
 
+const State& HealthRun::state_at(Stage stage) const {
+  return stage == Stage::Final && rebalancing_ ? rebalancing_->state : snapshot_.state;
+}
+
 std::vector<std::string> HealthRun::broken(Stage stage) const {
-  const bool is_after = stage == Stage::Final && rebalancing_;
-  return broken_rules(snapshot_.cluster, is_after ? rebalancing_->state : snapshot_.state, parts_);
+  return broken_rules(snapshot_.cluster, state_at(stage), parts_);
+}
+
+std::int64_t HealthRun::below_min_disk(Stage stage) const {
+  const double least_free = settings_.limits.min_disk;
+  if (least_free <= 0) return 0;
+  const Cluster& cluster = snapshot_.cluster;
+  return std::ranges::count_if(full_units(cluster, state_at(stage), whole_part(cluster)),
+                               [&](const Violation& unit) { return unit.amount > 1 - least_free; });
 }
 
 OrExit<void> HealthRun::report(Output& output) {
@@ -106,10 +92,9 @@ OrExit<void> HealthRun::report(Output& output) {
 }
 
 OrExit<void> HealthRun::say_initial(Output& output) {
-  if (!is_silent() && repeats_htools(settings_, snapshot_.cluster))
-    warn_of_nodes_counted_as_offline(snapshot_.cluster, output);
-  initial_ = checked_groups(snapshot_.cluster, snapshot_.state, parts_, settings_);
-  needs_rebalancing_ = ganeti::needs_rebalancing(initial_) || !broken(Stage::Initial).empty();
+  initial_ = check_groups(snapshot_.cluster, snapshot_.state, parts_, settings_.capacity_checks);
+  needs_rebalancing_ = ganeti::needs_rebalancing(initial_) || !broken(Stage::Initial).empty() ||
+                       below_min_disk(Stage::Initial) > 0;
   const bool is_partial = is_incomplete(initial_);
   if (settings_.output.machine_readable) {
     output.say(group_uuid_lines(snapshot_.cluster));
@@ -124,9 +109,10 @@ OrExit<void> HealthRun::say_initial(Output& output) {
 }
 
 OrExit<void> HealthRun::say_final(Output& output) {
-  const State& state = rebalancing_ ? rebalancing_->state : snapshot_.state;
+  const State& state = state_at(Stage::Final);
   const std::size_t done = rebalancing_ ? rebalancing_->parts_done : parts_.size();
-  final_ = checked_groups(snapshot_.cluster, state, std::span(parts_).first(done), settings_);
+  final_ = check_groups(snapshot_.cluster, state, std::span(parts_).first(done),
+                        settings_.capacity_checks);
   const bool is_partial = is_incomplete(final_) || done < parts_.size();
   if (!is_partial) {
     say_groups(final_, Stage::Final, output);

@@ -82,11 +82,14 @@ class HealthRun {
   [[nodiscard]] bool needs_rebalancing() const { return needs_rebalancing_; }
   /// Of administrators, in words; those with a price are left out.
   [[nodiscard]] std::vector<std::string> broken(Stage stage) const;
+  /// The storage units, or the nodes without any, that have less free space than --min-disk.
+  [[nodiscard]] std::int64_t below_min_disk(Stage stage) const;
   /// None: nothing was simulated.
   [[nodiscard]] const std::optional<Rebalancing>& rebalancing() const { return rebalancing_; }
 
  private:
   [[nodiscard]] bool is_silent() const;
+  [[nodiscard]] const State& state_at(Stage stage) const;
   OrExit<void> say_initial(Output& output);
   OrExit<void> say_final(Output& output);
   void say_groups(std::span<const GroupHealth> groups, Stage stage, Output& output) const;
@@ -127,8 +130,8 @@ report::Document what_if_document(const Snapshot& snapshot, const HcheckSettings
 
 // What hcheck and hinfo found, as a page.
 
-/// The nodes as they are and as rebalancing would leave them, and a headline from the counts. `run`
-/// has reported.
+/// The nodes as they are and as rebalancing would leave them, and a headline with the verdict.
+/// `run` has reported.
 report::DocumentPage health_page(const Snapshot& snapshot, const HealthRun& run);
 
 /// The nodes as they are; the headline asks the question.

@@ -7,6 +7,7 @@
 #include <array>
 #include <cmath>
 
+#include "core/collect.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "ganeti/cli/hcheck.hpp"
@@ -21,8 +22,8 @@ namespace {
 
 /// By HealthCheck.
 constexpr std::array<std::string_view, kHealthChecks> kCountNames{
-    "nodes_not_n1_happy", "nodes_with_conflicts", "instances_with_primary_offline", "nodes_offline",
-    "nodes_not_evacuable"};
+    "nodes_not_n1_happy", "nodes_with_conflicts", "instances_with_primary_offline",
+    "instances_with_secondary_offline", "nodes_not_evacuable"};
 
 report::DataTable group_rows(const Snapshot& snapshot, const std::vector<Part>& parts) {
   report::DataTable table{
@@ -45,9 +46,11 @@ Value instance_name_list(const std::vector<InstanceId>& ids, const Cluster& clus
   return list;
 }
 
-Value count_map(const std::vector<std::int64_t>& counts) {
+Value count_map(std::span<const GroupHealth> groups) {
+  const std::vector<std::int64_t> counts = total_counts(groups);
   Value map = Value::map();
   for (std::size_t i = 0; i < counts.size(); ++i) map.set(kCountNames.at(i), counts[i]);
+  map.set("nodes_offline", sum_of(groups, &GroupHealth::offline_nodes));
   return map;
 }
 
@@ -58,12 +61,13 @@ report::DataTable check_rows(const Snapshot& snapshot, const HealthRun& run) {
   const std::size_t checks = has_all ? kHealthChecks : kHealthChecks - 1;
   report::DataTable table{"groups", {"name", "uuid", "nodes", "instances", "stage"}, {}};
   for (std::size_t i = 0; i < checks; ++i) table.columns.emplace_back(kCountNames.at(i));
-  table.columns.insert(table.columns.end(), {"score", "steps"});
+  table.columns.insert(table.columns.end(), {"nodes_offline", "score", "steps"});
   const auto add = [&](std::size_t p, std::string_view stage, const GroupHealth& health) {
     const Part& part = run.parts()[p];
     const Group& group = snapshot.cluster[part.group];
     ValueList row{group.name, group.uuid, part.nodes.size(), part.instances.size(), stage};
     row.insert(row.end(), health.counts.begin(), health.counts.end());
+    row.emplace_back(health.offline_nodes);
     row.emplace_back(health.score);
     const bool has_steps = stage == "final" && run.rebalancing();
     row.emplace_back(has_steps ? run.rebalancing()->steps[p].size() : 0);
@@ -71,7 +75,7 @@ report::DataTable check_rows(const Snapshot& snapshot, const HealthRun& run) {
   };
   for (std::size_t p = 0; p < run.initial().size(); ++p) {
     add(p, "initial", run.initial()[p]);
-    if (p < run.final().size()) add(p, "final", run.final()[p]);
+    if (run.rebalancing()) add(p, "final", run.final()[p]);
   }
   return table;
 }
@@ -119,8 +123,8 @@ report::Document health_document(const Snapshot& snapshot, const HealthRun& run,
   document.options = with_recorded(std::move(document.options), hcheck_table, settings);
   document.summary.set("is_healthy", !run.needs_rebalancing())
       .set("is_simulated", run.rebalancing().has_value())
-      .set("initial", count_map(total_counts(run.initial())));
-  if (run.rebalancing()) document.summary.set("final", count_map(total_counts(run.final())));
+      .set("initial", count_map(run.initial()));
+  if (run.rebalancing()) document.summary.set("final", count_map(run.final()));
   document.tables = {check_rows(snapshot, run),
                      unit_rows(cluster, snapshot.state, run.parts(),
                                run.rebalancing() ? &run.rebalancing()->state : nullptr)};
@@ -148,39 +152,37 @@ struct ProblemWords {
   std::string_view many;
 };
 
-/// In the order of HealthCheck. The fourth check counts offline nodes, whatever htools calls it.
+/// In the order of HealthCheck.
 constexpr std::array<ProblemWords, kHealthChecks> kProblemWords{{
     {"node", "fails N+1", "fail N+1"},
     {"node", "has an exclusion tag conflict", "have exclusion tag conflicts"},
     {"instance", "runs on an offline node", "run on offline nodes"},
-    {"node", "is offline", "are offline"},
+    {"instance", "has an offline secondary node", "have an offline secondary node"},
     {"node", "cannot be evacuated", "cannot be evacuated"},
 }};
 
 /// "2 nodes fail N+1, ..." of the counts that are not 0.
-std::string counts_text(std::span<const GroupHealth> groups, std::size_t broken_rules) {
+std::string problems_left(const HealthRun& run) {
   std::vector<std::string> parts;
-  if (broken_rules > 0) {
-    parts.push_back(fmt::format("{} {} broken", counted(broken_rules, "rule"),
-                                of_count(broken_rules, "is", "are")));
-  }
-  const std::vector<std::int64_t> totals = total_counts(groups);
-  for (std::size_t i = 0; i < totals.size(); ++i) {
-    if (totals[i] == 0) continue;
-    const ProblemWords& words = kProblemWords.at(i);
-    parts.push_back(fmt::format("{} {}", counted(totals[i], words.noun),
-                                of_count(totals[i], words.one, words.many)));
-  }
+  const auto add = [&](std::int64_t count, const ProblemWords& words) {
+    if (count == 0) return;
+    parts.push_back(
+        fmt::format("{} {}", counted(count, words.noun), of_count(count, words.one, words.many)));
+  };
+  add(std::ssize(run.broken(Stage::Final)), {"rule", "is broken", "are broken"});
+  const std::vector<std::int64_t> totals = total_counts(run.final());
+  for (std::size_t i = 0; i < totals.size(); ++i) add(totals[i], kProblemWords.at(i));
+  add(run.below_min_disk(Stage::Final),
+      {"storage unit", "is below --min-disk", "are below --min-disk"});
   return join(parts, ", ");
 }
 
+/// The findings name the present problems, so the headline does not count them.
 std::string headline_of(const HealthRun& run) {
   if (!run.needs_rebalancing()) return "No problems found";
-  const std::string now = counts_text(run.initial(), run.broken(Stage::Initial).size());
-  std::string text =
-      now.empty() ? "The cluster needs rebalancing." : "The cluster is not healthy. " + now + ".";
+  std::string text = "The cluster is not healthy.";
   if (!run.rebalancing()) return text;
-  const std::string left = counts_text(run.final(), run.broken(Stage::Final).size());
+  const std::string left = problems_left(run);
   return text +
          (left.empty() ? " Rebalancing would fix this." : " After rebalancing, " + left + ".");
 }

@@ -40,7 +40,6 @@ CapacityOptions capacity_options(const Cluster& cluster, const HspaceSettings& s
   options.no_worse = settings.tool.no_worse;
   options.max_length = settings.request.options.max_length;
   options.units = std::move(units);
-  options.tests_mirrored = settings.tool.forecast || !repeats_htools(settings, cluster);
   return options;
 }
 
@@ -371,11 +370,8 @@ class CapacityPresentation::Impl {
       output_.say(keys_.results(answer));
       return {};
     }
-    const ResultText results = text_.results(answer);
-    output_.say(results.text);
-    if (!results.lacks_reason || !output_.is_text()) return {};
-    output_.flush();  // what the reference printed before its end stands before the message
-    return tl::unexpected(output_.fail(output_.program() + ": Prelude.head: empty list\n"));
+    output_.say(text_.results(answer));
+    return {};
   }
 
   /// With storage: how many fit where the disks ask for each unit of their type in turn.
@@ -632,7 +628,6 @@ Option instance_size_value(HspaceSettings::Own& own, std::optional<InstanceSize>
 
 // clang-format off
 OptionTable hspace_table(HspaceSettings& s) {
-  const auto count_once = [&s] { s.load.counts_once = true; };
   return {
       // The result records the template and the spindles that were used, which may be the policy's.
       {"disk-template", "hspace:3", common(kTaskHeading), InPlan::No,
@@ -649,9 +644,9 @@ OptionTable hspace_table(HspaceSettings& s) {
       {"tiered-alloc", "hspace:20", kTaskHeading, InPlan::No,
        instance_size_value(s.tool, s.tool.tiered_size, "tiered", "TSPEC"), "first size of the tiered run's instances: disk,memory,vcpus[,spindles]"},
       {"no-worse", "hspace", common(kTaskHeading), InPlan::Recorded,
-       field::flag(s.tool.no_worse).then(count_once), "tolerate nodes that already cannot be evacuated, unless allocation makes that worse"},
+       field::flag(s.tool.no_worse), "tolerate nodes that already cannot be evacuated, unless allocation makes that worse"},
       {"thorough", "hspace", kTaskHeading, InPlan::Recorded,
-       field::flag(s.tool.thorough).then(count_once), "search for the best sizes of the tiered run; -l then limits the instances placed"},
+       field::flag(s.tool.thorough), "search for the best sizes of the tiered run"},
       {"explain", "hspace", common(kTaskHeading), InPlan::No,
        field::flag(s.tool.explain).then([&s] { s.load.speaks_by_name = true; }), "explain what prevents one more instance at the end of each run"},
       {"forecast", "hspace", common(kTaskHeading), InPlan::Recorded,

@@ -35,12 +35,6 @@ struct CapacityAnswer {
   std::vector<UnitRefusals> refusals;
 };
 
-/// A text, and whether the reference ends after it for want of a failure reason.
-struct ResultText {
-  std::string text;
-  bool lacks_reason = false;
-};
-
 /// The reason that most candidates gave; of equally frequent ones the first in order.
 FailReason main_reason(const ReasonCounts& failures);
 
@@ -58,7 +52,7 @@ class CapacityText {
 
   [[nodiscard]] std::string cluster() const;
   [[nodiscard]] std::string size(RunKind kind, const InstanceSize& size) const;
-  [[nodiscard]] ResultText results(const CapacityAnswer& answer) const;
+  [[nodiscard]] std::string results(const CapacityAnswer& answer) const;
   /// Of both forms: "Tiered allocation map" and a line for each new instance.
   [[nodiscard]] std::string map(const CapacityAnswer& answer) const;
 

@@ -111,7 +111,7 @@ std::string count_key_lines(const CapacityRun& run) {
   Lines lines("ALLOC_");
   const auto add = [&](FailReason reason) {
     lines.add(upper(ganeti::text_of(reason)) + "_CNT",
-              (*run.failures)[static_cast<std::size_t>(reason)]);
+              run.failures[static_cast<std::size_t>(reason)]);
   };
   if (run.is_suppressed) {
     add(FailReason::N1);
@@ -120,8 +120,7 @@ std::string count_key_lines(const CapacityRun& run) {
   std::vector<FailReason> reasons;
   for (std::size_t r = 0; r < kReasonCount; ++r) reasons.push_back(static_cast<FailReason>(r));
   std::stable_sort(reasons.begin(), reasons.end(), [&](FailReason a, FailReason b) {
-    return (*run.failures)[static_cast<std::size_t>(a)] >
-           (*run.failures)[static_cast<std::size_t>(b)];
+    return run.failures[static_cast<std::size_t>(a)] > run.failures[static_cast<std::size_t>(b)];
   });
   for (const FailReason reason : reasons) add(reason);
   return lines.text();
@@ -185,7 +184,7 @@ std::string CapacityKeys::standard_results(const CapacityAnswer& answer) const {
                static_cast<double>(filled.cluster.instances.size()),
            8)
       .add("INSTANCES", static_cast<std::int64_t>(filled.placed()))
-      .add("FAIL_REASON", upper(ganeti::text_of(main_reason(*answer.run.failures))));
+      .add("FAIL_REASON", upper(ganeti::text_of(main_reason(answer.run.failures))));
   std::string text = statistics("FIN_", answer.totals) + lines.text() + count_key_lines(answer.run);
   if (cluster_.has_storage) {
     text +=
@@ -290,7 +289,7 @@ std::string CapacityText::size(RunKind kind, const InstanceSize& size) const {
                      size_in_words(size), ganeti::text_of(options_.disk_template));
 }
 
-ResultText CapacityText::results(const CapacityAnswer& answer) const {
+std::string CapacityText::results(const CapacityAnswer& answer) const {
   const bool is_tiered = answer.kind == RunKind::Tiered;
   std::string text =
       is_tiered ? "Tiered allocation results:\n" : "Normal (fixed-size) allocation results:\n";
@@ -303,13 +302,12 @@ ResultText CapacityText::results(const CapacityAnswer& answer) const {
     for (const PlacedRun& run : placed_runs(filled))
       text += fmt::format("  - {:3} instances of spec {}\n", run.count, size_in_words(run.size));
   }
-  if (!answer.run.failures) return {std::move(text), true};
-  return {text + statistics(answer), false};
+  return text + statistics(answer);
 }
 
 std::string CapacityText::statistics(const CapacityAnswer& answer) const {
   const ClusterTotals& after = answer.totals;
-  std::string text = reason_line(*answer.run.failures);
+  std::string text = reason_line(answer.run.failures);
   if (!answer.refusals.empty()) {
     text += fmt::format("  - storage units without room: {}\n",
                         units_in_words(answer.run.filled.cluster, answer.refusals));
@@ -365,9 +363,7 @@ Value capacity_summary(const CapacityFindings& findings) {
   for (const CapacityAnswer& answer : findings.answers) {
     const std::string word(word_of(answer.kind));
     summary.set(word + "_instances", answer.run.filled.placed());
-    if (answer.run.failures) {
-      summary.set(word + "_failure_reason", text_of(main_reason(*answer.run.failures)));
-    }
+    summary.set(word + "_failure_reason", text_of(main_reason(answer.run.failures)));
     summary.set(word + "_score", answer.totals.score)
         .set(word + "_memory_efficiency", answer.totals.mem_efficiency())
         .set(word + "_disk_efficiency", answer.totals.disk_efficiency())

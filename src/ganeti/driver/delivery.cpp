@@ -15,7 +15,6 @@
 #include "core/version.hpp"
 #include "ganeti/driver/sources.hpp"
 #include "ganeti/model/fingerprint.hpp"
-#include "ganeti/model/ganeti_release.hpp"
 #include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/goals.hpp"
 #include "ganeti/planning/move_costs.hpp"
@@ -43,9 +42,6 @@ void sign(plan::Plan& plan, const Snapshot& snapshot, const Settings& settings, 
   plan.tool = output.role();
   if (plan.options.is_null()) plan.options = shaping_options(settings);
   if (force) plan.options.set("ignore-soft-errors", true);
-  // The plan may be checked against a snapshot that does not have the version.
-  if (!settings.load.uncorrected_n1 && has_corrected_n1(snapshot.cluster.ganeti_version))
-    plan.options.set("corrected-n1", true);
   plan.tool_version = kVersion;
   plan.fingerprint = fingerprint(snapshot.cluster, snapshot.state);
   for (CodedText& one : warnings_about(snapshot)) {

@@ -302,7 +302,7 @@ Status Execution::begin(std::size_t job_sets) {
 
 // Scripts may compare the output of a run in job sets with that of htools.
 void Execution::tell(const std::string& line) {
-  if (is_by_dependencies_ || !repeats_htools(settings_, snapshot_.cluster))
+  if (is_by_dependencies_ || !output_.is_text() || !settings_.request.aims_at<aim::Greedy>())
     return runner_.progress(line + "\n");
   output_.hint(line);
   output_.flush();

@@ -127,10 +127,8 @@ Status set_unit(std::optional<StorageKey>& unit, MaybeText value) {
 /// The default of --parallel with --minimize. It is low because the copies share the network.
 constexpr std::int64_t kDefaultParallelCopies = 4;
 
-/// htools has none of these tasks, so a run with one of them need not repeat its faults.
 void note_task(HbalSettings& settings, std::string_view option) {
   settings.tool.tasks.push_back(option);
-  settings.load.counts_once = true;
 }
 
 /// --recover and --minimize run their steps by dependencies instead of job sets.
@@ -142,7 +140,6 @@ void use_dependencies(HbalSettings& settings) {
 
 /// Makes the search the aim, unless an option has chosen another one.
 void want_search(HbalSettings& settings, bool is_optional) {
-  settings.load.counts_once = true;
   MoveAim& chosen = settings.request.aim;
   if (std::holds_alternative<aim::Greedy>(chosen)) chosen = aim::LowerScore{.is_optional = true};
   if (auto* lower = std::get_if<aim::LowerScore>(&chosen)) lower->is_optional &= is_optional;

@@ -110,8 +110,6 @@ PipelineOptions pipeline_options(const LoadSettings& load, std::vector<Utilisati
   options.static_kvm_memory = load.static_kvm_memory;
   options.default_storage = load.default_storage;
   options.ignore_storage = load.ignore_storage;
-  options.corrected_n1 = load.corrected_n1;
-  options.uncorrected_n1 = load.uncorrected_n1;
   options.recovers = load.recovers;
   return options;
 }
@@ -190,32 +188,23 @@ OrExit<void> need_unique_names(const Snapshot& snapshot, Output& output) {
       fmt::format("{}: {}; this output needs unique names\n", output.role(), *duplicate)));
 }
 
-bool repeats_htools(const Settings& settings, const Cluster& cluster) {
-  const LimitSettings& limits = settings.limits;
-  const bool has_own_output =
-      speaks_by_name(settings) || settings.load.counts_once || settings.output.metrics_file;
-  const bool has_own_input = !limits.rules.empty() || !limits.rule_files.empty() ||
-                             !limits.reserves.empty() || !limits.added_nodes.empty() ||
-                             std::ranges::any_of(cluster.nodes, &Node::storage_told);
-  return !has_own_output && !has_own_input;
+bool needs_parameters(const Cluster& cluster) {
+  const auto is_interrupted = [](const Instance& instance) {
+    return instance.migration == Migration::Paused || instance.migration == Migration::Restart;
+  };
+  return std::ranges::any_of(cluster.nodes, &Node::storage_told) ||
+         std::ranges::any_of(cluster.instances, is_interrupted);
 }
 
 namespace {
 
-/// The reader of an allocator request has attached its instances, and htools attaches them again.
-void count_request_instances(Snapshot& snapshot, const Settings& settings, Output& output) {
-  const SourceSettings& source = settings.source;
+/// The reader of an allocator request has attached its instances, and the pipeline does so again.
+void detach_request_instances(Snapshot& snapshot, const SourceSettings& source) {
   if (!source.allocator_file || source.text_file || source.luxi_socket ||
       !source.rapi_address.empty() || !source.simulated.empty())
     return;
-  if (settings.load.corrected_n1 || !repeats_htools(settings, snapshot.cluster)) {
-    for (const NodeId id : node_ids(snapshot.cluster))
-      snapshot.state[id] = initial_state(snapshot.cluster[id]);
-  } else if (!snapshot.cluster.instances.empty()) {
-    output.note(
-        "Warning: -I: like htools, this output counts every instance twice, so its result may be "
-        "wrong. Add --format text, or any other format, to count them once.\n");
-  }
+  for (const NodeId id : node_ids(snapshot.cluster))
+    snapshot.state[id] = initial_state(snapshot.cluster[id]);
 }
 
 void warn_of_empty_file(Snapshot& snapshot, std::string_view option, const std::string& path,
@@ -244,7 +233,7 @@ OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcome
   output.set_cluster(name_of_master(snapshot->cluster));
   if (const auto stored = apply_storage_file(*snapshot, settings, false, output); !stored)
     return tl::unexpected(output.fail_at(stored.error()));
-  count_request_instances(*snapshot, settings, output);
+  detach_request_instances(*snapshot, settings.source);
   for (const std::string& path : empty_files)
     warn_of_empty_file(*snapshot, "-U", path, "loads", output);
   if (const Status added = add_nodes(*snapshot, settings.limits.added_nodes); !added)
@@ -274,7 +263,8 @@ OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcome
     if (const auto unique = need_unique_names(*snapshot, output); !unique)
       return tl::unexpected(unique.error());
   }
-  if (!repeats_htools(settings, snapshot->cluster)) snapshot->cluster.is_saved_in_full = true;
+  snapshot->cluster.is_saved_in_full |=
+      needs_parameters(snapshot->cluster) || !settings.request.aims_at<aim::Greedy>();
   if (const auto ruled = apply_rules(*snapshot, settings.limits, output, newcomers); !ruled)
     return tl::unexpected(ruled.error());
   return std::move(*snapshot);
@@ -435,22 +425,6 @@ OrExit<void> apply_monitoring(Snapshot& snapshot, const Settings& settings, Outp
       "Check that ganeti-mond runs on every node, or omit --exit-on-missing-mond-data."));
 }
 
-namespace {
-
-/// htools saves the free memory that the nodes reported before the moves.
-Cluster as_saved(const Cluster& cluster, const State& state, Output& output) {
-  Cluster current = with_free_memory_of(cluster, state);
-  if (cluster.is_saved_in_full) return current;
-  if (!std::ranges::equal(cluster.nodes, current.nodes, {}, &Node::free_mem, &Node::free_mem)) {
-    output.hint(
-        "warning: like htools, -S saves the free memory from before the moves. Add --format text, "
-        "or any other format, to save the new values.");
-  }
-  return cluster;
-}
-
-}  // namespace
-
 OrExit<void> save_text(const std::string& content, const std::string& path, std::string_view when,
                        Output& output) {
   if (const auto written = write_file_raw(path, content); !written) {
@@ -462,12 +436,12 @@ OrExit<void> save_text(const std::string& content, const std::string& path, std:
 
 OrExit<void> save_cluster(const Cluster& cluster, const State& state, const std::string& path,
                           std::string_view when, Output& output) {
-  return save_text(write_text(as_saved(cluster, state, output), state), path, when, output);
+  return save_text(write_text(with_free_memory_of(cluster, state), state), path, when, output);
 }
 
 OrExit<void> save_part(const Cluster& cluster, const State& state, const Part& part,
                        const std::string& path, std::string_view when, Output& output) {
-  const auto content = write_text(as_saved(cluster, state, output), state, part);
+  const auto content = write_text(with_free_memory_of(cluster, state), state, part);
   if (!content)
     return tl::unexpected(
         output.fail(foreign_secondary_line(cluster, content.error(), part, output)));

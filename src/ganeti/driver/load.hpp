@@ -19,10 +19,9 @@ namespace ballast::ganeti::cli {
 /// the newcomers, too.
 OrExit<Snapshot> load_snapshot(const Settings& settings, Output& output, Newcomers newcomers = {});
 
-/// Whether the run only prints the text of htools. Such a run repeats the faults of htools, with a
-/// warning: for example, -I counts each instance twice. Every other run, whatever its format, has
-/// the corrected result.
-bool repeats_htools(const Settings& settings, const Cluster& cluster);
+/// Whether a saved snapshot needs the parameter columns of ballast-text(5). Without storage units
+/// and with only live migrations, the columns of htools give the same greedy plan.
+bool needs_parameters(const Cluster& cluster);
 
 /// Reports a --default-storage that no node has: with an error if nodes have other local units of
 /// its type, and otherwise with a warning. load_snapshot does it.

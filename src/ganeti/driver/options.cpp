@@ -100,7 +100,7 @@ OptionTable search_table(Settings& s) {
       {"E,evac-mode", "hbal:5 hcheck:5", common(kTaskHeading), InPlan::Recorded,
        field::flag(balance.evacuation), "drain: move only the instances on offline nodes (see -O)"},
       {"move-non-redundant", "hbal", kTaskHeading, InPlan::Recorded,
-       field::flag(balance.non_redundant_moves).then([&s] { s.load.counts_once = true; }), non_redundant_help},
+       field::flag(balance.non_redundant_moves), non_redundant_help},
       {"move-non-redundant@health", "hcheck", kTaskHeading, InPlan::Recorded,
        field::flag(balance.non_redundant_moves), non_redundant_help},
       {"restricted-migration", "hbal:6", kLimitHeading, InPlan::Recorded,
@@ -149,7 +149,6 @@ Option format_among(const char* words, Settings& settings) {
         if (std::ranges::find(known, text) == known.end())
           return fail(fmt::format("{}: expected one of {}", quoted(text), fmt::join(known, "|")));
         settings.output.format = ballast::cli::format_of(text);
-        settings.load.counts_once = true;  // Every format has the same result, including "text".
         return {};
       });
 }

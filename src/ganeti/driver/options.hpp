@@ -46,9 +46,7 @@ struct SourceSettings {
 struct LoadSettings {
   std::vector<std::string> utilisation_files;
   bool worst_utilisation = false;  ///< the largest of several figures counts, not their mean
-  bool counts_once =
-      false;  ///< allocator documents: an answer of our own, though not by an option here
-  bool speaks_by_name = false;  ///< the tool explains: names have to be unique
+  bool speaks_by_name = false;     ///< the tool explains: names have to be unique
   bool ignore_dynamic = false;
   bool monitoring = false;
   std::optional<std::string> monitoring_file;
@@ -61,8 +59,7 @@ struct LoadSettings {
   std::vector<StorageKey> default_storage;
   bool ignore_storage = false;
   bool state_of_record = false;  ///< memory by records, not as instances run
-  bool corrected_n1 = false;     ///< N+1 from the first by the figures that moves go by
-  bool uncorrected_n1 = false;   ///< PipelineOptions::uncorrected_n1
+  bool corrected_n1 = true;      ///< It changes nothing, but "no" gets a warning.
   bool recovers = false;         ///< PipelineOptions::recovers
 };
 

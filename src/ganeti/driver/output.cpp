@@ -223,6 +223,8 @@ OrExit<std::vector<std::string>> read_command_line(const Frame& frame, Settings&
         output.fail_with("This program doesn't take any arguments."),
         argument_hint(options, invocation.words, opening.arguments.front(), streams)));
   }
+  if (!settings.load.corrected_n1)
+    streams.err("Warning: --corrected-n1=no is ignored; the N+1 check uses unallocated memory\n");
   if (settings.output.quiet_if_nothing) streams.hold();
   return std::move(opening.arguments);
 }

@@ -16,7 +16,6 @@
 #include "ganeti/backend/rapi.hpp"
 #include "ganeti/backend/simulate.hpp"
 #include "ganeti/backend/text.hpp"
-#include "ganeti/model/ganeti_release.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -52,11 +51,6 @@ std::string own_certificate() {
 std::string below_ganeti_root(std::string_view path) {
   const char* root = std::getenv("GANETI_ROOTDIR");  // NOLINT(concurrency-mt-unsafe)
   return fmt::format("{}{}", root == nullptr ? "" : root, path);
-}
-
-void follow_local_release(LoadSettings& load) {
-  const auto version = read_file(below_ganeti_root("/var/lib/ganeti/ssconf_release_version"));
-  if (!load.uncorrected_n1 && version && has_corrected_n1(*version)) load.corrected_n1 = true;
 }
 
 int fail_on_loading(const Error& error, Output& output) {
@@ -218,7 +212,6 @@ OrExit<IallocatorDocument> read_document(std::string text, const std::string& pa
   options.static_kvm_memory = static_kvm_memory;
   options.ignore_storage = load.ignore_storage;
   options.default_storage = load.default_storage;
-  options.corrected_n1 = load.corrected_n1;
   auto document = read_iallocator(std::move(text), options);
   if (document) return std::move(*document);
   const Error& error = document.error();

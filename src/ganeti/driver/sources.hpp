@@ -100,9 +100,6 @@ OrExit<Snapshot> read_source(const Settings& settings, Output& output);
 /// A path of Ganeti on this machine, below $GANETI_ROOTDIR if that is set.
 std::string below_ganeti_root(std::string_view path);
 
-/// An allocator request does not have Ganeti's version, but the master on which hail runs does.
-void follow_local_release(LoadSettings& load);
-
 /// --add-node GROUP,COUNT,DISK,MEMORY,CPUS[,SPINDLES][;SIZE,TYPE,KEY]...: empty nodes that are not
 /// there yet, named new-1, new-2, ... They use for themselves what the group's nodes use at most.
 /// Where storage counts and no unit is said, they have the units of the group's first node: its

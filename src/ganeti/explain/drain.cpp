@@ -46,7 +46,7 @@ void add_memory(Node& node, NodeState& state, StorageKeyId /*unit*/, std::int64_
   state.mem_fraction = static_cast<double>(unallocated_mem(node, state)) / node.total_mem;
   state.forth_mem_fraction = static_cast<double>(state.forth_free_mem) / node.total_mem;
   state.reserved_fraction = static_cast<double>(state.reserved_mem) / node.total_mem;
-  state.fails_n1 = state.fails_n1 && node.free_mem < state.reserved_mem;
+  state.fails_n1 = state.fails_n1 && unallocated_mem(node, state) <= state.reserved_mem;
 }
 
 void add_disk(Node& node, NodeState& state, StorageKeyId unit, std::int64_t mib) {

@@ -112,20 +112,13 @@ class Builder {
   [[nodiscard]] const State& end() const { return now_; }
 
  private:
-  /// The reference fails over to secondaries that are offline; such an answer is no plan.
+  /// The allocator takes an instance as the request has it, so the moves are replayed in order.
   std::optional<plan::Blocked> first_problem(InstanceId id, const std::vector<Move>& moves,
                                              State& state) const {
     for (const Move move : moves) {
-      const NodeId to = move.target.is_none() ? state[id].secondary : move.target;
-      plan::Blocked problem;
-      if (cluster_[to].is_offline) {
-        problem.text =
-            fmt::format("the allocator moves it to {}, which is offline", cluster_[to].name);
-        problem.gate = std::string(name_of(Rule::TargetOffline));
-        return problem;
-      }
       auto effect = evaluate(cluster_, state, id, move, force_);
       if (!effect) {
+        plan::Blocked problem;
         problem.text = refusal_text(cluster_, state, cluster_[id], effect.error());
         set_rule(problem, cluster_, effect.error());
         return problem;

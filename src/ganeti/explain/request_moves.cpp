@@ -99,7 +99,7 @@ class MoveExplainer {
   }
 
   MaybeRefusal to_primary(Overlay& overlay, Record& moved, NodeId primary) const {
-    if ((*overlay.scope().cluster)[record_.placement.primary].is_offline) {
+    if (alloc::fails_over_first(overlay.cluster(), record_.placement)) {
       if (auto no = fail_over(overlay, moved, plan_.force)) return no;
     }
     if (auto no = replace_secondary(overlay, moved, primary, plan_.force)) return no;

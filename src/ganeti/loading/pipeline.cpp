@@ -11,7 +11,6 @@
 #include <utility>
 
 #include "core/strings.hpp"
-#include "ganeti/model/ganeti_release.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/node_checks.hpp"
 #include "ganeti/model/node_ops.hpp"
@@ -149,9 +148,10 @@ std::optional<std::string> finish_statistics(const Cluster& cluster, const Node&
                      lost_disk >> 10U);
 }
 
-/// With nothing to fail over to it no node lacks anything.
-void correct_n1(const Node& node, NodeState& state) {
-  state.fails_n1 = state.reserved_mem > 0 && unallocated_mem(node, state) <= state.reserved_mem;
+/// The reported free memory includes what guests have not touched yet, so the unallocated memory
+/// decides, as it does after each move. A node that is no secondary has nothing to take over.
+void check_n1(const Node& node, NodeState& state) {
+  if (state.reserved_mem > 0) state.fails_n1 = unallocated_mem(node, state) <= state.reserved_mem;
 }
 
 }  // namespace
@@ -174,13 +174,11 @@ Result<std::vector<std::string>> run_pipeline(Snapshot& snapshot, const Pipeline
       if (node.hypervisor == "kvm") node.node_mem = options.static_kvm_memory;
     }
   }
-  const bool corrects_n1 =
-      options.corrected_n1 || (!options.uncorrected_n1 && has_corrected_n1(cluster.ganeti_version));
   std::vector<std::string> messages;
   for (std::size_t i = cluster.nodes.size(); i-- > 0;) {
     auto message = finish_statistics(cluster, cluster.nodes[i], snapshot.state.nodes[i]);
     if (message) messages.push_back(std::move(*message));
-    if (corrects_n1) correct_n1(cluster.nodes[i], snapshot.state.nodes[i]);
+    check_n1(cluster.nodes[i], snapshot.state.nodes[i]);
   }
   return messages;
 }

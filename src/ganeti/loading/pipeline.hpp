@@ -23,14 +23,9 @@ struct PipelineOptions {
   std::int64_t static_kvm_memory = 4096;
   std::vector<StorageKey> default_storage;  ///< --default-storage TYPE=KEY
   bool ignore_storage = false;
-  /// Nodes are N+1 happy or not by unallocated memory, as after each move. Else by the free memory
-  /// that was reported, as in the reference: its figures are corrected only afterwards.
-  bool corrected_n1 = false;
   /// Measured loads (MonD): called once all nodes are finished, before the memory statistics. May
   /// be empty.
   std::function<Status(Snapshot&)> measured_loads;
-  /// Keeps the N+1 check of Ganeti 3.0, even if Cluster::ganeti_version has the corrected one.
-  bool uncorrected_n1 = false;
   /// Sets Node::has_crashed, and gives stopped instances their Instance::hidden_status.
   bool recovers = false;
 };
@@ -38,8 +33,7 @@ struct PipelineOptions {
 /// Runs the whole pipeline in place. The warnings are the reference's messages about inconsistent
 /// figures ("node n1 is missing 12 MB ram and 0 GB disk"), in the order in which they are shown
 /// (reverse node order). Errors: unknown instances of the two lists. Running it again on its result
-/// attaches every instance twice, as the reference does with allocator requests; storage is set up
-/// anew.
+/// attaches every instance twice, unless the nodes are first put into their initial_state().
 Result<std::vector<std::string>> run_pipeline(Snapshot& snapshot, const PipelineOptions& options);
 
 /// Exclusion and desired-location tags of an instance that is not in the snapshot, by the same

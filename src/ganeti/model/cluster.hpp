@@ -57,8 +57,7 @@ struct Cluster {
   /// limit, as for the other hypervisors, and empty if the source does not say.
   std::optional<std::int64_t> migration_mib_per_s{};
   std::string ganeti_version{};  ///< such as "3.1.0~rc2"; empty if the source does not say
-  /// Text snapshots of this cluster need not equal those of htools. They then have the rates, the
-  /// version, Instance::migration, and the free memory that the moves leave.
+  /// Text snapshots of this cluster get the parameter columns, which htools does not write.
   bool is_saved_in_full = false;
   /// A recovery is planned. A forced move may then take the last MiB of a node's memory.
   bool is_recovering = false;

@@ -14,8 +14,7 @@ namespace ballast::ganeti {
 
 /// What every backend yields: the cluster with the snapshot's own figures, and the placements;
 /// nothing attached or derived yet. State::nodes holds the initial node states (initial_state). The
-/// JSON allocator source runs the pipeline once itself, so that its instances are attached twice in
-/// the end: a quirk of the reference that is kept.
+/// JSON allocator source runs the pipeline once itself, so its instances are already attached.
 struct Snapshot {
   Cluster cluster;
   State state;
