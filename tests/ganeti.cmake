@@ -19,6 +19,8 @@ ballast_script_test(scripts/long_runs scripts scripts/long_runs.py --bin "${CMAK
 ballast_script_test(scripts/cron scripts scripts/cron.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/exit_statuses scripts scripts/exit_statuses.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(ganeti/go_ahead scripts ganeti/go_ahead.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(ganeti/right_numbers scripts ganeti/right_numbers.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(ganeti/same_in_every_format scripts ganeti/same_in_every_format.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/allocator_source scripts scripts/allocator_source.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/list_options scripts scripts/list_options.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/control_characters scripts scripts/control_characters.py --bin "${CMAKE_BINARY_DIR}/bin")

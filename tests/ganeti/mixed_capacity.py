@@ -56,14 +56,13 @@ class Headroom(unittest.TestCase):
     def test_the_limit_is_named(self):
         self.assertIn("could no longer be evacuated, because instance vm-sharedfile", " ".join(self.hspace(snapshot("sharedfile"), "--explain").split()))
 
-    def test_only_the_output_of_htools_keeps_the_shortcut(self):
+    def test_the_keys_of_htools_have_the_tested_count(self):
         def count(text, *args):
             return int(self.hspace(text, "--machine-readable", *args).partition("HTS_ALLOC_INSTANCES=")[2].split()[0])
 
         text = snapshot("sharedfile", has_units=False)
-        self.assertEqual(count(text), count(text, "--no-capacity-checks"))
-        self.assertLess(self.summary(text)["standard_instances"], count(text))
-        self.assertLess(count(snapshot("sharedfile")), count(text))
+        self.assertEqual(count(text), self.summary(text)["standard_instances"])
+        self.assertLess(count(text), count(text, "--no-capacity-checks"))
 
     def test_a_group_without_global_redundancy_bars_only_itself(self):
         stuck, both, mirrored = (self.summary(snapshot(*groups, plain_gib=40))["standard_instances"] for groups in (["plain"], ["plain", "drbd"], ["drbd"]))

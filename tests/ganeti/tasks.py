@@ -50,7 +50,7 @@ class Refresh(Task):
     def test_the_result_feeds_the_other_tools(self):
         after = self.after()
         self.assertIn("hroller needs -f", after.stderr)
-        health = harness.plan("hcheck", "-t", "-", input=after.stdout, status=1)["summary"]
+        health = harness.plan("hcheck", "-t", "-", input=after.stdout, status=0)["summary"]
         self.assertEqual(health["nodes"], 12)
         self.assertEqual({key for key, count in health["initial"].items() if count}, {"nodes_offline"})
         self.assertRegex(run("hspace", "-t", "-", *SIZE, "--summary", input=after.stdout).stdout, r"^\d+ more instances fit; the limit is ")

@@ -57,25 +57,22 @@ class Case(unittest.TestCase):
         return subprocess.run([self.programs / name, *words, "-I", "request.json"], cwd=self.directory, env=environment,
                               capture_output=True, text=True, check=False)
 
-    def assert_formats_agree(self, text):
+    def assert_formats_agree(self):
         steps = json.loads(self.tool("hbal --json --save-plan plan.json").stdout)["steps"]
         self.assertTrue(steps)
-        self.assertEqual(self.tool(f"hbal {text}").stdout.count(" => "), len(steps))
-        self.assertEqual([self.tool(f"hcheck {form}").returncode for form in (text, "--json", "--format brief")], [0, 0, 0])
-        self.assertIn("HTS_OK=1", self.tool(f"hspace {text} --machine-readable").stdout)
+        self.assertEqual(self.tool("hbal").stdout.count(" => "), len(steps))
+        self.assertEqual([self.tool(f"hcheck {form}").returncode for form in ("", "--json", "--format brief")], [0, 0, 0])
+        self.assertIn("HTS_OK=1", self.tool("hspace --machine-readable").stdout)
         self.assertEqual([self.tool(f"hplan check plan.json {form}").returncode for form in ("", "--json")], [0, 0])
-        self.assertEqual(self.tool(f"hbal {text}").stderr, "")
+        self.assertEqual(self.tool("hbal").stderr, "")
 
     def test_instances_count_once_with_storage_units(self):
         self.given(request(units=True))
-        self.assert_formats_agree("")
+        self.assert_formats_agree()
 
-    def test_only_the_text_of_htools_counts_twice_and_warns(self):
+    def test_instances_count_once_without_storage_units(self):
         self.given(request())
-        self.assert_formats_agree("--format text")
-        plain = self.tool("hcheck")
-        self.assertEqual(plain.returncode, 1)
-        self.assertIn("counts every instance twice", plain.stderr)
+        self.assert_formats_agree()
 
     def test_a_node_that_is_not_vm_capable_is_not_offline(self):
         self.given(request(control={}))
@@ -87,7 +84,7 @@ class Case(unittest.TestCase):
                 self.assertEqual(done.returncode, 0, done.stderr)
                 self.assertIsNone(re.search(CALLED_OFFLINE, done.stdout))
         self.assertEqual(self.tool("hcheck -q --doctor --quiet-if-nothing").stdout, "")
-        self.assertIn("not vm_capable", self.tool("hcheck").stderr)
+        self.assertEqual(self.tool("hcheck").returncode, 0)
 
     def test_such_a_node_can_still_be_offline(self):
         self.given(request(control={"offline": True}))

@@ -23,7 +23,6 @@ REQUEST = "-I request.json"
 # Option: (the source, the words to plan with).
 GANETI_EXAMPLES = {
     "apart": ("-t c.data", "--apart=a"),
-    "corrected-n1": ("-t c.data", "--corrected-n1"),
     "default-storage": ("-t c.data", "--default-storage=drbd8=ssd"),
     "dynu-file": ("-t c.data", "-U 1.load -U 2.load"),
     "exclude-instances": ("-t c.data", "--exclude-instances=db,mail"),
@@ -53,7 +52,7 @@ GANETI_EXAMPLES = {
 NOT_REAPPLIED = {
     "the user of hplan chooses the source": "text-data master luxi ialloc-src timeout answer-limit rapi-ca rapi-any-name rapi-user-file",
     "the plan is valid only once the real nodes exist": "add-node",
-    "it does not change the cluster": "exit-on-missing-mond-data",
+    "it does not change the cluster": "exit-on-missing-mond-data corrected-n1",
 }
 OPERATOR_INPUTS = {
     "hfdb": ("--current data/fdb/density/cluster.yaml --status data/fdb/density/status.json --now 2026-11-28T12:00:00Z", "processCounts.log=5"),

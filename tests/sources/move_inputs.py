@@ -336,48 +336,35 @@ class Recheck(InputTest):
         self.assertNotIn("Checking", self.succeed("hbal", "-X", "--parallel=4", master=master).stdout)
 
 
-class Version(InputTest):
-    VERSIONS = (("3.0.2", False), ("3.1.0~rc2", False), ("3.1.0", True), ("3.1.1", True), ("3.1.1~rc1", True), ("3.10.0", True),
-                ("2.16.2", False), ("4.0", True), ("", False))
-
+class UntouchedMemory(InputTest):
     def fails_n1(self, *words, master=None):
         output = self.run_tool("hcheck", "--machine-readable", "--no-simulation", "--no-capacity-checks", *words, master=master).stdout
         return re.search(r"HCHECK_INIT_CLUSTER_N1_FAIL=(\d+)", output)[1] != "0"
 
-    def test_detected_from_every_source(self):
-        for version, is_corrected in self.VERSIONS:
+    def test_detected_from_every_source_and_release(self):
+        for version in ("3.0.2", "3.1.0~rc2", "3.1.1", ""):
             for words, live in self.sources(overcommitted(version)):
                 with self.subTest(version, words=words):
-                    self.assertEqual(self.fails_n1(*words, master=live), is_corrected)
+                    self.assertTrue(self.fails_n1(*words, master=live))
 
-    def test_override(self):
-        self.assertTrue(self.fails_n1("--corrected-n1", master=overcommitted("3.0.2")))
-        self.assertFalse(self.fails_n1("--corrected-n1=no", master=overcommitted("3.1.1")))
+    def test_old_setting_is_accepted_without_effect(self):
         (self.work / "old.toml").write_text('[hcheck]\ncorrected-n1 = "no"\n')
-        self.assertFalse(self.fails_n1("--config=old.toml", master=overcommitted("3.1.1")))
-        self.assertTrue(self.fails_n1("--config=old.toml", "--corrected-n1", master=overcommitted("3.1.1")))
+        for option in ("--corrected-n1=no", "--config=old.toml"):
+            self.assertTrue(self.fails_n1(option, master=overcommitted("3.0.2")))
+            self.assertIn("--corrected-n1=no is ignored", self.run_tool("hcheck", option, master=overcommitted("3.0.2")).stderr)
 
-    def test_plan_records_the_choice(self):
-        for words, recorded in (([], True), (["--corrected-n1=no"], "no")):
-            master = overcommitted("3.1.1")
-            self.succeed("hbal", "--save-plan=plan.json", *words, master=master)
-            self.assertEqual(json.loads((self.work / "plan.json").read_text())["options"]["corrected-n1"], recorded)
-            self.succeed("hplan", "check", "plan.json", *words, master=master)
+    def test_plan_that_recorded_the_old_setting_is_still_checked(self):
+        master = overcommitted("3.0.2")
+        plan = json.loads(self.succeed("hbal", "--json", master=master).stdout)
+        plan["options"]["corrected-n1"] = "no"
+        (self.work / "plan.json").write_text(json.dumps(plan))
+        self.succeed("hplan", "check", "plan.json", master=master)
 
-    def test_hail_reads_the_release_of_its_machine(self):
+    def test_hail_marks_the_node(self):
         wanted = {"type": "allocate", "name": "new", "memory": 128, "vcpus": 1, "disks": [{"size": 1024}], "disk_space_total": 1024,
                   "disk_template": "plain", "required_nodes": 1, "nics": [], "tags": [], "spindle_use": 1}
         (self.work / "request.json").write_text(json.dumps(overcommitted("").request(wanted)))
-        def listing(*words):
-            return self.succeed("hail", "-p", *words, "request.json").stderr
-        expected = {False: listing(), True: listing("--corrected-n1")}
-        self.assertNotEqual(expected[False], expected[True])
-        (self.work / "var/lib/ganeti").mkdir(parents=True)
-        for version, is_corrected in self.VERSIONS:
-            with self.subTest(version):
-                (self.work / "var/lib/ganeti/ssconf_release_version").write_text(version + "\n")
-                self.assertEqual(listing(), expected[is_corrected])
-                self.assertEqual(listing("--corrected-n1=no"), expected[False])
+        self.assertRegex(self.succeed("hail", "-p", "request.json").stderr, r"(?m)^ \* ")
 
 
 class Advice(InputTest):

@@ -7,7 +7,7 @@ import re
 import typing
 import unicodedata
 
-from support import greedy_faults, runner
+from support import greedy_faults, miscounts, runner
 
 
 @dataclasses.dataclass(frozen=True)
@@ -178,6 +178,16 @@ def failed_instance_needs_memory(case, reference, ours):
     return mine.stdout == ours.stdout and (runner.compare(corrected, theirs, mine) is None or find(corrected, theirs, mine) is not None)
 
 
+def miscount(judge):
+    """A judge of miscounts.py. It is not asked again about what it has corrected itself."""
+    def applies(case, reference, ours):
+        def agrees(other, theirs, mine):
+            other = dataclasses.replace(other, corrected=(*case.corrected, judge))
+            return runner.compare(other, theirs, mine) is None or find(other, theirs, mine) is not None
+        return judge not in case.corrected and judge(case, reference, ours, agrees)
+    return applies
+
+
 DIFFERENCES = [
     Difference("hbal exits with 3 and prints the verdict", "a drain leaves instances, or a step copies from a node that is down", unfinished_or_unsafe),
     Difference("hscan exits with 1 for a cluster that it cannot read", "status 2 never means an error in a task", unread_cluster),
@@ -218,16 +228,26 @@ DIFFERENCES = [
     Difference("hbal -C migrates an instance that it has started", "the commands of htools restart it",
                and_the_rest(greedy_faults.started_instances_migrate)),
     Difference("hcheck simulates the plan without harm", "a step of htools does harm", and_the_rest(greedy_faults.simulated_plan)),
+    Difference("-S saves the new free memory", "htools saves the values from before the moves", miscount(miscounts.stale_free_memory)),
+    Difference("N+1 is checked with unallocated memory",
+               "htools trusts the reported free memory, and misses nodes that cannot take over", miscount(miscounts.untouched_memory)),
+    Difference("hcheck counts instances with an offline secondary, and full disks",
+               "htools counts offline nodes instead, and ignores --min-disk", miscount(miscounts.health_counts)),
+    Difference("-l is an exact limit of hspace",
+               "htools subtracts the instances of earlier sizes several times, and crashes with 0", miscount(miscounts.inexact_limit)),
+    Difference("hspace tests new DRBD instances", "htools counts instances that its hail rejects", miscount(miscounts.untested_drbd)),
+    Difference("hail moves nothing to an offline or drained secondary", "Ganeti rejects that job", miscount(miscounts.failover_to_closed_node)),
+    Difference("hail evacuates in place if new pairs of nodes do not fit",
+               "htools fails although the node can be emptied", miscount(miscounts.evacuation_in_place)),
 ]
 
 
-ADDED_WARNING = re.compile(rb"Warning: (-U: ignoring \d+ lines? that|-U: \S+ contains no|the plan leaves \d+ instances? on|--min-disk is a fraction"
-                           rb"|(-I: )?like htools, this output counts) .*\n")
+ADDED_WARNING = re.compile(rb"Warning: (-U: ignoring \d+ lines? that|-U: \S+ contains no|the plan leaves \d+ instances? on|--min-disk is a fraction) .*\n")
 HINT = re.compile(rb"(?m)^Hint: .*\n")
 
 
 def without_added_warnings(case, ours):
-    """Ballast warns on standard error about input that has no effect, a drain that leaves instances behind, and counts that htools gets wrong.
+    """Ballast warns on standard error about input that has no effect, and a drain that leaves instances behind.
     It follows an error with one hint."""
     stream = "stdout" if case.merged else "stderr"
     text = ADDED_WARNING.sub(b"", getattr(ours, stream))

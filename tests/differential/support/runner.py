@@ -36,6 +36,7 @@ class Case:
     ours_words: list = dataclasses.field(default_factory=list)  # options that only ours gets
     only_stdout: bool = False  # standard error and files may differ
     service: typing.Callable = contextlib.nullcontext  # of the case's folder: a context in which a server answers
+    corrected: tuple = ()  # the judges that have made this case from another one
 
     def arguments(self):
         return [word for option in self.words for word in option]

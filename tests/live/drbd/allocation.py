@@ -71,7 +71,7 @@ def allocate(cluster, programs, random):
         # Without its N+1 check, hail may reject only what does not fit.
         checks_capacity = number < 5
         if number % 5 == 0:
-            parameters = f"storage-from={guide.SNAPSHOT}" + (",-corrected-n1" if checks_capacity else ",-no-capacity-checks")
+            parameters = f"storage-from={guide.SNAPSHOT}" + ("" if checks_capacity else ",-no-capacity-checks")
             cluster.must(f"gnt-cluster modify -D drbd:metavg={metavg} --default-iallocator-params {parameters}")
         while len(sizes) > 1 and any(free_on_best_nodes("drbd", group, free) < 200 for group in GROUPS):
             largest = max(sizes, key=sizes.get)

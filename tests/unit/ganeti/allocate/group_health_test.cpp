@@ -25,13 +25,15 @@ ClusterText three_nodes(const std::string& instances) {
 
 }  // namespace
 
-TEST_CASE("offline nodes count once each, their primaries one by one") {
+TEST_CASE("the primaries and the secondaries on an offline node count one by one") {
   const Snapshot s =
-      test::load(three_nodes("p|10|10|1|running|Y|c|a|drbd||1\nq|10|10|1|running|Y|c|a|drbd||1\n"));
+      test::load(three_nodes("p|10|10|1|running|Y|c|a|drbd||1\nq|10|10|1|running|Y|c|a|drbd||1\n"
+                             "r|10|10|1|running|Y|a|c|drbd||1\ns|10|10|1|running|Y|b|c|drbd||1\n"));
   const GroupHealth health =
       check_groups(s.cluster, s.state, parts_of(s.cluster, s.state), true).at(0);
   CHECK(count(health, HealthCheck::OfflinePrimaries) == 2);
-  CHECK(count(health, HealthCheck::OfflineSecondaries) == 1);
+  CHECK(count(health, HealthCheck::OfflineSecondaries) == 2);
+  CHECK(health.offline_nodes == 1);
   CHECK(count(health, HealthCheck::NotEvacuable) == 0);
   CHECK(needs_rebalancing({&health, 1}));
 }
