@@ -42,12 +42,10 @@ def evacuate(text, mode, *names):
 
 class Capacity(unittest.TestCase):
     def test_drbd_instances_leave_room_for_the_restart_of_shared_ones(self):
-        # One of b and c must keep 16 GiB for big. The other holds 4 instances, whose secondary takes over when big needs no place.
-        text = cluster("abc", [("big", 16, "a")])
-        self.assertEqual(keys("hspace", text, *DRBD)["ALLOC_INSTANCES"], "4")
-        self.assertEqual(keys("hspace", text, *DRBD, "--no-capacity-checks")["ALLOC_INSTANCES"], "4")
+        # One of b, c and d must stay free for big. The other two run 3 instances each, and all nodes but a can be their secondaries.
         text = cluster("abcd", [("big", 16, "a")])
-        self.assertLess(int(keys("hspace", text, *DRBD)["ALLOC_INSTANCES"]), int(keys("hspace", text, *DRBD, "--no-capacity-checks")["ALLOC_INSTANCES"]))
+        self.assertEqual(keys("hspace", text, *DRBD)["ALLOC_INSTANCES"], "6")
+        self.assertEqual(keys("hspace", text, *DRBD, "--no-capacity-checks")["ALLOC_INSTANCES"], "8")
 
     def test_limit_is_exact(self):
         text, words = cluster("abc", [("vm", 1, "ab")], memory=20), [*DRBD, "--tiered-alloc=10g,12g,1"]

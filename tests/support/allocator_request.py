@@ -12,14 +12,14 @@ ALLOCATION = {"type": "allocate", "name": "new", "required_nodes": 2, **descript
 
 
 def policy_of(columns):
-    standard, least, most = (dict(zip(SPEC_KEYS, map(int, text.split(",")))) for text in (columns[1], *columns[2].split(";")))
+    standard, least, most = (dict(zip(SPEC_KEYS, map(int, text.split(",")), strict=True)) for text in (columns[1], *columns[2].split(";")))
     return {"std": standard, "minmax": [{"min": least, "max": most}], "disk-templates": columns[3].split(","), "vcpu-ratio": float(columns[4]),
             "spindle-ratio": float(columns[5])}
 
 
 def node_of(columns):
     """A node that the snapshot marks as offline is drained."""
-    sizes = dict(zip(("total_memory", "reserved_memory", "free_memory", "total_disk", "free_disk", "total_cpus"), map(int, columns[1:7])))
+    sizes = dict(zip(("total_memory", "reserved_memory", "free_memory", "total_disk", "free_disk", "total_cpus"), map(int, columns[1:7]), strict=True))
     return {**sizes, "reserved_cpus": 1, "offline": False, "drained": columns[7] == "Y", "vm_capable": True, "group": columns[8], "tags": [],
             "ndparams": {"exclusive_storage": False, "spindle_count": int(columns[9])}, "total_spindles": 0, "free_spindles": 0}
 

@@ -385,7 +385,7 @@ ReasonCounts CapacityFiller::fill_shrinking(const InstanceSize& size, Limit limi
       // One bisection is cheaper than a test of the rejected pairs with each size on the way down.
       if (smaller && !rejected_.empty() &&
           std::exchange(bisected, Descent(placed(), reason)) != Descent(placed(), reason))
-        (void)may_pass_by(reason, *smaller);
+        (void)skip_rejected(reason, *smaller);
     }
     std::optional<InstanceSize> fitting;
     while (!fitting) {
@@ -420,14 +420,15 @@ std::optional<InstanceSize> CapacityFiller::fit_by(FailReason reason, const Inst
       break;
     }
     tried.push_back(*next);
-    const auto smaller = shrunk(*next, reason);
-    if (!smaller) break;
-    if (tried.size() == kLongDescent && !(may_fit_by(reason, *next) && may_pass_by(reason, *next)))
-      break;
+    if (!shrunk(*next, reason)) break;
+    if (tried.size() == kLongDescent) {
+      next = may_fit_by(reason, *next) ? skip_rejected(reason, *next) : std::nullopt;
+      if (!next) break;
+    }
     const Attempt attempt = ask(*next);
     if (attempt.placed) found = *next;
     if (attempt.placed || attempt.failures[static_cast<std::size_t>(reason)] == 0) break;
-    next = smaller;
+    next = shrunk(*next, reason);
   }
   // All sizes on the way have the same answer.
   for (const InstanceSize& one : tried) fitting_[{reason, one}] = found;
@@ -455,19 +456,25 @@ bool CapacityFiller::may_fit_by(FailReason reason, InstanceSize size) const {
 
 // A smaller instance leaves more room for a failure. So if the smallest one that the policy allows
 // fails the test, the larger ones need not be tried.
-bool CapacityFiller::may_pass_by(FailReason reason, const InstanceSize& size) {
-  if (!tests_pairs()) return true;
+std::optional<InstanceSize> CapacityFiller::skip_rejected(FailReason reason,
+                                                          const InstanceSize& size) {
+  if (!tests_pairs()) return size;
   std::vector sizes{size};
   while (const auto smaller = shrunk(sizes.back(), reason)) sizes.push_back(*smaller);
 
   for (; !sizes.empty(); sizes.pop_back()) {
     const Attempt attempt = ask(sizes.back());
     if (attempt.placed) break;
-    if (attempt.failures[static_cast<std::size_t>(FailReason::N1)] > 0) return false;
+    if (attempt.failures[static_cast<std::size_t>(FailReason::N1)] > 0) return std::nullopt;
   }
-  // The last size that fails here rejects its pairs for all larger ones.
-  (void)std::ranges::partition_point(sizes, [&](const InstanceSize& one) { return !fits(one); });
-  return !sizes.empty();
+  if (sizes.empty()) return std::nullopt;
+
+  const auto passing =
+      std::ranges::partition_point(sizes, [&](const InstanceSize& one) { return !fits(one); });
+  // Between two ranges of a policy, sizes fail although larger ones may fit.
+  const bool has_gaps = std::ranges::any_of(
+      cluster_.groups, [](const Group& group) { return group.policy.ranges.size() > 1; });
+  return passing == sizes.begin() || has_gaps ? size : *std::prev(passing);
 }
 
 Attempt CapacityFiller::ask(const InstanceSize& size) {

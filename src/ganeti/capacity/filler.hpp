@@ -138,9 +138,9 @@ class CapacityFiller {
   std::optional<InstanceSize> fit_by(FailReason reason, const InstanceSize& size);
   /// False if too few nodes have room however far the size shrinks for this reason.
   [[nodiscard]] bool may_fit_by(FailReason reason, InstanceSize size) const;
-  /// The same for the global N+1 test of a mirrored instance. Afterwards is_rejected() knows the
-  /// pairs that fail on the way down.
-  bool may_pass_by(FailReason reason, const InstanceSize& size);
+  /// The size from which to go on shrinking; none if no smaller one passes the global N+1 test of a
+  /// mirrored instance. Afterwards is_rejected() knows the pairs that fail on the way down.
+  std::optional<InstanceSize> skip_rejected(FailReason reason, const InstanceSize& size);
   std::optional<InstanceSize> fit_by_any(const Tier& tier);
   Attempt ask(const InstanceSize& size);
   [[nodiscard]] const State& state() const { return trial_.state(); }

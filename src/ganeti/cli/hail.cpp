@@ -138,8 +138,14 @@ namespace {
 
 /// `dies`: there is no such text.
 std::string state_after(const Snapshot& snapshot, const AllocatorAnswer& answer, bool& dies) {
-  Cluster cluster = with_free_memory_of(snapshot.cluster, answer.state);
+  // A request may list an instance twice, and its memory has then moved twice in answer.state.
   State state = answer.state;
+  for (NodeState& node : state.nodes) node.inst_mem = 0;
+  for (const auto& [instance, at] : answer.instances) {
+    if (instance.uses_memory() && at.primary != at.secondary)
+      state[at.primary].inst_mem += instance.memory_mib;
+  }
+  Cluster cluster = with_free_memory_of(snapshot.cluster, state);
   cluster.instances.clear();
   state.placements.clear();
   Part part;

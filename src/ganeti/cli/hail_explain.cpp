@@ -99,6 +99,8 @@ std::string node_rule_text(const Cluster& cluster, const Refusal& refusal) {
       return "an instance with the same exclusion tag runs there";
     case Rule::NotMirrored:
       return "the disk template has no secondary";
+    case Rule::TargetOffline:
+      return cluster[refusal.node].is_drained ? "the node is drained" : "the node is offline";
     case Rule::Migration:
       return "migration tags do not allow the move";
     default:

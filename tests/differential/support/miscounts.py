@@ -14,8 +14,8 @@ import sys
 from support import live
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "model"))
-from ganeti_rules import LOCAL, USES_MEMORY, sections  # noqa: E402
-from takeovers import Cluster  # noqa: E402
+from ganeti_rules import LOCAL, USES_MEMORY, sections
+from takeovers import Cluster
 
 SOURCE_OPTIONS = ("-t", "-m", "-L", "--simulate", "--static-kvm-node-memory")
 
@@ -50,15 +50,20 @@ def joined(text, nodes, instances):
     return "\n".join("".join(line + "\n" for line in block) for block in blocks)
 
 
+def is_called(full_name, name):
+    return full_name == name or full_name.startswith(name + ".")
+
+
 def snapshot_of(case, pair):
     """The input as a text snapshot, converted by htools. It is None if htools cannot read the input."""
-    if case.tool == "hail":
-        saving, name = with_words(without(case, "-S"), ["-S", "input"]), "input.pre-ialloc"
-    else:
-        source = options(case, *SOURCE_OPTIONS) + [["-m", option[0]] for option in options(case, "file://.")]
-        saving, name = dataclasses.replace(case, tool="hbal", words=source + [["-l0"], ["-S", "input"]]), "input.original"
-    content = pair.run_reference(saving).written.get(name)
-    return text_of(content) if content else None
+    source = options(case, *SOURCE_OPTIONS) + [["-m", option[0]] for option in options(case, "file://.")] + [["-S", "input"]]
+    # hbal saves nothing of a cluster without instances.
+    savers = [dataclasses.replace(case, tool="hbal", words=source + [["-l0"]]), dataclasses.replace(case, tool="hsqueeze", words=source)]
+    for saver in [with_words(without(case, "-S"), ["-S", "input"])] if case.tool == "hail" else savers:
+        written = pair.run_reference(saver).written
+        if content := written.get("input.original") or written.get("input.pre-ialloc"):
+            return text_of(content)
+    return None
 
 
 # -S: htools saves the free memory from before the moves.
@@ -164,8 +169,13 @@ def nodes_below(case, text, share):
 
 
 def after_balancing(case, pair, text, uuid):
-    balancing = with_words(without(case, "--machine-readable", "--no-simulation", "--no-capacity-checks"), ["-G", uuid], ["-S", "out"], tool="hbal")
-    return text_of(pair.run_reference(balancing).written.get("out.balanced", bytes_of(text)))
+    """The cluster after the moves that the hbal of htools prints. They have short names."""
+    balancing = with_words(without(case, "--machine-readable", "--no-simulation", "--no-capacity-checks"), ["-G", uuid], tool="hbal")
+    nodes, instances = rows(text, 1), rows(text, 2)
+    for name, places in re.findall(r"(?m)^ +\d+\. (\S+) +\S+ +=> (\S+:\S+)", text_of(pair.run_reference(balancing).stdout)):
+        instance = next(row for row in instances if is_called(row[0], name))
+        instance[6:8] = (next(row[0] for row in nodes if is_called(row[0], node)) for node in places.split(":"))
+    return joined(text, nodes, instances)
 
 
 def with_simulation(case, pair, groups):
@@ -307,7 +317,7 @@ def result_of(outcome):
 
 
 def full_name(document, name):
-    return next(known for known in document["instances"] if known == name or known.startswith(name + "."))
+    return next(known for known in document["instances"] if is_called(known, name))
 
 
 def closed_nodes(document):
