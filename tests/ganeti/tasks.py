@@ -95,14 +95,14 @@ class Nightly(Task):
         return done.stdout + done.stderr
 
     def test_a_share_just_above_the_limit_does_not_look_equal_to_it(self):
-        done = run("hcheck", "-t", "-", "--summary", "--min-disk=0.15", input=snapshot([("db", 854, "a", "b")]))
+        done = run("hcheck", "-t", "-", "--summary", "--min-disk=0.15", input=snapshot([("db", 854, "a", "b")]), status=1)
         self.assertIn("over 85 % full on a (--min-disk allows 85 %)", done.stdout)
 
     def test_min_disk_is_reported(self):
         self.assertEqual(self.check("--doctor", "--summary", "--min-disk=0.05"), "")
         for words in (["--doctor", "--summary"], ["--doctor", "-q"], ["--summary"], []):
-            self.assertIn("90 % full on a", self.check(*words, "--min-disk=0.15"))
-        self.assertNotIn("No problems", self.check("--doctor", "--summary", "--min-disk=0.15"))
+            self.assertIn("90 % full on a", self.check(*words, "--min-disk=0.15", status=1))
+        self.assertNotIn("No problems", self.check("--doctor", "--summary", "--min-disk=0.15", status=1))
 
     def test_summary_has_the_advice(self):
         office = ["hcheck", "-t", harness.ROOT / "data/ganeti/office.data", "--doctor"]
@@ -122,7 +122,7 @@ class Nightly(Task):
         self.assertEqual(plan["headline"], "Fix the lack of disk space on a, by moving 1 instance in node group main.")
 
     def test_fail_on(self):
-        self.check("--min-disk=0.15", "--fail-on=danger")
+        self.check("--min-disk=0.15", "--fail-on=danger", status=3)
         self.check("--min-disk=0.15", "--fail-on=unchecked", status=3)
         self.assertEqual(self.check("--fail-on=unchecked"), "")
         for words in ([], ["-q", "--no-simulation"], ["--what-if=node=hv01"]):

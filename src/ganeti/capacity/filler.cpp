@@ -166,7 +166,8 @@ Attempt CapacityFiller::attempt_plain(const InstanceSize& size, bool with_failur
 
 Attempt CapacityFiller::attempt_tested(const Wanted& wanted, Limit limit) {
   if (is_mirrored()) {
-    // The best pair usually passes.
+    // The best pair usually passes, unless one has already failed in this state.
+    if (!rejected_.empty()) return search_tested_pairs(wanted);
     Attempt best = finder_.attempt(limit == 0);
     if (!best.placed || stays_redundant(wanted, *best.placed)) return best;
     return search_tested_pairs(wanted);
@@ -483,6 +484,7 @@ Attempt CapacityFiller::ask(const InstanceSize& size) {
   wanted.id = InstanceId(cluster_.instances.size());
   finder_.set_wanted(wanted);
   spend_per_node(kSizeWork);
+  if (!rejected_.empty() && !is_hopeless_) return search_tested_pairs(wanted);
   Attempt untested = finder_.attempt(false);
   if (!untested.placed || !scene_.options.capacity_checks) return untested;
   if (!is_mirrored()) return attempt_tested(wanted, std::nullopt);

@@ -168,11 +168,19 @@ def nodes_below(case, text, share):
     return [row[0] for row in rows(text, 1) if row[0] in holders and float(row[4]) > 0 and int(row[5]) < int(share * float(row[4]))]
 
 
+def groups_with_nodes(text):
+    return [row[1] for row in rows(text, 0) if any(node[8] == row[1] for node in rows(text, 1))]
+
+
+def balancing(case, uuid):
+    """The run of hbal that hcheck simulates for this group."""
+    return with_words(without(case, "--machine-readable", "--no-simulation", "--no-capacity-checks", "-q", "-v"), ["-G", uuid], tool="hbal")
+
+
 def after_balancing(case, pair, text, uuid):
     """The cluster after the moves that the hbal of htools prints. They have short names."""
-    balancing = with_words(without(case, "--machine-readable", "--no-simulation", "--no-capacity-checks"), ["-G", uuid], tool="hbal")
     nodes, instances = rows(text, 1), rows(text, 2)
-    for name, places in re.findall(r"(?m)^ +\d+\. (\S+) +\S+ +=> (\S+:\S+)", text_of(pair.run_reference(balancing).stdout)):
+    for name, places in re.findall(r"(?m)^ +\d+\. (\S+) +\S+ +=> (\S+:\S+)", text_of(pair.run_reference(balancing(case, uuid)).stdout)):
         instance = next(row for row in instances if is_called(row[0], name))
         instance[6:8] = (next(row[0] for row in nodes if is_called(row[0], node)) for node in places.split(":"))
     return joined(text, nodes, instances)
@@ -208,7 +216,7 @@ def health_counts(case, reference, ours, agrees):
     text = snapshot_of(case, pair) if case.tool == "hcheck" and reference.status != 2 else None
     if not text:
         return False
-    uuids = [row[1] for row in rows(text, 0) if any(node[8] == row[1] for node in rows(text, 1))]
+    uuids = groups_with_nodes(text)
     share = next((float(option[0].split("=")[1]) for option in options(case, "--min-disk=")), 0)
     initial, low = [offline_secondaries(case, text, uuid) for uuid in uuids], nodes_below(case, text, share)
     if share:
@@ -227,6 +235,24 @@ def health_counts(case, reference, ours, agrees):
     final = [offline_secondaries(case, after_balancing(case, pair, text, uuid), uuid) for uuid in uuids] if simulates and is_unhealthy else initial
     expected = dataclasses.replace(expected, stdout=with_counts(expected.stdout, initial, final, is_unhealthy))
     return agrees(case, expected, ours)
+
+
+def initial_counts(stdout):
+    return re.findall(rb"initially\n(?:    .*\n)+|HCHECK_INIT_.*", stdout)
+
+
+def other_rebalancing(case, reference, ours, agrees):
+    """hcheck simulates hbal. If the plans of hbal differ in a known way, hcheck must end with the scores of Ballast's plans."""
+    text = snapshot_of(case, ours.pair) if case.tool == "hcheck" and ours.status == 1 else None
+    plans = [(one, *ours.pair.run(one)) for one in (balancing(case, uuid) for uuid in groups_with_nodes(text))] if text else []
+    if all(theirs.stdout == mine.stdout for _, theirs, mine in plans) or not all(agrees(*plan) for plan in plans):
+        return False
+    scores = re.findall(rb"(?:after rebalancing\n(?:    .*\n)*?    Group score: |FINAL_GROUP_\d+_SCORE=)(\S+)", ours.stdout)
+    ends = [re.search(rb"improved from \S+ to (\S+)", mine.stdout) for *_, mine in plans]
+    counting = with_words(case, ["--no-simulation"])
+    theirs, mine = ours.pair.run(counting)
+    return (len(scores) == len(ends) and all(end is None or end[1] == score for end, score in zip(ends, scores, strict=True))
+            and initial_counts(ours.stdout) == initial_counts(mine.stdout) and agrees(counting, theirs, mine))
 
 
 # hspace
