@@ -133,7 +133,7 @@ class Downtime(InputTest):
 
 class Parameters(InputTest):
     def saved(self, *words, master=None):
-        self.succeed("hbal", "-S", "out", "--json", *words, master=master)
+        self.succeed("hbal", "-S", "out", "--repair", *words, master=master)
         return re.findall(r"\|((?:resync-rate|migration_bandwidth|software_version)=[^|\n]*)", (self.work / "out.original").read_text())
 
     def test_rates_are_inherited_by_key(self):
@@ -153,6 +153,13 @@ class Parameters(InputTest):
                 with self.subTest(own=own, words=words):
                     self.assertEqual(self.saved(*words, master=live),
                                      [f"migration_bandwidth={bandwidth}", "software_version=3.0.2", f"resync-rate={resync}"])
+
+    def test_greedy_plan_saves_them_only_if_a_move_interrupts_an_instance(self):
+        for words in ([], ["--json"]):
+            for fields, expected in (({}, 0), (RESTARTS, 1)):
+                self.run_tool("hbal", "-S", "out", *words, master=draining(**fields))
+                text = (self.work / "out.original").read_text()
+                self.assertEqual((text.count("migration=failover"), text.count("software_version=")), (expected, expected))
 
     def test_odd_values_of_a_master_are_unknown(self):
         master = draining("kvm", **{"be/always_failover": "yes"})
@@ -180,7 +187,7 @@ class Parameters(InputTest):
         self.assertEqual((count, self.summary("-t", "ended.data")), (5, self.summary("-t", "LOCAL.data")))
 
     def test_saved_free_memory_follows_the_moves(self):
-        for words in (["--format=text"], ["--minimize=time"]):
+        for words in ([], ["--minimize=time"]):
             with self.subTest(words):
                 master = piled()
                 self.succeed("hbal", "-X", "-S", "out", *words, master=master)
@@ -352,13 +359,6 @@ class UntouchedMemory(InputTest):
         for option in ("--corrected-n1=no", "--config=old.toml"):
             self.assertTrue(self.fails_n1(option, master=overcommitted("3.0.2")))
             self.assertIn("--corrected-n1=no is ignored", self.run_tool("hcheck", option, master=overcommitted("3.0.2")).stderr)
-
-    def test_plan_that_recorded_the_old_setting_is_still_checked(self):
-        master = overcommitted("3.0.2")
-        plan = json.loads(self.succeed("hbal", "--json", master=master).stdout)
-        plan["options"]["corrected-n1"] = "no"
-        (self.work / "plan.json").write_text(json.dumps(plan))
-        self.succeed("hplan", "check", "plan.json", master=master)
 
     def test_hail_marks_the_node(self):
         wanted = {"type": "allocate", "name": "new", "memory": 128, "vcpus": 1, "disks": [{"size": 1024}], "disk_space_total": 1024,

@@ -264,6 +264,7 @@ void CapacityFiller::forget() {
   fitting_.clear();
   judged_.clear();
   rejected_.clear();
+  accepted_.reset();
 }
 
 void CapacityFiller::remove_all_after(std::size_t count) {
@@ -355,9 +356,11 @@ bool CapacityFiller::stays_redundant(const Wanted& wanted, const Placed& placed)
     return verdict == Verdict::Holds;
   const CapacityFinder::Pair pair(primary, placed.placement.secondary);
   if (is_rejected(pair, wanted.size())) return false;
+  if (accepted_ == std::pair(pair, wanted.size())) return true;
   const bool answer = with_placed(wanted, placed, [&] {
     return tests_pairs() ? passes_group_test(primary) : passes_test(primary);
   });
+  if (answer && tests_pairs()) accepted_.emplace(pair, wanted.size());
   if (answer) return true;
   if (tests_pairs()) rejected_[pair] = wanted.size();
   note_rejection();
@@ -414,6 +417,7 @@ std::optional<InstanceSize> CapacityFiller::fit_by_any(const Tier& tier) {
 std::optional<InstanceSize> CapacityFiller::fit_by(FailReason reason, const InstanceSize& size) {
   std::vector<InstanceSize> tried;
   std::optional<InstanceSize> found;
+  bool has_skipped = false;
   for (std::optional<InstanceSize> next = size; next;) {
     const auto known = fitting_.find({reason, *next});
     if (known != fitting_.end()) {
@@ -422,8 +426,9 @@ std::optional<InstanceSize> CapacityFiller::fit_by(FailReason reason, const Inst
     }
     tried.push_back(*next);
     if (!shrunk(*next, reason)) break;
-    if (tried.size() == kLongDescent) {
-      next = may_fit_by(reason, *next) ? skip_rejected(reason, *next) : std::nullopt;
+    if (tried.size() == kLongDescent && !may_fit_by(reason, *next)) break;
+    if (!rejected_.empty() && !std::exchange(has_skipped, true)) {
+      next = skip_rejected(reason, *next);
       if (!next) break;
     }
     const Attempt attempt = ask(*next);
@@ -459,7 +464,6 @@ bool CapacityFiller::may_fit_by(FailReason reason, InstanceSize size) const {
 // fails the test, the larger ones need not be tried.
 std::optional<InstanceSize> CapacityFiller::skip_rejected(FailReason reason,
                                                           const InstanceSize& size) {
-  if (!tests_pairs()) return size;
   std::vector sizes{size};
   while (const auto smaller = shrunk(sizes.back(), reason)) sizes.push_back(*smaller);
 

@@ -180,6 +180,7 @@ class CapacityFiller {
   std::map<std::pair<FailReason, InstanceSize>, std::optional<InstanceSize>> fitting_;
   std::map<std::pair<NodeId, InstanceSize>, Verdict> judged_;
   std::map<CapacityFinder::Pair, InstanceSize> rejected_;
+  std::optional<std::pair<CapacityFinder::Pair, InstanceSize>> accepted_;  ///< the last that passed
 };
 
 /// One step smaller where that answers the reason; none: it cannot.

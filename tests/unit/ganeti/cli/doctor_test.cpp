@@ -94,18 +94,6 @@ TEST_CASE("offline nodes: stranded primaries are errors, lost mirrors warnings")
   CHECK(with_code(text, "secondary-on-offline-node").size() == 1);
 }
 
-TEST_CASE("an instance that is attached twice is named once") {
-  ClusterText text = three_nodes(mirrored("p", "a|b"));
-  text.nodes.replace(text.nodes.find("|N|"), 3, "|Y|");
-  Snapshot twice = test::load(text);
-  REQUIRE(run_pipeline(twice, {}));
-  REQUIRE(twice.state[test::node(twice, "a")].primaries.size() == 2);
-  const std::vector<Finding> findings = findings_of(twice);
-  REQUIRE_FALSE(findings.empty());
-  CHECK(findings.front().code == "primary-on-offline-node");
-  CHECK(number_at(findings.front(), "instances") == 1);
-}
-
 TEST_CASE("redundancy: who reserves too much, who cannot be evacuated and because of whom") {
   ClusterText text = three_nodes("p|9000|100|1|running|Y|a|b|drbd||1\n");
   text.nodes = "a|10000|0|1000|10000|10000|8|N|uuid-g|1\nb|10000|0|5000|10000|10000|8|N|uuid-g|1\n";

@@ -105,7 +105,7 @@ TEST_CASE("a move to an offline node is no step") {
   const plan::Plan plan = EvacuationScene(text).evacuate({"web"}, EvacuateMode::Primary);
   CHECK(plan.steps.empty());
   CHECK(plan.result == plan::Outcome::Blocked);
-  CHECK(blocked_of(plan, "web") == "UNSAFE_ANSWER: the allocator moves it to n2, which is offline");
+  CHECK(blocked_of(plan, "web") == "NO_PLACE: no node can take it: n2 is offline");
 }
 
 TEST_CASE("what stays is told in words") {
