@@ -233,7 +233,6 @@ DIFFERENCES = [
                "htools trusts the reported free memory, and misses nodes that cannot take over", miscount(miscounts.untouched_memory)),
     Difference("hcheck counts instances with an offline secondary, and full disks",
                "htools counts offline nodes instead, and ignores --min-disk", miscount(miscounts.health_counts)),
-    Difference("hcheck simulates the plan of Ballast's hbal", "that plan differs in a known way", miscount(miscounts.other_rebalancing)),
     Difference("-l is an exact limit of hspace",
                "htools subtracts the instances of earlier sizes several times, and crashes with 0", miscount(miscounts.inexact_limit)),
     Difference("hspace tests new DRBD instances", "htools counts instances that its hail rejects", miscount(miscounts.untested_drbd)),

@@ -237,24 +237,6 @@ def health_counts(case, reference, ours, agrees):
     return agrees(case, expected, ours)
 
 
-def initial_counts(stdout):
-    return re.findall(rb"initially\n(?:    .*\n)+|HCHECK_INIT_.*", stdout)
-
-
-def other_rebalancing(case, reference, ours, agrees):
-    """hcheck simulates hbal. If the plans of hbal differ in a known way, hcheck must end with the scores of Ballast's plans."""
-    text = snapshot_of(case, ours.pair) if case.tool == "hcheck" and ours.status == 1 else None
-    plans = [(one, *ours.pair.run(one)) for one in (balancing(case, uuid) for uuid in groups_with_nodes(text))] if text else []
-    if all(theirs.stdout == mine.stdout for _, theirs, mine in plans) or not all(agrees(*plan) for plan in plans):
-        return False
-    scores = re.findall(rb"(?:after rebalancing\n(?:    .*\n)*?    Group score: |FINAL_GROUP_\d+_SCORE=)(\S+)", ours.stdout)
-    ends = [re.search(rb"improved from \S+ to (\S+)", mine.stdout) for *_, mine in plans]
-    counting = with_words(case, ["--no-simulation"])
-    theirs, mine = ours.pair.run(counting)
-    return (len(scores) == len(ends) and all(end is None or end[1] == score for end, score in zip(ends, scores, strict=True))
-            and initial_counts(ours.stdout) == initial_counts(mine.stdout) and agrees(counting, theirs, mine))
-
-
 # hspace
 
 RUNS = ("tiered", "standard")
