@@ -37,7 +37,8 @@ namespace {
 
 constexpr std::int64_t kMostSteps = 1'000'000'000;
 
-struct Wishes {
+/// What the command line asks for.
+struct CommandLine {
   ganeti::cli::Settings settings;  ///< where the snapshot comes from
   cli::PlanOutput output;
   cli::GivenOptions planner_options;  ///< options for the planner of an operator
@@ -76,24 +77,24 @@ const cli::Usage& usage() {
   return kUsage;
 }
 
-std::vector<cli::Option> options_of(Wishes& wishes) {
+std::vector<cli::Option> options_of(CommandLine& given) {
   using cli::InPlan;
   constexpr std::string_view kSteps = "Select the steps";
-  std::vector<cli::Option> options = ganeti::cli::hplan_options(wishes.settings);
+  std::vector<cli::Option> options = ganeti::cli::hplan_options(given.settings);
   // clang-format off
   cli::append(options, cli::subcommand_options({
-      {"snapshot", "check resume undo after (all)", ganeti::cli::kHplanHeading, InPlan::No, ganeti::cli::any_text(wishes.settings.source.text_file, "FILE", "file"),
+      {"snapshot", "check resume undo after (all)", ganeti::cli::kHplanHeading, InPlan::No, ganeti::cli::any_text(given.settings.source.text_file, "FILE", "file"),
        "the same as --text-data"},
-      {"made", "check resume undo after", cli::common(kSteps), InPlan::No, cli::field::integer(wishes.made, "N", {0, kMostSteps}),
+      {"made", "check resume undo after", cli::common(kSteps), InPlan::No, cli::field::integer(given.made, "N", {0, kMostSteps}),
        "steps 1 to N have already run"},
-      {"strict", "resume", kSteps, InPlan::No, cli::field::flag(wishes.is_strict),
+      {"strict", "resume", kSteps, InPlan::No, cli::field::flag(given.is_strict),
        "fail instead of skipping steps that are no longer valid"},
-      {"quiet-if-nothing", "diff", cli::common(cli::kPlanOutputHeading), InPlan::No, cli::field::flag(wishes.quiet_if_nothing),
+      {"quiet-if-nothing", "diff", cli::common(cli::kPlanOutputHeading), InPlan::No, cli::field::flag(given.quiet_if_nothing),
        "print nothing if there is no difference"},
   }));
   // clang-format on
-  cli::append(options, cli::plan_output_options(wishes.output));
-  add_operator_options(options, wishes.planner_options);
+  cli::append(options, cli::plan_output_options(given.output));
+  add_operator_options(options, given.planner_options);
   return options;
 }
 
@@ -178,26 +179,26 @@ std::vector<std::string>::iterator plan_among(std::vector<std::string>& argument
 }
 
 /// Only the plan shows which system the snapshot is of, so any tool's spelling may have given it.
-Status settle_snapshot(const plan::Plan& plan, Wishes& wishes) {
-  ganeti::cli::SourceSettings& source = wishes.settings.source;
+Status settle_snapshot(const plan::Plan& plan, CommandLine& given) {
+  ganeti::cli::SourceSettings& source = given.settings.source;
   const auto drop_typed = [&](std::string_view names) {
-    std::erase_if(wishes.typed,
+    std::erase_if(given.typed,
                   [&](const auto& option) { return contains(split(names, ' '), option.name); });
   };
-  std::vector<std::string> inputs = wishes.inputs;
-  const auto* current = find_by(wishes.typed, "current", &cli::GivenOption::name);
+  std::vector<std::string> inputs = given.inputs;
+  const auto* current = find_by(given.typed, "current", &cli::GivenOption::name);
 
   if (plan.system != plan::System::Ganeti) {
-    if (inputs.empty() && current == nullptr && contains(wishes.typed, "text-data", ganeti_input)) {
+    if (inputs.empty() && current == nullptr && contains(given.typed, "text-data", ganeti_input)) {
       inputs.push_back(source.text_file.value_or(""));
       drop_typed("snapshot text-data");
     }
     for (const std::string& input : inputs)
-      wishes.planner_options.push_back({kInputArgument, input});
+      given.planner_options.push_back({kInputArgument, input});
     return {};
   }
 
-  const bool is_given = std::ranges::any_of(wishes.typed, [](const cli::GivenOption& option) {
+  const bool is_given = std::ranges::any_of(given.typed, [](const cli::GivenOption& option) {
     return contains(split("text-data ialloc-src luxi master", ' '), ganeti_input(option));
   });
   if (inputs.empty() && !is_given && current != nullptr) {
@@ -226,14 +227,14 @@ Status check_json(std::string_view text, const std::string& name) {
               Place{name});
 }
 
-/// One run: the wishes, the plan file, and where to print.
+/// One run: its command line, the plan file, and where to print.
 class Run {
  public:
-  Run(Wishes& wishes, std::string file, cli::Streams& streams)
-      : wishes_(wishes),
+  Run(CommandLine& given, std::string file, cli::Streams& streams)
+      : given_(given),
         file_(std::move(file)),
         streams_(streams),
-        output_(streams, "hplan", "hplan", wishes.output.format) {}
+        output_(streams, "hplan", "hplan", given.output.format) {}
 
   int run(const std::string& command) {
     const auto text = read_input(file_);
@@ -244,7 +245,7 @@ class Run {
       const Status json = check_json(*text, name);
       return failure(json ? read.error() : json.error());
     }
-    if (const Status settled = command == "show" ? Status() : settle_snapshot(read->plan, wishes_);
+    if (const Status settled = command == "show" ? Status() : settle_snapshot(read->plan, given_);
         !settled)
       return failure(settled.error());
     seal_holds_ = read->seal_holds;
@@ -253,32 +254,32 @@ class Run {
           "hplan: {}: warning: the file was edited after it was written (checksum mismatch)\n",
           file_));
     }
-    warn(ignored_inputs(wishes_.typed, command, command == "show" ? nullptr : &read->plan),
+    warn(ignored_inputs(given_.typed, command, command == "show" ? nullptr : &read->plan),
          streams_);
     if (command == "show") {
       // A plan of another release would otherwise gain or lose keys, and get another checksum.
-      const cli::PlanOutput& output = wishes_.output;
+      const cli::PlanOutput& output = given_.output;
       if (seal_holds_ && output.is_json() && !output.rate_mib && output.parallel == 0) {
         const int status = cli::write_output(*text, output, "hplan", streams_);
         return status == cli::kDone ? cli::status_of(read->plan, output) : status;
       }
       return print_plan(std::move(read->plan));
     }
-    if (static_cast<std::size_t>(wishes_.made) > read->plan.steps.size()) {
-      return failure({fmt::format("--made {} is out of range: the plan has {}", wishes_.made,
+    if (static_cast<std::size_t>(given_.made) > read->plan.steps.size()) {
+      return failure({fmt::format("--made {} is out of range: the plan has {}", given_.made,
                                   counted(read->plan.steps.size(), "step")),
                       {}});
     }
     // A snapshot has no place for the danger.
     if (command == "after" && !seal_holds_ &&
-        cli::policy_of(wishes_.output).rejects(report::Level::Unsafe))
+        cli::policy_of(given_.output).rejects(report::Level::Unsafe))
       return cli::kBlocked;
     return against_snapshot(command, read->plan);
   }
 
  private:
   int failure(const Error& error) {
-    return cli::report_failure(streams_, "hplan", error, wishes_.output.is_json());
+    return cli::report_failure(streams_, "hplan", error, given_.output.is_json());
   }
 
   /// A plan that follows from an edited file is no more trustworthy than that file.
@@ -288,8 +289,7 @@ class Run {
   }
 
   int print_plan(plan::Plan plan) {
-    return cli::print_plan(with_checksum_result(std::move(plan)), wishes_.output, "hplan",
-                           streams_);
+    return cli::print_plan(with_checksum_result(std::move(plan)), given_.output, "hplan", streams_);
   }
 
   int against_snapshot(const std::string& command, const plan::Plan& plan) {
@@ -301,32 +301,32 @@ class Run {
     // Undo returns instances to the nodes that the plan's -O or rules took them from.
     auto load = command == "undo" ? ganeti::cli::load_scene : ganeti::cli::load_recorded_scene;
     if (command == "after") load = ganeti::cli::load_simulated_scene;
-    const auto scene = load(plan, wishes_.settings, output_);
+    const auto scene = load(plan, given_.settings, output_);
     if (!scene) return scene.error();
     if (!shares_a_node(plan, scene->snapshot.cluster)) {
       return failure(
           {"the plan is for another cluster: the snapshot has none of its nodes", {file_}});
     }
     if (command == "check") {
-      const auto rest = ganeti::cli::remaining_plan(plan, *scene, wishes_.made, false);
-      return print_check(plan, ganeti::cli::check_plan_from(plan, *scene, wishes_.made),
+      const auto rest = ganeti::cli::remaining_plan(plan, *scene, given_.made, false);
+      return print_check(plan, ganeti::cli::check_plan_from(plan, *scene, given_.made),
                          rest ? *rest : dead_end());
     }
     if (command == "after") return print_after(plan, *scene);
     auto derived = command == "resume"
-                       ? ganeti::cli::remaining_plan(plan, *scene, wishes_.made, wishes_.is_strict)
-                       : ganeti::cli::plan_back(plan, *scene, wishes_.made);
+                       ? ganeti::cli::remaining_plan(plan, *scene, given_.made, given_.is_strict)
+                       : ganeti::cli::plan_back(plan, *scene, given_.made);
     if (derived && command == "undo") derived->options = undo_options(derived->options);
     if (derived) return print_plan(std::move(*derived));
     const int status = stand_in_the_way(plan, *scene, std::move(derived.error()));
-    if (command == "undo" && !wishes_.output.is_json()) hint_at_offline_nodes(plan, *scene);
+    if (command == "undo" && !given_.output.is_json()) hint_at_offline_nodes(plan, *scene);
     return status;
   }
 
   /// An undo is made with the options of this run, so a check of it must not reapply the -O or the
   /// rules of the saved plan. The options that only steered the search are kept.
   [[nodiscard]] Value undo_options(const Value& inherited) const {
-    Value options = ganeti::cli::shaping_options(wishes_.settings);
+    Value options = ganeti::cli::shaping_options(given_.settings);
     const auto* saved = inherited.get<ValueMap>();
     for (const auto& [key, value] : saved == nullptr ? ValueMap{} : *saved) {
       if (options.find(key) == nullptr && !ganeti::cli::is_reapplied_option(key))
@@ -351,14 +351,14 @@ class Run {
 
   int stand_in_the_way(const plan::Plan& plan, const ganeti::cli::PlanScene& scene,
                        std::vector<plan::StepProblem> problems) {
-    if (wishes_.output.is_json()) {
+    if (given_.output.is_json()) {
       report::PlanCheck found = ganeti::cli::check_plan(plan, scene);
       found.problems = std::move(problems);
       return print_check(plan, std::move(found), dead_end());
     }
     streams_.err("hplan: cannot continue, because these steps are not valid:\n" +
                  report::problems_to_text(plan, problems));
-    if (wishes_.made > 0)
+    if (given_.made > 0)
       streams_.err(
           "--made counts steps that have already run; it does not simulate them.\n"
           "To simulate N steps, plan with hbal -l N and pass that plan to hplan after.\n");
@@ -366,28 +366,28 @@ class Run {
   }
 
   int print_after(const plan::Plan& plan, const ganeti::cli::PlanScene& scene) {
-    auto after = ganeti::cli::snapshot_after(plan, scene, wishes_.made);
+    auto after = ganeti::cli::snapshot_after(plan, scene, given_.made);
     if (!after) return stand_in_the_way(plan, scene, std::move(after.error()));
     after->cluster.is_saved_in_full = true;
-    return cli::write_output(ganeti::write_text(after->cluster, after->state), wishes_.output,
+    return cli::write_output(ganeti::write_text(after->cluster, after->state), given_.output,
                              "hplan", streams_);
   }
 
   int against_pool(const std::string& command, const plan::Plan& plan) {
-    if (command != "check" || wishes_.made > 0) {
+    if (command != "check" || given_.made > 0) {
       return failure(
           {"only show, check and diff work with a roll, because no snapshot shows its progress. To "
            "continue one, run its script with --resume",
            {}});
     }
-    const auto today = roll_today(plan, wishes_.planner_options);
+    const auto today = roll_today(plan, given_.planner_options);
     if (!today) return failure(today.error());
     warn(today->file_warnings, streams_);
     return print_check(plan, today->check.value(), today->plan.value());
   }
 
   int against_operator(const std::string& command, const plan::Plan& plan) {
-    if (wishes_.made > 0) {
+    if (given_.made > 0) {
       return failure(
           {"--made works only with Ganeti plans; the progress of an operator's plan is read from "
            "the current state",
@@ -395,7 +395,7 @@ class Run {
     }
     Replan wanted = command == "undo" ? Replan::Undo : Replan::Rest;
     if (command == "after") wanted = Replan::RestAndState;
-    auto today = plan_today(plan, wishes_.planner_options, wanted, cli::policy_of(wishes_.output));
+    auto today = plan_today(plan, given_.planner_options, wanted, cli::policy_of(given_.output));
     if (!today) return failure(today.error());
     if (const Status same = check_same_cluster(plan, today->plan); !same)
       return failure({same.error().message, {file_}});
@@ -425,12 +425,12 @@ class Run {
 
     if (level == report::Level::Unsafe) streams_.err(fitted("hplan: warning: " + verdict));
     warn(today.state->warnings, streams_);
-    return cli::write_output(operators::state_stream(today.state->files), wishes_.output, "hplan",
+    return cli::write_output(operators::state_stream(today.state->files), given_.output, "hplan",
                              streams_);
   }
 
   [[nodiscard]] bool has_snapshot() const {
-    const ganeti::cli::SourceSettings& source = wishes_.settings.source;
+    const ganeti::cli::SourceSettings& source = given_.settings.source;
     return source.text_file || source.luxi_socket || source.allocator_file ||
            !source.rapi_address.empty();
   }
@@ -440,30 +440,30 @@ class Run {
     const plan::Plan rest = with_checksum_result(std::move(remaining));
     found.seal_holds = seal_holds_;
     const report::Recheck recheck(plan, found, rest, progress);
-    const int status = cli::write_output(text_of(plan, recheck), wishes_.output, "hplan", streams_);
+    const int status = cli::write_output(text_of(plan, recheck), given_.output, "hplan", streams_);
     if (status != cli::kDone) return status;
 
     cli::Standing standing = cli::standing_of(rest);
     if (!found.holds() || recheck.has_new_danger() || recheck.holds_up_stage())
       standing.level = report::Level::Blocked;
-    return cli::exit_status(standing, cli::policy_of(wishes_.output));
+    return cli::exit_status(standing, cli::policy_of(given_.output));
   }
 
   [[nodiscard]] std::string text_of(const plan::Plan& plan, const report::Recheck& recheck) const {
-    if (wishes_.output.is_json()) return recheck.json();
-    if (wishes_.output.format == Format::Text || wishes_.output.format == Format::Brief)
+    if (given_.output.is_json()) return recheck.json();
+    if (given_.output.format == Format::Text || given_.output.format == Format::Brief)
       return fitted(recheck.text());
     report::DocumentPage page{recheck.headline(), "Every step is valid.", {}};
     page.nodes.before = plan.before;
     page.nodes.after = plan.after;
     page.nodes.objects = plan.objects;
     const report::Document document = recheck.document();
-    std::string text = cli::render_document(document, page, wishes_.output.format);
-    if (!wishes_.output.summary || wishes_.output.format != Format::Markdown) return text;
+    std::string text = cli::render_document(document, page, given_.output.format);
+    if (!given_.output.summary || given_.output.format != Format::Markdown) return text;
     return report::fit_to_comment(std::move(text));
   }
 
-  Wishes& wishes_;
+  CommandLine& given_;
   std::string file_;
   cli::Streams& streams_;
   ganeti::cli::Output output_;
@@ -477,24 +477,24 @@ bool has_form(std::string_view command, Format format) {
          format == Format::Json;
 }
 
-int wrong_usage(const Wishes& wishes, const std::string& what, cli::Streams& streams) {
+int wrong_usage(const CommandLine& given, const std::string& what, cli::Streams& streams) {
   const Error error{what, {}, Fault::Usage};
   streams.err(
       fmt::format("hplan: {}\nRun 'hplan --help' for the options and examples.\n", error.message));
-  if (wishes.output.is_json()) streams.out(report::error_to_json(error, "hplan", cli::kFailed));
+  if (given.output.is_json()) streams.out(report::error_to_json(error, "hplan", cli::kFailed));
   return cli::kFailed;
 }
 
 int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
-  Wishes wishes;
-  wishes.output.parallel = 0;  // Without --parallel, the plan's own number applies.
-  const auto options = options_of(wishes);
+  CommandLine given;
+  given.output.parallel = 0;  // Without --parallel, the plan's own number applies.
+  const auto options = options_of(given);
   const cli::Opening opening = cli::open_command_line(usage(), options, invocation.words, streams);
   if (opening.status) return *opening.status;
-  if (wishes.output.file) set_wrap_width(-1);
+  if (given.output.file) set_wrap_width(-1);
   const auto& words = opening.arguments;
   if (words.empty())
-    return wrong_usage(wishes, "missing command (show, check, resume, undo, after or diff)",
+    return wrong_usage(given, "missing command (show, check, resume, undo, after or diff)",
                        streams);
   constexpr std::array<std::string_view, 6> kCommands = {"show", "check", "resume",
                                                          "undo", "after", "diff"};
@@ -504,41 +504,41 @@ int run_hplan(const cli::Invocation& invocation, cli::Streams& streams) {
         words[0] == "-" || std::filesystem::exists(words[0], ignored)
             ? "; to print this plan, run hplan show " + visible(shell_word(words[0]))
             : cli::command_advice(words[0], kCommands, "hplan");
-    return wrong_usage(wishes, "unknown command " + quoted(words[0]) + hint, streams);
+    return wrong_usage(given, "unknown command " + quoted(words[0]) + hint, streams);
   }
-  if (!has_form(words[0], wishes.output.format)) {
-    return wrong_usage(wishes,
+  if (!has_form(words[0], given.output.format)) {
+    return wrong_usage(given,
                        fmt::format("{1} does not support --format {0}",
-                                   cli::word_of(wishes.output.format), words[0]),
+                                   cli::word_of(given.output.format), words[0]),
                        streams);
   }
-  if (contains(wishes.planner_options, "write-state", &cli::GivenOption::name))
+  if (contains(given.planner_options, "write-state", &cli::GivenOption::name))
     streams.err(
         "hplan: warning: --write-state has no effect; use hplan after, or give it to hfdb or "
         "htidb\n");
   std::vector<std::string> arguments;
-  wishes.typed = cli::scan_options(usage(), options, invocation.words, arguments)
-                     .value_or(cli::GivenOptions());
-  wishes.settings.output.format = wishes.output.format;
+  given.typed = cli::scan_options(usage(), options, invocation.words, arguments)
+                    .value_or(cli::GivenOptions());
+  given.settings.output.format = given.output.format;
   if (words[0] == "diff") {
     if (words.size() == 3) {
-      warn(ignored_inputs(wishes.typed, "diff", nullptr), streams);
+      warn(ignored_inputs(given.typed, "diff", nullptr), streams);
       // A default is meant for the mail of cron, and a program still awaits its document.
       const bool is_quiet =
-          wishes.quiet_if_nothing &&
-          (wishes.output.format == Format::Text || wishes.output.format == Format::Brief ||
-           contains(wishes.typed, "quiet-if-nothing", &cli::GivenOption::name));
-      return run_diff(words[1], words[2], wishes.settings, wishes.output, is_quiet, streams);
+          given.quiet_if_nothing &&
+          (given.output.format == Format::Text || given.output.format == Format::Brief ||
+           contains(given.typed, "quiet-if-nothing", &cli::GivenOption::name));
+      return run_diff(words[1], words[2], given.settings, given.output, is_quiet, streams);
     }
-    return wrong_usage(wishes, "expected two plans or two snapshots", streams);
+    return wrong_usage(given, "expected two plans or two snapshots", streams);
   }
   if (words.size() == 1 || (words[0] == "show" && words.size() > 2))
-    return wrong_usage(wishes, "expected one plan file, or - for standard input", streams);
-  wishes.inputs.assign(words.begin() + 1, words.end());
-  const auto plan = plan_among(wishes.inputs);
+    return wrong_usage(given, "expected one plan file, or - for standard input", streams);
+  given.inputs.assign(words.begin() + 1, words.end());
+  const auto plan = plan_among(given.inputs);
   std::string file = *plan;
-  wishes.inputs.erase(plan);
-  return Run(wishes, std::move(file), streams).run(words[0]);
+  given.inputs.erase(plan);
+  return Run(given, std::move(file), streams).run(words[0]);
 }
 
 }  // namespace
