@@ -23,6 +23,7 @@
 #include "ganeti/backend/transport.hpp"
 #include "ganeti/driver/execute.hpp"
 #include "ganeti/model/lookup.hpp"
+#include "ganeti/planning/replay.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -474,6 +475,8 @@ std::map<std::size_t, std::string> steps_to_skip(const Snapshot& snapshot,
   // Returns why the step cannot run, or applies it.
   const auto attempt = [&](const BalanceStep& step) -> std::string {
     if (stuck.contains(step.instance)) return "an earlier step for this instance is skipped";
+    if (const NodeId node = node_in_other_group(cluster, step.before, step.after); !node.is_none())
+      return other_group_text(cluster, node);
     const MirrorFault* fault = find_by(faults, cluster[step.instance].name, &MirrorFault::instance);
     const bool is_degraded = fault != nullptr && fault->kind == MirrorFault::Kind::Degraded &&
                              is_same_place(step.before, snapshot.state[step.instance]);

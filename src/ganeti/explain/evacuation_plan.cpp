@@ -63,7 +63,7 @@ plan::Reason reason_of(const Cluster& cluster, const Request& request, const Pla
                        const MovedInstance& one) {
   plan::Reason reason;
   if (std::holds_alternative<ChangeGroupRequest>(request)) {
-    reason.code = "CHANGE_GROUP";
+    reason.code = kChangeGroup;
     reason.text = fmt::format("goes from group {} to group {}",
                               cluster[cluster[start.primary].group].name, cluster[one.group].name);
     return reason;

@@ -5,10 +5,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 #include <utility>
 
 #include "core/terminal_text.hpp"
+#include "ganeti/model/move_trials.hpp"
 #include "ganeti/planning/move_step.hpp"
 #include "ganeti/planning/replay.hpp"
 #include "plan/effects.hpp"
@@ -48,6 +50,23 @@ std::string daemon_answers(const std::string& node) {
   return gnt::list("gnt-node", "bootid", node) + " | grep -qE '^[0-9a-f-]{36}'";
 }
 
+/// Ganeti does not retire a master candidate unless it may promote another node.
+std::string set_flag(std::string_view flag, const std::string& shown) {
+  return fmt::format("gnt-node modify --{}=yes --auto-promote {}", flag, shell_operand(shown));
+}
+
+/// A re-add would send the cluster's keys over SSH, and cannot verify the host key unattended.
+/// Here, --force only skips the question whether the node should be re-added instead.
+std::string clear_offline_flag(const std::string& shown) {
+  return "gnt-node modify --offline=no --force " + shell_operand(shown);
+}
+
+/// Ganeti sends nothing to an offline node, so the boot is observed with socat, which it requires.
+std::string daemon_listens(const std::string& node, std::string_view socat_options = "") {
+  return "socat -u /dev/null " + shell_word(fmt::format("TCP:{}:{},connect-timeout=5{}", node,
+                                                        kNodeDaemonPort, socat_options));
+}
+
 /// These two take names instead of a cluster, because a stored step is reversed without one.
 plan::Step power_off(int n, const std::string& name, const std::string& shown) {
   plan::Step step = step_on("node", name, n, kPowerOff);
@@ -59,9 +78,9 @@ plan::Step power_off(int n, const std::string& name, const std::string& shown) {
   step.commands = {is_empty,
                    power_control_check(name),
                    gnt::run(fmt::format("gnt-node add-tags {} {}", word, kStandbyTag)),
-                   gnt::run("gnt-node modify --drained=yes --auto-promote " + word, is_offline),
+                   gnt::run(set_flag("drained", shown), is_offline),
                    gnt::wait_until({name + " holds no instance", is_empty.text}),
-                   gnt::run("gnt-node modify --offline=yes --auto-promote " + word),
+                   gnt::run(set_flag("offline", shown)),
                    gnt::run("gnt-node power -f off " + word)};
   step.done_when.push_back({name + " is offline", is_offline});
   return step;
@@ -71,16 +90,9 @@ plan::Step power_on(int n, const std::string& name, const std::string& shown) {
   plan::Step step = step_on("node", name, n, kPowerOn);
   const std::string word = shell_operand(shown);
   const std::string is_online = gnt::has("gnt-node", "offline", "N", name);
-  // Ganeti sends nothing to an offline node, so the boot is observed with socat, which it requires.
-  const plan::Gate has_booted{
-      name + " has booted",
-      "socat -u /dev/null " +
-          shell_word(fmt::format("TCP:{}:{},connect-timeout=5", name, kNodeDaemonPort))};
-  // A re-add would send the cluster's keys over SSH, and cannot verify the host key unattended.
-  // Here, --force only skips the question whether the node should be re-added instead.
   step.commands = {power_control_check(name), gnt::run("gnt-node power -f on " + word),
-                   gnt::wait_until(has_booted),
-                   gnt::run("gnt-node modify --offline=no --force " + word, is_online)};
+                   gnt::wait_until({name + " has booted", daemon_listens(name)}),
+                   gnt::run(clear_offline_flag(shown), is_online)};
   step.done_when.push_back({name + " is online", is_online + " && " + daemon_answers(name)});
   return step;
 }
@@ -105,6 +117,17 @@ plan::Step power_step_back(const plan::Step& step) {
                fmt::format("tags=$(gnt-node list-tags {}) && ! echo \"$tags\" | grep -qx {}", word,
                            kStandbyTag)));
   return back;
+}
+
+std::string offline_command(const Node& node) {
+  return fmt::format("{0} && {1} && {0} && {2}", holds_check(node.name, 0, 0).text,
+                     set_flag("drained", node.alias), set_flag("offline", node.alias));
+}
+
+std::string online_command(const Node& node) {
+  // Like -X, this waits for about 30 minutes. The second command then fails if the node is down.
+  return fmt::format("{}; {}", daemon_listens(node.name, ",retry=180,interval=10"),
+                     clear_offline_flag(node.alias));
 }
 
 plan::Step reboot_step(const Cluster& cluster, const State& state, int n, NodeId node) {
@@ -213,6 +236,40 @@ std::optional<Refusal> offline_target(const Cluster& cluster, const Placement& b
 
 }  // namespace
 
+tl::expected<MoveEffect, Refusal> evaluate_forced(const Cluster& cluster, const State& state,
+                                                  InstanceId id, Move move) {
+  auto effect = evaluate(cluster, state, id, move, true);
+  // Nor does a new secondary need any memory on the primary node.
+  if (effect || state[id].secondary.is_none()) return effect;
+  const bool is_swap =
+      move.kind == MoveKind::Failover &&
+      contains(std::array{FailReason::Disk, FailReason::Spindles}, effect.error().reason);
+  const bool keeps_primary =
+      move.kind == MoveKind::ReplaceSecondary && effect.error().rule == Rule::MemoryUnallocated;
+  if (!is_swap && !keeps_primary) return effect;
+
+  // These are the checks that the refusal has cut short.
+  const Instance& instance = cluster[id];
+  effect = evaluate_unchecked(cluster, state, id, move);
+  MaybeRefusal no;
+  if (is_swap) {
+    const NodeId to = state[id].secondary;
+    const std::int64_t need = instance.uses_memory() ? instance.memory_mib : 0;
+    const std::int64_t free = unallocated_mem(cluster[to], state[to]);
+    no = check_migration(cluster, state[id].primary, to);
+    if (!no && need >= free) no = refusal(FailReason::Mem, Rule::MemoryUnallocated, to, need, free);
+  }
+  for (const auto& [node, after] : changed_nodes(*effect)) {
+    if (!no) no = check_reserve(cluster, node, state[node], after);
+  }
+  if (!no) {
+    no = check_rules(cluster, {id, &instance, state[id], effect->placement, move.joined > 0},
+                     view_of(state));
+  }
+  if (no) return tl::unexpected(*no);
+  return effect;
+}
+
 tl::expected<MoveEffect, Refusal> RoundTrips::evaluate_to(InstanceId instance, const Placement& to,
                                                           Move& move) const {
   const Placement& before = state_[instance];
@@ -223,7 +280,7 @@ tl::expected<MoveEffect, Refusal> RoundTrips::evaluate_to(InstanceId instance, c
   move.joined = joined;
   if (const auto why = offline_target(cluster_, before, to, move.target))
     return tl::unexpected(*why);
-  return evaluate(cluster_, state_, instance, move, true);
+  return evaluate_forced(cluster_, state_, instance, move);
 }
 
 tl::expected<MadeMove, Refusal> RoundTrips::make(InstanceId instance, const Placement& to,

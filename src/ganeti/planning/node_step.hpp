@@ -22,6 +22,12 @@ plan::Step power_on_step(const Cluster& cluster, int n, NodeId node);
 /// Takes back the other: both are each other's way back.
 plan::Step power_step_back(const plan::Step& step);
 
+/// For a plain list of commands, as one line: drains the node and marks it offline, but only as
+/// long as it is empty. Ganeti powers off no other node.
+std::string offline_command(const Node& node);
+/// The same: waits until a node that was powered on has booted, and marks it online.
+std::string online_command(const Node& node);
+
 /// Reboots a node that holds what `state` says. What is mirrored there has no mirror meanwhile.
 plan::Step reboot_step(const Cluster& cluster, const State& state, int n, NodeId node);
 /// Completes the last reboot step of a group: waits for all its `nodes`, then activates the DRBD
@@ -40,6 +46,11 @@ plan::Step start_step(const Cluster& cluster, int n, InstanceId instance);
 
 // Instances that leave a node for a while and come back.
 
+/// evaluate() with only the hard rules. Unlike htools, a migration to the secondary is not refused
+/// for lack of disk space or spindles, or for an unknown storage unit: it leaves the disks alone.
+tl::expected<MoveEffect, Refusal> evaluate_forced(const Cluster& cluster, const State& state,
+                                                  InstanceId id, Move move);
+
 struct MadeMove {
   InstanceId instance;
   Move move;
@@ -53,8 +64,8 @@ struct NotMoved {
   Refusal refusal;
 };
 
-/// The true state of the cluster while nodes are emptied and filled again. (RebootScene keeps the
-/// reference's books, with its quirks; here each move must be legal by the model's hard rules.)
+/// The true state of the cluster while nodes are emptied and filled again. Unlike in a RebootScene,
+/// each move must be legal by all hard rules of the model.
 class RoundTrips {
  public:
   RoundTrips(const Cluster& cluster, State state) : cluster_(cluster), state_(std::move(state)) {}

@@ -106,7 +106,8 @@ plan::Step step_back(const Cluster& cluster, const plan::Step& step, const Resol
     out.action = step.action.starts_with(kUndo) ? step.action.substr(kUndo.size())
                                                 : std::string(kUndo) + step.action;
   out.phase = step.phase;
-  out.reason.code = "UNDO";
+  // The way back from a change of group is one too.
+  out.reason.code = step.reason.code == kChangeGroup ? kChangeGroup : "UNDO";
   out.reason.text = fmt::format("reverts step {}: {}", step.n, step.action);
   return out;
 }

@@ -20,6 +20,7 @@
 #include "ganeti/model/storage_units.hpp"
 #include "ganeti/model/tier_route.hpp"
 #include "ganeti/planning/move_step.hpp"
+#include "ganeti/planning/node_step.hpp"
 #include "ganeti/planning/tier_step.hpp"
 #include "ganeti/score/metrics.hpp"
 #include "ganeti/score/sheet.hpp"
@@ -74,6 +75,21 @@ void keep_least(std::optional<plan::Margin>& least, plan::Margin margin) {
 }
 
 }  // namespace
+
+NodeId node_in_other_group(const Cluster& cluster, const Placement& from, const Placement& to) {
+  for (const NodeId node : {to.primary, to.secondary}) {
+    const auto is_beside = [&](NodeId own) {
+      return !own.is_none() && cluster[own].group == cluster[node].group;
+    };
+    if (!node.is_none() && !is_beside(from.primary) && !is_beside(from.secondary)) return node;
+  }
+  return {};
+}
+
+std::string other_group_text(const Cluster& cluster, NodeId node) {
+  return fmt::format("{} is in the node group {}", cluster[node].name,
+                     cluster[cluster[node].group].name);
+}
 
 StepResolver::StepResolver(const Cluster& cluster) : cluster_(cluster) {
   for (const NodeId node : node_ids(cluster)) nodes_.emplace(cluster[node].name, node);
@@ -184,6 +200,12 @@ PlanState::PlanState(Cluster cluster, State start, std::vector<NodeId> nodes, bo
         cluster_[id].is_vm_capable)
       lost_.insert(id);
   }
+  if (nodes_.size() < cluster_.nodes.size()) {
+    for (const NodeId id : node_ids(cluster_)) {
+      if (!contains(nodes_, id) && plan.before.find(cluster_[id].name) != nullptr)
+        regrouped_.insert(id);
+    }
+  }
   for (const plan::Step& step : plan.steps) {
     if (step.action != kPowerOff && step.action != kStart) continue;
     const auto resolved = resolver_.resolve(step);
@@ -265,6 +287,9 @@ std::optional<Problem> PlanState::apply(const plan::Step& step) {
   }
   if (!resolved->node.is_none()) return apply_to_node(step, resolved->node);
   if (resolved->instance.is_none()) return stop_or_start(step, resolved->stays);
+  if (step.reason.code != kChangeGroup) {
+    if (auto crossing = check_groups(*resolved)) return crossing;
+  }
   if (auto changed = changed_migration(cluster_[resolved->instance], step, *resolved))
     return changed;
   if (const Instance& instance = cluster_[resolved->instance];
@@ -334,6 +359,19 @@ std::optional<Problem> PlanState::stop_or_start(const plan::Step& step, Instance
   return std::nullopt;
 }
 
+std::optional<Problem> PlanState::check_groups(const ResolvedStep& step) const {
+  NodeId target = node_in_other_group(cluster_, step.from, step.to);
+  // The plan did not know that the instance is split if its secondary has changed groups since.
+  if (regrouped_.contains(step.to.primary) &&
+      cluster_[step.to.primary].group != cluster_[step.from.primary].group)
+    target = step.to.primary;
+  if (target.is_none()) return std::nullopt;
+  return Problem{ProblemKind::BrokenRule,
+                 fmt::format("would move {} to {}, which is in the node group {}",
+                             cluster_[step.instance].name, cluster_[target].name,
+                             cluster_[cluster_[target].group].name)};
+}
+
 std::optional<Problem> PlanState::apply_move(const std::string& name, const ResolvedStep& step) {
   const Placement& now = state_[step.instance];
   if (!is_same_place(now, step.from)) {
@@ -344,13 +382,7 @@ std::optional<Problem> PlanState::apply_move(const std::string& name, const Reso
   if (step.tier) return apply_tier_change(step);
   const NodeId new_primary = step.to.primary == now.primary ? NodeId() : step.to.primary;
   for (const NodeId target : {new_primary, step.move.target}) {
-    if (target.is_none()) continue;
-    if (cluster_[target].group != cluster_[now.primary].group && !contains(nodes_, target)) {
-      return Problem{ProblemKind::BrokenRule,
-                     fmt::format("would move {} to {}, which is in the node group {}", name,
-                                 cluster_[target].name, cluster_[cluster_[target].group].name)};
-    }
-    if (!cluster_[target].is_offline) continue;
+    if (target.is_none() || !cluster_[target].is_offline) continue;
     return Problem{ProblemKind::BrokenRule,
                    fmt::format("is rejected: {} is offline", cluster_[target].name)};
   }
@@ -363,7 +395,8 @@ std::optional<Problem> PlanState::apply_move(const std::string& name, const Reso
                                  cluster_[source].name)};
     }
   }
-  auto effect = evaluate(cluster_, state_, step.instance, step.move, force_);
+  auto effect = force_ ? evaluate_forced(cluster_, state_, step.instance, step.move)
+                       : evaluate(cluster_, state_, step.instance, step.move, false);
   if (!effect) return refused(cluster_, state_, step.instance, effect.error());
   joined_.before(cluster_, state_, step.instance, step.move.joined);
   ganeti::apply(state_, step.instance, std::move(*effect));
@@ -504,6 +537,8 @@ Status StepReplay::make(const BalanceStep& step) {
   ++made_;
   last_ = step;
   if (state_[step.instance] != step.before) return broken("starts from a different placement");
+  if (const NodeId node = node_in_other_group(cluster_, step.before, step.after); !node.is_none())
+    return broken("is rejected: " + other_group_text(cluster_, node));
   auto effect = evaluate(cluster_, state_, step.instance, step.move, ignore_soft_errors_);
   if (!effect) return broken(fmt::format("is rejected: {}", text_of(effect.error().reason)));
   if (effect->placement != step.after) return broken("leads to a different placement");

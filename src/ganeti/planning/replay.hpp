@@ -35,6 +35,16 @@ inline constexpr std::string_view kPowerOn = "power_on";
 inline constexpr std::string_view kStop = "stop";
 inline constexpr std::string_view kStart = "start";
 
+/// The reason code of the only steps that may take an instance to another node group.
+inline constexpr std::string_view kChangeGroup = "CHANGE_GROUP";
+
+/// The node of `to` in whose node group the instance has no node at `from`; none if there is no
+/// such node. Ganeti makes such a move, although the group may lack the instance's networks or
+/// storage. An instance that is split between two groups may use both.
+NodeId node_in_other_group(const Cluster& cluster, const Placement& from, const Placement& to);
+/// "n5 is in the node group west"
+std::string other_group_text(const Cluster& cluster, NodeId node);
+
 /// A plan's step in terms of the model: a move of an instance, something that is done to a node, or
 /// neither: then `stays` is stopped or started where it is.
 struct ResolvedStep {
@@ -116,6 +126,7 @@ class PlanState final : public plan::ReplayState {
   [[nodiscard]] const StepResolver& resolver() const { return resolver_; }
 
  private:
+  [[nodiscard]] std::optional<plan::Problem> check_groups(const ResolvedStep& step) const;
   std::optional<plan::Problem> apply_move(const std::string& name, const ResolvedStep& step);
   std::optional<plan::Problem> apply_tier_change(const ResolvedStep& step);
   std::optional<plan::Problem> apply_to_node(const plan::Step& step, NodeId node);
@@ -130,8 +141,9 @@ class PlanState final : public plan::ReplayState {
   State state_;
   std::vector<NodeId> nodes_;
   bool force_;
-  std::vector<bool> is_on_;  ///< by NodeId
-  std::set<NodeId> lost_;    ///< running when the plan was made, and offline at the start
+  std::vector<bool> is_on_;     ///< by NodeId
+  std::set<NodeId> lost_;       ///< running when the plan was made, and offline at the start
+  std::set<NodeId> regrouped_;  ///< no longer in the node group for which the plan was made
   int reboot_phase_ = 0;
   std::vector<NodeId> rebooting_;         ///< in that phase
   std::set<InstanceId> stopped_;          ///< by steps
