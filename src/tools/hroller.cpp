@@ -177,6 +177,8 @@ int run(const ballast::cli::Invocation& invocation, ballast::cli::Streams& strea
   output.say(ganeti::cli::reboot_groups_text(
       cluster, plan,
       {!settings.output.no_headers, settings.tool.print_moves, settings.tool.one_step_only}));
+  if (output.is_text())
+    output.note(ganeti::cli::staying_warnings(cluster, plan, settings.tool.one_step_only));
   const Part part =
       group->is_none() ? whole_part(cluster) : part_of(cluster, snapshot.state, *group);
   return ganeti::cli::deliver_plan(

@@ -10,6 +10,7 @@ UPGRADED = {
     **{command: f"{command} --fail-on never" for command in (
         "hbal -t office.data -O hv03 -E -l 3 --json", "htidb show --current stored/saved-tidb --json", "htidb status --current stored/saved-tidb --json")},
     **{command: f"{command} {option}" for command, option in (
+        ("hsqueeze -t squeeze.data --json", "--target-resources=0"),
         ("hfdb drain --current stored/saved-fdb --node worker-1 --format brief", "--permanent"),
         ("htidb plan --current tidb/tidbcluster-fig3.yaml --now 2019-03-04T10:00:00Z --detailed-exit-code --json", "-f tidb/tidbcluster-fig3.yaml"))},
 }

@@ -133,7 +133,7 @@ class Live(Sources):
         program.write_text(OOB_PROGRAM.format(log=log))
         program.chmod(0o755)
         self.cluster.gnt("gnt-cluster", "modify", "--node-parameters", f"oob_program={program}", "--candidate-pool-size=2")
-        done = self.ours("hsqueeze", f"-L{self.socket}", "-X")
+        done = self.ours("hsqueeze", f"-L{self.socket}", "-X", "--target-resources=0")
         off = self.offline_nodes()
         self.check(
             done.returncode == 0 and off == ["node2", "node3"] and set(self.places().values()) == {"node1"},

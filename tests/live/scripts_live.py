@@ -224,7 +224,7 @@ class Live:
         for interrupt in (False, True):
             # Ganeti reports no capacity for an offline node, so the way back is planned on the snapshot from before.
             snapshot = self.scan()
-            plan = self.run_plan("powering off", "hsqueeze", *snapshot, interrupt=interrupt)
+            plan = self.run_plan("powering off", "hsqueeze", *snapshot, "--target-resources=0", interrupt=interrupt)
             self.check(self.listed("gnt-node", "offline") == ["N", "Y", "Y"], "two nodes are offline", str(plan["steps"]))
             self.undo("powering off", *snapshot, interrupt=not interrupt)
             self.check(all(re.fullmatch(r"N:\d+\S*:", line) for line in self.listed("gnt-node", "offline,mtotal,tags")),

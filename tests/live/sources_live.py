@@ -87,7 +87,7 @@ class Live:
         users.chmod(0o644)
 
     def compare_luxi(self):
-        for tool, words in (("hinfo", ["-p", "--print-instances"]), ("hbal", ["-C"]), ("hroller", ["--force"]), ("hsqueeze", [])):
+        for tool, words in (("hinfo", ["-p", "--print-instances"]), ("hbal", ["-C"]), ("hroller", ["--force"]), ("hsqueeze", ["--target-resources=0"])):
             replay = Replay(self.socket)
             with servers.luxi(self.work / "replay.sock", replay.answer) as path:
                 done = self.ours(tool, f"-L{path}", *words)

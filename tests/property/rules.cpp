@@ -197,7 +197,7 @@ std::string check(std::uint64_t seed, std::size_t& steps) {
   std::string wrong = check_hbal(*snapshot, specs, options, steps);
   if (wrong.empty()) {
     const SqueezePlan plan = plan_squeeze(snapshot->cluster, snapshot->state, {});
-    wrong = broken_by(plan.cluster, snapshot->state, specs, plan.balance.steps, false);
+    wrong = broken_by(plan.cluster, snapshot->state, specs, plan.steps, false);
     if (!wrong.empty()) wrong = "squeeze: " + wrong;
   }
   if (wrong.empty()) wrong = check_evacuation(*snapshot, specs, rnd);

@@ -12,7 +12,6 @@
 #include "ganeti/balance/balance.hpp"
 #include "ganeti/loading/pipeline.hpp"
 #include "ganeti/maintenance/squeeze.hpp"
-#include "ganeti/model/lookup.hpp"
 #include "support/random_cluster.hpp"
 
 using namespace ballast;
@@ -62,53 +61,45 @@ test::RandomCluster shared_cluster(Random& rnd) {
   return cluster;
 }
 
-bool have_same_steps(const BalanceResult& a, const BalanceResult& b) {
-  return std::ranges::equal(a.steps, b.steps, [](const BalanceStep& x, const BalanceStep& y) {
+bool have_same_steps(const std::vector<BalanceStep>& a, const std::vector<BalanceStep>& b) {
+  return std::ranges::equal(a, b, [](const BalanceStep& x, const BalanceStep& y) {
     return x.instance == y.instance && x.move == y.move && x.score == y.score;
   });
 }
 
-bool leaves_capacity(const Cluster& cluster, State state, std::int64_t factor) {
-  Instance spare;
-  spare.disk_template = DiskTemplate::Ext;
-  spare.memory_mib = factor * cluster.policy.standard.memory_mib;
-  spare.vcpus = factor * cluster.policy.standard.cpu_count;
-  for (const NodeId id : node_ids(cluster)) {
-    if ((cluster[id].is_offline && !state[id].forth_primaries.empty()) ||
-        add_primary(cluster, id, state[id], {InstanceId(), &spare, {id, NodeId(), 0}}, false))
-      return false;
-  }
-  return true;
+/// A migration tag that all nodes share forbids no move, but neither shortcut applies with it.
+Cluster without_shortcuts(Cluster cluster) {
+  const TagId tag(cluster.symbols.size());
+  cluster.symbols.emplace_back("~same");
+  for (Node& node : cluster.nodes) node.migration_tags = node.receivable_tags = {tag};
+  return cluster;
 }
 
 /// Returns what differs, and counts the nodes that are powered off.
 std::string difference_in(const Snapshot& snapshot, std::int64_t factor, std::size_t& squeezed) {
-  const SqueezePlan plan =
-      plan_squeeze(snapshot.cluster, snapshot.state, {0, static_cast<double>(factor)});
-  if (plan.action == SqueezeAction::Expand) return "";
+  const SqueezeOptions resources{0, static_cast<double>(factor)};
+  const SqueezePlan plan = plan_squeeze(snapshot.cluster, snapshot.state, resources);
+  if (!plan.expansions.empty()) return "";
   BalanceOptions options;
   options.stops_by_score = false;
   options.min_gain = 0;
   Cluster cluster = snapshot.cluster;
   const Part part = whole_part(cluster);
-  std::vector<NodeId> nodes;
-  BalanceResult last;
   for (std::size_t k = plan.offline_candidates.size(); k-- > 0;) {
     const NodeId node = plan.offline_candidates[k];
     cluster.nodes[node.index()].is_offline = true;
-    BalanceResult expected =
+    const BalanceResult expected =
         balance_until(cluster, snapshot.state, part, options, {}, {}, Screen::Chords);
-    if (!have_same_steps(expected, balance(cluster, snapshot.state, part, options)))
+    if (!have_same_steps(expected.steps, balance(cluster, snapshot.state, part, options).steps))
       return fmt::format("other steps without {}", cluster[node].name);
-    if (leaves_capacity(cluster, expected.state, factor)) {
-      nodes.insert(nodes.begin(), node);
-      last = std::move(expected);
-    } else {
-      cluster.nodes[node.index()].is_offline = false;
-    }
+    cluster.nodes[node.index()].is_offline = plan.cluster[node].is_offline;
   }
-  squeezed += nodes.size();
-  return nodes == plan.nodes && have_same_steps(last, plan.balance) ? "" : "another plan";
+  squeezed += plan.to_power_off.size();
+  const SqueezePlan slow =
+      plan_squeeze(without_shortcuts(snapshot.cluster), snapshot.state, resources);
+  return slow.to_power_off == plan.to_power_off && have_same_steps(slow.steps, plan.steps)
+             ? ""
+             : "another plan";
 }
 
 }  // namespace
@@ -122,7 +113,7 @@ int main(int argc, char** argv) {
     const std::string text = shared_cluster(rnd).text();
     auto snapshot = read_text(text, "case", {});
     const std::string difference = snapshot && run_pipeline(*snapshot, {})
-                                       ? difference_in(*snapshot, rnd.between(1, 12), squeezed)
+                                       ? difference_in(*snapshot, rnd.between(0, 12), squeezed)
                                        : "it cannot be loaded";
     if (difference.empty()) continue;
     std::cerr << fmt::format("seed {}: {}\n{}", seed, difference, text);

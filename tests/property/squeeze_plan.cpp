@@ -56,29 +56,27 @@ bool is_same_end(const Cluster& cluster, const SqueezePlan& found, const PlanSta
   for (std::size_t n = 0; n < cluster.nodes.size(); ++n) {
     if (found.cluster.nodes[n].is_offline != end.cluster().nodes[n].is_offline) return false;
   }
-  return std::ranges::equal(found.balance.state.placements, end.state().placements);
+  return std::ranges::equal(found.state.placements, end.state().placements);
 }
 
 std::string fault_in(const test::ClusterText& text, const SqueezeOptions& options) {
   const Snapshot snapshot = test::load(text);
   const Cluster& cluster = snapshot.cluster;
-  SqueezeOptions careful = options;
-  careful.keeps_reserved = true;
-  SqueezePlan found = plan_squeeze(cluster, snapshot.state, options);
-  if (takes_reserved_places(found, snapshot.state))
-    found = plan_squeeze(cluster, snapshot.state, careful);
+  const SqueezePlan found = plan_squeeze(cluster, snapshot.state, options);
   const plan::Plan plan = squeeze_plan(cluster, snapshot.state, found);
   PlanState replayed(cluster, snapshot.state, whole_part(cluster).nodes, false, plan);
   const plan::ReplayReport report = plan::replay(plan, replayed);
   if (!report.problems.empty())
     return fmt::format("step {} {}", report.problems.front().step,
                        report.problems.front().problem.text);
-  squeezed += found.action == SqueezeAction::Squeeze ? 1 : 0;
-  expanded += found.action == SqueezeAction::Expand && !found.nodes.empty() ? 1 : 0;
+  squeezed += found.to_power_off.empty() ? 0 : 1;
+  expanded += found.to_power_on.empty() ? 0 : 1;
   if (!is_same_end(cluster, found, replayed)) return "the plan ends elsewhere than the search";
   const std::size_t switched = static_cast<std::size_t>(std::ranges::count(
       plan.steps, "node", [](const plan::Step& step) { return step.subject.kind; }));
-  return switched == found.nodes.size() ? "" : "not every node of the answer is switched";
+  return switched == found.to_power_on.size() + found.to_power_off.size()
+             ? ""
+             : "not every node of the answer is switched";
 }
 
 }  // namespace

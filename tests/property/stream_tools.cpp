@@ -15,6 +15,7 @@
 #include "ganeti/maintenance/reboot.hpp"
 #include "ganeti/maintenance/squeeze.hpp"
 #include "ganeti/model/placement_rules.hpp"
+#include "ganeti/planning/node_step.hpp"
 #include "ganeti/planning/replay.hpp"
 #include "support/each_seed.hpp"
 #include "support/random_cluster.hpp"
@@ -109,7 +110,8 @@ class Stream {
     if (now.primary != step.from.primary || now.secondary != step.from.secondary)
       return "finds its instance elsewhere";
     const bool is_told = goes_against_policy(plan_.steps[i].n);
-    auto effect = evaluate(cluster_, state_, step.instance, step.move, force_ || is_told);
+    auto effect = force_ ? evaluate_forced(cluster_, state_, step.instance, step.move)
+                         : evaluate(cluster_, state_, step.instance, step.move, is_told);
     if (!effect) return "is refused when it comes early";
     apply(state_, step.instance, std::move(*effect));
     return "";
@@ -181,11 +183,9 @@ std::optional<Streamed> evacuation(const Snapshot& snapshot, Random& rnd) {
 }
 
 std::optional<Streamed> squeeze(const Snapshot& snapshot) {
-  SqueezeOptions options;
-  options.keeps_reserved = true;
-  SqueezePlan found = plan_squeeze(snapshot.cluster, snapshot.state, options);
+  const SqueezePlan found = plan_squeeze(snapshot.cluster, snapshot.state, {});
   if (found.reference_would_die) return std::nullopt;
-  return Streamed{squeeze_plan(snapshot.cluster, snapshot.state, std::move(found)), false};
+  return Streamed{squeeze_plan(snapshot.cluster, snapshot.state, found), false};
 }
 
 /// The steps and what they wait for, for a failure.

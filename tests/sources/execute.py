@@ -438,8 +438,9 @@ class Squeezing(MasterTest):
     @unittest.skipUnless(HTOOLS.exists(), "needs the distribution's htools")
     def test_same_moves_and_result_as_htools(self):
         theirs, ours = idle(), idle()
-        wanted = self.succeed("hsqueeze", "-X", master=theirs, htools=True)
-        done = self.succeed("hsqueeze", "-X", master=ours)
+        # By default, htools would leave one node, and no reserve for its failure.
+        wanted = self.succeed("hsqueeze", "-X", "--target-resources=0", master=theirs, htools=True)
+        done = self.succeed("hsqueeze", "-X", "--target-resources=0", master=ours)
         self.assertEqual(done.stdout.split("Got job IDs")[0], wanted.stdout.split("Got job IDs")[0])
         moves = [[jobs for jobs in master.sets if "instance_name" in jobs[0][0]] for master in (ours, theirs)]
         self.assertEqual(*map(as_htools_submits, moves))
@@ -467,7 +468,7 @@ class Squeezing(MasterTest):
     def test_power_off(self):
         master = idle()
         master.nodes["n2"]["tags"].append("no-oob")
-        done = self.run_tool("hsqueeze", "-X", master=master)
+        done = self.run_tool("hsqueeze", "-X", "--target-resources=0", master=master)
         self.assertEqual(done.returncode, 1)
         off = {name for name, node in master.nodes.items() if node["offline"]}
         self.assertEqual(off, set(re.findall(r"^n\d$", done.stdout, re.MULTILINE)))

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/file.hpp"
 #include "core/find.hpp"
@@ -17,7 +18,7 @@
 #include "ganeti/driver/tables.hpp"
 #include "ganeti/maintenance/squeeze.hpp"
 #include "ganeti/model/messages.hpp"
-#include "ganeti/planning/move_costs.hpp"
+#include "ganeti/planning/node_step.hpp"
 
 namespace ballast::ganeti::cli {
 namespace {
@@ -38,13 +39,18 @@ std::string names(const Cluster& cluster, const std::vector<NodeId>& nodes, char
   return text;
 }
 
+/// In the order of the instances. As in htools, a migration to the secondary is not listed.
 std::string moves_text(const Cluster& cluster, const RebootGroup& group) {
+  std::vector<MadeMove> moves = filtered(
+      group.departures,
+      [](const Departure& one) { return one.move && one.move->move.kind != MoveKind::Failover; },
+      [](const Departure& one) { return *one.move; });
+  std::ranges::sort(moves, {}, &MadeMove::instance);
   std::string text;
-  for (const RebootPlacement& move : group.moves) {
-    if (move.is_swap) continue;
+  for (const MadeMove& move : moves) {
     const Instance& instance = cluster[move.instance];
-    text += fmt::format("  {} {}", instance.name, cluster[move.primary_shown].name);
-    if (has_secondary(instance.disk_template)) text += " " + cluster[move.secondary_shown].name;
+    text += fmt::format("  {} {}", instance.name, cluster[move.after.primary].name);
+    if (has_secondary(instance.disk_template)) text += " " + cluster[move.after.secondary].name;
     text += '\n';
   }
   return text;
@@ -83,11 +89,21 @@ std::string reboot_groups_text(const Cluster& cluster, const RebootPlan& plan,
   std::string text;
   if (options.with_heading)
     text += options.first_only ? "'First Reboot Group'\n" : "'Node Reboot Groups'\n";
-  for (const RebootGroup& group : plan.groups) {
-    text += names(cluster, group.nodes, options.first_only ? '\n' : ',');
-    if (!options.first_only || !group.nodes.empty()) text += '\n';
+  for (const RebootGroup& group : plan.shown_groups(options.first_only)) {
+    text += names(cluster, group.nodes, options.first_only ? '\n' : ',') + '\n';
     if (options.with_moves) text += moves_text(cluster, group);
-    if (options.first_only) break;
+  }
+  return text;
+}
+
+std::string staying_warnings(const Cluster& cluster, const RebootPlan& plan, bool first_only) {
+  std::string text;
+  for (const RebootGroup& group : plan.shown_groups(first_only)) {
+    for (const Departure& one : group.departures) {
+      if (!one.obstacle) continue;
+      text +=
+          fmt::format("Warning: {} {}\n", cluster[one.instance].name, stays_on(cluster, one).text);
+    }
   }
   return text;
 }
@@ -149,30 +165,30 @@ std::string comma_names(const Cluster& cluster, const std::vector<NodeId>& nodes
 /// Unlike hbal, these commands name instances in full and nodes without the common suffix.
 std::vector<std::string> move_lines(const SqueezePlan& plan) {
   const Cluster full_names = with_full_instance_names(plan.cluster);
-  return command_lines(full_names, plan.balance.steps, job_sets(full_names, plan.balance.steps));
+  return command_lines(full_names, plan.steps, job_sets(full_names, plan.steps));
 }
 
-void add_node_lines(std::vector<std::string>& lines, const SqueezePlan& plan,
-                    std::string_view before, std::string_view after) {
-  for (const NodeId node : plan.nodes)
-    lines.push_back(
-        fmt::format("  gnt-node {}{}{}", before, shell_operand(plan.cluster[node].alias), after));
-}
-
+/// The commands of htools, and those that it lacks: Ganeti powers off only offline nodes, and moves
+/// nothing to them.
 std::vector<std::string> all_lines(const SqueezePlan& plan) {
   std::vector<std::string> lines;
-  if (plan.action == SqueezeAction::Expand) {
-    lines.emplace_back("echo Power Commands");
-    add_node_lines(lines, plan, "power -f on ", "");
-    const std::vector<std::string> moves = move_lines(plan);
-    lines.insert(lines.end(), moves.begin(), moves.end());
-  } else {
-    lines = move_lines(plan);
-    lines.insert(lines.end(), {"", "echo Tagging Commands"});
-    add_node_lines(lines, plan, "add-tags ", " htools:standby:auto");
-    lines.insert(lines.end(), {"", "echo Power Commands"});
-    add_node_lines(lines, plan, "power -f off ", "");
-  }
+  const auto add = [&](std::string_view title, const std::vector<NodeId>& nodes, auto command) {
+    if (!lines.empty() || plan.expansions.empty()) lines.emplace_back();
+    lines.push_back(fmt::format("echo {} Commands", title));
+    for (const NodeId node : nodes) lines.push_back("  " + command(plan.cluster[node]));
+  };
+  const auto gnt_node = [](std::string_view before, std::string_view after = "") {
+    return [=](const Node& node) {
+      return fmt::format("gnt-node {} {}{}", before, shell_operand(node.alias), after);
+    };
+  };
+  if (!plan.expansions.empty()) add("Power", plan.to_power_on, gnt_node("power -f on"));
+  if (!plan.to_power_on.empty()) add("Online", plan.to_power_on, online_command);
+  append_all(lines, move_lines(plan));
+  if (plan.to_power_off.empty()) return lines;
+  add("Tagging", plan.to_power_off, gnt_node("add-tags", " htools:standby:auto"));
+  add("Offline", plan.to_power_off, offline_command);
+  add("Power", plan.to_power_off, gnt_node("power -f off"));
   return lines;
 }
 
@@ -186,18 +202,19 @@ std::string squeeze_candidates(const Cluster& cluster, const SqueezePlan& plan) 
 
 std::string squeeze_nodes(const Cluster& cluster, const SqueezePlan& plan, bool with_heading) {
   std::string text;
-  if (with_heading) {
-    text = plan.action == SqueezeAction::Nothing  ? "'No action'\n"
-           : plan.action == SqueezeAction::Expand ? "'Nodes to online'\n"
-                                                  : "'Nodes to offline'\n";
-  }
-  for (const NodeId node : plan.nodes) text += cluster[node].name + "\n";
+  const auto add = [&](std::string_view heading, const std::vector<NodeId>& nodes) {
+    if (with_heading) text += fmt::format("'{}'\n", heading);
+    for (const NodeId node : nodes) text += cluster[node].name + "\n";
+  };
+  if (plan.is_idle()) add("No action", {});
+  if (!plan.expansions.empty()) add("Nodes to online", plan.to_power_on);
+  if (!plan.to_power_off.empty()) add("Nodes to offline", plan.to_power_off);
   return text;
 }
 
 OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& file,
                                    Output& output) {
-  const bool is_nothing = plan.action == SqueezeAction::Nothing;
+  const bool is_nothing = plan.is_idle();
   const std::vector<std::string> lines =
       is_nothing ? std::vector<std::string>{"echo Nothing to do"} : all_lines(plan);
   if (file.empty() || file == "-") {
@@ -211,15 +228,6 @@ OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& f
   }
   output.say(fmt::format("The commands have been written to file '{}'\n", file));
   return {};
-}
-
-void warn_of_lost_redundancy(const Snapshot& before, const SqueezePlan& found, plan::Plan& plan) {
-  if (found.action != SqueezeAction::Squeeze || plan.steps.empty()) return;
-  check_goals(before.cluster, before.state, whole_part(before.cluster), plan);
-  for (plan::Warning& warning : plan.warnings) {
-    if (warning.code == "NO_TAKEOVER")
-      warning.text += ". Raise --target-resources to keep more nodes online";
-  }
 }
 
 namespace {

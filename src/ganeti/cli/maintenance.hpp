@@ -27,6 +27,9 @@ struct RebootReportOptions {
 std::string reboot_groups_text(const Cluster& cluster, const RebootPlan& plan,
                                const RebootReportOptions& options);
 
+/// One line for each instance that cannot leave its node. The listing has no place for them.
+std::string staying_warnings(const Cluster& cluster, const RebootPlan& plan, bool first_only);
+
 // The options of hroller and of hsqueeze that no other tool has.
 
 struct HrollerSettings : Settings {
@@ -59,15 +62,12 @@ Value shaping_options(const HsqueezeSettings& settings);
 /// "Offline candidates: ..." and "Online candidates: ...", full names.
 std::string squeeze_candidates(const Cluster& cluster, const SqueezePlan& plan);
 
-/// The heading and one full name a line.
+/// A heading and one full name a line; both lists if some groups grow and others shrink.
 std::string squeeze_nodes(const Cluster& cluster, const SqueezePlan& plan, bool with_heading);
 
 /// To standard output ("" or "-") or into a shell script.
 OrExit<void> give_squeeze_commands(const SqueezePlan& plan, const std::string& file,
                                    Output& output);
-
-/// Like htools, the search does not check global N+1, so the plan warns if it is lost.
-void warn_of_lost_redundancy(const Snapshot& before, const SqueezePlan& found, plan::Plan& plan);
 
 /// Which instances keep their nodes from being emptied, and what stands against each other node.
 std::string stuck_text(const Cluster& cluster, const State& state, const RebootPlan& plan);

@@ -133,22 +133,18 @@ Exit execute_by_dependencies(const Snapshot& snapshot, const std::vector<Balance
   return run.end(run.begin(steps.size()).and_then([&] { return run.move(steps, first_set_only); }));
 }
 
-Exit execute_power_off(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
-                       std::span<const NodeId> nodes, const Settings& settings, Output& output) {
-  Execution run(snapshot, {}, fmt::format("condensing by {} nodes", nodes.size()), settings,
-                output);
-  Status status = run.begin(count_sets(snapshot.cluster, steps, nodes));
-  if (status && !nodes.empty()) status = run.move(steps, false);
-  if (status) status = run.power_off(names_of_nodes(snapshot.cluster, nodes));
-  return run.end(status);
-}
-
-Exit execute_power_on(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
-                      std::span<const NodeId> nodes, const Settings& settings, Output& output) {
-  Execution run(snapshot, {}, fmt::format("expanding by {} nodes", nodes.size()), settings, output);
-  Status status = run.begin(count_sets(snapshot.cluster, steps, nodes));
-  if (status) status = run.power_on(names_of_nodes(snapshot.cluster, nodes));
+Exit execute_squeeze(const Snapshot& snapshot, std::span<const NodeId> on,
+                     const std::vector<BalanceStep>& steps, std::span<const NodeId> off,
+                     const Settings& settings, Output& output) {
+  std::vector<std::string> aims;
+  if (!on.empty() || off.empty()) aims.push_back(fmt::format("expanding by {} nodes", on.size()));
+  if (!off.empty()) aims.push_back(fmt::format("condensing by {} nodes", off.size()));
+  Execution run(snapshot, {}, join(aims, ", "), settings, output);
+  const Cluster& cluster = snapshot.cluster;
+  Status status = run.begin(count_sets(cluster, steps, on) + count_sets(cluster, {}, off));
+  if (status) status = run.power_on(names_of_nodes(cluster, on));
   if (status) status = run.move(steps, false);
+  if (status) status = run.power_off(names_of_nodes(cluster, off));
   return run.end(status);
 }
 

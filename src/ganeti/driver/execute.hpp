@@ -30,13 +30,11 @@ Exit execute_balancing(const Snapshot& snapshot, const std::vector<BalanceStep>&
 Exit execute_by_dependencies(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
                              bool first_set_only, const Settings& settings, Output& output);
 
-/// hsqueeze -X: makes the moves, drains the nodes, and powers them off if they are still empty.
-Exit execute_power_off(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
-                       std::span<const NodeId> nodes, const Settings& settings, Output& output);
-
-/// hsqueeze -X: powers the nodes on, marks each online once it has booted, and makes the moves.
-Exit execute_power_on(const Snapshot& snapshot, const std::vector<BalanceStep>& steps,
-                      std::span<const NodeId> nodes, const Settings& settings, Output& output);
+/// hsqueeze -X. Powers the nodes `on` on, marks each online once it has booted, and makes the
+/// moves. Then it drains the nodes `off`, and powers them off if they are still empty.
+Exit execute_squeeze(const Snapshot& snapshot, std::span<const NodeId> on,
+                     const std::vector<BalanceStep>& steps, std::span<const NodeId> off,
+                     const Settings& settings, Output& output);
 
 // Steps as Ganeti opcodes. The parameters are those of Ganeti htools, unless a comment says more.
 

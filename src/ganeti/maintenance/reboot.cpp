@@ -3,13 +3,18 @@
 #include "ganeti/maintenance/reboot.hpp"
 
 #include <algorithm>
+#include <functional>
+#include <map>
 #include <numeric>
 #include <set>
+#include <span>
 #include <utility>
 
+#include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "ganeti/balance/candidates.hpp"
 #include "ganeti/maintenance/reboot_scene.hpp"
+#include "ganeti/maintenance/reboot_trips.hpp"
 #include "ganeti/model/lookup.hpp"
 #include "ganeti/model/placement_rules.hpp"
 
@@ -29,13 +34,21 @@ struct SceneGroup {
 /// The steps of the planning, with what they all need.
 class Planner {
  public:
-  Planner(const Cluster& cluster, const State& state, const RebootOptions& options)
+  Planner(const Cluster& cluster, const State& state, const RebootOptions& options,
+          const std::vector<bool>& eligible)
       : cluster_(cluster),
+        eligible_(eligible),
         initial_(cluster, state),
         leaves_mirrored_(!options.offline_maintenance),
+        is_full_(options.full_evacuation),
         targets_(target_nodes(cluster, whole_part(cluster))) {}
 
   [[nodiscard]] const RebootScene& initial() const { return initial_; }
+
+  /// The group without its phantoms.
+  [[nodiscard]] std::vector<NodeId> rebooting(const SceneGroup& group) const {
+    return filtered(group.nodes, [&](NodeId node) { return eligible_[node.index()]; });
+  }
 
   /// Splits each class into groups that can be emptied of instances without a mirror.
   /// `shared_only`: of those on shared storage alone.
@@ -46,6 +59,8 @@ class Planner {
       std::vector<InstanceId> found;
       std::ranges::copy_if(scene.state(node).primaries, std::back_inserter(found),
                            [&](InstanceId i) {
+                             if (!eligible_[node.index()] && initial_.placement(i).primary == node)
+                               return false;
                              const DiskTemplate kind = cluster_[i].disk_template;
                              return shared_only ? is_on_shared_storage(kind) : !has_secondary(kind);
                            });
@@ -68,9 +83,12 @@ class Planner {
                         tried);
       });
     };
+    const Task task{instances, relocate};
+    const auto pass = [&](const std::vector<NodeId>& list) {
+      return clear_beside_mirrors(list, task);
+    };
     for (const auto& colour_class : classes) {
-      if (!partition(colour_class, initial_, instances, relocate, groups, stuck))
-        return std::nullopt;
+      if (!partition(colour_class, pass, groups, stuck)) return std::nullopt;
     }
     return groups;
   }
@@ -79,7 +97,7 @@ class Planner {
   [[nodiscard]] std::optional<RebootFailure> migrate(SceneGroup& group,
                                                      std::vector<InstanceLeft>& stuck) const {
     std::vector<InstanceId> mirrored;
-    for (const NodeId node : group.nodes) {
+    for (const NodeId node : rebooting(group)) {
       std::ranges::copy_if(group.scene.state(node).primaries, std::back_inserter(mirrored),
                            [&](InstanceId i) { return has_secondary(cluster_[i].disk_template); });
     }
@@ -100,9 +118,12 @@ class Planner {
   /// Splits the group so that each part can be emptied of secondaries.
   bool clear_secondaries(const SceneGroup& group, std::vector<SceneGroup>& parts,
                          std::vector<InstanceLeft>& stuck) const {
-    const auto instances = [](const RebootScene& scene, NodeId node) {
+    const auto instances = [&](const RebootScene& scene, NodeId node) {
       std::vector<MovingSet> single;
-      for (const InstanceId i : scene.state(node).secondaries) single.push_back({{i}, {i}});
+      for (const InstanceId i : scene.state(node).secondaries) {
+        if (eligible_[node.index()] || initial_.placement(i).secondary != node)
+          single.push_back({{i}, {i}});
+      }
       return single;
     };
     const auto relocate = [](RebootScene& scene, const MovingSet& single,
@@ -113,7 +134,11 @@ class Planner {
         return is_moved(no ? std::optional(NotThere{to, i, no}) : std::nullopt, tried);
       });
     };
-    return partition(group.nodes, group.scene, instances, relocate, parts, stuck);
+    const Task task{instances, relocate};
+    const auto pass = [&](const std::vector<NodeId>& list) {
+      return clear(list, group.scene, task, Reserving::Never);
+    };
+    return partition(group.nodes, pass, parts, stuck);
   }
 
  private:
@@ -123,6 +148,23 @@ class Planner {
     std::vector<InstanceId> of_its_own;  ///< those of them that are moved now
     bool is_bound = false;               ///< there are others
     bool are_others_leaving = true;      ///< all of them fail over when the node is emptied
+  };
+
+  /// What has to leave a node, and how one of these goes to the first target that takes it.
+  struct Task {
+    std::function<std::vector<MovingSet>(const RebootScene&, NodeId)> sets_on;
+    std::function<bool(RebootScene&, const MovingSet&, const std::vector<NodeId>& targets,
+                       std::vector<NotThere>& tried)>
+        relocate;
+  };
+
+  /// When a pass reserves the memory that the DRBD instances of a node need on their secondaries.
+  enum class Reserving : std::uint8_t { Never, NodeByNode, AllAtFirst };
+
+  struct Pass {
+    SceneGroup cleared;
+    std::vector<InstanceLeft> stuck{};
+    bool was_too_late = false;  ///< earlier nodes took memory that a later one needed to reserve
   };
 
   static bool is_moved(std::optional<NotThere> refused, std::vector<NotThere>& tried) {
@@ -155,59 +197,151 @@ class Planner {
     return sets;
   }
 
-  /// One greedy pass: the nodes of `list` that could be emptied, in order; `scene` is what is left.
-  /// A node that is emptied is no target for those after it, one that comes later still is.
-  template <class Instances, class Relocate>
-  std::vector<NodeId> clear(const std::vector<NodeId>& list, RebootScene& scene,
-                            Instances instances_of, Relocate relocate,
-                            std::vector<InstanceLeft>& stuck) const {
-    std::vector<NodeId> targets = targets_;
-    std::vector<NodeId> cleared;
-    for (const NodeId node : list) {
-      const RebootScene::Mark before = scene.mark();
-      const auto is_allowed = [&, group = scene.group(node)](NodeId t) {
-        return t != node && scene.group(t) == group;
-      };
-      std::vector<NodeId> allowed;
-      std::ranges::copy_if(targets, std::back_inserter(allowed), is_allowed);
-      const auto sets = instances_of(std::as_const(scene), node);
+  /// The MiB that the DRBD instances of the node take on each secondary, as far as they fit there.
+  [[nodiscard]] std::map<NodeId, std::int64_t> migration_needs(NodeId node) const {
+    std::map<NodeId, std::int64_t> needs;
+    if (!eligible_[node.index()]) return needs;
+    for (const InstanceId i : initial_.state(node).primaries) {
+      const Instance& instance = cluster_[i];
+      const NodeId to = initial_.placement(i).secondary;
+      const bool migrates =
+          is_full_ ? instance.uses_memory() : leaves_mirrored_ && instance.is_running();
+      if (!migrates || !has_secondary(instance.disk_template) || to.is_none() ||
+          check_migration(cluster_, node, to))
+        continue;
+      if (needs[to] + instance.memory_mib <= initial_.spare_mib(to))
+        needs[to] += instance.memory_mib;
+    }
+    return needs;
+  }
+
+  /// `sign` is 1, or -1 to release the memory. False if other instances have taken some of it.
+  bool reserve_for(NodeId node, RebootScene& scene, std::int64_t sign) const {
+    bool is_free = true;
+    for (const auto& [to, mib] : migration_needs(node)) {
+      scene.reserve(to, sign * mib);
+      const bool has_arrivals = scene.state(to).inst_mem > initial_.state(to).inst_mem;
+      if (mib > 0 && has_arrivals && scene.spare_mib(to) < 0) is_free = false;
+    }
+    return is_free;
+  }
+
+  [[nodiscard]] std::vector<NodeId> targets_for(NodeId node, const std::vector<NodeId>& all) const {
+    return filtered(
+        all, [&](NodeId t) { return t != node && cluster_[t].group == cluster_[node].group; });
+  }
+
+  /// Gives each set the first target that takes it. If one finds none, nothing is changed.
+  std::optional<InstanceLeft> empty(NodeId node, RebootScene& scene, const Task& task,
+                                    const std::vector<NodeId>& targets) const {
+    const std::vector<MovingSet> sets = task.sets_on(scene, node);
+    if (sets.empty()) return std::nullopt;
+    const RebootScene::Mark before = scene.mark();
+    const std::vector<NodeId> allowed = targets_for(node, targets);
+    for (const MovingSet& set : sets) {
       std::vector<NotThere> tried;
-      const auto left = std::ranges::find_if_not(sets, [&](const MovingSet& set) {
-        tried.clear();
-        return relocate(scene, set, allowed, tried);
-      });
-      if (left != sets.end()) {
-        stuck.push_back({node, left->all, std::move(tried)});
-        scene.take_back(before);
+      if (task.relocate(scene, set, allowed, tried)) continue;
+      scene.take_back(before);
+      return InstanceLeft{node, set.all, std::move(tried)};
+    }
+    return std::nullopt;
+  }
+
+  /// One greedy pass: the nodes of `list` that could be emptied, in order. A node that is emptied
+  /// is no target for those after it, one that comes later still is.
+  [[nodiscard]] Pass clear(const std::vector<NodeId>& list, const RebootScene& start,
+                           const Task& task, Reserving reserving) const {
+    Pass pass{{{}, start}};
+    RebootScene& scene = pass.cleared.scene;
+    if (reserving == Reserving::AllAtFirst) {
+      for (const NodeId node : list) reserve_for(node, scene, 1);
+    }
+    std::vector<NodeId> targets = targets_;
+    for (const NodeId node : list) {
+      if (reserving == Reserving::NodeByNode && !reserve_for(node, scene, 1)) {
+        pass.was_too_late = true;
+      } else if (auto left = empty(node, scene, task, targets)) {
+        pass.stuck.push_back(std::move(*left));
+      } else {
+        pass.cleared.nodes.push_back(node);
+        std::erase(targets, node);
         continue;
       }
-      cleared.push_back(node);
-      std::erase(targets, node);
+      if (reserving != Reserving::Never) reserve_for(node, scene, -1);
     }
-    return cleared;
+    return pass;
+  }
+
+  /// A pass that leaves the DRBD instances the memory of their secondaries. If the pass of htools
+  /// does so too, the result is the same.
+  [[nodiscard]] Pass clear_beside_mirrors(const std::vector<NodeId>& list, const Task& task) const {
+    Pass pass = clear(list, initial_, task, Reserving::NodeByNode);
+    if (pass.was_too_late) {
+      Pass other = clear(list, initial_, task, Reserving::AllAtFirst);
+      if (other.cleared.nodes.size() > pass.cleared.nodes.size()) return other;
+    }
+    if (!pass.cleared.nodes.empty()) return pass;
+
+    pass = clear(list, initial_, task, Reserving::Never);
+    if (pass.cleared.nodes.empty()) return pass;
+    // Only the reserve is in the way. If no packing respects it, the node still reboots alone, and
+    // plan_trips() stops the instances that find no place beside the mirrored ones.
+    const NodeId node = pass.cleared.nodes.front();
+    if (auto packed = clear_by_backtracking(node, task)) return {{{node}, std::move(*packed)}};
+    return clear({node}, initial_, task, Reserving::Never);
+  }
+
+  /// Tries the packings of one node's instances, the largest instance first.
+  [[nodiscard]] std::optional<RebootScene> clear_by_backtracking(NodeId node,
+                                                                 const Task& task) const {
+    RebootScene scene = initial_;
+    reserve_for(node, scene, 1);
+    std::vector<MovingSet> sets = task.sets_on(scene, node);
+    std::ranges::stable_sort(sets, std::greater(), [&](const MovingSet& set) {
+      return sum_of(set.of_its_own, [&](InstanceId i) {
+        return cluster_[i].uses_memory() ? cluster_[i].memory_mib : 0;
+      });
+    });
+    const std::vector<NodeId> targets = targets_for(node, targets_);
+    constexpr int kMostTries = 20'000;
+    int tries = 0;
+    const std::function<bool(std::span<const MovingSet>)> pack = [&](auto left) {
+      return left.empty() || std::ranges::any_of(targets, [&](NodeId to) {
+               if (++tries > kMostTries) return false;
+               const RebootScene::Mark before = scene.mark();
+               std::vector<NotThere> tried;
+               if (task.relocate(scene, left.front(), {to}, tried) && pack(left.subspan(1)))
+                 return true;
+               scene.take_back(before);
+               return false;
+             });
+    };
+    return pack(sets) ? std::optional(std::move(scene)) : std::nullopt;
   }
 
   /// Clears again and again, each time from the start, until the whole list is done. False: some
   /// nodes can never be emptied, `stuck` says for which instances.
-  template <class Instances, class Relocate>
-  bool partition(std::vector<NodeId> list, const RebootScene& start, Instances instances_of,
-                 Relocate relocate, std::vector<SceneGroup>& groups,
-                 std::vector<InstanceLeft>& stuck) const {
+  template <class MakePass>
+  static bool partition(std::vector<NodeId> list, MakePass make_pass,
+                        std::vector<SceneGroup>& groups, std::vector<InstanceLeft>& stuck) {
     while (!list.empty()) {
-      RebootScene scene = start;
-      stuck.clear();
-      const std::vector<NodeId> cleared = clear(list, scene, instances_of, relocate, stuck);
-      if (cleared.empty()) return false;
-      std::erase_if(list, [&](NodeId n) { return contains(cleared, n); });
-      scene.forget_history();
-      groups.push_back({cleared, std::move(scene)});
+      Pass pass = make_pass(list);
+      if (pass.cleared.nodes.empty()) {
+        stuck = std::move(pass.stuck);
+        return false;
+      }
+      std::erase_if(list, [&](NodeId n) { return contains(pass.cleared.nodes, n); });
+      pass.cleared.scene.forget_history();
+      groups.push_back(std::move(pass.cleared));
     }
     return true;
   }
 
   const Cluster& cluster_;
+  const std::vector<bool>& eligible_;
   RebootScene initial_;
   bool leaves_mirrored_;  ///< they fail over when their node is emptied
+  bool is_full_;          ///< the secondaries leave too
   std::vector<NodeId> targets_;
 };
 
@@ -237,37 +371,32 @@ const ColourClasses& fewest_colours(const std::array<Colouring, 3>& colourings) 
       ->classes;
 }
 
-std::vector<RebootPlacement> moves_between(const Cluster& cluster, const RebootScene& before,
-                                           const RebootScene& after) {
-  std::vector<RebootPlacement> moves;
-  for (const InstanceId i : instance_ids(cluster)) {
-    const Placement& from = before.placement(i);
-    const Placement& to = after.placement(i);
-    const bool is_mirrored = has_secondary(cluster[i].disk_template);
-    const bool is_moved =
-        from.primary != to.primary || (is_mirrored && from.secondary != to.secondary);
-    const bool is_swapped =
-        is_mirrored && from.primary == to.secondary && from.secondary == to.primary;
-    if (!is_moved) continue;
-    const auto shown = [&](NodeId n) { return n.is_none() ? n : after.self(n); };
-    moves.push_back(
-        {i, to.primary, to.secondary, shown(to.primary), shown(to.secondary), is_swapped});
+/// Where the search has put the instances of the group's nodes, if it has moved them.
+GroupDraft draft_of(const Planner& planner, const SceneGroup& group) {
+  GroupDraft draft{planner.rebooting(group), {}};
+  const RebootScene& before = planner.initial();
+  for (const NodeId node : draft.nodes) {
+    for (const auto* held : {&before.state(node).primaries, &before.state(node).secondaries}) {
+      for (const InstanceId i : *held) {
+        const Placement& to = group.scene.placement(i);
+        if (!is_same_place(before.placement(i), to))
+          draft.places[i] = {to.primary, to.secondary, 0};
+      }
+    }
   }
-  return moves;
+  return draft;
 }
 
-/// Without phantoms, longest first, the master last in its group and its group last.
-std::vector<RebootGroup> ordered(std::vector<RebootGroup> groups, const std::vector<bool>& eligible,
-                                 NodeId master) {
-  for (RebootGroup& group : groups) {
-    std::erase_if(group.nodes, [&](NodeId n) { return !eligible[n.index()]; });
+/// Longest first, the master last in its group and its group last.
+std::vector<GroupDraft> ordered(std::vector<GroupDraft> groups, NodeId master) {
+  std::erase_if(groups, [](const GroupDraft& group) { return group.nodes.empty(); });
+  for (GroupDraft& group : groups) {
     std::stable_partition(group.nodes.begin(), group.nodes.end(),
                           [&](NodeId n) { return n != master; });
   }
-  std::ranges::stable_sort(groups, [](const RebootGroup& a, const RebootGroup& b) {
-    return a.nodes.size() > b.nodes.size();
-  });
-  std::stable_partition(groups.begin(), groups.end(), [&](const RebootGroup& group) {
+  std::ranges::stable_sort(groups, std::greater(),
+                           [](const GroupDraft& group) { return group.nodes.size(); });
+  std::stable_partition(groups.begin(), groups.end(), [&](const GroupDraft& group) {
     return master.is_none() || !contains(group.nodes, master);
   });
   return groups;
@@ -309,25 +438,23 @@ RebootPlan plan_reboots(const Cluster& cluster, const State& state, const Reboot
   plan.graph = reboot_graph(cluster, state, eligible, options.offline_maintenance);
   plan.colourings = colour(plan.graph);
 
-  const Planner planner(cluster, state, options);
+  const Planner planner(cluster, state, options, eligible);
   auto groups = first_groups(planner, fewest_colours(plan.colourings), options, plan.stuck);
   if (!groups) {
     plan.failure = RebootFailure::NonRedundant;
     return plan;
   }
   if (options.full_evacuation || !options.offline_maintenance) {
-    for (SceneGroup& group : *groups) meet_mirrored_sets(cluster, group.scene, group.nodes);
+    for (SceneGroup& group : *groups)
+      meet_mirrored_sets(cluster, group.scene, planner.rebooting(group));
   }
   if (options.full_evacuation) {
     plan.failure = evacuate_fully(planner, *groups, plan.stuck);
     if (plan.failure) return plan;
   }
-  plan.stuck.clear();
-  std::vector<RebootGroup> result;
-  for (const SceneGroup& group : *groups) {
-    result.push_back({group.nodes, moves_between(cluster, planner.initial(), group.scene)});
-  }
-  plan.groups = ordered(std::move(result), eligible, options.master);
+  auto drafts = mapped(*groups, [&](const SceneGroup& group) { return draft_of(planner, group); });
+  groups.reset();  // Each scene is a copy of the whole state.
+  plan.groups = plan_trips(cluster, state, ordered(std::move(drafts), options.master), options);
   return plan;
 }
 
@@ -371,7 +498,10 @@ constexpr int kUncoloured = -1;
 class Painter {
  public:
   explicit Painter(const RebootGraph& graph)
-      : graph_(graph), colour_(graph.adjacency.size(), kUncoloured) {}
+      : graph_(graph),
+        colour_(graph.adjacency.size(), kUncoloured),
+        coloured_edges_(size()),
+        seen_(size()) {}
 
   [[nodiscard]] std::size_t size() const { return colour_.size(); }
   [[nodiscard]] bool is_coloured(std::size_t v) const { return colour_[v] != kUncoloured; }
@@ -381,20 +511,21 @@ class Painter {
   [[nodiscard]] std::size_t degree(std::size_t v) const { return neighbours(v).size(); }
   [[nodiscard]] std::size_t vertex_of(NodeId node) const { return node.index() - graph_.first; }
 
-  /// Colours of the coloured neighbours, one entry an edge.
-  [[nodiscard]] std::vector<int> neighbour_colours(std::size_t v) const {
-    std::vector<int> colours;
-    for (const NodeId n : neighbours(v)) {
-      if (const int c = colour_[vertex_of(n)]; c != kUncoloured) colours.push_back(c);
-    }
-    return colours;
-  }
+  /// Counted once for each edge, and once for each colour.
+  [[nodiscard]] std::size_t coloured_neighbours(std::size_t v) const { return coloured_edges_[v]; }
+  [[nodiscard]] std::size_t neighbour_colours(std::size_t v) const { return seen_[v].size(); }
 
+  /// Each edge exists in both directions, so this finds all vertices that have `v` as a neighbour.
   void paint(std::size_t v) {
-    const std::vector<int> used = neighbour_colours(v);
     int colour = 0;
-    while (contains(used, colour)) ++colour;
+    while (std::ranges::binary_search(seen_[v], colour)) ++colour;
     colour_[v] = colour;
+    for (const NodeId n : neighbours(v)) {
+      ++coloured_edges_[vertex_of(n)];
+      std::vector<int>& seen = seen_[vertex_of(n)];
+      const auto place = std::ranges::lower_bound(seen, colour);
+      if (place == seen.end() || *place != colour) seen.insert(place, colour);
+    }
   }
 
   [[nodiscard]] ColourClasses classes() const {
@@ -410,6 +541,8 @@ class Painter {
  private:
   const RebootGraph& graph_;
   std::vector<int> colour_;
+  std::vector<std::size_t> coloured_edges_;
+  std::vector<std::vector<int>> seen_;  ///< the colours of the neighbours, ascending
 };
 
 ColourClasses largest_first(const RebootGraph& graph) {
@@ -425,21 +558,15 @@ ColourClasses largest_first(const RebootGraph& graph) {
 template <class Count>
 ColourClasses most_constrained_first(const RebootGraph& graph, Count count) {
   Painter painter(graph);
-  std::vector<std::size_t> counts(painter.size(), 0);
+  const auto rank = [&](std::size_t v) {
+    return std::pair(std::invoke(count, painter, v), painter.degree(v));
+  };
   for (std::size_t done = 0; done < painter.size(); ++done) {
     std::size_t best = painter.size();
     for (std::size_t v = 0; v < painter.size(); ++v) {
-      if (painter.is_coloured(v)) continue;
-      if (best == painter.size() || std::pair(counts[v], painter.degree(v)) >=
-                                        std::pair(counts[best], painter.degree(best))) {
-        best = v;
-      }
+      if (!painter.is_coloured(v) && (best == painter.size() || rank(v) >= rank(best))) best = v;
     }
     painter.paint(best);
-    for (const NodeId n : painter.neighbours(best)) {
-      const std::size_t v = painter.vertex_of(n);
-      counts[v] = count(painter.neighbour_colours(v));
-    }
   }
   return painter.classes();
 }
@@ -468,13 +595,9 @@ RebootGraph reboot_graph(const Cluster& cluster, const State& state,
 }
 
 std::array<Colouring, 3> colour(const RebootGraph& graph) {
-  const auto distinct = [](const std::vector<int>& colours) {
-    return std::set<int>(colours.begin(), colours.end()).size();
-  };
-  const auto edges = [](const std::vector<int>& colours) { return colours.size(); };
   return {Colouring{"LF", largest_first(graph)},
-          Colouring{"Dsatur", most_constrained_first(graph, distinct)},
-          Colouring{"Dcolor", most_constrained_first(graph, edges)}};
+          Colouring{"Dsatur", most_constrained_first(graph, &Painter::neighbour_colours)},
+          Colouring{"Dcolor", most_constrained_first(graph, &Painter::coloured_neighbours)}};
 }
 
 }  // namespace ballast::ganeti

@@ -4,6 +4,7 @@
 
 #include <array>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "ballast/plan.hpp"
 #include "ganeti/model/cluster.hpp"
 #include "ganeti/model/node_ops.hpp"
+#include "ganeti/planning/node_step.hpp"
 
 namespace ballast::ganeti {
 
@@ -19,8 +21,8 @@ namespace ballast::ganeti {
 // printed.
 
 /// Vertices are the nodes with the indices first .. first + adjacency.size() - 1. Nodes in between
-/// that are not eligible are phantoms: no edges, but they take part in the planning and are dropped
-/// only before printing (a quirk that is kept).
+/// that are not eligible are phantoms. They have no edges, and their own instances stay. But as in
+/// htools, they get a color and count as emptied, which decides between equally good targets.
 struct RebootGraph {
   std::size_t first = 0;
   std::vector<std::vector<NodeId>> adjacency;  ///< ends of the edges from each vertex, last added
@@ -58,22 +60,22 @@ struct RebootOptions {
   NodeId master;                                      ///< none: no master
 };
 
-/// Where a relocated instance is, and under which name: full evacuation files a copy of the
-/// primary's node under the index of the old secondary (a quirk that is kept), so a node's index
-/// does not tell its name.
-struct RebootPlacement {
+/// What becomes of one instance before `node` reboots.
+struct Departure {
   InstanceId instance;
-  NodeId primary;
-  NodeId secondary;
-  NodeId primary_shown;  ///< whose name stands there
-  NodeId secondary_shown;
-  bool is_swap = false;  ///< the two nodes have changed their roles, nothing else: not listed
+  NodeId node;
+  std::optional<MadeMove> move{};
+  bool is_stopped = false;
+  /// Why it must be stopped or, if it is not, why its secondary stays on the node. None if all goes
+  /// as the options ask.
+  std::optional<plan::Blocked> obstacle{};
 };
 
+/// Every output format is made from these. Each move is legal by the model's hard rules.
 struct RebootGroup {
-  std::vector<NodeId> nodes;           ///< eligible ones, the master last; may be empty
-  std::vector<RebootPlacement> moves;  ///< instances that are elsewhere than at the start, in index
-                                       ///< order
+  std::vector<NodeId> nodes;  ///< the master last
+  std::vector<Departure> departures{};
+  std::vector<MadeMove> returns{};
 };
 
 enum class RebootFailure { NoNodes, NonRedundant, Migration, Secondaries, ReferenceWouldDie };
@@ -99,16 +101,18 @@ struct RebootPlan {
   std::optional<RebootFailure>
       failure;  ///< then there are no groups; graph and colourings are empty for NoNodes only
   std::vector<InstanceLeft> stuck;  ///< of NonRedundant and Secondaries, one for each node left
+
+  [[nodiscard]] std::span<const RebootGroup> shown_groups(bool first_only) const {
+    return std::span(groups).first(first_only && !groups.empty() ? 1 : groups.size());
+  }
 };
 
 RebootPlan plan_reboots(const Cluster& cluster, const State& state, const RebootOptions& options);
 
 /// Reboot groups as the value that all renderers print, without what the tool knows (tool, version,
 /// options, fingerprint). Per group: what can leave its nodes leaves, what cannot is stopped; the
-/// nodes reboot; everything goes back to where it was. Each move is legal by the model's hard
-/// rules: where the reference's books would allow one that is not, the instance is stopped, with a
-/// warning. `part`: the nodes in question; its group may be none. `first_only`: the first group
-/// alone. Precondition: `found` has no failure.
+/// nodes reboot; everything goes back to where it was. `part`: the nodes in question; its group may
+/// be none. `first_only`: the first group alone. Precondition: `found` has no failure.
 plan::Plan reboot_plan(const Cluster& cluster, const State& state, const Part& part,
                        const RebootPlan& found, const RebootOptions& options, bool first_only);
 
@@ -124,12 +128,10 @@ std::string leave_reason(const Cluster& cluster, NodeId node, const RebootGroup&
 std::string reboot_reason(const Cluster& cluster, NodeId node, const RebootGroup& group, int number,
                           std::size_t count, const RebootOptions& options);
 plan::Wait wait_for(int step, std::string why);
-/// An instance (or its mirror) is down or alone while its node reboots, and what stood in the way
-/// of its leaving.
-plan::Warning stays_warning(const Cluster& cluster, InstanceId instance, NodeId node,
-                            std::string code, std::string_view what);
-plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
-                       std::string_view what, plan::Blocked why);
+/// An instance is down or without its mirror while its node reboots, and what kept it from leaving.
+/// Precondition: the departure has an obstacle.
+plan::Warning stays_warning(const Cluster& cluster, const Departure& departure);
+plan::Blocked stays_on(const Cluster& cluster, const Departure& departure);
 CodedText master_risk(const Cluster& cluster, NodeId master);
 
 /// One warning for what is stopped because the options ask for it.

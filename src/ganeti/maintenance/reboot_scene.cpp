@@ -14,9 +14,10 @@
 namespace ballast::ganeti {
 
 RebootScene::RebootScene(const Cluster& cluster, const State& state)
-    : cluster_(&cluster), placements_(state.placements) {
-  for (std::size_t n = 0; n < state.nodes.size(); ++n)
-    nodes_.push_back({NodeId(n), state.nodes[n]});
+    : cluster_(&cluster),
+      nodes_(state.nodes),
+      reserved_mib_(state.nodes.size()),
+      placements_(state.placements) {
   for (std::size_t n = 0; n < state.nodes.size(); ++n) {
     has_rules_ = has_rules_ || cluster.nodes[n].disk_reserve > 0 ||
                  std::ranges::any_of(state.nodes[n].capacities, is_asked_by_step);
@@ -28,8 +29,16 @@ InstanceRef RebootScene::ref(InstanceId instance) const {
   return {instance, &(*cluster_)[instance], placements_[instance.index()]};
 }
 
-void RebootScene::file(NodeId index, FiledNode node) {
-  old_nodes_.emplace_back(index, std::exchange(nodes_[index.index()], std::move(node)));
+// htools leaves at least 1 MiB unallocated.
+std::int64_t RebootScene::spare_mib(NodeId node) const {
+  const Node& host = (*cluster_)[node];
+  return unallocated_mem(host, state(node)) - std::max<std::int64_t>(1, host.memory_reserve) -
+         reserved_mib_[node.index()];
+}
+
+void RebootScene::commit(ChangedState changed) {
+  std::swap(nodes_[changed.node.index()], changed.state);
+  old_nodes_.push_back(std::move(changed));
 }
 
 void RebootScene::place(InstanceId instance, const Placement& placement) {
@@ -38,7 +47,7 @@ void RebootScene::place(InstanceId instance, const Placement& placement) {
 
 void RebootScene::take_back(Mark mark) {
   while (old_nodes_.size() > mark.first) {
-    nodes_[old_nodes_.back().first.index()] = std::move(old_nodes_.back().second);
+    nodes_[old_nodes_.back().node.index()] = std::move(old_nodes_.back().state);
     old_nodes_.pop_back();
   }
   while (old_placements_.size() > mark.second) {
@@ -53,14 +62,11 @@ void RebootScene::forget_history() {
 }
 
 MaybeRefusal RebootScene::check(const InstanceRef& moved, const Placement& after,
-                                std::initializer_list<const FiledNode*> changed,
+                                std::initializer_list<const ChangedState*> changed,
                                 bool is_joined) const {
   if (!has_rules_) return std::nullopt;
-  for (const FiledNode* node : changed) {
-    for (const FiledNode& before : nodes_) {
-      if (before.self != node->self) continue;
-      if (auto no = check_reserve(*cluster_, node->self, before.state, node->state)) return no;
-    }
+  for (const ChangedState* one : changed) {
+    if (auto no = check_reserve(*cluster_, one->node, state(one->node), one->state)) return no;
   }
   return check_rules(*cluster_, {moved.id, moved.instance, moved.placement, after, is_joined},
                      [&](NodeId node) -> const NodeState& { return state(node); });
@@ -114,15 +120,20 @@ MaybeRefusal RebootScene::unknown_unit(const InstanceRef& moved, NodeId to) cons
 MaybeRefusal RebootScene::move_primary(InstanceId instance, NodeId to, bool is_joined) {
   const InstanceRef moved = ref(instance);
   if (auto no = unknown_unit(moved, to)) return no;
-  FiledNode target = nodes_[to.index()];
-  if (auto no = add_primary(*cluster_, target.self, target.state, moved, true)) return no;
-  FiledNode source = nodes_[moved.placement.primary.index()];
-  remove_primary(*cluster_, source.self, source.state, moved);
+  ChangedState target = copy_of(to);
+  if (auto no = add_primary(*cluster_, target.node, target.state, moved, true)) return no;
+  if (const std::int64_t reserved = reserved_mib_[to.index()];
+      reserved > 0 && moved.instance->uses_memory() && moved.instance->memory_mib > spare_mib(to)) {
+    return refusal(FailReason::Mem, Rule::NPlusOne, to, reserved,
+                   unallocated_mem((*cluster_)[to], target.state));
+  }
+  ChangedState source = copy_of(moved.placement.primary);
+  remove_primary(*cluster_, source.node, source.state, moved);
   Placement placement = moved.placement;
   placement.primary = to;
   if (auto no = check(moved, placement, {&target}, is_joined)) return no;
-  file(to, std::move(target));
-  file(moved.placement.primary, std::move(source));
+  commit(std::move(target));
+  commit(std::move(source));
   place(instance, placement);
   return std::nullopt;
 }
@@ -132,17 +143,17 @@ MaybeRefusal RebootScene::move_secondary(InstanceId instance, NodeId to) {
   if (to == moved.placement.primary)
     return Refusal{FailReason::Internal, Rule::Internal, to, -1, {}, 0, 0};
   if (auto no = unknown_unit(moved, to)) return no;
-  FiledNode target = nodes_[to.index()];
+  ChangedState target = copy_of(to);
   if (auto no =
-          add_secondary(*cluster_, target.self, target.state, moved, moved.placement.primary, true))
+          add_secondary(*cluster_, target.node, target.state, moved, moved.placement.primary, true))
     return no;
-  FiledNode misfiled = nodes_[moved.placement.primary.index()];
-  remove_secondary(*cluster_, misfiled.self, misfiled.state, moved);
+  ChangedState source = copy_of(moved.placement.secondary);
+  remove_secondary(*cluster_, source.node, source.state, moved);
   Placement placement = moved.placement;
   placement.secondary = to;
   if (auto no = check(moved, placement, {&target})) return no;
-  file(to, std::move(target));
-  file(moved.placement.secondary, std::move(misfiled));
+  commit(std::move(target));
+  commit(std::move(source));
   place(instance, placement);
   return std::nullopt;
 }
@@ -151,62 +162,19 @@ MaybeRefusal RebootScene::fail_over(InstanceId instance, bool is_joined) {
   const InstanceRef moved = ref(instance);
   const NodeId p = moved.placement.primary;
   const NodeId s = moved.placement.secondary;
-  FiledNode primary = nodes_[p.index()];
-  FiledNode secondary = nodes_[s.index()];
-  remove_primary(*cluster_, primary.self, primary.state, moved);
-  remove_secondary(*cluster_, secondary.self, secondary.state, moved);
-  if (auto no = add_primary(*cluster_, secondary.self, secondary.state, moved, true)) return no;
-  if (auto no = add_secondary(*cluster_, primary.self, primary.state, moved, s, true)) return no;
+  ChangedState primary = copy_of(p);
+  ChangedState secondary = copy_of(s);
+  remove_primary(*cluster_, primary.node, primary.state, moved);
+  remove_secondary(*cluster_, secondary.node, secondary.state, moved);
+  if (auto no = add_primary(*cluster_, secondary.node, secondary.state, moved, true)) return no;
+  if (auto no = add_secondary(*cluster_, primary.node, primary.state, moved, s, true)) return no;
   Placement placement = moved.placement;
   std::swap(placement.primary, placement.secondary);
   if (auto no = check(moved, placement, {&primary, &secondary}, is_joined)) return no;
-  file(s, std::move(secondary));
-  file(p, std::move(primary));
+  commit(std::move(secondary));
+  commit(std::move(primary));
   place(instance, placement);
   return std::nullopt;
-}
-
-std::optional<Placement> told_place(InstanceId instance, const RebootGroup& group) {
-  const auto told = std::ranges::find(group.moves, instance, &RebootPlacement::instance);
-  if (told == group.moves.end()) return std::nullopt;
-  return Placement{told->primary, told->secondary, 0};
-}
-
-std::vector<NodeId> set_targets(const Cluster& cluster, const State& state, InstanceId instance,
-                                const RebootGroup& group) {
-  const Placement& now = state[instance];
-  std::vector<NodeId> targets;
-  const auto add_target = [&](NodeId node) {
-    const bool is_usable = !node.is_none() && node != now.primary && !cluster[node].is_offline &&
-                           cluster[node].group == cluster[now.primary].group &&
-                           !contains(group.nodes, node);
-    if (is_usable && !contains(targets, node)) targets.push_back(node);
-  };
-  if (const auto told = told_place(instance, group)) add_target(told->primary);
-  add_target(now.secondary);
-  for (const NodeId node : node_ids(cluster)) add_target(node);
-  return targets;
-}
-
-std::optional<std::vector<std::pair<InstanceId, Placement>>> places_on(
-    const Cluster& cluster, const State& state, NodeId target, const std::vector<InstanceId>& set,
-    const RebootGroup& group, const RebootOptions& options) {
-  std::vector<std::pair<InstanceId, Placement>> places;
-  for (const InstanceId i : set) {
-    const Placement& now = state[i];
-    const auto told = told_place(i, group);
-    const bool is_mirrored = has_secondary(cluster[i].disk_template);
-    if (told && told->primary == target) {
-      places.emplace_back(i, *told);
-    } else if (is_mirrored && now.secondary == target && !options.offline_maintenance) {
-      places.emplace_back(i, Placement{target, now.primary, 0});
-    } else if (!is_mirrored && told) {
-      places.emplace_back(i, Placement{target, NodeId(), 0});
-    } else {
-      return std::nullopt;
-    }
-  }
-  return places;
 }
 
 std::set<NodeId> mirror_partners(const Cluster& cluster, const State& state, NodeId node) {

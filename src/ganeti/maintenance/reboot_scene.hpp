@@ -16,20 +16,21 @@ namespace ballast::ganeti {
 
 // The cluster while nodes are emptied for a reboot.
 
-/// Nodes by index, where moving a secondary files a copy of the primary's node under the index of
-/// the old secondary (a quirk that is kept): so an index does not tell whose node stands there.
-/// Changes can be taken back to a mark.
+/// The search of htools works on this. Changes can be taken back to a mark.
 class RebootScene {
  public:
   RebootScene(const Cluster& cluster, const State& state);
 
-  [[nodiscard]] const NodeState& state(NodeId index) const { return nodes_[index.index()].state; }
-  /// Whose node is filed under the index.
-  [[nodiscard]] NodeId self(NodeId index) const { return nodes_[index.index()].self; }
-  [[nodiscard]] GroupId group(NodeId index) const { return (*cluster_)[self(index)].group; }
+  [[nodiscard]] const NodeState& state(NodeId node) const { return nodes_[node.index()]; }
   [[nodiscard]] const Placement& placement(InstanceId instance) const {
     return placements_[instance.index()];
   }
+
+  /// Keeps more memory of the node free for the DRBD instances that migrate there, or less if `mib`
+  /// is negative. Only move_primary() respects this, and take_back() does not revert it.
+  void reserve(NodeId node, std::int64_t mib) { reserved_mib_[node.index()] += mib; }
+  /// The memory that an instance could still take on the node; negative if it is overbooked.
+  [[nodiscard]] std::int64_t spare_mib(NodeId node) const;
 
   /// Hard limits only. Tells why not; then nothing is changed. `is_joined`: what a rule keeps
   /// together with it comes along.
@@ -55,44 +56,30 @@ class RebootScene {
   void forget_history();
 
  private:
-  struct FiledNode {
-    NodeId self;
+  struct ChangedState {
+    NodeId node;
     NodeState state;
   };
 
+  [[nodiscard]] ChangedState copy_of(NodeId node) const { return {node, state(node)}; }
   [[nodiscard]] InstanceRef ref(InstanceId instance) const;
   /// Where storage counts, what asks for a unit that is not known stays where it is.
   [[nodiscard]] MaybeRefusal unknown_unit(const InstanceRef& moved, NodeId to) const;
   /// Rules of administrators, and their memory reserves on the nodes that change.
   [[nodiscard]] MaybeRefusal check(const InstanceRef& moved, const Placement& after,
-                                   std::initializer_list<const FiledNode*> changed,
+                                   std::initializer_list<const ChangedState*> changed,
                                    bool is_joined = false) const;
-  void file(NodeId index, FiledNode node);
+  void commit(ChangedState changed);
   void place(InstanceId instance, const Placement& placement);
 
   const Cluster* cluster_;
-  std::vector<FiledNode> nodes_;
+  std::vector<NodeState> nodes_;
+  std::vector<std::int64_t> reserved_mib_;
   std::vector<Placement> placements_;
   bool has_rules_ = false;  ///< of administrators, reserves included
-  std::vector<std::pair<NodeId, FiledNode>> old_nodes_;
+  std::vector<ChangedState> old_nodes_;
   std::vector<std::pair<InstanceId, Placement>> old_placements_;
 };
-
-// Where instances go while their node reboots, alone or as a set that a rule keeps together.
-
-/// Where the search wants the instance while the group reboots; none where it does not move it.
-std::optional<Placement> told_place(InstanceId instance, const RebootGroup& group);
-
-/// New primary nodes for the set of this instance: where the search wants it first, then its
-/// mirror, then any other node of its group of nodes that does not reboot.
-std::vector<NodeId> set_targets(const Cluster& cluster, const State& state, InstanceId instance,
-                                const RebootGroup& group);
-
-/// Each as the options want it moved at all: to the place that was told, onto its mirror, or, where
-/// it was told another place, just there. None: one of them does not go there.
-std::optional<std::vector<std::pair<InstanceId, Placement>>> places_on(
-    const Cluster& cluster, const State& state, NodeId target, const std::vector<InstanceId>& set,
-    const RebootGroup& group, const RebootOptions& options);
 
 /// The nodes with the other halves of what is mirrored on this one.
 std::set<NodeId> mirror_partners(const Cluster& cluster, const State& state, NodeId node);

@@ -16,6 +16,11 @@ std::string group_text(int number, std::size_t count) {
   return fmt::format("group {} of {}", number, count);
 }
 
+std::string harm_text(const Cluster& cluster, const Departure& departure) {
+  return fmt::format("is {} while {} reboots", departure.is_stopped ? "stopped" : "not mirrored",
+                     cluster[departure.node].name);
+}
+
 bool has_mirrors(const plan::Plan& plan) {
   return std::ranges::any_of(plan.steps, [](const plan::Step& step) {
     return step.reason.code == "REBOOT_GROUP" && !step.unprotected.empty();
@@ -113,22 +118,21 @@ plan::Wait wait_for(int step, std::string why) {
   return wait;
 }
 
-plan::Warning stays_warning(const Cluster& cluster, InstanceId instance, NodeId node,
-                            std::string code, std::string_view what) {
-  const plan::Subject subject{"instance", cluster[instance].name, ""};
-  return {std::move(code),
+plan::Warning stays_warning(const Cluster& cluster, const Departure& departure) {
+  const plan::Subject subject{"instance", cluster[departure.instance].name, ""};
+  return {departure.is_stopped ? "STOPPED" : "MIRROR_STAYS",
           plan::Severity::Warning,
-          fmt::format("{} {} while {} reboots", subject.name, what, cluster[node].name),
+          subject.name + " " + harm_text(cluster, departure),
           {},
           subject};
 }
 
-plan::Blocked stays_on(const Cluster& cluster, InstanceId instance, NodeId node,
-                       std::string_view what, plan::Blocked why) {
+plan::Blocked stays_on(const Cluster& cluster, const Departure& departure) {
+  plan::Blocked why = *departure.obstacle;
   why.code = "STAYS";
-  why.subject = {"instance", cluster[instance].name, ""};
-  why.text = fmt::format("{} while {} reboots, because it cannot move away and back ({})", what,
-                         cluster[node].name, why.text);
+  why.subject = {"instance", cluster[departure.instance].name, ""};
+  why.text = fmt::format("{}, because it cannot move away and back ({})",
+                         harm_text(cluster, departure), why.text);
   return why;
 }
 
@@ -175,9 +179,8 @@ void add_reboot_words(plan::Plan& plan, const Cluster& cluster, const State& sta
   plan.notes.push_back({"GROUPS", "graph coloring: " + colourings_text(found.colourings) +
                                       "; the smallest result is used"});
   std::vector<bool> is_rebooted(cluster.nodes.size(), false);
-  for (const RebootGroup& group : found.groups) {
+  for (const RebootGroup& group : found.shown_groups(first_only)) {
     for (const NodeId node : group.nodes) is_rebooted[node.index()] = true;
-    if (first_only) break;
   }
   for (const NodeId id : part.nodes) {
     if (is_rebooted[id.index()]) continue;

@@ -2,60 +2,31 @@
 // The nodes that can be switched off, or must be switched on.
 #include "ganeti/maintenance/squeeze.hpp"
 
-#include <fmt/format.h>
 #include <range/v3/view/reverse.hpp>
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <functional>
-#include <numeric>
 #include <optional>
+#include <span>
 #include <string_view>
 #include <vector>
 
+#include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/numbers.hpp"
-#include "core/strings.hpp"
-#include "ganeti/balance/limits.hpp"
-#include "ganeti/balance/move_bounds.hpp"
-#include "ganeti/model/cluster.hpp"
+#include "ganeti/failover/takeovers.hpp"
+#include "ganeti/maintenance/fit_proof.hpp"
 #include "ganeti/model/lookup.hpp"
-#include "ganeti/model/messages.hpp"
 #include "ganeti/model/node_ops.hpp"
-#include "ganeti/planning/builder.hpp"
 #include "ganeti/planning/move_step.hpp"
-#include "ganeti/planning/node_step.hpp"
-#include "ganeti/planning/replay.hpp"
-#include "ganeti/score/metrics.hpp"
-#include "plan/effects.hpp"
-#include "plan/select.hpp"
+#include "ganeti/score/sheet.hpp"
 
 namespace ballast::ganeti {
 
-// Proves, without making the plan, that a lightly loaded cluster can do without some nodes. The
-// greedy search ends with the instances spread evenly by number, so it suffices that every node
-// could hold its share of the largest ones. See docs/internals/screens.md, section 12.
-
-class FitProof {
- public:
-  FitProof(const Cluster& cluster, const State& state);
-
-  /// True only if the greedy search ends with empty offline nodes, and every online node then still
-  /// takes `spare`. `switched` is the cluster with more nodes offline.
-  [[nodiscard]] bool leaves_room(const Cluster& switched, const Instance& spare) const;
-  /// The nodes without their instances. Precondition: leaves_room() was true.
-  [[nodiscard]] const State& emptied() const { return emptied_; }
-
- private:
-  State emptied_;  ///< without nodes if the proof does not apply to this cluster
-  /// By resource: the demands of the instances that are not exempt, descending.
-  std::array<std::vector<double>, limits::ResourceCount> demands_;
-  double load_weight_ = 0;     ///< of the metrics that count instances
-  double largest_change_ = 0;  ///< of one node by one move: the weighted sum over the other metrics
-};
-
 namespace {
+
+using Kind = SqueezeObstacle::Kind;
 
 constexpr std::string_view kStandbyPrefix = "htools:standby:";
 
@@ -75,37 +46,40 @@ Instance reference_instance(const InstanceSpec& standard, double factor) {
   return instance;
 }
 
-/// The first node, offline ones included, that does not take the instance.
+/// The first node that does not take the instance. As in htools, offline nodes count, unless they
+/// report no memory: a node that is powered off is not full.
 std::optional<SqueezeObstacle> find_full_node(const Cluster& cluster, const State& state,
-                                              const Instance& instance, bool ignores_powered_off) {
-  for (const NodeId id : node_ids(cluster)) {
-    if (ignores_powered_off && cluster[id].is_offline && cluster[id].total_mem == 0) continue;
+                                              const Part& part, const Instance& instance) {
+  for (const NodeId id : part.nodes) {
+    if (cluster[id].is_offline && cluster[id].total_mem == 0) continue;
     NodeState node = state[id];
     MaybeRefusal no = add_primary(cluster, id, node,
                                   {InstanceId(), &instance, Placement{id, NodeId(), 0}}, false);
     // Offline nodes are tested only because htools tests them, and htools has no reserves.
     if (!no && !cluster[id].is_offline) no = check_reserve(cluster, id, state[id], node);
-    if (no) return SqueezeObstacle{InstanceId(), id, *no};
+    if (no) return SqueezeObstacle{.kind = Kind::Full, .node = id, .refusal = *no};
   }
   return std::nullopt;
 }
 
 /// The largest factor, in hundredths and below `too_much`, whose reference instance every node
 /// takes; none where not even the smallest is taken.
-std::optional<double> largest_factor(const Cluster& cluster, const State& state, double too_much) {
+std::optional<double> largest_factor(const Cluster& cluster, const State& state, const Part& part,
+                                     double too_much) {
   const auto fits = [&](std::int64_t hundredths) {
     const double factor = static_cast<double>(hundredths) / 100;
-    return !find_full_node(cluster, state, reference_instance(cluster.policy.standard, factor),
-                           false);
+    return !find_full_node(cluster, state, part,
+                           reference_instance(cluster.policy.standard, factor));
   };
   if (!fits(1)) return std::nullopt;
   return static_cast<double>(last_accepted(1, truncated(std::ceil(too_much * 100)), fits)) / 100;
 }
 
-std::optional<SqueezeObstacle> find_stranded(const Cluster& cluster, const State& state) {
-  for (std::size_t i = 0; i < state.placements.size(); ++i) {
-    const NodeId node = state.placements[i].primary;
-    if (cluster[node].is_offline) return SqueezeObstacle{InstanceId(i), node, {}};
+std::optional<SqueezeObstacle> find_stranded(const Cluster& cluster, const State& state,
+                                             const Part& part) {
+  for (const InstanceId id : part.instances) {
+    const NodeId node = state[id].primary;
+    if (cluster[node].is_offline) return SqueezeObstacle{Kind::Stranded, node, id};
   }
   return std::nullopt;
 }
@@ -128,430 +102,379 @@ BalanceOptions until_nothing_improves() {
   return options;
 }
 
-struct Attempt {
-  BalanceResult balance;
-  std::optional<SqueezeObstacle> obstacle;  ///< none: it fits
-};
+std::vector<NodeId> offline_candidates(const Cluster& cluster, const State& state) {
+  const auto is_local = [&](InstanceId i) { return uses_local_disk(cluster[i].disk_template); };
+  std::vector<NodeId> candidates = filtered(node_ids(cluster), [&](NodeId id) {
+    return !cluster[id].is_offline && !cluster[id].is_master && state[id].secondaries.empty() &&
+           std::ranges::none_of(state[id].primaries, is_local);
+  });
+  std::ranges::stable_sort(candidates, std::greater<>{},
+                           [&](NodeId n) { return state[n].primaries.size(); });
+  return candidates;
+}
 
-class Squeezer {
+std::vector<NodeId> online_candidates(const Cluster& cluster) {
+  const auto is_standby = [](const std::string& tag) { return tag.starts_with(kStandbyPrefix); };
+  return filtered(node_ids(cluster), [&](NodeId id) {
+    return cluster[id].is_offline && std::ranges::any_of(cluster[id].tags, is_standby);
+  });
+}
+
+void replay_step(const Cluster& cluster, State& state, const BalanceStep& step) {
+  apply(state, step.instance, *evaluate_unchecked(cluster, state, step.instance, step.move));
+}
+
+/// The node failures that a group survives before the plan, and whether a plan keeps them.
+class Protection {
  public:
-  Squeezer(const Cluster& cluster, const State& state, const SqueezeOptions& options)
-      : cluster_(cluster), state_(state), options_(options), proof_(cluster, state) {}
+  Protection(const Cluster& cluster, const State& state, const Part& part)
+      : cluster_(cluster),
+        state_(state),
+        part_(part),
+        stranded_(Takeovers(cluster, state, part.nodes).stranded()) {}
 
-  /// `switched` is the cluster with the nodes that are tried powered on or off.
-  [[nodiscard]] Attempt attempt(const Cluster& switched, const Instance& instance) const {
-    Attempt result{balance(switched, state_, whole_part(switched), until_nothing_improves()), {}};
-    result.obstacle = find_stranded(switched, result.balance.state);
-    if (!result.obstacle)
-      result.obstacle =
-          find_full_node(switched, result.balance.state, instance, options_.ignores_powered_off);
-    return result;
+  /// Cuts the moves off before the first one that ends a takeover or makes a node fail N+1, and
+  /// says why. The nodes that are online in `meanwhile` take instances over.
+  std::optional<SqueezeObstacle> cut_before_harm(const Cluster& meanwhile,
+                                                 BalanceResult& moves) const {
+    const auto found = first_harm(meanwhile, moves.steps);
+    if (!found) return std::nullopt;
+    // Instances that a rule keeps together move together or not at all.
+    std::size_t count = found->step;
+    while (count > 0 && moves.steps[count - 1].move.joined > 1) --count;
+    moves.steps.resize(count);
+    moves.state = state_;
+    for (const BalanceStep& step : moves.steps) replay_step(meanwhile, moves.state, step);
+    return found->obstacle;
   }
 
-  /// If this is true, attempt() finds no obstacle.
-  [[nodiscard]] bool surely_fits(const Cluster& switched, const Instance& instance) const {
-    return proof_.leaves_room(switched, instance) &&
-           !find_full_node(switched, proof_.emptied(), instance, options_.ignores_powered_off);
-  }
-
-  [[nodiscard]] std::vector<NodeId> offline_candidates() const {
-    std::vector<NodeId> candidates;
-    for (const NodeId id : node_ids(cluster_)) {
-      const Node& node = cluster_[id];
-      const NodeState& state = state_[id];
-      const bool is_movable = std::ranges::none_of(state.primaries, [&](InstanceId i) {
-        return uses_local_disk(cluster_[i].disk_template);
-      });
-      if (node.is_offline || node.is_master || !state.secondaries.empty() || !is_movable) continue;
-      if (options_.keeps_reserved && reserved_by(state)) continue;
-      candidates.push_back(id);
+  /// A takeover that no moves can keep, because it needs more than the free memory of all other
+  /// nodes together. This saves the searches, which are slowest if they fail.
+  [[nodiscard]] std::optional<SqueezeObstacle> certain_loss(const Cluster& switched) const {
+    // With one node left, the search is quick, and may find a more telling obstacle.
+    if (std::ranges::count_if(part_.nodes, [&](NodeId n) { return !switched[n].is_offline; }) < 2)
+      return std::nullopt;
+    const auto movable_mib = [&](NodeId node) {
+      return sum_of(restartable(state_, node),
+                    [&](InstanceId id) { return cluster_[id].memory_mib; });
+    };
+    // What a node can hold of these instances. No move changes that.
+    const auto capacity_mib = [&](NodeId node) {
+      if (switched[node].is_offline) return std::int64_t{0};
+      return movable_mib(node) + std::max<std::int64_t>(0, usable_mib(cluster_, state_, node));
+    };
+    const std::int64_t spare_mib =
+        sum_of(part_.nodes, capacity_mib) - sum_of(part_.nodes, movable_mib);
+    for (const NodeId node : part_.nodes) {
+      if (!switched[node].is_offline && was_safe(node) && capacity_mib(node) > spare_mib)
+        return SqueezeObstacle{Kind::Takeover, node};
     }
-    std::ranges::stable_sort(candidates, std::greater<>{},
-                             [&](NodeId n) { return state_[n].primaries.size(); });
-    return candidates;
+    return std::nullopt;
   }
 
-  [[nodiscard]] std::vector<NodeId> online_candidates() const {
-    std::vector<NodeId> candidates;
-    for (const NodeId id : node_ids(cluster_)) {
-      const Node& node = cluster_[id];
-      const bool is_standby = std::ranges::any_of(
-          node.tags, [](const std::string& tag) { return tag.starts_with(kStandbyPrefix); });
-      if (node.is_offline && is_standby) candidates.push_back(id);
+  /// What the group has lost once the nodes are off. If some failures already leave instances
+  /// down, they must not leave more.
+  [[nodiscard]] std::optional<SqueezeObstacle> loss_in(const Cluster& switched,
+                                                       const State& end) const {
+    for (const NodeId node : part_.nodes) {
+      if (has_lost_n1(end, node)) return SqueezeObstacle{Kind::NPlusOne, node};
     }
-    return candidates;
+
+    if (auto loss = likely_loss(switched, end)) return loss;
+    const Takeovers takeovers(switched, end, part_.nodes);
+    const bool is_worse = count_of(takeovers.stranded()) > count_of(stranded_);
+    for (const auto& [node, down] : takeovers.stranded()) {
+      if (was_safe(node) || (is_worse && down.size() > lookup(stranded_, node).size()))
+        return SqueezeObstacle{Kind::Takeover, node};
+    }
+    return std::nullopt;
   }
 
  private:
+  struct Harm {
+    std::size_t step;
+    SqueezeObstacle obstacle;
+  };
+
+  static std::size_t count_of(const Takeovers::Stranded& stranded) {
+    return sum_of(stranded, [](const auto& entry) { return entry.second.size(); });
+  }
+
+  [[nodiscard]] bool was_safe(NodeId node) const {
+    return !cluster_[node].is_offline && !stranded_.contains(node);
+  }
+
+  [[nodiscard]] bool has_lost_n1(const State& now, NodeId node) const {
+    return !now[node].secondaries.empty() && now[node].fails_n1 && !state_[node].fails_n1;
+  }
+
+  /// The running instances of the node that another node of the group could start.
+  [[nodiscard]] std::vector<InstanceId> restartable(const State& now, NodeId node) const {
+    return filtered(now[node].primaries, [&](InstanceId id) {
+      const Instance& instance = cluster_[id];
+      const NodeId mirror = now[id].secondary;
+      if (!instance.uses_memory()) return false;
+      if (!has_secondary(instance.disk_template))
+        return mirroring_of(instance.disk_template) == Mirroring::External;
+      return !mirror.is_none() && !cluster_[mirror].is_offline &&
+             cluster_[mirror].group == part_.group;
+    });
+  }
+
+  /// A short search for the fullest nodes. Takeovers would search long for each node that fails,
+  /// but one suffices, and a takeover that is so hard to find is no reserve to rely on.
+  [[nodiscard]] std::optional<SqueezeObstacle> likely_loss(const Cluster& switched,
+                                                           const State& end) const {
+    constexpr std::size_t kSuspects = 8;
+    constexpr std::int64_t kPatience = 1000;
+    auto online = filtered(part_.nodes, [&](NodeId node) { return !switched[node].is_offline; });
+    std::ranges::stable_sort(online, std::greater(),
+                             [&](NodeId node) { return end[node].inst_mem; });
+    for (const NodeId node : std::span(online).first(std::min(kSuspects, online.size()))) {
+      if (!was_safe(node)) continue;
+      const auto hosts = filtered(online, [&](NodeId other) { return other != node; });
+      const Outage outage{
+          .down = restartable(end, node), .hosts = hosts, .needs_all = true, .patience = kPatience};
+      if (find_restarts(switched, end, outage).size() < outage.down.size())
+        return SqueezeObstacle{Kind::Takeover, node};
+    }
+    return std::nullopt;
+  }
+
+  [[nodiscard]] std::optional<Harm> first_harm(const Cluster& meanwhile,
+                                               const std::vector<BalanceStep>& steps) const {
+    if (steps.empty()) return std::nullopt;
+    State now = state_;
+    Takeovers takeovers(meanwhile, now, part_.nodes);
+    for (std::size_t i = 0; i < steps.size(); ++i) {
+      const BalanceStep& step = steps[i];
+      replay_step(meanwhile, now, step);
+      const bool is_unchanged = takeovers.follow(now, step.instance, step.before);
+      // An instance has to leave a node that was offline before, whatever that costs.
+      if (cluster_[step.before.primary].is_offline) continue;
+      for (const NodeId node : touched_nodes(step.before, step.after)) {
+        if (has_lost_n1(now, node)) return Harm{i, {Kind::NPlusOne, node}};
+      }
+      if (is_unchanged) continue;
+      for (const auto& entry : takeovers.stranded()) {
+        if (was_safe(entry.first)) return Harm{i, {Kind::Takeover, entry.first}};
+      }
+    }
+    return std::nullopt;
+  }
+
   const Cluster& cluster_;
   const State& state_;
-  SqueezeOptions options_;
-  FitProof proof_;
+  const Part& part_;
+  Takeovers::Stranded stranded_;
 };
 
-void take(SqueezePlan& plan, Attempt attempt) {
-  plan.reference_would_die = attempt.balance.stop == BalanceStop::ReferenceWouldDie;
-  plan.balance = std::move(attempt.balance);
-}
+/// Adds the share of one node group to the plan.
+class GroupSqueezer {
+ public:
+  GroupSqueezer(const Cluster& cluster, const Part& part, const SqueezeOptions& options,
+                SqueezePlan& plan)
+      : cluster_(cluster), part_(part), options_(options), plan_(plan), start_(plan.state) {}
 
-/// The shortest prefix of the candidates that is enough, else all of them.
-void expand(SqueezePlan& plan, const Squeezer& squeezer, const Instance& minimum) {
-  plan.action = SqueezeAction::Expand;
-  Attempt attempt = squeezer.attempt(plan.cluster, minimum);
-  for (const NodeId candidate : plan.online_candidates) {
-    if (!attempt.obstacle || attempt.balance.stop == BalanceStop::ReferenceWouldDie) break;
-    plan.cluster.nodes[candidate.index()].is_offline = false;
-    plan.nodes.push_back(candidate);
-    attempt = squeezer.attempt(plan.cluster, minimum);
+  void run() {
+    const Instance minimum =
+        reference_instance(cluster_.policy.standard, options_.minimal_resources);
+    if (const auto cause = find_full_node(cluster_, start_, part_, minimum))
+      return expand(*cause, minimum);
+    const std::vector<NodeId> candidates = of_group(plan_.offline_candidates);
+    if (!candidates.empty()) squeeze(candidates);
   }
-  plan.is_enough = !attempt.obstacle;
-  plan.shortage = attempt.obstacle;
-  take(plan, std::move(attempt));
-}
 
-/// Emptiest candidates first; one that does not fit is skipped.
-void squeeze(SqueezePlan& plan, const Squeezer& squeezer, const Instance& target) {
-  bool is_planned = true;  // whether plan.balance belongs to plan.nodes
-  for (const NodeId candidate : plan.offline_candidates | ranges::views::reverse) {
-    Node& node = plan.cluster.nodes[candidate.index()];
-    node.is_offline = true;
-    if (squeezer.surely_fits(plan.cluster, target)) {
-      is_planned = false;
-    } else {
-      Attempt attempt = squeezer.attempt(plan.cluster, target);
-      if (attempt.obstacle && attempt.balance.stop != BalanceStop::ReferenceWouldDie) {
-        node.is_offline = false;
-        plan.kept.emplace_back(candidate, *attempt.obstacle);
+ private:
+  struct Attempt {
+    BalanceResult moves;
+    std::optional<SqueezeObstacle> obstacle{};  ///< none: it fits
+
+    [[nodiscard]] bool has_died() const { return moves.stop == BalanceStop::ReferenceWouldDie; }
+  };
+  struct Selection {
+    std::optional<Attempt> last;  ///< for all nodes that were accepted
+    std::vector<std::pair<NodeId, SqueezeObstacle>> kept;
+  };
+
+  [[nodiscard]] std::vector<NodeId> of_group(const std::vector<NodeId>& nodes) const {
+    return filtered(nodes, [&](NodeId node) { return cluster_[node].group == part_.group; });
+  }
+
+  void set_offline(NodeId node, bool is_offline) {
+    plan_.cluster.nodes[node.index()].is_offline = is_offline;
+  }
+
+  /// Neither power nor balance is worth the downtime of an instance.
+  [[nodiscard]] bool must_stay(InstanceId id) const {
+    return cluster_[id].is_interrupted_by_move() && !cluster_[start_[id].primary].is_offline;
+  }
+
+  /// The greedy plan for the nodes that are online in the plan now.
+  [[nodiscard]] BalanceResult find_moves() const {
+    BalanceResult moves = balance(plan_.cluster, start_, part_, until_nothing_improves());
+    const auto interrupts = [&](const BalanceStep& step) {
+      return step.after.primary != step.before.primary && must_stay(step.instance);
+    };
+    if (std::ranges::none_of(moves.steps, interrupts)) return moves;
+    Cluster held = plan_.cluster;
+    for (const InstanceId id : filtered(part_.instances, [&](auto i) { return must_stay(i); }))
+      held.instances[id.index()].is_movable = false;
+    return balance(held, start_, part_, until_nothing_improves());
+  }
+
+  [[nodiscard]] std::optional<SqueezeObstacle> shortage_in(const State& end,
+                                                           const Instance& spare) const {
+    if (auto stranded = find_stranded(plan_.cluster, end, part_)) return stranded;
+    return find_full_node(plan_.cluster, end, part_, spare);
+  }
+
+  void take(Attempt attempt) {
+    plan_.reference_would_die = attempt.has_died();
+    append_all(plan_.steps, attempt.moves.steps);
+    plan_.state = std::move(attempt.moves.state);
+  }
+
+  /// Powers on the shortest prefix of the candidates that is enough, or else all of them.
+  void expand(const SqueezeObstacle& cause, const Instance& minimum) {
+    const Protection protection(cluster_, start_, part_);
+    const auto try_now = [&] {
+      Attempt attempt{find_moves()};
+      protection.cut_before_harm(plan_.cluster, attempt.moves);
+      attempt.obstacle = shortage_in(attempt.moves.state, minimum);
+      return attempt;
+    };
+    Expansion expansion{cause};
+    Attempt attempt = try_now();
+    for (const NodeId candidate : of_group(plan_.online_candidates)) {
+      if (!attempt.obstacle || attempt.has_died()) break;
+      set_offline(candidate, false);
+      expansion.nodes.push_back(candidate);
+      attempt = try_now();
+    }
+    expansion.shortage = attempt.obstacle;
+    take(std::move(attempt));
+    if (expansion.shortage && expansion.shortage->kind == Kind::Full) {
+      expansion.enough_for =
+          largest_factor(plan_.cluster, plan_.state, part_, options_.minimal_resources);
+    }
+    plan_.expansions.push_back(std::move(expansion));
+  }
+
+  void squeeze(const std::vector<NodeId>& candidates) {
+    if (options_.target_resources > 0) protection_.emplace(cluster_, start_, part_);
+    // Following every move of every attempt is slow, and rarely finds anything, because all nodes
+    // are still on during the moves. So the result is checked first.
+    Selection found = select(candidates, false);
+    if (found.last && protection_ && protection_->cut_before_harm(cluster_, found.last->moves)) {
+      for (const NodeId node : candidates) set_offline(node, false);
+      found = select(candidates, true);
+    }
+    // Nothing would ever power an empty group on again.
+    if (std::ranges::all_of(part_.nodes, [&](NodeId n) { return plan_.cluster[n].is_offline; })) {
+      set_offline(candidates.back(), false);
+      found.kept.emplace_back(candidates.back(), SqueezeObstacle{Kind::LastNode});
+    }
+    append_all(plan_.kept, found.kept);
+    if (found.last) take(std::move(*found.last));
+  }
+
+  /// Marks the candidates as offline in the plan, the emptiest first, and skips those that are
+  /// needed.
+  Selection select(const std::vector<NodeId>& candidates, bool follows_moves) {
+    const Instance target = reference_instance(cluster_.policy.standard, options_.target_resources);
+    const FitProof proof(cluster_, start_, part_, protection_.has_value());
+    Selection found;
+    bool is_planned = true;  // whether found.last has all nodes that were accepted
+    for (const NodeId candidate : candidates | ranges::views::reverse) {
+      if (const auto tie = tie_to(candidate)) {
+        found.kept.emplace_back(candidate, *tie);
         continue;
       }
-      take(plan, std::move(attempt));
+      set_offline(candidate, true);
+      if (proof.leaves_room(plan_.cluster, target) &&
+          !find_full_node(plan_.cluster, proof.emptied(), part_, target)) {
+        is_planned = false;
+        continue;
+      }
+      Attempt attempt = try_without(target, follows_moves);
+      if (attempt.obstacle && !attempt.has_died()) {
+        set_offline(candidate, false);
+        found.kept.emplace_back(candidate, *attempt.obstacle);
+        continue;
+      }
+      found.last = std::move(attempt);
       is_planned = true;
+      if (found.last->has_died()) break;
     }
-    plan.action = SqueezeAction::Squeeze;
-    plan.nodes.insert(plan.nodes.begin(), candidate);
-    if (plan.reference_would_die) return;
+    if (!is_planned) found.last = Attempt{find_moves()};
+    return found;
   }
-  if (!is_planned) take(plan, squeezer.attempt(plan.cluster, target));
+
+  /// What keeps the node on, however much capacity the others have.
+  [[nodiscard]] std::optional<SqueezeObstacle> tie_to(NodeId node) const {
+    if (const auto id = reserved_by(start_[node]))
+      return SqueezeObstacle{Kind::Reserved, node, *id};
+    for (const InstanceId id : start_[node].primaries) {
+      if (must_stay(id)) return SqueezeObstacle{Kind::Downtime, node, id};
+    }
+    return std::nullopt;
+  }
+
+  [[nodiscard]] Attempt try_without(const Instance& target, bool follows_moves) const {
+    if (protection_) {
+      if (const auto loss = protection_->certain_loss(plan_.cluster)) return {{}, loss};
+    }
+    Attempt attempt{find_moves()};
+    std::optional<SqueezeObstacle> harm;
+    if (follows_moves) harm = protection_->cut_before_harm(cluster_, attempt.moves);
+    attempt.obstacle = shortage_in(attempt.moves.state, target);
+    if (attempt.obstacle && harm) attempt.obstacle = harm;
+    if (!attempt.obstacle && protection_)
+      attempt.obstacle = protection_->loss_in(plan_.cluster, attempt.moves.state);
+    return attempt;
+  }
+
+  const Cluster& cluster_;
+  const Part& part_;
+  const SqueezeOptions& options_;
+  SqueezePlan& plan_;
+  State start_;                           ///< after the moves of the earlier groups
+  std::optional<Protection> protection_;  ///< while nodes are powered off, unless it is given up
+};
+
+/// The search knows the score of each group, but a plan has one score.
+void rescore(SqueezePlan& plan, State state) {
+  const Part all = whole_part(plan.cluster);
+  ScoreSheet sheet(plan.cluster, state, all.nodes);
+  for (BalanceStep& step : plan.steps) {
+    replay_step(plan.cluster, state, step);
+    for (const NodeId node : touched_nodes(step.before, step.after)) sheet.update(node);
+    step.score = sheet.total();
+  }
 }
 
 }  // namespace
-
-bool takes_reserved_places(const SqueezePlan& plan, const State& state) {
-  return plan.action == SqueezeAction::Squeeze && std::ranges::any_of(plan.nodes, [&](NodeId n) {
-           return reserved_by(state[n]).has_value();
-         });
-}
 
 SqueezePlan plan_squeeze(const Cluster& cluster, const State& state,
                          const SqueezeOptions& options) {
-  const Squeezer squeezer(cluster, state, options);
   SqueezePlan plan;
-  for (std::size_t n = 0; options.keeps_reserved && n < state.nodes.size(); ++n) {
-    const auto instance = reserved_by(state.nodes[n]);
-    if (instance && !cluster.nodes[n].is_offline) plan.reserved.emplace_back(NodeId(n), *instance);
-  }
-  plan.offline_candidates = squeezer.offline_candidates();
-  plan.online_candidates = squeezer.online_candidates();
+  plan.offline_candidates = offline_candidates(cluster, state);
+  plan.online_candidates = online_candidates(cluster);
   plan.cluster = cluster;
-  plan.balance.state = state;
-  const Instance minimum = reference_instance(cluster.policy.standard, options.minimal_resources);
-  plan.cause = find_full_node(cluster, state, minimum, options.ignores_powered_off);
-  if (plan.cause) {
-    expand(plan, squeezer, minimum);
-    if (!plan.is_enough && !find_stranded(plan.cluster, plan.balance.state))
-      plan.enough_for = largest_factor(plan.cluster, plan.balance.state, options.minimal_resources);
-  } else {
-    squeeze(plan, squeezer, reference_instance(cluster.policy.standard, options.target_resources));
+  plan.state = state;
+  const std::vector<Part> parts = parts_of(cluster, state);
+  for (const Part& part : parts) {
+    GroupSqueezer(cluster, part, options, plan).run();
+    if (plan.reference_would_die) return plan;
   }
-  return plan;
-}
+  if (parts.size() > 1) rescore(plan, state);
 
-namespace {
-
-/// Whether every instance has the load 1 and may move to any node that has the memory and CPUs.
-bool is_unconstrained(const Cluster& cluster, const State& state) {
-  const auto is_free = [&](InstanceId id) {
-    const Instance& one = cluster[id];
-    return mirroring_of(one.disk_template) == Mirroring::External && one.is_movable &&
-           one.auto_balance && !one.is_forthcoming && state[id].secondary.is_none() &&
-           state[id].location_score == 0 && one.exclusion_tags.empty() &&
-           one.desired_locations.empty() && one.load == Load{1, 1, 1, 1};
+  const auto is_switched = [&](NodeId node) {
+    return plan.cluster[node].is_offline != cluster[node].is_offline;
   };
-  const auto is_open = [](const Node& node) {
-    return !node.has_exclusive_storage && node.migration_tags.empty();
-  };
-  for (const InstanceId id : instance_ids(cluster)) {
-    if (!is_free(id)) return false;
-  }
-  return !cluster.has_storage && cluster.rules.empty() &&
-         std::ranges::all_of(cluster.nodes, is_open) &&
-         fast::is_ordinary(cluster, state, whole_part(cluster));
-}
-
-/// With loads of 1, the metric is the deviation of the number of instances.
-bool counts_instances(const Cluster& cluster, const fast::Channel& channel) {
-  Instance sizeless;
-  sizeless.load = {1, 1, 1, 1};
-  sizeless.disk_template = DiskTemplate::Ext;
-  return fast::amount_on_primary(cluster, sizeless, channel) == 1;
-}
-
-double largest_change_in(const Cluster& cluster, const State& state, const fast::Channel& channel) {
-  double amount = 0;
-  for (const Instance& instance : cluster.instances)
-    amount = std::max(amount, fast::amount_on_primary(cluster, instance, channel));
-  double scale = 0;
-  for (const NodeId id : node_ids(cluster)) {
-    if (!cluster[id].is_offline)
-      scale = std::max(scale, std::abs(fast::cell_of(cluster, state, id, channel).scale));
-  }
-  return amount * scale;
-}
-
-}  // namespace
-
-FitProof::FitProof(const Cluster& cluster, const State& state) {
-  if (!is_unconstrained(cluster, state)) return;
-  emptied_.nodes = state.nodes;
-  for (const InstanceId id : instance_ids(cluster)) {
-    const NodeId node = state[id].primary;
-    remove_primary(cluster, node, emptied_[node], {id, &cluster[id], state[id]});
-    const limits::PerResource demands = limits::demands_of(cluster[id]);
-    for (std::size_t r = 0; r < demands.size(); ++r) {
-      if (demands[r] != limits::kExempt) demands_[r].push_back(demands[r]);
-    }
-  }
-  for (std::vector<double>& demands : demands_) std::ranges::sort(demands, std::greater<>());
-  for (const fast::Channel& channel : fast::all_channels(cluster, {})) {
-    if (counts_instances(cluster, channel)) {
-      load_weight_ += channel.weight;
-    } else {
-      largest_change_ += channel.weight * largest_change_in(cluster, state, channel);
-    }
-  }
-}
-
-bool FitProof::leaves_room(const Cluster& switched, const Instance& spare) const {
-  const std::ptrdiff_t online = std::ranges::count(switched.nodes, false, &Node::is_offline);
-  if (emptied_.nodes.empty() || online == 0) return false;
-  // Evening out two counts must gain more than the other metrics can lose, and so must leaving an
-  // offline node. The margin is far above any rounding error.
-  constexpr double kMargin = 1.01;
-  const auto count = static_cast<double>(online);
-  const double loss = kMargin * largest_change_ * std::sqrt(2 / count);
-  if (!(loss < load_weight_ / count) ||
-      !(loss + load_weight_ < weight_of(MetricId::OfflinePrimary)))
-    return false;
-
-  const std::ptrdiff_t share = (std::ssize(switched.instances) + online - 1) / online;
-  limits::PerResource worst = limits::demands_of(spare);
-  for (std::size_t r = 0; r < worst.size(); ++r) {
-    const std::ptrdiff_t taken = std::min(share, std::ssize(demands_[r]));
-    if (taken > 0)
-      worst[r] =
-          std::reduce(demands_[r].begin(), demands_[r].begin() + taken, std::max(0.0, worst[r]));
-  }
-  for (const NodeId id : node_ids(switched)) {
-    if (switched[id].is_offline) continue;
-    const limits::Headroom headroom = limits::headroom_of({switched, id, emptied_[id]});
-    for (std::size_t r = 0; r < worst.size(); ++r) {
-      if (limits::counts_on(r, limits::Role::Primary) && worst[r] > headroom.of(r, false))
-        return false;
-    }
-  }
-  return true;
-}
-
-namespace {
-
-using PlanSteps = std::vector<plan::Step>;
-
-std::string obstacle_text(const Cluster& cluster, const State& state,
-                          const SqueezeObstacle& obstacle) {
-  if (!obstacle.stranded.is_none()) {
-    return fmt::format("no online node could take {} from {}", cluster[obstacle.stranded].name,
-                       cluster[obstacle.node].name);
-  }
-  return fmt::format("{} would lack the required free capacity: {}", cluster[obstacle.node].name,
-                     refusal_text(cluster, state, Instance{}, obstacle.refusal));
-}
-
-/// The moves, numbered after `first` steps and phases that come before.
-PlanSteps move_steps(const State& before, const SqueezePlan& found, int first_step,
-                     int first_phase) {
-  const Cluster named = with_full_instance_names(found.cluster);
-  const auto& moves = found.balance.steps;
-  PlanSteps steps = balance_steps(named, before, whole_part(named), moves, job_sets(named, moves));
-  for (std::size_t i = 0; i < steps.size(); ++i) {
-    plan::Step& step = steps[i];
-    step.n += first_step;
-    step.phase += first_phase;
-    for (plan::Wait& wait : step.waits_for) *wait.step += first_step;
-    for (plan::Unprotected& unprotected : step.unprotected) unprotected.until_step = step.n;
-    const NodeId left = moves[i].before.primary;
-    if (!contains(found.nodes, left)) continue;
-    if (found.action != SqueezeAction::Squeeze) continue;
-    step.reason.code = "EMPTY_NODE";
-    step.reason.text =
-        fmt::format("{} will be powered off; {}", named[left].name, step.reason.text);
-  }
-  return steps;
-}
-
-/// The last move off each node is waited for.
-void wait_for_moves(plan::Step& step, const PlanSteps& moves) {
-  const auto leaves = [&](const plan::Step& move) {
-    const Value* from = move.from.find("primary");
-    return from != nullptr && *from == Value(step.subject.name);
-  };
-  const auto last = std::find_if(moves.rbegin(), moves.rend(), leaves);
-  if (last == moves.rend()) return;
-  plan::Wait wait;
-  wait.step = last->n;
-  wait.text = "the node must be empty";
-  step.waits_for.push_back(std::move(wait));
-}
-
-void add_power_off(PlanSteps& steps, const SqueezePlan& found) {
-  const PlanSteps moves = steps;
-  const int phase = moves.empty() ? 1 : moves.back().phase + 1;
-  for (const NodeId node : found.nodes) {
-    plan::Step step = power_off_step(found.cluster, static_cast<int>(steps.size()) + 1, node);
-    step.phase = phase;
-    step.reason.code = "SQUEEZE";
-    step.reason.text = "the other nodes can run all instances and still meet --target-resources";
-    wait_for_moves(step, moves);
-    steps.push_back(std::move(step));
-  }
-}
-
-/// The first move that uses the node waits for it; later ones wait for that move.
-void wait_for_power(PlanSteps& moves, const plan::Step& power_on) {
-  const std::string& node = power_on.subject.name;
-  const auto first = std::ranges::find_if(moves, [&](const plan::Step& move) {
-    return std::ranges::any_of(std::array{&move.from, &move.to}, [&](const Value* place) {
-      return std::ranges::any_of(*place->get<ValueMap>(),
-                                 [&](const auto& role) { return role.second == Value(node); });
-    });
-  });
-  if (first == moves.end()) return;
-  plan::Wait wait;
-  wait.step = power_on.n;
-  wait.text = node + " must be online";
-  first->waits_for.push_back(std::move(wait));
-}
-
-PlanSteps expansion(const State& before, const SqueezePlan& found) {
-  const std::string cause = obstacle_text(found.cluster, before, *found.cause);
-  PlanSteps steps;
-  for (const NodeId node : found.nodes) {
-    plan::Step step = power_on_step(found.cluster, static_cast<int>(steps.size()) + 1, node);
-    step.phase = 1;
-    step.reason.code = "EXPAND";
-    step.reason.text = "--minimal-resources: " + cause;
-    steps.push_back(std::move(step));
-  }
-  const int count = static_cast<int>(steps.size());
-  PlanSteps moves = move_steps(before, found, count, count > 0 ? 1 : 0);
-  for (const plan::Step& power_on : steps) wait_for_power(moves, power_on);
-  std::ranges::move(moves, std::back_inserter(steps));
-  return steps;
-}
-
-void add_obstacles(plan::Plan& plan, const Cluster& cluster, const State& state,
-                   const SqueezePlan& found) {
-  for (const auto& [node, obstacle] : found.kept) {
-    plan.deferred.push_back(
-        {"STAYS_ON", fmt::format("{} stays on, because otherwise {}", cluster[node].name,
-                                 obstacle_text(cluster, state, obstacle))});
-  }
-  for (const auto& [node, instance] : found.reserved) {
-    plan.deferred.push_back(
-        {"STAYS_ON", fmt::format("{} stays on: it is reserved for the forthcoming instance {}",
-                                 cluster[node].name, cluster[instance].name)});
-  }
-  if (found.is_enough) return;
-  plan::Blocked blocked;
-  blocked.code = "NOT_ENOUGH_CAPACITY";
-  blocked.text = (found.nodes.empty() ? "" : "even with all standby nodes powered on, ") +
-                 obstacle_text(found.cluster, found.balance.state, *found.shortage);
-  blocked.subject = {"node", cluster[found.shortage->node].name, ""};
-  if (found.enough_for) {
-    blocked.remedies.push_back(
-        {fmt::format("lower the requirement: the nodes are enough for --minimal-resources={:.2f}",
-                     *found.enough_for),
-         {},
-         {}});
-  }
-  plan.blocked.push_back(std::move(blocked));
-}
-
-std::string squeeze_headline(const SqueezePlan& found) {
-  const std::string nodes = counted(found.nodes.size(), "node");
-  const std::string moves = counted(found.balance.steps.size(), "move");
-  if (found.action == SqueezeAction::Nothing) {
-    // Otherwise the plan lists why each candidate stays on.
-    const bool lacks_candidates = found.offline_candidates.empty() && found.reserved.empty();
-    return fmt::format(
-        "Nothing to do: no node needs to be powered on, and none can be powered off{}.",
-        lacks_candidates ? ": every online node is the master or holds local or "
-                           "DRBD disks"
-                         : "");
-  }
-  if (found.action == SqueezeAction::Squeeze) {
-    const auto staying = std::ranges::count(found.cluster.nodes, false, &Node::is_offline);
-    return fmt::format(
-        "Power off {}{}; {} online.", nodes, found.balance.steps.empty() ? "" : " after " + moves,
-        counted(std::int64_t{staying}, "node") + (staying == 1 ? " stays" : " stay"));
-  }
-  std::string text = found.nodes.empty()
-                         ? "The free capacity is too low, and there is no standby node to power on"
-                         : "Power on " + nodes;
-  if (!found.balance.steps.empty())
-    text += (found.nodes.empty() ? ". Rebalance with " : ", then rebalance with ") + moves;
-  return text + ".";
-}
-
-/// The last node that is on stays on. (The reference, which knows no master there, may name it.)
-void keep_last_node(plan::Plan& plan, SqueezePlan& found) {
-  const bool has_other =
-      std::ranges::any_of(found.cluster.nodes, [](const Node& node) { return !node.is_offline; });
-  if (found.action != SqueezeAction::Squeeze || has_other) return;
-  Node& last = found.cluster.nodes[found.nodes.back().index()];
-  last.is_offline = false;
-  found.nodes.pop_back();
-  if (found.nodes.empty()) found.action = SqueezeAction::Nothing;
-  plan.deferred.push_back({"STAYS_ON", last.name + " stays on: it is the last online node"});
-}
-
-}  // namespace
-
-Cluster with_full_instance_names(Cluster cluster) {
-  for (Instance& instance : cluster.instances) instance.alias = instance.name;
-  return cluster;
-}
-
-plan::Plan squeeze_plan(const Cluster& cluster, const State& state, SqueezePlan found) {
-  const Part part = whole_part(cluster);
-  plan::Plan plan;
-  plan.system = plan::System::Ganeti;
-  keep_last_node(plan, found);
-  if (found.action == SqueezeAction::Squeeze) {
-    plan.steps = move_steps(state, found, 0, 0);
-    add_power_off(plan.steps, found);
-  } else if (found.action == SqueezeAction::Expand) {
-    plan.steps = expansion(state, found);
-  }
-  add_obstacles(plan, cluster, state, found);
-  plan.score = plan_score(cluster, score_detail(cluster, state, part.nodes),
-                          score_detail(found.cluster, found.balance.state, part.nodes),
-                          score_lower_bound(found.cluster, found.balance.state, part.nodes));
-  plan.result = plan::outcome_of(plan);
-  plan.totals.bytes = 0;
-  plan::renumber(plan);
-  plan.totals.moved = static_cast<std::int64_t>(found.balance.steps.size());
-  plan.headline = squeeze_headline(found);
-  (void)fill_states(plan, cluster, state, part, false);
+  plan.to_power_on = filtered(plan.online_candidates, is_switched);
+  plan.to_power_off = filtered(plan.offline_candidates, is_switched);
   return plan;
 }
 

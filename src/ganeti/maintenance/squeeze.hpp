@@ -2,6 +2,7 @@
 // The nodes that can be switched off, or must be switched on.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -13,61 +14,64 @@
 
 namespace ballast::ganeti {
 
-// Which nodes can be switched off, or must be switched on, so that every node still takes an
-// instance of a given size.
+// Each node group is planned alone. If one of its nodes lacks the minimal free capacity, standby
+// nodes of the group are powered on. Otherwise its nodes are powered off one by one, as long as the
+// greedy search empties them and the group keeps its free capacity and its takeovers.
 
 struct SqueezeOptions {
-  double minimal_resources = 2;  ///< x the standard instance: below it, nodes are switched on
-  double target_resources =
-      2;  ///< x the standard instance: as long as it is kept, nodes are switched off
-  /// Nodes with places of forthcoming instances stay on (the reference does not see those places).
-  bool keeps_reserved = false;
-  /// A live cluster reports no memory for an offline node. htools takes such a node for a full one,
-  /// and so wants to power every standby node on again right after it has powered them off.
-  bool ignores_powered_off = false;
+  /// In standard instances for each node. Below it, nodes are powered on.
+  double minimal_resources = 2;
+  /// What must be left after nodes are powered off. 0 also gives up the reserve for a failover.
+  double target_resources = 2;
 };
 
-enum class SqueezeAction { Nothing, Expand, Squeeze };
-
-/// Why a set of nodes cannot be switched: an instance would be left on an offline node, or a node
-/// would not take the reference instance.
+/// Why a node stays on, or why a group needs more nodes.
 struct SqueezeObstacle {
-  InstanceId stranded;  ///< none: `node` does not take the reference instance
-  NodeId node;
-  Refusal refusal;
+  enum class Kind : std::uint8_t {
+    Full,      ///< `node` does not take the reference instance
+    Stranded,  ///< `instance` would be left on `node`, which is offline
+    Takeover,  ///< a failure of `node` would leave more instances down
+    NPlusOne,  ///< `node` would fail N+1
+    Downtime,  ///< `instance` cannot migrate live
+    Reserved,  ///< the forthcoming `instance` has a place on the node
+    LastNode,
+  };
+  Kind kind = Kind::Full;
+  NodeId node{};
+  InstanceId instance{};
+  Refusal refusal{};
+};
+
+/// Of one node group.
+struct Expansion {
+  SqueezeObstacle cause;
+  std::vector<NodeId> nodes{};                ///< to power on
+  std::optional<SqueezeObstacle> shortage{};  ///< set if all standby nodes are not enough
+  std::optional<double> enough_for{};  ///< the largest --minimal-resources without that shortage
 };
 
 struct SqueezePlan {
   std::vector<NodeId> offline_candidates;  ///< fullest first
   std::vector<NodeId> online_candidates;   ///< in index order
-  SqueezeAction action = SqueezeAction::Nothing;
-  bool is_enough = true;      ///< false: expanding with every candidate does not reach the minimum
-  std::vector<NodeId> nodes;  ///< to switch, in the order of the candidates
-  Cluster cluster;            ///< with the flags of `nodes` switched
-  BalanceResult balance;  ///< the moves that go with it; none for Nothing, then `balance.state` is
-                          ///< the loaded one
-  std::vector<std::pair<NodeId, SqueezeObstacle>>
-      kept;  ///< candidates that stay on, in the order in which they were tried
-  /// With keeps_reserved: nodes that are no candidates, and a forthcoming instance of each.
-  std::vector<std::pair<NodeId, InstanceId>> reserved;
-  std::optional<SqueezeObstacle> cause;     ///< why it must be expanded
-  std::optional<SqueezeObstacle> shortage;  ///< what is missing where is_enough is false
-  /// Where is_enough is false: the largest --minimal-resources for which it would be; none: for
-  /// none.
-  std::optional<double> enough_for;
+  std::vector<Expansion> expansions;
+  std::vector<NodeId> to_power_on;   ///< in the order of the candidates
+  std::vector<NodeId> to_power_off;  ///< the same
+  Cluster cluster;                   ///< with the flags of these nodes switched
+  std::vector<BalanceStep> steps;    ///< with the scores of the whole cluster
+  State state;                       ///< after the steps
+  /// The candidates that stay on, in the order in which they were tried.
+  std::vector<std::pair<NodeId, SqueezeObstacle>> kept;
   bool reference_would_die = false;  ///< a mirrored instance without a secondary got in the way
+
+  [[nodiscard]] bool is_idle() const { return expansions.empty() && to_power_off.empty(); }
 };
 
-/// Some node that is to be switched off has a place for a forthcoming instance.
-bool takes_reserved_places(const SqueezePlan& plan, const State& state);
-
-/// The whole cluster counts as one set: moves may cross groups (a quirk that is kept).
 SqueezePlan plan_squeeze(const Cluster& cluster, const State& state, const SqueezeOptions& options);
 
 /// A squeeze or an expansion as the value that all renderers print, without what the tool knows:
 /// nodes are switched on, instances move, empty nodes are switched off. `cluster` and `state` are
 /// those of the snapshot.
-plan::Plan squeeze_plan(const Cluster& cluster, const State& state, SqueezePlan found);
+plan::Plan squeeze_plan(const Cluster& cluster, const State& state, const SqueezePlan& found);
 
 /// The cluster in which commands name instances in full, as hsqueeze does.
 Cluster with_full_instance_names(Cluster cluster);

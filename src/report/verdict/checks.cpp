@@ -410,8 +410,14 @@ bool may_start(const plan::Plan& plan, const Review& review, cli::FailOn fail_on
   if (!is_rejected(review.level, fail_on)) return true;
 
   // The other actions take a node or a disk out of service, which needs the whole plan.
-  const auto only_gains = [](const plan::Step& step) {
-    return is_instance_move(step) || step.action == "power_on";
+  // But a shortage that hsqueeze reports is in another node group than the nodes it powers off.
+  const bool is_block_elsewhere =
+      !plan.blocked.empty() && std::ranges::all_of(plan.blocked, [](const plan::Blocked& one) {
+        return one.code == "NOT_ENOUGH_CAPACITY";
+      });
+  const auto only_gains = [&](const plan::Step& step) {
+    return is_instance_move(step) || step.action == "power_on" ||
+           (step.action == "power_off" && is_block_elsewhere);
   };
   return fail_on == cli::FailOn::Danger && plan.system == plan::System::Ganeti &&
          std::ranges::all_of(plan.steps, only_gains) &&

@@ -110,7 +110,7 @@ TEST_CASE("an instance without a copy goes to another node, or is told where non
   const RebootPlan moved = plan_reboots(roomy.cluster, roomy.state, {});
   REQUIRE_FALSE(moved.failure);
   std::size_t moves = 0;
-  for (const RebootGroup& group : moved.groups) moves += group.moves.size();
+  for (const RebootGroup& group : moved.groups) moves += group.departures.size();
   CHECK(moves == 1);
 
   const Snapshot alone = cluster_of(1, plain("i0", "a"));

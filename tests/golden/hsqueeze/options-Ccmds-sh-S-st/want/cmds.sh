@@ -17,19 +17,16 @@ check() {
 echo jobset 1, 1 jobs
   echo job 1/1
   check
-  gnt-instance migrate -f -n head c.farm
-
-echo jobset 2, 1 jobs
-  echo job 2/1
-  check
-  gnt-instance migrate -f -n head d.farm
+  gnt-instance migrate -f -n one d.farm
 
 echo Tagging Commands
-  gnt-node add-tags one htools:standby:auto
   gnt-node add-tags two htools:standby:auto
   gnt-node add-tags three htools:standby:auto
 
+echo Offline Commands
+  test "$(gnt-node list --no-headers --separator=: -o pinst_cnt,sinst_cnt two.farm)" = 0:0 && gnt-node modify --drained=yes --auto-promote two && test "$(gnt-node list --no-headers --separator=: -o pinst_cnt,sinst_cnt two.farm)" = 0:0 && gnt-node modify --offline=yes --auto-promote two
+  test "$(gnt-node list --no-headers --separator=: -o pinst_cnt,sinst_cnt three.farm)" = 0:0 && gnt-node modify --drained=yes --auto-promote three && test "$(gnt-node list --no-headers --separator=: -o pinst_cnt,sinst_cnt three.farm)" = 0:0 && gnt-node modify --offline=yes --auto-promote three
+
 echo Power Commands
-  gnt-node power -f off one
   gnt-node power -f off two
   gnt-node power -f off three
