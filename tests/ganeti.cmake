@@ -21,6 +21,7 @@ ballast_script_test(scripts/exit_statuses scripts scripts/exit_statuses.py --bin
 ballast_script_test(ganeti/go_ahead scripts ganeti/go_ahead.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(ganeti/right_numbers scripts ganeti/right_numbers.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(ganeti/same_in_every_format scripts ganeti/same_in_every_format.py --bin "${CMAKE_BINARY_DIR}/bin")
+ballast_script_test(ganeti/maintenance_safety scripts ganeti/maintenance_safety.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/allocator_source scripts scripts/allocator_source.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/list_options scripts scripts/list_options.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(scripts/control_characters scripts scripts/control_characters.py --bin "${CMAKE_BINARY_DIR}/bin")

@@ -7,7 +7,7 @@ import re
 import typing
 import unicodedata
 
-from support import greedy_faults, miscounts, runner, sources
+from support import greedy_faults, maintenance_faults, miscounts, runner, sources
 
 
 @dataclasses.dataclass(frozen=True)
@@ -193,6 +193,23 @@ DIFFERENCES = [
     Difference("hscan exits with 1 for a cluster that it cannot read", "status 2 never means an error in a task", unread_cluster),
     Difference("with storage units, capacity decides instead of the score",
                "the score would fill small volume groups first; ballast-storage(7) has the order", ranked_by_capacity),
+    Difference("hsqueeze -C marks nodes offline and online", "Ganeti rejects the commands of htools without that",
+               and_the_rest(maintenance_faults.flag_commands)),
+    Difference("hsqueeze keeps the takeovers, and restarts no instance", "the plan of htools does harm",
+               and_the_rest(maintenance_faults.squeeze_judge("harm"))),
+    Difference("hsqueeze plans each node group alone", "htools moves instances across groups, and counts the capacity of other groups",
+               and_the_rest(maintenance_faults.squeeze_judge("groups"))),
+    Difference("a node that is powered off is not full", "htools wants it back right after it has powered it off",
+               and_the_rest(maintenance_faults.squeeze_judge("powered off"))),
+    Difference("hroller names the instances that cannot leave", "htools does not say that the reboot stops them",
+               and_the_rest(maintenance_faults.unnamed_stops)),
+    Difference("hroller reserves the memory of DRBD instances", "htools gives it to other instances",
+               and_the_rest(maintenance_faults.reboot_judge("gives the memory of a DRBD instance away"))),
+    Difference("hroller empties only the nodes that reboot", "htools also empties those in between, lists them as an empty group, or fails for them",
+               and_the_rest(maintenance_faults.reboot_judge("moves an instance off a node that does not reboot", "has an empty group",
+                                                            "rejects a possible reboot"))),
+    Difference("hroller lists only possible moves", "htools ignores migration tags and the way back",
+               and_the_rest(maintenance_faults.reboot_judge("has an impossible move", "moves an instance to a node that reboots"))),
     Difference("advice after an error", "ours adds the HTTP status and the option that helps, or how to mark a dead node offline",
                advice_after_an_error),
     Difference("hscan writes the corrected memory of KVM nodes",
