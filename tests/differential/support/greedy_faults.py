@@ -12,6 +12,7 @@ from ganeti_rules import sections  # noqa: E402
 from greedy_harm import STEP, Replay  # noqa: E402
 
 LAST_RESORT = "evacuates at the cost of a takeover"
+POLICY_LINES = re.compile(r"(?m)^(The cluster contains \d+ policy-violating|Continuing, but the set of moves).*\n")
 OPTIONS_OF_HCHECK = ("--machine-readable", "--no-simulation", "--no-capacity-checks")
 
 
@@ -54,7 +55,7 @@ def faults_of_htools(case, reference, ours):
         return set()
 
     # The line about policies counts crashed nodes, which a recovery leaves out.
-    before = [re.sub(r"(?m)^(The cluster contains \d+ policy-viol|Continuing, but the set).*\n", "", output.partition("Trying to min")[0]) for output in outputs]
+    before = [POLICY_LINES.sub("", output.partition("Trying to min")[0]) for output in outputs]
     if before[0] != before[1] and "Trying to min" in outputs[0] and not case.merged:
         return set()
     if start.crashed:
