@@ -27,7 +27,8 @@ struct BalanceOptions {
   bool evacuation = false;  ///< only instances on offline nodes
   bool restricted_migration = false;
   bool ignore_soft_errors = false;
-  int threads = 1;  ///< never changes the result
+  bool guards_takeovers = true;  ///< false: the caller checks the takeovers of the result itself
+  int threads = 1;               ///< never changes the result
   /// A drain also moves plain and file instances. balance() itself never does.
   bool non_redundant_moves = false;
 };

@@ -100,8 +100,8 @@ void HarmGuard::follow(InstanceId id, Move move, const MoveEffect& effect) {
 }
 
 HarmGuard::Trial& HarmGuard::trial() {
-  const auto guarded =
-      std::span(part_.nodes).first(options_.ignore_soft_errors ? 0 : part_.nodes.size());
+  const bool is_guarded = options_.guards_takeovers && !options_.ignore_soft_errors;
+  const auto guarded = std::span(part_.nodes).first(is_guarded ? part_.nodes.size() : 0);
   if (!trial_) trial_.emplace(Trial{TrialState(state_), Takeovers(cluster_, state_, guarded)});
   return *trial_;
 }

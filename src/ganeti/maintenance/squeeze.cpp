@@ -312,7 +312,13 @@ class GroupSqueezer {
 
   /// The greedy plan for the nodes that are online in the plan now.
   [[nodiscard]] BalanceResult find_moves() const {
-    BalanceResult moves = balance(plan_.cluster, start_, part_, until_nothing_improves());
+    // To the search, the nodes to power off are gone already, and guarding the takeovers without
+    // them is very slow near the limit. Protection checks the result instead.
+    BalanceOptions options = until_nothing_improves();
+    options.guards_takeovers = std::ranges::none_of(part_.nodes, [&](NodeId node) {
+      return plan_.cluster[node].is_offline && !cluster_[node].is_offline;
+    });
+    BalanceResult moves = balance(plan_.cluster, start_, part_, options);
     const auto interrupts = [&](const BalanceStep& step) {
       return step.after.primary != step.before.primary && must_stay(step.instance);
     };
@@ -320,7 +326,7 @@ class GroupSqueezer {
     Cluster held = plan_.cluster;
     for (const InstanceId id : filtered(part_.instances, [&](auto i) { return must_stay(i); }))
       held.instances[id.index()].is_movable = false;
-    return balance(held, start_, part_, until_nothing_improves());
+    return balance(held, start_, part_, options);
   }
 
   [[nodiscard]] std::optional<SqueezeObstacle> shortage_in(const State& end,
