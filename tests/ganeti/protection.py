@@ -105,8 +105,9 @@ class Crashes(unittest.TestCase):
                 cluster = crash_model.random_cluster(rng, rng.uniform(0.5, 0.95), rng.choice([0, 0.3]), keeps_n1=seed % 2 == 0).without("n0")
                 text = cluster.text()
                 start = Replay(text)
-                greedy, recovery = (start.steps_in(hbal(text, *words)) for words in ([], ["--recover"]))
-                self.assertGreaterEqual(start.starts_before_a_copy(greedy), start.starts_before_a_copy(recovery))
+                most = start.starts_before_a_copy(start.steps_in(hbal(text, "--recover")))
+                for words in ([], ["--search-steps=2000"], ["--max-time=9h", "--search-steps=2000"]):
+                    self.assertGreaterEqual(start.starts_before_a_copy(start.steps_in(hbal(text, *words))), most, words)
                 # A start, and a migration that makes room for one, matter more than a takeover.
                 self.assertLessEqual(harm_of(text)[0], {"evacuates at the cost of a takeover", "ends a takeover"})
 

@@ -25,7 +25,8 @@ namespace ballast::ganeti::cli {
 namespace {
 
 std::string_view outage_advice(const Settings& settings) {
-  if (!settings.request.aims_at<aim::Greedy, aim::Recovery, aim::LeastEffort, aim::Headroom>())
+  if (!settings.request
+           .aims_at<aim::Greedy, aim::LowerScore, aim::Recovery, aim::LeastEffort, aim::Headroom>())
     return "; --recover starts every instance that fits before any copy";
   return settings.request.options.evacuation
              ? "; with --recover and without -E, migrations may make room"

@@ -81,10 +81,13 @@ struct AimWording {
     const ImproveResult& improved = *plan.comparison;
     if (plan.non_redundant_moves > 0)
       lines.before_notes = "Without the moves of non-redundant instances:\n";
-    if (plan.rule_fixes > 0) {
+    if (plan.urgent_steps > 0 && cluster.is_recovering) {
       lines.before_notes +=
-          fmt::format("After the {} that {} rules:\n", counted(plan.rule_fixes, "step"),
-                      of_count(plan.rule_fixes, "fixes", "fix"));
+          fmt::format("After the first {}:\n", counted(plan.urgent_steps, "step"));
+    } else if (plan.urgent_steps > 0) {
+      lines.before_notes +=
+          fmt::format("After the {} that {} rules:\n", counted(plan.urgent_steps, "step"),
+                      of_count(plan.urgent_steps, "fixes", "fix"));
     }
     if (!improved.had_no_time && !improved.is_better) {
       lines.before_notes += request.limits.steps

@@ -24,7 +24,7 @@ Steps first_steps(const Snapshot& snapshot, const Part& part, MoveRequest reques
   return plan ? plan->result.steps : Steps();
 }
 
-/// Whether a recovery starts instances that the greedy plan starts after a copy, or never.
+/// Whether a recovery starts instances that the plan may start after a copy, or never.
 bool starts_too_few(const Snapshot& marked, const Snapshot& unmarked, const Part& part,
                     const MoveRequest& request) {
   const auto is_start = [&](const BalanceStep& step) { return is_recovery(marked.cluster, step); };
@@ -34,6 +34,8 @@ bool starts_too_few(const Snapshot& marked, const Snapshot& unmarked, const Part
   auto waiting = std::ranges::count_if(
       recover(marked.cluster, marked.state, part, only_starts).steps, is_start);
   if (waiting == 0) return false;
+  // The search orders its steps freely, and has no plan of htools to keep.
+  if (request.aims_at<aim::LowerScore>()) return true;
 
   const Steps steps = first_steps(unmarked, part, request);
   for (const BalanceStep& step : steps) {
@@ -56,7 +58,8 @@ void decide_recovery(Snapshot& snapshot, const Part& part, const MoveRequest& re
     return;
   Snapshot unmarked = snapshot;
   remove_crash_marks(unmarked.cluster);
-  if (!request.aims_at<aim::Greedy>() || !starts_too_few(snapshot, unmarked, part, request))
+  if (!request.aims_at<aim::Greedy, aim::LowerScore>() ||
+      !starts_too_few(snapshot, unmarked, part, request))
     snapshot = std::move(unmarked);
 }
 

@@ -92,7 +92,7 @@ class AimSearch {
   }
 
   Result<AimResult> operator()(const aim::Greedy& /*aim*/) const {
-    const BalanceResult urgent = urgent_steps(problem_, false);
+    const BalanceResult urgent = urgent_steps(problem_, true);
     const MoveProblem rest = held(problem_.after(urgent));
     BalanceResult greedy = greedy_plan(rest);
     stop_at(rest.cluster, rest.start, rest.part, rest.options, request_.search.stop_at_percent,
@@ -107,8 +107,8 @@ class AimSearch {
       return greedy;
     }
 
-    const BalanceResult fixes = rule_fixes(problem_);
-    MoveProblem rest = held(problem_.after(fixes));
+    const BalanceResult urgent = urgent_steps(problem_, true);
+    MoveProblem rest = held(problem_.after(urgent));
     ImproveOptions search = request_.search;
     search.uses_step_limit = request_.limits.steps.has_value();
     // The greedy plan sets the prices of the search, so only its own limit may shorten it.
@@ -116,7 +116,8 @@ class AimSearch {
     if (length < 0) rest.options.max_length = -1;
 
     ImproveResult improved = improve_within(rest, search, control_.clock);
-    MovePlan plan{.result = followed_by(fixes, improved.plan), .rule_fixes = fixes.steps.size()};
+    MovePlan plan{.result = followed_by(urgent, improved.plan),
+                  .urgent_steps = urgent.steps.size()};
     plan.comparison = std::move(improved);
     return AimResult{std::move(plan)};
   }

@@ -103,9 +103,9 @@ struct MovePlan {
   bool is_settled = false;               ///< There is nothing to do, and a note says so.
   bool is_skipped = false;               ///< It comes from plan_without_search().
 
-  /// For aim::LowerScore: how the steps after the fixes of rules compare with the greedy plan.
+  /// For aim::LowerScore: how the steps after the urgent ones compare with the greedy plan.
   std::optional<ImproveResult> comparison{};
-  std::size_t rule_fixes = 0;
+  std::size_t urgent_steps = 0;         ///< of a recovery, or that fix rules
   std::size_t non_redundant_moves = 0;  ///< These follow the compared steps.
 };
 

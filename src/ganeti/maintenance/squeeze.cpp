@@ -311,10 +311,11 @@ class GroupSqueezer {
   }
 
   /// The greedy plan for the nodes that are online in the plan now.
-  [[nodiscard]] BalanceResult find_moves() const {
+  [[nodiscard]] BalanceResult find_moves(bool only_evacuates = false) const {
     // To the search, the nodes to power off are gone already, and guarding the takeovers without
     // them is very slow near the limit. Protection checks the result instead.
     BalanceOptions options = until_nothing_improves();
+    options.evacuation = only_evacuates;
     options.guards_takeovers = std::ranges::none_of(part_.nodes, [&](NodeId node) {
       return plan_.cluster[node].is_offline && !cluster_[node].is_offline;
     });
@@ -431,7 +432,21 @@ class GroupSqueezer {
     if (protection_) {
       if (const auto loss = protection_->certain_loss(plan_.cluster)) return {{}, loss};
     }
-    Attempt attempt{find_moves()};
+    Attempt attempt = checked(find_moves(), target, follows_moves);
+    if (!attempt.obstacle || attempt.obstacle->kind != Kind::Takeover) return attempt;
+
+    // The moves that only balance may be what ends the takeover.
+    const auto is_evacuation = [&](const BalanceStep& step) {
+      return plan_.cluster[step.before.primary].is_offline;
+    };
+    if (std::ranges::all_of(attempt.moves.steps, is_evacuation)) return attempt;
+    Attempt evacuation = checked(find_moves(true), target, follows_moves);
+    return evacuation.obstacle ? attempt : evacuation;
+  }
+
+  [[nodiscard]] Attempt checked(BalanceResult moves, const Instance& target,
+                                bool follows_moves) const {
+    Attempt attempt{std::move(moves)};
     std::optional<SqueezeObstacle> harm;
     if (follows_moves) harm = protection_->cut_before_harm(cluster_, attempt.moves);
     attempt.obstacle = shortage_in(attempt.moves.state, target);
