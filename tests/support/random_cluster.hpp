@@ -24,7 +24,8 @@ struct RandomCluster {
     text += "\n";
     for (const std::string& line : tags) text += line + "\n";
     return text +
-           "\n|128,1,1024,1,1,1|128,1,1024,1,1,1;32768,8,1048576,16,8,12|drbd,plain|4.0|32.0\n";
+           "\n|128,1,1024,1,1,1|128,1,1024,1,1,1;32768,8,1048576,16,8,12|diskless,file,sharedfile,"
+           "plain,blockdev,drbd,rbd,ext,gluster|4.0|32.0\n";
   }
   [[nodiscard]] std::string load_text() const {
     std::string text;

@@ -92,12 +92,12 @@ class AimSearch {
   }
 
   Result<AimResult> operator()(const aim::Greedy& /*aim*/) const {
-    const BalanceResult urgent = urgent_steps(problem_, true);
+    const BalanceResult urgent = urgent_steps(problem_, false);
     const MoveProblem rest = held(problem_.after(urgent));
     BalanceResult greedy = greedy_plan(rest);
     stop_at(rest.cluster, rest.start, rest.part, rest.options, request_.search.stop_at_percent,
             greedy);
-    return found(followed_by(urgent, greedy_within(rest, std::move(greedy))));
+    return found(with_all_mirrors(followed_by(urgent, greedy_within(rest, std::move(greedy)))));
   }
 
   Result<AimResult> operator()(const aim::LowerScore& aim) const {
@@ -107,7 +107,7 @@ class AimSearch {
       return greedy;
     }
 
-    const BalanceResult urgent = urgent_steps(problem_, true);
+    const BalanceResult urgent = urgent_steps(problem_, false);
     MoveProblem rest = held(problem_.after(urgent));
     ImproveOptions search = request_.search;
     search.uses_step_limit = request_.limits.steps.has_value();
@@ -116,7 +116,7 @@ class AimSearch {
     if (length < 0) rest.options.max_length = -1;
 
     ImproveResult improved = improve_within(rest, search, control_.clock);
-    MovePlan plan{.result = followed_by(urgent, improved.plan),
+    MovePlan plan{.result = with_all_mirrors(followed_by(urgent, improved.plan)),
                   .urgent_steps = urgent.steps.size()};
     plan.comparison = std::move(improved);
     return AimResult{std::move(plan)};
@@ -189,6 +189,13 @@ class AimSearch {
 
  private:
   static AimResult found(BalanceResult result) { return {{.result = std::move(result)}}; }
+
+  /// After a crash, the score prefers a missing mirror to one that breaks a soft limit. These come
+  /// last, because -E no longer moves an instance that has its mirror, even to free memory.
+  [[nodiscard]] BalanceResult with_all_mirrors(BalanceResult plan) const {
+    if (!problem_.cluster.is_recovering) return plan;
+    return followed_by(plan, urgent_steps(problem_.after(plan), true));
+  }
 
   [[nodiscard]] BalanceResult greedy_plan(const MoveProblem& problem) const {
     return balance_until(problem.cluster, problem.start, problem.part, problem.options,
