@@ -93,12 +93,12 @@ class Coverage(unittest.TestCase):
                     "web|1024|1000|1|running|Y|a|b|drbd||1|-|N|{instance}\n\n\ng|1,1,1,1,1,1|1,1,1,1,1,1;9999,9,9999,9,9,9|drbd|4.0|32.0|{policy}\n")
         valid = {"group": "", "role": "N", "instance": "migration=live|x", "policy": "resync-rate=100"}
         for change in ({}, {"instance": "migraton=live"}, {"instance": "migration:live"}, {"instance": "migration=live|migration=failover"},
-                       {"policy": "resync_rate=100"}, {"policy": "migration_bandwidth=32"}, {"group": "|resync-rate=100"}, {"role": "y"}):
+                       {"policy": "resync_rate=100"}, {"policy": "migration_bandwidth=32"}, {"group": "|resync-rate=100"}):
             with self.subTest(change=change):
                 text = snapshot.format(**valid | change)
                 self.assertEqual("input" in open_checks(harness.plan("hbal", "-t", "-", input=text)), bool(change))
-                # htools takes any role without a warning.
-                self.assertEqual("is ignored" in harness.run("hbal", "-t", "-", input=text).stderr, bool(change.keys() - {"role"}))
+                self.assertEqual("is ignored" in harness.run("hbal", "-t", "-", input=text).stderr, bool(change))
+        self.assertIn("unknown role", harness.run("hbal", "-t", "-", input=snapshot.format(**valid | {"role": "y"}), status=1).stderr)
 
 
 class Age(unittest.TestCase):

@@ -149,9 +149,10 @@ std::optional<std::string> finish_statistics(const Cluster& cluster, const Node&
 }
 
 /// The reported free memory includes what guests have not touched yet, so the unallocated memory
-/// decides, as it does after each move. A node that is no secondary has nothing to take over.
+/// decides. An exact fit is enough for a failover, and a node that is no secondary has nothing to
+/// take over.
 void check_n1(const Node& node, NodeState& state) {
-  if (state.reserved_mem > 0) state.fails_n1 = unallocated_mem(node, state) <= state.reserved_mem;
+  if (state.reserved_mem > 0) state.fails_n1 = unallocated_mem(node, state) < state.reserved_mem;
 }
 
 }  // namespace

@@ -105,7 +105,7 @@ def missed_n1_failures(text):
     """For each node that fails N+1 unnoticed, the most free memory that it may report for htools to notice."""
     cluster = Cluster(text)
     reserves = {name: cluster.shortfall(name) - 1 + cluster.memory[name] for name in cluster.nodes if cluster.shortfall(name)}
-    return {name: reserve - 1 for name, reserve in reserves.items() if 0 < reserve <= cluster.nodes[name].free_memory}
+    return {name: reserve - 1 for name, reserve in reserves.items() if max(0, cluster.memory[name]) < reserve <= cluster.nodes[name].free_memory}
 
 
 def with_reported_memory(content, free):
