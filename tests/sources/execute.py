@@ -191,16 +191,28 @@ class Balancing(MasterTest):
             done = self.run_tool("hbal", "-X", master=master, stdout=full)
         self.assertEqual((done.returncode, master.sets), (1, []))
 
-    def test_steps_that_do_not_depend_on_a_dead_node_still_run(self):
+    def crashed_master(self):
+        """n1 is down. The instance lost has its secondary on n5, which is down too."""
         master = mirrored(6)
         master.add_node("n4", {"xenvg": 400000})
         master.add("lost", "drbd", ["n1", "n5"], [(10240, "xenvg")], memory=8192)
         master.add_node("n5", {"xenvg": 400000})
         master.nodes["n1"]["offline"] = master.nodes["n5"]["offline"] = True
+        return master
+
+    def test_the_default_plan_starts_what_it_can_after_a_crash(self):
+        master = self.crashed_master()
         done = self.run_tool("hbal", "-X", master=master)
+        self.assertNotEqual(done.returncode, 0)
+        self.assertEqual([name for name, nodes in master.places().items() if "n1" in nodes], ["lost"])
+        self.assertIn("lost stays down on n1", done.stderr)
+
+    def test_steps_that_do_not_depend_on_a_dead_node_still_run(self):
+        master = self.crashed_master()
+        done = self.run_tool("hbal", "-X", "--repair", master=master)
         self.assertEqual((done.returncode, master.sets), (3, []))
         self.assertIn("No job was submitted", done.stderr)
-        done = self.run_tool("hbal", "-X", "--fail-on=never", master=master)
+        done = self.run_tool("hbal", "-X", "--repair", "--fail-on=never", master=master)
         skipped = set(re.findall(r"skipping move \d+ \((\w+)\)", done.stderr))
         self.assertEqual(done.returncode, 1)
         self.assertIn("lost", skipped)
