@@ -12,7 +12,7 @@ ballast_script_test(operator/questions operator operator/questions_test.py --bin
 ballast_script_test(operator/fdb-manifest operator operator/fdb_manifest_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-peers operator operator/fdb_peers_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-copies operator operator/fdb_copies_test.py --bin "${CMAKE_BINARY_DIR}/bin")
-foreach(name answers arguments goals hints pipelines printed_paths quotas unattended written_files)
+foreach(name answers arguments free_text goals hidden_values hints pipelines printed_paths quotas unattended written_files)
   ballast_script_test(operator/${name} operator operator/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
 # Independent models of the operators' plans; longer with BALLAST_LONG=1.

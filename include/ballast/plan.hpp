@@ -108,7 +108,8 @@ enum class ChangeKind {
   VolumeSize,     ///< the size of one PVC
 };
 
-/// A field that a step writes: of a specification, a template, an image, a knob or a volume.
+/// A field that a step writes: of a specification, a template, an image, a knob or a volume. A
+/// value that may be a password is a FreeText.
 struct Change {
   std::string path;  ///< as the system's own documents name it: "spec.version", "main.image"
   Value from;        ///< null: not set

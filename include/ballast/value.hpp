@@ -6,6 +6,7 @@
 #include <concepts>
 #include <cstdint>
 #include <initializer_list>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,6 +15,22 @@
 
 namespace ballast {
 
+/// Text of a manifest or a live object that may be a password. It has no formatter and converts to
+/// no string, so it cannot get into a sentence. In a finished plan, it no longer has its text.
+class FreeText {
+ public:
+  FreeText() = default;
+  explicit FreeText(std::string text) : text_(std::move(text)) {}
+
+  /// For a rule that must read the text. None in a finished plan.
+  [[nodiscard]] const std::optional<std::string>& for_parsing() const { return text_; }
+
+  friend bool operator==(const FreeText&, const FreeText&) = default;
+
+ private:
+  std::optional<std::string> text_;
+};
+
 class Value;
 using ValueList = std::vector<Value>;
 /// Keys in order of insertion; unique.
@@ -21,8 +38,8 @@ using ValueMap = std::vector<std::pair<std::string, Value>>;
 
 class Value {
  public:
-  using Variant =
-      std::variant<std::nullptr_t, bool, std::int64_t, double, std::string, ValueList, ValueMap>;
+  using Variant = std::variant<std::nullptr_t, bool, std::int64_t, double, std::string, ValueList,
+                               ValueMap, FreeText>;
 
   Value() : data_(nullptr) {}
   Value(std::nullptr_t)
@@ -37,6 +54,7 @@ class Value {
   Value(std::string s) : data_(std::move(s)) {}         // NOLINT(google-explicit-constructor)
   Value(ValueList l) : data_(std::move(l)) {}           // NOLINT(google-explicit-constructor)
   Value(ValueMap m) : data_(std::move(m)) {}            // NOLINT(google-explicit-constructor)
+  Value(FreeText t) : data_(std::move(t)) {}            // NOLINT(google-explicit-constructor)
 
   static Value map() { return ValueMap{}; }
   static Value list() { return ValueList{}; }

@@ -480,11 +480,14 @@ std::size_t most_slips(std::string_view name) {
   return letters < 4 ? 0 : letters < 7 ? 1 : 2;
 }
 
-/// A default must never turn a dry run into one that changes a cluster.
-Result<std::vector<Setting>> without_execution(std::vector<Setting> settings) {
+/// A default must never turn a dry run into one that changes a cluster, or print a password.
+Result<std::vector<Setting>> without_dangers(std::vector<Setting> settings) {
+  static const std::map<std::string, std::string> kSpellings = {{"exec", "-X"},
+                                                                {"show-values", "--show-values"}};
   for (const Setting& setting : settings) {
-    if (setting.name == "exec" && setting.values != std::vector<std::string>{"false"})
-      return fail(setting.origin + ": exec cannot be a default; pass -X on the command line");
+    if (kSpellings.contains(setting.name) && setting.values != std::vector<std::string>{"false"})
+      return fail(fmt::format("{}: {} cannot be a default; pass {} on the command line",
+                              setting.origin, setting.name, kSpellings.at(setting.name)));
   }
   return settings;
 }
@@ -523,13 +526,13 @@ Result<std::vector<Setting>> site_settings(const Usage& usage, const std::vector
     settings.push_back({option.name, items.value_or(std::vector<std::string>{value}), variable});
   }
   const auto file = site_file(config_file);
-  if (!file) return without_execution(std::move(settings));
+  if (!file) return without_dangers(std::move(settings));
   const auto text = read_input(*file);
   if (!text) return fail(text.error());
   auto from_file = read_site_settings(*text, *file, usage, own);
   if (!from_file) return fail(from_file.error());
   std::ranges::move(*from_file, std::back_inserter(settings));
-  return without_execution(std::move(settings));
+  return without_dangers(std::move(settings));
 }
 
 }  // namespace ballast::cli

@@ -5,7 +5,11 @@
 // that are something else, and their callers treat all other text as a possible secret.
 #pragma once
 
+#include <functional>
+#include <string>
 #include <string_view>
+
+#include "ballast/value.hpp"
 
 namespace ballast {
 
@@ -25,6 +29,30 @@ bool is_plain_value(std::string_view text);
 /// Whether it is a plain value, or the number, version, image or name that its field calls for.
 /// `path` is that of the field, such as "spec.tidb.env[TZ].value".
 bool is_typed_value(std::string_view path, std::string_view text);
+
+/// The value of the field at `path`, with a FreeText for each part of it that has no type.
+Value classified(const std::string& path, Value value);
+
+/// Whether the value has a FreeText, at any depth, that passes the test.
+bool any_free_text(const Value& value, const std::function<bool(const FreeText&)>& test);
+bool has_free_text(const Value& value);
+
+/// The text of a string or a FreeText, for a rule that compares or parses it. Else it is empty.
+std::string_view text_for_parsing(const Value& value);
+
+/// How every format writes a FreeText, apart from JSON.
+inline constexpr std::string_view kNotShown = "(not shown)";
+
+/// For a message about a value of any field: whether it is plain, a short number with any unit, or
+/// a placeholder.
+bool is_quotable(std::string_view text);
+/// The text in quotes if it is quotable, and else `instead`.
+std::string quoted_value(std::string_view text, std::string_view instead = "a string");
+/// The name of a list item for its path. A habit from Docker puts NAME=VALUE into that of a
+/// variable.
+std::string name_in_path(std::string_view name);
+/// The problem, after the text in quotes if that is quotable.
+std::string about_value(std::string_view text, std::string_view problem);
 
 /// Whether the `size` bytes at `at` neither start nor end inside a word.
 bool is_whole_word(std::string_view text, std::size_t at, std::size_t size);

@@ -127,7 +127,7 @@ void forget_places(Tree& node) {
 
 Result<Tree> read_value(std::string_view text) {
   auto documents = parse_yaml(text, "");
-  if (!documents) return fail(fmt::format("value {}", documents.error().message));
+  if (!documents) return fail(fmt::format("value {}: {}", quoted(text), documents.error().message));
   if (documents->empty()) return Tree();
   Tree value = std::move(documents->front());
   const std::size_t first = text.find_first_not_of(' ');

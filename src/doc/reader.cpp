@@ -60,12 +60,9 @@ Place Source::place_at(std::size_t offset) const {
 
 Error Source::error_at(std::size_t offset, std::string_view message) const {
   offset = std::min(offset, text_.size());
-  const std::string_view rest = text_.substr(offset);
-  const std::string_view line = rest.substr(0, rest.find_first_of("\r\n"));
-  const std::string what = rest.empty()   ? "end of the file"
-                           : line.empty() ? "end of the line"
-                                          : quoted(line);
-  return {fmt::format("{}: {}", what, message), place_at(offset), Fault::Input};
+  // The rest of the line could be a password, so only the position shows where the fault is.
+  const std::string_view where = offset == text_.size() ? "end of the file: " : "";
+  return {fmt::format("{}{}", where, message), place_at(offset), Fault::Input};
 }
 
 Status check_line_lengths(const Source& source) {
@@ -74,8 +71,8 @@ Status check_line_lengths(const Source& source) {
   while (text.size() - start > kLongestLine) {
     const std::size_t end = std::min(text.find('\n', start), text.size());
     if (end - start > kLongestLine) {
-      return fail(fmt::format("{}...: the line has {} bytes; the limit for YAML is {} bytes",
-                              quoted(text.substr(start, 20)), end - start, kLongestLine),
+      return fail(fmt::format("the line has {} bytes; the limit for YAML is {} bytes", end - start,
+                              kLongestLine),
                   source.place_at(start));
     }
     if (end == text.size()) break;

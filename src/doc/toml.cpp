@@ -86,7 +86,10 @@ Result<Tree> parse_toml(std::string_view text) {
   try {
     return tree_of(toml::parse(text), 0);
   } catch (const toml::parse_error& error) {
-    return fail(fmt::format("line {}: {}", error.source().begin.line, error.description()));
+    // toml++ ends a description with the text that it saw, which may be a password.
+    const std::string_view description = error.description();
+    return fail(fmt::format("line {}: {}", error.source().begin.line,
+                            description.substr(0, description.find(", saw '"))));
   }
 }
 

@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "core/numbers.hpp"
+#include "core/value_types.hpp"
 
 namespace ballast::doc {
 namespace {
@@ -294,7 +295,7 @@ class Canoniser {
 std::string element_key(const Tree& item, std::size_t i, bool by_name) {
   const Tree* name = by_name && item.is_map() ? item.find("name") : nullptr;
   const bool has_name = name != nullptr && name->is_scalar();
-  return "[" + (has_name ? name->text() : std::to_string(i)) + "]";
+  return "[" + (has_name ? name_in_path(name->text()) : std::to_string(i)) + "]";
 }
 
 }  // namespace

@@ -14,6 +14,7 @@
 
 #include "core/contains.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 
 namespace ballast::kube {
 namespace {
@@ -25,7 +26,7 @@ using Texts = std::map<std::string, std::string>;
 tl::unexpected<Error> wrong_kind(std::string_view path, const Tree& node,
                                  std::string_view expected) {
   const std::string shown = node.is_scalar() && !node.is_null()
-                                ? quoted(node.text())
+                                ? quoted_value(node.text())
                                 : std::string(to_string(node.kind()));
   return fail(fmt::format("{}: {}: expected {}", path, shown, expected), node.place());
 }

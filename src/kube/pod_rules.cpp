@@ -11,6 +11,7 @@
 #include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/numbers.hpp"
+#include "core/value_types.hpp"
 #include "kube/object.hpp"
 #include "kube/quantity.hpp"
 
@@ -65,7 +66,7 @@ void read_amounts(const Tree* list, Resources& amounts, PodRules& pod) {
       amounts[name] = name == "cpu" ? quantity->milli : quantity->value();
     } else {
       pod.unchecked.push_back(
-          fmt::format("the invalid {} quantity {}", name, quoted(value.text())));
+          fmt::format("the invalid {} quantity {}", name, quoted_value(value.text(), kNotShown)));
     }
   }
 }

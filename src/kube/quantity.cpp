@@ -13,6 +13,7 @@
 
 #include "core/contains.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 
 namespace ballast::kube {
 namespace {
@@ -130,9 +131,9 @@ Result<Quantity> parse_quantity(std::string_view text, const Place& place) {
   }
   const auto suffix = read_suffix(rest);
   if ((whole.empty() && fraction.empty()) || !suffix) {
-    return fail(fmt::format("{}: expected a quantity such as 500m, 2 or 16Gi{}", quoted(text),
-                            quantity_advice(text)),
-                place);
+    return fail(
+        about_value(text, "expected a quantity such as 500m, 2 or 16Gi" + quantity_advice(text)),
+        place);
   }
   whole.remove_prefix(std::min(whole.find_first_not_of('0'), whole.size()));
   const std::string_view kept = fraction.substr(0, kMostFractionDigits);

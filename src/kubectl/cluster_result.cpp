@@ -8,6 +8,7 @@
 #include "kubectl/gate/comparison.hpp"
 #include "kubectl/origins.hpp"
 #include "operators/cli/planner.hpp"
+#include "operators/rules/diff.hpp"
 #include "repository/secrets.hpp"
 #include "repository/text.hpp"
 #include <algorithm>
@@ -101,6 +102,24 @@ std::vector<Diagnostic> errors_on(const Planners::Call& call, const operators::I
 
 std::string error_key(const Diagnostic& error) { return error.path + error.message; }
 
+/// A message need not quote its value, so two different mistakes in one field can read alike.
+bool is_edited_field(const Capture& capture, const std::string& path) {
+  const auto leaves_of = [&](const std::vector<Manifest>& manifests) {
+    Words texts;
+    for (const Manifest& manifest : manifests) {
+      doc::each_leaf(manifest.object, "", false,
+                     [&](const std::string& own, const doc::Tree& leaf) {
+                       if (operators::without_items(path).ends_with(operators::without_items(own)))
+                         texts.push_back(leaf.text());
+                     });
+    }
+    return texts;
+  };
+  const Words earlier = leaves_of(capture.base);
+  return !std::ranges::all_of(leaves_of(capture.manifests),
+                              [&](const std::string& text) { return contains(earlier, text); });
+}
+
 /// Whether each error is about an unknown value, or is also one of the base revision.
 bool are_errors_inherited(const Options& options, const Planners::Call& call,
                           const Capture& capture, const std::vector<Diagnostic>& errors) {
@@ -122,7 +141,8 @@ bool are_errors_inherited(const Options& options, const Planners::Call& call,
   const Words earlier = mapped(errors_of(capture.base), error_key);
   return std::ranges::all_of(found, [&](const Diagnostic& error) {
     return !error.place.file.empty() &&
-           (repo::has_placeholder(error.message) || contains(earlier, error_key(error)));
+           (repo::has_placeholder(error.message) ||
+            (contains(earlier, error_key(error)) && !is_edited_field(capture, error.path)));
   });
 }
 

@@ -532,7 +532,8 @@ std::string usage_problem(const Options& options) {
 cli::OptionTable shared_rows(operators::Settings& settings) {
   return cli::joined_tables({operators::goal_rows(settings), operators::roll_rows(settings.roll),
                              operators::rule_rows(settings.request, {}),
-                             operators::output_rows(settings.output, {})});
+                             operators::output_rows(settings.output, {}),
+                             operators::value_rows(settings.request, {})});
 }
 
 std::string Options::drained_text() const {

@@ -118,21 +118,6 @@ Status write_metrics(const Options& options, const std::string& file,
 
 }  // namespace
 
-report::FreeText free_text_of(const Capture& capture) {
-  Objects objects = capture.current;
-  for (const auto* manifests : {&capture.base, &capture.manifests})
-    append_all(objects, mapped(*manifests, &Manifest::object));
-
-  report::FreeText text;
-  for (const doc::Tree& object : mapped(objects, as_written)) {
-    text.add("metadata.name", object_name(object));
-    text.add("spec", doc::value_at(object, {"spec"}).to_value());
-    for (const char* key : {"labels", "annotations"})
-      text.add(key, doc::value_at(object, {"metadata", key}).to_value());
-  }
-  return text;
-}
-
 Row error_row(const Capture& capture, std::string message) {
   std::ranges::replace(message, '\n', ' ');
   return {capture.index.name_space, capture.label(), kErrorRow, std::move(message)};
@@ -169,8 +154,6 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
   for (const Unreadable& one : input.head.unreadable) {
     Row& row = add(one.name_space, one.name, kErrorRow, to_string(one.error));
     row.is_touched = contains(added, &one);
-    // The error of a document that has a name is about its kind.
-    if (one.name.empty()) row.free_text.add("", one.text);
   }
   for (const Unreadable* one : new_unreadable(input.base, input.head)) {
     // An object with a misspelled kind was never deployed.
@@ -192,13 +175,11 @@ std::vector<Row> input_rows(const Options& options, const Input& input) {
           "The change removes a document that may describe a running cluster. Repair it first, in "
           "a "
           "change of its own: " +
-              to_string(one->error))
-          .free_text.add("", one->text);
+              to_string(one->error));
       continue;
     }
     add("", "", {Level::Unchecked},
-        "Not compared: the base revision cannot be read at " + to_string(one->error))
-        .free_text.add("", one->text);
+        "Not compared: the base revision cannot be read at " + to_string(one->error));
   }
 
   using Weight = repo::Gap::Weight;
@@ -314,15 +295,6 @@ Status present_overview(const Options& options, std::vector<Row> rows, cli::Stre
                                                   row.name_space.empty() ? "" : " ", row.cluster)
                                     : "";
     streams.err(visible(fmt::format("{}: {}{}", kTool, subject, row.summary)) + "\n");
-  }
-  // Standard error has the whole message, because a CI system masks its secrets in the log.
-  for (Row& row : rows) {
-    if (!prints_comment(options)) break;
-    if (row.plan) {
-      row.plan = row.free_text.for_comment(std::move(*row.plan));
-    } else {
-      row.summary = row.free_text.withheld(row.summary);
-    }
   }
   if (const std::string note = unused_note(options, rows);
       !note.empty() && options.output.format == Format::Json)

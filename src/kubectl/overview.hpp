@@ -10,7 +10,6 @@
 #include "kubectl/capture.hpp"
 #include "kubectl/options.hpp"
 #include "operators/cli/health.hpp"
-#include "report/text/free_text.hpp"
 
 namespace ballast::kubectl {
 
@@ -35,18 +34,16 @@ struct Row {
   Words accepted{};             ///< the findings that --accept lets pass
   Words unaccepted{};  ///< the findings that fail the run, or else those that give the verdict
   bool lacks_only_inputs = false;  ///< its open checks leave nothing to review
-  report::FreeText free_text{};    ///< of its manifests and live objects
 };
 
 inline std::string acceptance_of(const Row& row, std::string_view finding) {
   return acceptance(row.name_space, row.cluster, finding);
 }
 
-/// Whether the output is a comment or a job summary, which shows no free text.
+/// Whether the output is a comment or a job summary.
 inline bool prints_comment(const Options& options) {
   return options.output.format == Format::Markdown && options.output.summary;
 }
-report::FreeText free_text_of(const Capture& capture);
 
 Row error_row(const Capture& capture, std::string message);
 Row unplanned_row(const Capture& capture, const Unplanned& result);

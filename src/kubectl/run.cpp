@@ -398,7 +398,6 @@ class PluginRun {
     row.kind = capture.kind;
     row.is_touched = capture.is_touched;
     row.accepted = capture.accepted;
-    if (prints_comment(options_) && !capture.unplanned) row.free_text = free_text_of(capture);
   }
 
   /// Prints the plan or the report of the only cluster, as its planner would.
@@ -430,8 +429,7 @@ class PluginRun {
     const auto& errors = result->answer.error();
     if (options_.output.format == Format::Markdown && options_.command == "plan" &&
         errors.front().fault != Fault::Usage) {
-      const std::string text = join(operators::error_lines(errors), " ");
-      return fail(prints_comment(options_) ? free_text_of(capture).withheld(text) : text);
+      return fail(join(operators::error_lines(errors), " "));
     }
 
     // Invalid options can have kept the planner from seeing the flags.

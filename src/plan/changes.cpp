@@ -15,6 +15,7 @@
 #include "core/contains.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 
 namespace ballast::plan {
 namespace {
@@ -55,6 +56,7 @@ std::string change_in_short(const Change& change) {
   const auto from = short_value(change.from);
   const auto to = short_value(change.to);
   if (change.to.is_null()) return name + " removed";
+  if (has_free_text(change.to)) return name + (change.from.is_null() ? " added" : " changed");
   if (!to) return name;
   if (from == to) return name + " gets another type";
   return from ? fmt::format("{} {} -> {}", name, *from, *to)
@@ -105,6 +107,12 @@ Coverage coverage_by_path(const Change& change) {
 }
 
 }  // namespace
+
+Change field_change(std::string path, Value from, Value to) {
+  from = classified(path, std::move(from));
+  to = classified(path, std::move(to));
+  return {std::move(path), std::move(from), std::move(to)};
+}
 
 std::vector<Difference> differences_of(const Plan& plan) {
   if (plan.differences) return *plan.differences;

@@ -13,6 +13,9 @@ namespace ballast::plan {
 
 // The settings that a plan changes, as a person would list them.
 
+/// The change of a field of a manifest, with a FreeText for each value that may be a password.
+Change field_change(std::string path, Value from, Value to);
+
 /// Plan::differences. If the plan has none, they are the distinct changes of all steps, without the
 /// fields that an operator derives from the spec (status, generated files, images of a version).
 std::vector<Difference> differences_of(const Plan& plan);

@@ -9,6 +9,7 @@
 #include <unordered_map>
 
 #include "core/contains.hpp"
+#include "core/value_types.hpp"
 #include "plan/drift.hpp"
 #include "plan/new_groups.hpp"
 
@@ -212,7 +213,19 @@ bool is_respelled_integer(const Value& integer, const Value& other) {
   return (*whole > kExact || *whole < -kExact) && other == Value(std::to_string(*whole));
 }
 
+/// A saved plan has either no text for a FreeText, or the text as a string or a number.
+bool may_be_text_of(const FreeText& free, const Value& other) {
+  const auto* other_free = other.get<FreeText>();
+  const auto* number = other.get<std::int64_t>();
+  if (!other.is_string() && other_free == nullptr && number == nullptr) return false;
+  if (!free.for_parsing() || (other_free != nullptr && !other_free->for_parsing())) return true;
+  return number != nullptr ? free.for_parsing() == std::to_string(*number)
+                           : free.for_parsing() == text_for_parsing(other);
+}
+
 bool same_content(const Value& a, const Value& b, bool allows_new_keys) {
+  if (const auto* free = a.get<FreeText>()) return may_be_text_of(*free, b);
+  if (const auto* free = b.get<FreeText>()) return may_be_text_of(*free, a);
   const auto* a_list = a.get<ValueList>();
   const auto* b_list = b.get<ValueList>();
   if (a_list != nullptr && b_list != nullptr) {

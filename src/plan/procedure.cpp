@@ -2,6 +2,7 @@
 #include "plan/procedure.hpp"
 #include "core/collect.hpp"
 #include "core/find.hpp"
+#include "core/value_types.hpp"
 #include <algorithm>
 #include <cassert>
 #include <fmt/format.h>
@@ -116,7 +117,11 @@ std::vector<Difference> net_differences(std::span<const Plan> stages) {
         *earlier = {earlier->change, next.coverage, next.reason};
     }
   }
-  std::erase_if(net, [](const Difference& known) { return known.change.from == known.change.to; });
+  // Two texts that a finished plan no longer has are equal, although they may have differed.
+  const auto is_erased = [](const FreeText& text) { return !text.for_parsing(); };
+  std::erase_if(net, [&](const Difference& known) {
+    return known.change.from == known.change.to && !any_free_text(known.change.to, is_erased);
+  });
   return net;
 }
 

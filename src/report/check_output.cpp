@@ -12,6 +12,8 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
+#include "plan/changes.hpp"
 #include "plan/match.hpp"
 #include "plan/new_groups.hpp"
 #include "report/formats.hpp"
@@ -187,6 +189,8 @@ std::string check_details(const plan::Plan& plan, const PlanCheck& check) {
     text +=
         "The plan was blocked when it was made, so its steps do not reach its goal. See hplan "
         "show.\n";
+  if (std::ranges::any_of(plan::changed_fields(plan), has_free_text, &plan::Change::to))
+    text += "The plan has no values that may be passwords, so these were not compared.\n";
   if (check.fingerprint == plan.fingerprint) {
     text += "The snapshot is the same as when the plan was made.\n";
   } else {

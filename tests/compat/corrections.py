@@ -21,9 +21,6 @@ CORRECTED = {
     "current: * --no-such-option >/dev/null: lost: exit status 2": "A usage error exits with 1, so that 2 only means that there is something to do.",
     **{f"current: names in the source: lost: {code}": "No installed program printed this code. Only the example planner for StatefulSets did."
        for code in ("BEFORE", "CLAIMS_DELETED", "PODS_ASSUMED")},
-    **{f"*-{release}: plan fdb-upgrade * fails its check: 1 of 26 steps *step 15 (sync-pod-config *":
-       "That release waited a reconcile for the cluster file of unified-image pods, which the operator does not."
-       for release in ("5d5f29b4", "81da0b17")},
     **{f"*-a4a716e5: {line}": "That release passed a roll during a pending restart of all pods, which its own status called unhealthy."
        for line in ("hplan check --current stored/saved-pool stored/pool.json --json: lost: exit status 0",
                     'plan pool * fails its check: All 44 steps are valid. The verdict is now "not safe"; *')},

@@ -182,8 +182,7 @@ class Plugin(Questions):
                 self.assertEqual(verdict_in(self.plan.read_text()), verdict)
                 self.assertEqual(self.verdict("hplan", "check", "--current=saved", self.plan), verdict)
 
-    def test_withheld_text_changes_no_status(self):
-        """A comment withholds the free text of a manifest. Here that text is every sentence of the plan, so no finding keeps its wording."""
+    def test_a_comment_has_the_status_of_its_plan(self):
         comment = ["--format=markdown", "--summary"]
         for tool, edit in [
             ("htidb", lambda spec: spec["tikv"].update(replicas=2)),
@@ -200,15 +199,9 @@ class Plugin(Questions):
                 plan = json.loads(self.ask(*self.comparison(base, head), *access, "--json").stdout)
                 if "tables" in plan:
                     plan = plan["tables"]["clusters"][0]["document"]
-                findings = [one for key in ("blocked", "warnings", "assumptions", "checks") for one in plan.get(key, [])]
-                notes = {f"example.com/note-{i}": one["text"] for i, one in enumerate(findings)}
-                noted = copy.deepcopy([base, head])
-                for cluster, _ in noted:
-                    cluster["metadata"]["annotations"] = notes
 
-                words = [*self.comparison(*noted), *access]
+                words = [*self.comparison(base, head), *access]
                 with self.subTest(tool=tool, access=access, headline=plan["headline"]):
-                    self.assertIn("(not shown)", self.ask(*words, *comment).stdout.replace("\\", ""))
                     for policy in (DANGER, UNCHECKED):
                         self.assertEqual(self.assert_agreement(tool, words, [*TABLE_FORMATS, comment], policy), plan["verdict"])
                     for name in sorted({one["code"] for one in plan.get("blocked", []) + plan["warnings"]} | {plan["verdict"]}):

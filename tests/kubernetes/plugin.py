@@ -136,6 +136,15 @@ def test_inputs(server, directory):
     assert "create-statefulset" in actions(plan) and "A-NO-DRY-RUN" in assumptions(plan), (actions(plan), assumptions(plan))
 
 
+def test_rejected_value_is_not_quoted(server, _directory):
+    """The API server quotes the value that it rejects, which may be a password."""
+    (cluster,) = documents(GROWN)
+    cluster["metadata"]["labels"] = {"login": 'made-up "pass": a, b'}
+    done = server.run("kubectl-ballast", "plan", "-f", "-", "-n", NAMESPACE, "--no-exec", text=json.dumps(cluster))
+    expect_one_line(done, "metadata.labels: Invalid value: (not shown): a valid label")
+    assert "made-up" not in done.stderr, done.stderr
+
+
 def test_set_removes_a_field_that_was_never_applied(server, _directory):
     cluster = resource("TidbCluster", "shop", NAMESPACE, "pingcap.com/v1alpha1")
     server.patch(cluster, {"spec": {"paused": True}})

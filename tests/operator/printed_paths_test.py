@@ -98,7 +98,7 @@ class PrintedPaths(unittest.TestCase):
                 edit(random.Random(seed), documents)
                 desired = self.scratch / "new.yaml"
                 desired.write_text(yaml.safe_dump_all(documents))
-                command = [tool, "plan", current, NOW]
+                command = [tool, "plan", current, NOW, "--show-values"]
                 plan = harness.plan(*command, "-f", desired)
                 self.assertTrue(plan["differences"])
                 self.assertEqual(outcome(harness.plan(*command, *map(assignment, plan["differences"]))), outcome(plan))

@@ -126,7 +126,6 @@ class Tidb(Stages):
             text = harness.run("htidb", "plan", "--current", BILLING, *words, *options).stdout
             self.assertIn("Stage 2", text)
             self.assertEqual(text, harness.run("hplan", "show", saved, *options).stdout)
-        self.assertNotRegex(text, "horse|staple")
         lines = harness.run("htidb", "plan", "--current", BILLING, *words, "--format=brief").stdout.splitlines()
         self.assertEqual([int(line.split()[0]) for line in lines], [step["n"] for step in json.loads(saved.read_text())["steps"]])
 
@@ -163,11 +162,9 @@ class Tidb(Stages):
         manifest["spec"]["tikv"]["requests"]["storage"] = "1600Gi"
         self.assertEqual(assignments(self.route(self.half_full(), "--desired", self.save(manifest))), [["tikv.replicas=6"], ["tikv.replicas=3"]])
 
-    def test_a_comment_has_no_value_of_a_route(self):
-        text = harness.run("htidb", "plan", "--current", self.half_full(), *SHRINK, "--set=tidb.env=[{name: PASSWORD, value: hunter}]",
-                           "--format=markdown", "--summary", status=3).stdout
-        self.assertIn("use 2 stages", text)
-        self.assertNotIn("hunter", text)
+    def test_a_route_repeats_an_assignment_of_the_user(self):
+        route = self.route(self.half_full(), *SHRINK, "--set=tidb.env=[{name: PASSWORD, value: hunter}]")
+        self.assertIn("value: hunter", route["command"])
 
     def test_a_blocked_goal_is_not_written(self):
         directory = self.new_directory()
@@ -340,7 +337,7 @@ class Fdb(Stages):
 
     def test_localities_come_first(self):
         inputs = self.write(hosts=12, data_pods=9, voters=9, is_unified=True, has_zone_rule=True)
-        for edit, field in (("redundancy_mode=three_data_hall", "customParameters"), ("regions=[{datacenters: [{id: dc1, priority: 1}]}]", "customParameters")):
+        for edit, field in (("redundancy_mode=three_data_hall", "customParameters[0]"), ("regions=[{datacenters: [{id: dc1, priority: 1}]}]", "customParameters[0]")):
             route = self.route(inputs, f"--set=databaseConfiguration.{edit}")
             self.assertEqual((assignments(route)[0][0].split("=")[0].split(".")[-1], route["end_differs"]), (field, True))
 
@@ -404,15 +401,13 @@ class Fdb(Stages):
         last = max(step["n"] for step in steps if step["action"] == "include")
         self.assertEqual(self.progress(saved, self.state(ORDERS, first, f"--stop-after={last - 1}")), (1, "running", False))
 
-    def test_a_comment_has_no_value_that_a_goal_repeats(self):
+    def test_a_goal_adds_a_variable_without_repeating_the_others(self):
         containers = "processes.general.podTemplate.spec.containers"
         inputs = self.state(ORDERS, f"--set={containers}=[{{name: foundationdb, env: [{{name: PASSWORD, value: hunter}}]}}]")
         for later in ([], ["--then", "--set=version=7.4.5"]):
             saved = self.saved(inputs, "--goal=zone", *later)
-            self.assertIn("hunter", json.dumps(json.loads(saved.read_text())["goal"]))
-            text = harness.run("hplan", "show", saved, "--format=markdown", "--summary").stdout
-            self.assertIn(f"--set '{containers}", text)
-            self.assertNotIn("hunter", text)
+            self.assertIn(f"{containers}[foundationdb].env[ENABLE_NODE_WATCH].value=true", json.loads(saved.read_text())["goal"]["set"])
+            self.assertNotIn("hunter", saved.read_text())
 
 
 if __name__ == "__main__":

@@ -33,7 +33,6 @@ DENSITY = "--current data/fdb/density/cluster.yaml --kube data/fdb/density/pods.
 FIG1 = "--current data/tidb/figures/values-fig1.yaml --kube data/tidb/state/fig1-healthy/kube.json --now 2026-11-28T12:00:00Z"
 COMMANDS = (f"hfdb plan {DENSITY} --set version=7.4.1", f"hfdb drain {DENSITY} --node node-2", f"htidb plan {FIG1} --set tikv.replicas=2",
             f"htidb plan {FIG1} --set pd.image=pingcap/pd:v2.0.0", "hbal -t data/ganeti/office.data")
-QUOTED = re.compile(r'"(?:[^"\\]|\\.)*"')
 # A call that rejects the additional option still leaves no plan, which is all that matters here.
 SAVE = '{0}() {{ command {0} "$@" --save-plan "$(mktemp -p "$PLANS")"; }}\n'
 
@@ -70,12 +69,6 @@ def without_domain(text, plan):
     return text
 
 
-def withheld(text, plan):
-    """A comment replaces the free text of a manifest, if a sentence quotes it or repeats a changed value (docs/gate.md)."""
-    values = {one["to"] for one in plan.get("differences", []) if isinstance(one.get("to"), str)}
-    return " ".join("(not shown)" if word in values else word for word in QUOTED.sub("(not shown)", text).split())
-
-
 def step_labels(name, output):
     patterns = {"comment": r"^- \*\*([\d,-]+)\.\*\* ", "text": r"^ +([\d,-]+)\. ", "html": r'^<dt><a href="#s\d+">(\d[\d,-]*)</a>'}
     return re.findall(patterns[name], output, re.MULTILINE)
@@ -88,7 +81,7 @@ def format_problems(name, output, plan, overview):
         if name != "comment":
             return letters(without_domain(text, plan)) in shown
         # A comment shortens very long sentences.
-        return any(letters(without_domain(one, plan))[:400] in shown for one in (text, withheld(text, plan)))
+        return letters(without_domain(text, plan))[:400] in shown
 
     # The summary for a terminal prints the details before the verdict.
     if not all(map(has, plan.get("assessment", "").split(". ") if name == "text" else [plan.get("assessment", "")])):

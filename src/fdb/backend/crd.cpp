@@ -15,6 +15,7 @@
 #include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/spec.hpp"
@@ -254,8 +255,7 @@ void check_limit(const FieldLimit& limit, const Tree& value, const std::string& 
                value.place());
   } else if (const std::string expected = limit.expect != nullptr ? limit.expect(value.text()) : "";
              !expected.empty()) {
-    errors.add("F009", path, fmt::format("{}: expected {}", quoted(value.text()), expected),
-               value.place());
+    errors.add("F009", path, about_value(value.text(), "expected " + expected), value.place());
   }
 }
 
@@ -263,7 +263,7 @@ void check_parameter(const Tree& parameter, const std::string& path,
                      operators::Diagnostics& errors) {
   const std::string& text = parameter.text();
   const auto reject = [&](std::string_view why) {
-    errors.add("F010", path, fmt::format("{}: {}", quoted(text), why), parameter.place());
+    errors.add("F010", path, fmt::format("{}: {}", quoted_parameter(text), why), parameter.place());
   };
   const auto equals = std::ranges::count(text, '=');
   if (equals == 0)

@@ -8,6 +8,7 @@
 #include "core/contains.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
 #include "fdb/model/releases.hpp"
@@ -184,7 +185,7 @@ void check_parameters(MapReader& reader) {
     const std::string parameter = parameter_name(parameters[i]);
     const auto reject = [&](const char* why) {
       reader.complain("F010", reader.value("customParameters").items()[i], "customParameters",
-                      quoted(parameters[i]) + ": " + why);
+                      quoted_parameter(parameters[i]) + ": " + why);
     };
     if (contains(names, parameter)) reject("the parameter is set more than once");
     if (parameter == "datadir" || is_monitor_option(parameter))
@@ -283,6 +284,12 @@ void read_processes(const doc::Tree* processes, ClusterSpec& spec, const ReadCon
   const ProcessSettings shared = settings_of(Entry{}, general, spec, context);
   for (std::size_t i = 0; i < kClassCount; ++i)
     spec.processes[i] = own[i].path.empty() ? shared : settings_of(own[i], general, spec, context);
+}
+
+std::string quoted_parameter(std::string_view text) {
+  if (!has_free_text(classified("customParameters", ValueList{text}))) return quoted(text);
+  const std::string_view name = trimmed(text.substr(0, text.find('=')));
+  return name.find_first_of(": ") == std::string_view::npos ? quoted(name) : "the parameter";
 }
 
 }  // namespace ballast::fdb

@@ -13,6 +13,7 @@
 #include "core/find.hpp"
 #include "core/notations.hpp"
 #include "core/numbers.hpp"
+#include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
@@ -107,8 +108,8 @@ void read_selection(MapReader& reader, ClusterSpec& spec) {
     if (!c || !is_stateful(*c)) {
       entry.complain(
           "F008", *entry.node(), "processClass",
-          quoted(name) +
-              ": expected a class with a volume: storage, log, transaction or coordinator");
+          about_value(name,
+                      "expected a class with a volume: storage, log, transaction or coordinator"));
       continue;
     }
     spec.coordinator_selection.emplace_back(*c, priority);
@@ -168,7 +169,7 @@ void read_version(MapReader& reader, ClusterSpec& spec, bool is_lenient) {
   }
   const auto version = parse_version(node->is_scalar() ? node->text() : "");
   if (!version) {
-    reader.reject("F006", "version", quoted(node->text()) + ": expected x.y.z");
+    reader.reject("F006", "version", about_value(node->text(), "expected x.y.z"));
     return;
   }
   spec.version = *version;
@@ -332,7 +333,7 @@ void read_duration(MapReader& reader, std::string_view key, std::int64_t& second
     seconds = static_cast<std::int64_t>(*total / 1e9);
   } else {
     reader.reject("F015", key,
-                  quoted(node->text()) + ": expected a duration such as 5m, or nanoseconds");
+                  about_value(node->text(), "expected a duration such as 5m, or nanoseconds"));
   }
 }
 
@@ -347,7 +348,7 @@ void read_taint_limit(MapReader& reader, Replacements& rules) {
   const auto value = whole_number(text);
   if (!value || *value < 0 || *value > 1'000'000) {
     reader.reject("F015", kKey,
-                  quoted(node->text()) + ": expected a number of fault domains or a percentage");
+                  about_value(node->text(), "expected a number of fault domains or a percentage"));
     return;
   }
   rules.max_tainted_domains = static_cast<int>(*value);

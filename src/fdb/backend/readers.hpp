@@ -37,6 +37,10 @@ doc::Tree without_empty_fields(const doc::Tree& node);
 /// The hash of a volume claim's spec, defaults filled in.
 std::string volume_hash(const doc::Tree* claim_spec);
 
+/// An item of customParameters for a message. Its value may be a password, even after a wrong
+/// separator.
+std::string quoted_parameter(std::string_view text);
+
 /// Bytes that a claim asks for (128G by default).
 std::int64_t volume_bytes(const doc::Tree* claim_spec);
 

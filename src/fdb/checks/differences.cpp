@@ -10,9 +10,9 @@
 #include "core/find.hpp"
 #include "core/notations.hpp"
 #include "core/numbers.hpp"
-#include "core/sha256.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "fdb/model/cluster.hpp"
 #include "fdb/model/counts.hpp"
@@ -115,9 +115,8 @@ std::map<std::string, Value> effective_fields(const ClusterSpec& spec) {
       {"buggify.emptyMonitorConf", spec.buggify.empty_monitor_conf},
       {"processGroupsToRemove", text_list(spec.groups_to_remove)},
       {"processGroupsToRemoveWithoutExclusion", text_list(spec.groups_to_remove_without_exclusion)},
-      {"trustedCAs",
-       fmt::format("{} (SHA-256 {:.8})", counted(spec.trusted_cas.size(), "certificate"),
-                   sha256_hex(join(spec.trusted_cas, "\n")))},
+      // Certificates are public, but too long for a plan.
+      {"trustedCAs", spec.trusted_cas.empty() ? Value() : FreeText(join(spec.trusted_cas, "\n"))},
       {"automationOptions.configureDatabase", automation.configure_database},
       {"automationOptions.killProcesses", automation.kill_processes},
       {"automationOptions.useLocalitiesForExclusion", automation.use_localities},
@@ -142,12 +141,7 @@ std::map<std::string, Value> effective_fields(const ClusterSpec& spec) {
   return fields;
 }
 
-Value written_value(const SpecField* field) {
-  if (field == nullptr) return {};
-  if (field->json == "true" || field->json == "false") return field->json == "true";
-  if (const auto number = parse_number<std::int64_t>(field->json)) return *number;
-  return field->json.starts_with('"') ? field->json.substr(1, field->json.size() - 2) : field->json;
-}
+Value written_value(const SpecField* field) { return field == nullptr ? Value() : field->value(); }
 
 template <class Leaves>
 doc::Tree leaves_as_tree(const Leaves& leaves) {
@@ -164,8 +158,24 @@ std::string part_of_class(const std::string& path) {
   return fmt::format("spec.processes.{}.{}", keys[2], keys[3].substr(0, keys[3].find('[')));
 }
 
+bool is_written(const ClusterSpec& spec, const std::string& path) {
+  if (!spec.fields.by_path) return false;
+  const auto next = spec.fields.by_path->lower_bound(path);
+  return next != spec.fields.by_path->end() && is_within(next->first, path);
+}
+
 bool is_of_init_container(const std::string& path) {
   return path.find("initContainers[foundationdb-kubernetes-init]") != std::string::npos;
+}
+
+/// Whether it is the name of a list item that the path of another change has too.
+bool is_implied_name(const plan::Change& change, const std::vector<plan::Change>& changes) {
+  constexpr std::string_view kName = "name";
+  if (!change.path.ends_with("].name")) return false;
+  const std::string_view item(change.path.data(), change.path.size() - kName.size());
+  return std::ranges::any_of(changes, [&](const plan::Change& other) {
+    return other.path != change.path && other.path.starts_with(item);
+  });
 }
 
 /// Whether every process would get its present localities again in a new pod on its node.
@@ -198,6 +208,13 @@ struct SpecEdit : operators::FieldEdit {
   std::optional<bool>& keeps_localities;  ///< a cache that all fields share
 };
 
+constexpr const char* kDefaultAccount = "default";
+
+std::string account_of(const ClusterSpec& spec, const ProcessGroup& group) {
+  const auto& fields = spec.of(group.process_class).pod.fields;
+  return lookup(fields, "serviceAccountName", lookup(fields, "serviceAccount", kDefaultAccount));
+}
+
 /// No input shows the rules of RBAC. For a running cluster, the plan says how to look them up.
 void need_permission(const SpecEdit& edit, std::string_view request, std::string doubt,
                      RuleFindings& found) {
@@ -205,8 +222,7 @@ void need_permission(const SpecEdit& edit, std::string_view request, std::string
 
   std::set<std::string> accounts;
   for (const ProcessGroup& group : edit.snapshot.groups)
-    accounts.insert(
-        lookup(edit.desired.of(group.process_class).pod.fields, "serviceAccountName", "default"));
+    accounts.insert(account_of(edit.desired, group));
   const std::string& name_space = edit.snapshot.name_space;
   const auto command_for = [&](const std::string& account) {
     return fmt::format("kubectl -n {} auth can-i {} --as {}", shell_word(name_space), request,
@@ -231,6 +247,17 @@ void untried_image(const SpecEdit& edit, RuleFindings& found) {
   } else if (edit.change.to == Value("unified") && !has_account) {
     need_permission(edit, "patch pods", "the pods need the right to update themselves", found);
   }
+}
+
+/// The monitor of the unified image patches its own pod, which the default account may not.
+void lost_account(const SpecEdit& edit, RuleFindings& found) {
+  const auto loses_account = [&](const ProcessGroup& group) {
+    return account_of(edit.desired, group) == kDefaultAccount &&
+           account_of(edit.snapshot.spec, group) != kDefaultAccount;
+  };
+  if (edit.desired.image_type == ImageType::Unified &&
+      std::ranges::any_of(edit.snapshot.groups, loses_account))
+    need_permission(edit, "patch pods", "the pods need the right to update themselves", found);
 }
 
 /// The operator keeps track of its resources if they already have the labels that it selects by.
@@ -298,9 +325,9 @@ void new_seed(const SpecEdit& edit, RuleFindings& found) {
 }
 
 void shutdown_delay(const SpecEdit& edit, RuleFindings& found) {
-  const auto* text = edit.change.to.get<std::string>();
+  const std::string_view text = text_for_parsing(edit.change.to);
   found.reason = "the pods take longer to terminate";
-  found.add_if(text != nullptr && !go_duration_ns(*text));
+  found.add_if(!text.empty() && !go_duration_ns(text));
 }
 
 constexpr auto kFieldRules = std::to_array<operators::Rule<const SpecEdit>>({
@@ -315,6 +342,16 @@ constexpr auto kFieldRules = std::to_array<operators::Rule<const SpecEdit>>({
       .passing = "imageType: unified, processes: {general: {podTemplate: {spec: "
                  "{serviceAccountName: fdb}}}}"},
      untried_image},
+    {{.name = "lost-account",
+      .summary = "pods of the unified image fall back to the default service account",
+      .consequence = Consequence::Unknown,
+      .fields = "serviceAccount*",
+      .before = "processes: {general: {podTemplate: {spec: {serviceAccount: fdb, "
+                "serviceAccountName: fdb}}}}",
+      .failing =
+          "processes: {storage: {podTemplate: {spec: {containers: [{name: foundationdb}]}}}}",
+      .passing = "processes: {general: {podTemplate: {spec: {serviceAccount: null}}}}"},
+     lost_account},
     {{.name = "lost-resources",
       .summary = "the pods and PVCs lack a label by which the operator will select them",
       .consequence = Consequence::Unknown,
@@ -395,6 +432,7 @@ class DifferenceReview {
       add_pending_changes();
       check_version();
       check_fault_domain();
+      note_replaced_parts();
     }
     const bool does_nothing = plan_.result == plan::Outcome::NoChange;
     for (plan::Difference& one : found_) {
@@ -453,7 +491,7 @@ class DifferenceReview {
     for (const auto& [path, value] : effective_) {
       if (keeps_images && path.ends_with("imageConfigs")) continue;
       if (Value from = lookup(before, path); from != value)
-        found_.push_back({{"spec." + path, std::move(from), value}});
+        found_.push_back({plan::field_change("spec." + path, std::move(from), value)});
     }
   }
 
@@ -475,9 +513,8 @@ class DifferenceReview {
                       const std::string& path, bool has_effect = true) {
     if (before == after) return;
     Differences own = operators::diff(leaves_as_tree(before), leaves_as_tree(after), path);
-    // The paths of a list item's other fields already have its name.
-    if (own.size() > 1)
-      std::erase_if(own, [](const auto& one) { return one.change.path.ends_with("].name"); });
+    const auto changes = mapped(own, &plan::Difference::change);
+    std::erase_if(own, [&](const auto& one) { return is_implied_name(one.change, changes); });
     // A class that has no pods yet loses nothing.
     if (!contains(snapshot_.groups, c, &ProcessGroup::process_class))
       std::erase_if(own, [](const auto& one) { return one.change.to.is_null(); });
@@ -536,7 +573,8 @@ class DifferenceReview {
       if (std::ranges::any_of(snapshot_.dropped_fields, covers)) continue;
       const std::string part = part_of_class(edit.path);
       if (lists(part.empty() ? edit.path : part)) continue;
-      plan::Difference one{{edit.path, written_value(edit.before), written_value(edit.after)}};
+      plan::Difference one{
+          plan::field_change(edit.path, written_value(edit.before), written_value(edit.after))};
       const bool is_compared = std::ranges::any_of(
           effective_, [&](const auto& field) { return covers("spec." + field.first); });
       if (edit.path.find("imageConfigs") != std::string::npos && old_.version != desired_.version) {
@@ -574,12 +612,26 @@ class DifferenceReview {
         // A change of the image type also adds or removes the operator's init container.
         if (edits_images && is_of_init_container(change.path)) continue;
         const std::string end = below_class(change.path);
-        if (end.ends_with("].name")) continue;
+        if (is_implied_name(change, step.changes)) continue;
         const auto is_known = [&](const plan::Difference& one) {
           return overlaps(below_class(one.change.path), end);
         };
         if (std::ranges::none_of(found_, is_known)) found_.push_back({std::move(change)});
       }
+    }
+  }
+
+  /// A user who gives a class one setting of its own rarely expects it to lose all others.
+  void note_replaced_parts() {
+    for (const plan::Difference& one : found_) {
+      const std::string part = part_of_class(one.change.path);
+      if (!one.change.to.is_null() || one.coverage == Coverage::NoEffect || part.empty() ||
+          part.starts_with("spec.processes.general.") || is_written(old_, part))
+        continue;
+      append_once(plan_.notes,
+                  {"own-template", fmt::format("{} replaces the general one as a whole. Repeat in "
+                                               "it each setting that the class still needs.",
+                                               part)});
     }
   }
 
@@ -699,12 +751,9 @@ class DifferenceReview {
 std::string path_in_class(const ClusterSpec& old, const ClusterSpec& desired, ProcessClass c,
                           std::string_view part) {
   const std::string own = fmt::format("spec.processes.{}.{}", name(c), part);
-  const auto has_own = [&](const ClusterSpec& spec) {
-    if (!spec.fields.by_path) return false;
-    const auto next = spec.fields.by_path->lower_bound(own);
-    return next != spec.fields.by_path->end() && is_within(next->first, own);
-  };
-  return has_own(old) || has_own(desired) ? own : fmt::format("spec.processes.general.{}", part);
+  return is_written(old, own) || is_written(desired, own)
+             ? own
+             : fmt::format("spec.processes.general.{}", part);
 }
 
 bool has_official_images(const ClusterSpec& spec) {
@@ -722,10 +771,16 @@ bool has_official_images(const ClusterSpec& spec) {
 operators::Configuration server_settings(const ClusterSpec& spec, ProcessClass c) {
   doc::Tree settings = doc::Tree::map();
   for (const std::string& parameter : spec.of(c).custom_parameters) {
-    const std::size_t equals = parameter.find('=');
-    settings.set(
-        parameter.substr(0, equals),
-        doc::Tree::string(equals == std::string::npos ? "" : parameter.substr(equals + 1)));
+    // With another separator than "=", the name is unknown, and the rest may be a password.
+    const std::size_t end = std::min(
+        parameter.find_first_of("=: ", parameter.find_first_not_of(' ')), parameter.size());
+    const std::size_t equals = std::min(parameter.find('='), parameter.size());
+    if (trimmed(parameter.substr(end, equals - end)).empty()) {
+      settings.set(parameter.substr(0, equals),
+                   doc::Tree::string(parameter.substr(std::min(equals + 1, parameter.size()))));
+    } else {
+      settings.set(parameter.substr(0, end + 1) + "...", doc::Tree::string(parameter.substr(end)));
+    }
   }
   return {operators::Server::Fdbserver, to_string(spec.version), std::move(settings)};
 }

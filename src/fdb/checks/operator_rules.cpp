@@ -62,9 +62,9 @@ std::string own_identity(const ClusterSpec& spec, ProcessClass c) {
     // A variable can give each process its own value.
     if (value.empty() || value == name(c) || value.starts_with('$')) continue;
     return fmt::format(
-        "customParameters gives all {} processes {}={}, which overrides the value that the "
+        "customParameters gives all {} processes the same {}, which overrides the value that the "
         "operator and the replication policy rely on.",
-        name(c), key, value);
+        name(c), key);
   }
   return "";
 }

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "fdb/checks/planner.hpp"
 #include "fdb/model/spec.hpp"
 #include "kube/object.hpp"
@@ -127,6 +128,8 @@ class GateWriter {
       // An object of the old API version stores its fields under other names.
       if (snapshot_.is_v1beta1 || filters.size() == kMostFields) break;
       const SpecField& field = change.after != nullptr ? *change.after : *change.before;
+      // The generation below stands in for a value that may be a password.
+      if (has_free_text(classified(change.path, field.value()))) continue;
       filters.push_back(fmt::format("{} {} {}", field.jq_path,
                                     change.after != nullptr ? "==" : "!=", field.json));
     }

@@ -229,18 +229,23 @@ std::vector<CodedText> list_assumptions(const Cluster& snapshot, const PlanOptio
 }
 
 std::string fingerprint(const Cluster& snapshot, const ClusterSpec& desired) {
+  constexpr std::string_view kNextArgument = " --";
   operators::Fingerprint print;
   print.line(snapshot.name);
   print.line(snapshot.name_space);
   const auto put_spec = [&print](const ClusterSpec& spec) {
     for (std::size_t i = 0; i < kClassCount; ++i) {
-      print.line(fmt::format("{} {}", spec.counts[i], spec.processes[i].volume.hash));
-      print.add(pod_shape(spec, class_at(i)));
-      for (const std::string& parameter : spec.processes[i].custom_parameters)
-        print.line(parameter);
+      const ProcessSettings& settings = spec.processes[i];
+      print.line(fmt::format("{} {} {}", spec.counts[i], spec.density(class_at(i)),
+                             settings.volume.bytes));
+      if (i == 0 || !settings.pod_is_general) print.put_typed(settings.pod.fields);
+      print.hide(settings.volume.hash);
+      print.hide(pod_shape(spec, class_at(i)));
+      for (const std::string& parameter : settings.custom_parameters) print.hide(parameter);
     }
-    print.line(fmt::format("{} {} {}", spec.routing.headless_service,
-                           spec.routing.dns_in_cluster_file, spec.routing.dns_domain));
+    print.line(fmt::format("{} {} {} {}", to_string(spec.version), spec.main_image,
+                           spec.routing.headless_service, spec.routing.dns_in_cluster_file));
+    print.hide(spec.routing.dns_domain);
     print.line(configure_text(normalised_configuration(spec), false));
     print.line(fmt::format("{} {} {} {}", static_cast<int>(spec.automation.removal_mode),
                            static_cast<int>(spec.automation.deletion_mode),
@@ -264,14 +269,21 @@ std::string fingerprint(const Cluster& snapshot, const ClusterSpec& desired) {
     if (group.pod)
       print.line(fmt::format("{} {} {} {}", group.pod->name, group.pod->node, group.pod->servers,
                              static_cast<int>(group.pod->phase)));
-    if (group.volume)
-      print.line(fmt::format("{} {}", group.volume->spec_hash, group.volume->request_bytes));
+    if (group.volume) {
+      print.put("volume", group.volume->request_bytes);
+      print.hide(group.volume->spec_hash);
+    }
     for (const Process& process : group.processes) {
-      print.line(fmt::format("{} {} {} {} {}", process.number, process.zone, process.is_excluded,
-                             process.stored_bytes.value_or(-1), process.command_line));
+      print.line(fmt::format("{} {} {} {}", process.number, process.zone, process.is_excluded,
+                             process.stored_bytes.value_or(-1)));
+      // An argument that is a custom parameter then shows which spec the process runs.
+      for (std::string_view rest = process.command_line; !rest.empty();) {
+        const std::size_t end = std::min(rest.find(kNextArgument), rest.size());
+        print.hide(rest.substr(0, end));
+        rest.remove_prefix(std::min(end + kNextArgument.size(), rest.size()));
+      }
     }
   }
-  // Only problems are added, so that stored plans of a healthy database keep their fingerprint.
   const Database& db = snapshot.database;
   if (!db.is_available) print.line("unavailable");
   if (!db.data_is_healthy) print.line("data-unhealthy");

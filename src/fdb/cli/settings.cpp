@@ -216,7 +216,8 @@ cli::OptionTable option_rows(Settings& settings, Options& options) {
        operators::goal_rows(settings), operators::selection_rows(settings.request),
        operator_rows(options, simulating), times, placement_rows(options, simulating),
        operators::rule_rows(settings.request, roles), operators::roll_rows(settings.roll),
-       subcommand_rows(settings, options), operators::output_rows(settings.output, roles)});
+       subcommand_rows(settings, options), operators::output_rows(settings.output, roles),
+       operators::value_rows(settings.request, roles)});
 }
 
 }  // namespace ballast::fdb

@@ -31,35 +31,27 @@ void propose_fixes(const LoadedCluster& cluster, const RemedyContext& context,
   }
 }
 
-/// Lets the monitor of one pod template read the labels of its node. The assignment repeats the
-/// items that the list has.
+/// Lets the monitor of one pod template read the labels of its node.
 void add_node_watch(const doc::Tree& spec, std::string_view owner, engine::Assignments& sets) {
-  const auto named = [](const auto& items, std::string_view name) {
-    return find_where(items, [&](const doc::Tree& one) { return text_at(one, {"name"}) == name; });
+  const auto named = [](const doc::Tree* list, std::string_view name) {
+    return find_where(items_of(list),
+                      [&](const doc::Tree& one) { return text_at(one, {"name"}) == name; });
   };
-  const std::string path = fmt::format("processes.{}.podTemplate.spec.containers", owner);
-  const std::string variable = R"({name: ENABLE_NODE_WATCH, value: "true"})";
-  const auto& containers =
-      items_of(spec.at({"processes", owner, "podTemplate", "spec", "containers"}));
-  const doc::Tree* server = named(containers, "foundationdb");
-  if (server == nullptr) {
-    auto items = mapped(containers, doc::flow_text);
-    items.push_back("{name: foundationdb, env: [" + variable + "]}");
-    return sets.push_back(fmt::format("{}=[{}]", path, join(items, ", ")));
-  }
-  const auto& variables = items_of(server->find("env"));
-  const doc::Tree* old = named(variables, "ENABLE_NODE_WATCH");
+  const doc::Tree* server =
+      named(spec.at({"processes", owner, "podTemplate", "spec", "containers"}), "foundationdb");
+  const doc::Tree* old = named(doc::or_null(server).find("env"), "ENABLE_NODE_WATCH");
   if (old != nullptr && text_at(*old, {"value"}) == "true") return;
-  auto items = filtered(
-      variables, [&](const doc::Tree& one) { return &one != old; }, doc::flow_text);
-  items.push_back(variable);
-  sets.push_back(fmt::format("{}[foundationdb].env=[{}]", path, join(items, ", ")));
+
+  const std::string path = fmt::format(
+      "processes.{}.podTemplate.spec.containers[foundationdb].env[ENABLE_NODE_WATCH]", owner);
+  if (old != nullptr && old->find("valueFrom") != nullptr) sets.push_back(path + ".valueFrom=null");
+  sets.push_back(path + ".value=true");
 }
 
 struct ParameterList {
   std::string path;
   doc::Tree desired;
-  doc::Tree extended;
+  std::string addition;  ///< It appends, so it repeats no other parameter, such as a password.
 };
 
 /// Each list of customParameters with one more. A class with its own list ignores the general one.
@@ -71,10 +63,9 @@ std::vector<ParameterList> with_parameter(const Loaded& loaded, const std::strin
   return mapped(owners, [&](const std::string& owner) {
     const doc::Tree& desired =
         value_at(loaded.desired_spec, {"processes", owner, "customParameters"});
-    ParameterList list{fmt::format("processes.{}.customParameters", owner), desired,
-                       doc::Tree::list(desired.items())};
-    list.extended.items().push_back(doc::Tree::string(parameter));
-    return list;
+    const std::string path = fmt::format("processes.{}.customParameters", owner);
+    const std::string item = fmt::format("{}[{}]", path, desired.items().size());
+    return ParameterList{path, desired, engine::assignment_of(item, doc::Tree::string(parameter))};
   });
 }
 
@@ -86,9 +77,9 @@ void propose_halls(const Loaded& loaded, Proposals& proposals) {
     return;
 
   // The field dataHall would not do, because the unified image replaces no variable in it.
-  engine::Assignments halls = mapped(
-      with_parameter(loaded, fmt::format("locality_data_hall={}", kZoneVariable)),
-      [](const ParameterList& list) { return engine::assignment_of(list.path, list.extended); });
+  engine::Assignments halls =
+      mapped(with_parameter(loaded, fmt::format("locality_data_hall={}", kZoneVariable)),
+             &ParameterList::addition);
   append_all(halls, node_label_access(loaded));
   std::string end = "each process takes the availability zone of its node as its data hall";
   if (spec.image_type == ImageType::Split) end += ", which needs the unified image";
@@ -123,7 +114,7 @@ void propose_data_center(const Loaded& loaded, Proposals& proposals) {
   engine::Assignments& first = proposal.before.emplace_back();
   for (const ParameterList& list : with_parameter(loaded, "locality_dcid=" + id)) {
     proposal.paths.push_back(list.path);
-    first.push_back(engine::assignment_of(list.path, list.extended));
+    first.push_back(list.addition);
     proposal.set.push_back(engine::assignment_of(list.path, list.desired));
   }
   proposals.push_back(std::move(proposal));

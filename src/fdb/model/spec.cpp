@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "fdb/model/counts.hpp"
 #include "fdb/model/server_config.hpp"
 #include "fdb/model/spec.hpp"
@@ -135,6 +136,12 @@ PerClass<bool> changed_beyond_version(const ClusterSpec& before, ClusterSpec aft
   after.main_image = before.main_image;
   after.sidecar_image = before.sidecar_image;
   return changed_pod_shapes(before, after);
+}
+
+Value SpecField::value() const {
+  if (json == "true" || json == "false") return json == "true";
+  if (const auto number = parse_number<std::int64_t>(json)) return *number;
+  return json.starts_with('"') ? json.substr(1, json.size() - 2) : json;
 }
 
 std::vector<FieldChange> changed_fields(const ClusterSpec& before, const ClusterSpec& after) {

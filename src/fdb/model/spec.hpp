@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "ballast/value.hpp"
 #include "core/collect.hpp"
 #include "core/find.hpp"
 #include "core/json_writer.hpp"
@@ -217,6 +218,7 @@ struct SpecField {
   std::string jq_path;  ///< selects the field in the object
   std::string json;     ///< its value
 
+  [[nodiscard]] Value value() const;
   friend bool operator==(const SpecField&, const SpecField&) = default;
 };
 
@@ -305,7 +307,6 @@ struct ClusterSpec {
 std::string pod_shape(const ClusterSpec& spec, ProcessClass c);
 
 /// The classes whose pod_shape differs, apart from settings that never reach a pod.
-/// Plan fingerprints keep using pod_shape, so that stored plans still match their inputs.
 PerClass<bool> changed_pod_shapes(const ClusterSpec& before, const ClusterSpec& after);
 
 // The fields that an edit changes, as they were written.

@@ -165,7 +165,8 @@ Tree next_resource(const Loaded& loaded, const World& world, Concrete& concrete)
   if (given.at({"status", "hasListenIPsForAllPods"}) != nullptr)
     status.set("hasListenIPsForAllPods", Tree::boolean(world.status.has_listen_ips));
   if (loaded.desired_generation != 0 && has_reconciled(world))
-    kube::put(map_at(status, "generations"), "reconciled", loaded.desired_generation);
+    kube::put(map_at(status, "generations"), "reconciled",
+              value_at(resource, {"metadata", "generation"}).as_int().value_or(0));
   return resource;
 }
 

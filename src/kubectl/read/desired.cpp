@@ -21,6 +21,7 @@
 #include "kubectl/gate/comparison.hpp"
 #include "kubectl/origins.hpp"
 #include "kubectl/read/readers.hpp"
+#include "kubectl/server_errors.hpp"
 #include "operators/input/schema.hpp"
 #include "repository/secrets.hpp"
 #include "repository/text.hpp"
@@ -232,7 +233,7 @@ class DesiredReader {
     } else if (options_.compares() && rejects_placeholder(stored.error().message)) {
       assume_accepted("the dry run needs a value that the repository does not show");
     } else {
-      return fail("the dry run failed: " + stored.error().message,
+      return fail("the dry run failed: " + without_values(stored.error().message),
                   rejected_place(edits, stored.error().message).value_or(file));
     }
     for (std::size_t i = 0; i < edits.size(); ++i) {
@@ -348,7 +349,7 @@ class DesiredReader {
       assume_accepted("the dry run was denied");
     } else {
       return fail("the dry run failed: " +
-                  (stored ? "it returned no object" : stored.error().message));
+                  (stored ? "it returned no object" : without_values(stored.error().message)));
     }
     return {};
   }

@@ -137,6 +137,13 @@ cli::OptionTable time_rows(engine::Request& request, const SubcommandRoles& role
   };
 }
 
+cli::OptionTable value_rows(engine::Request& request, const SubcommandRoles& roles) {
+  return {
+      {"show-values", roles.planning + " (all) hplan kubectl", cli::kPlanOutputHeading, InPlan::No, cli::field::flag(request.shows_values),
+       "also print the changed values that may be passwords"},
+  };
+}
+
 cli::OptionTable output_rows(OutputOptions& output, const SubcommandRoles& roles, std::string verbose_help) {
   using cli::kPlanOutputHeading;
   const std::string gated = roles.planning + " " + roles.health;

@@ -100,6 +100,7 @@ cli::OptionTable goal_rows(Settings& settings);
 cli::OptionTable rule_rows(engine::Request& request, const SubcommandRoles& roles);
 cli::OptionTable time_rows(engine::Request& request, const SubcommandRoles& roles);
 cli::OptionTable roll_rows(engine::Roll& roll);
+cli::OptionTable value_rows(engine::Request& request, const SubcommandRoles& roles);
 cli::OptionTable output_rows(
     OutputOptions& output, const SubcommandRoles& roles,
     std::string verbose_help = "print every step with its reason and commands");

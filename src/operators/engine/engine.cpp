@@ -6,6 +6,7 @@
 #include "core/version.hpp"
 #include "kube/object.hpp"
 #include "operators/engine/comparison.hpp"
+#include "operators/engine/disclosure.hpp"
 #include "operators/engine/procedure.hpp"
 #include "operators/engine/quotas.hpp"
 #include "operators/engine/recheck.hpp"
@@ -95,6 +96,10 @@ std::optional<operators::NextState> final_state(const InputSet& inputs, Request 
   request.stop_after.reset();
   const Answer answer = simulate_or_recheck(inputs, request, simulate);
   return answer ? answer->state : std::nullopt;
+}
+
+bool lacks_goal_edit(const Query& query) {
+  return query.request.saved->options.find(kGoalWithheld) != nullptr && !query.inputs.has_edit();
 }
 
 /// An unused input may hold the edit, so "no changes" would be a guess.
@@ -189,6 +194,12 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
   if (saved != nullptr && !has_saved_stages && !query.inputs.later_stages.empty())
     return rejection({"", "-", "--then cannot be used, because the saved plan has only one stage"});
 
+  if (saved != nullptr && lacks_goal_edit(query))
+    return rejection(
+        {"", "-",
+         "the plan does not have the assignments of its goal, because they repeat text of the "
+         "manifest. Give the edited manifests with -f, or save the plan with --show-values"});
+
   const auto recheck = has_saved_stages ? recheck_procedure : recheck_edit;
   Answer answer = saved != nullptr ? recheck(query, planner) : answer_stages(query, planner);
   if (!answer) return answer;
@@ -198,6 +209,10 @@ Answer judged_answer(InputSet inputs, Request request, std::string_view usage_co
   if (auto& plan = answer->plan; plan && saved == nullptr && plan->options.find("set") != nullptr &&
                                  !given.desired.empty() && !given.capture)
     plan->options.set(kFromManifests, true);
+  if (auto& plan = answer->plan) {
+    Disclosure(query).apply(*plan);
+    record_generations(given, *plan);
+  }
   return with_unused_inputs(query.inputs, usage_code, std::move(*answer));
 }
 

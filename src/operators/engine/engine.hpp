@@ -105,6 +105,7 @@ struct Request {
   bool is_trial = false;
   bool wants_proposals = true;
   std::vector<std::any> effects{};  ///< of the fixes that a trial applies; see Proposal
+  bool shows_values = false;        ///< the changes of the plan keep their free text
   Comparison comparison{};
   /// The question was asked before, so an added object may exist and a drained node may be empty.
   bool may_have_begun = false;

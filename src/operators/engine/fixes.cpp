@@ -3,6 +3,7 @@
 #include "core/collect.hpp"
 #include "core/contains.hpp"
 #include "core/find.hpp"
+#include "operators/engine/disclosure.hpp"
 #include "report/verdict/verdict.hpp"
 #include <algorithm>
 #include <fmt/format.h>
@@ -217,7 +218,9 @@ void prove_spread_rules(const Query& query, const Planner& planner, Response& re
     return;
   warning->text += fmt::format(". To spread the pods, {}: {}",
                                advice.is_own_stage ? "first roll out this edit alone" : "add",
-                               stage_options({.sets = advice.rules}));
+                               Disclosure(query).allows(advice.rules)
+                                   ? stage_options({.sets = advice.rules})
+                                   : "the assignments that --show-values prints");
 }
 
 }  // namespace

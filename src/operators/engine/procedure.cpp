@@ -5,6 +5,7 @@
 #include "core/find.hpp"
 #include "core/sha256.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "kube/object.hpp"
 #include "operators/engine/fixes.hpp"
 #include "operators/engine/route.hpp"
@@ -12,6 +13,7 @@
 #include "operators/input/state_record.hpp"
 #include "plan/changes.hpp"
 #include "plan/procedure.hpp"
+#include "report/formats.hpp"
 #include <cassert>
 #include <fmt/format.h>
 
@@ -26,6 +28,15 @@ std::string renumbered_lines(const std::string& brief) {
     if (contains(line, '\t')) text += fmt::format("{}{}\n", ++number, line.substr(line.find('\t')));
   }
   return text;
+}
+
+std::string digest_of(const operators::Sources& manifests,
+                      std::string (*text_of)(const doc::Tree&)) {
+  std::string text;
+  for (const operators::Source& manifest : manifests) {
+    if (manifest.documents()) text += joined(*manifest.documents(), "", text_of);
+  }
+  return sha256_hex(text);
 }
 
 void record_manifests(const Query& query, Response& stage) {
@@ -249,12 +260,14 @@ tl::unexpected<std::vector<Diagnostic>> errors_in_stage(std::size_t index,
 }
 
 std::string manifest_digest(const operators::Sources& manifests) {
-  std::string text;
-  for (const operators::Source& manifest : manifests) {
-    if (!manifest.documents()) continue;
-    for (const doc::Tree& document : *manifest.documents()) text += doc::emit_json(document);
-  }
-  return sha256_hex(text);
+  return digest_of(manifests, [](const doc::Tree& document) {
+    return report::value_to_json(classified("", document.to_value()));
+  });
+}
+
+bool has_digest(const operators::Sources& manifests, const std::string& digest) {
+  // The digests in the plans of releases up to 0.8.0 also cover the free text.
+  return digest == manifest_digest(manifests) || digest == digest_of(manifests, doc::emit_json);
 }
 
 bool is_postponed(const plan::Plan& stage) {

@@ -61,8 +61,10 @@ plan::Plan procedure_of(std::span<const PlannedStage> stages, std::size_t count)
 tl::unexpected<std::vector<Diagnostic>> errors_in_stage(std::size_t index,
                                                         std::vector<Diagnostic> errors);
 
-/// Identifies the manifests, whatever their file names, comments and layout are.
+/// Identifies the manifests, whatever their file names, comments, layout and free text are.
 std::string manifest_digest(const operators::Sources& manifests);
+/// Whether a saved plan's digest is that of these manifests.
+bool has_digest(const operators::Sources& manifests, const std::string& digest);
 
 /// Whether the steps wait until the cluster is resumed, so that they run together with later edits.
 bool is_postponed(const plan::Plan& stage);

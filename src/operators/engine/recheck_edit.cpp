@@ -6,6 +6,9 @@
 // value of each field, under a path that --set takes. Planning those values shows which of them the
 // cluster has. They are effective values, which --set cannot always reproduce, so only a result
 // that has the saved differences again counts as proof.
+//
+// If both values of a field are free text, the plan has neither, and the two sides look alike. Only
+// the generation of the object then shows that the edit is not applied yet.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -16,6 +19,8 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
+#include "operators/engine/disclosure.hpp"
 #include "operators/engine/recheck.hpp"
 #include "plan/changes.hpp"
 #include "plan/diff.hpp"
@@ -49,9 +54,21 @@ bool has_change(const Changes& changes, const plan::Change& wanted) {
   });
 }
 
+/// For an edit whose values the plan lacks. Manifests have no generation, but their plans agree.
+bool is_unapplied(const Query& query, const plan::Plan& today) {
+  const plan::Plan& saved = *query.request.saved;
+  return has_same_generations(query.inputs, saved).value_or(saved.fingerprint == today.fingerprint);
+}
+
+/// Any text will do for a probe of a field whose new value the plan does not have.
+Value with_any_text(Value value) {
+  if (auto* list = value.get<ValueList>()) *list = mapped(*list, with_any_text);
+  return value.get<FreeText>() != nullptr ? "probe" : value;
+}
+
 Assignments assignments_of(const Changes& changes) {
   return mapped(changes, [](const plan::Change& change) {
-    const auto value = doc::parse_json(report::value_to_json(change.to), "");
+    const auto value = doc::parse_json(report::value_to_json(with_any_text(change.to)), "");
     return assignment_of(change.path, value && !value->empty() ? value->front() : doc::Tree());
   });
 }
@@ -104,9 +121,16 @@ OrErrors<void> check_whole_edit(const Query& query, const Planner& planner, cons
   const Answer tried = planner(trial);
   const Changes found = tried ? changes_in(tried->plan.value()) : missing;
   for (const plan::Change& change : missing) {
-    if (tried && has_change(found, change))
+    if (has_no_values(change) ? is_unapplied(query, today.plan.value())
+                              : tried && has_change(found, change))
       return lacks_manifests(change.path + " still has the value from before the plan's edit");
-    if (has_path(found, change) && !is_known(change)) return lacks_manifests(kUnknown);
+    // The field had no free text, and has one now.
+    const plan::Change* probe = tried ? find_by(found, change.path, &plan::Change::path) : nullptr;
+    if (probe != nullptr && has_free_text(probe->from) && has_free_text(change.to) &&
+        !has_no_values(change))
+      continue;
+    if ((has_path(found, change) || has_free_text(change.to)) && !is_known(change))
+      return lacks_manifests(kUnknown);
   }
   return {};
 }
@@ -169,6 +193,7 @@ Answer answer_undo(const Query& query, const Planner& planner) {
   const auto is_pending = [&](const plan::Change& one) { return has_path(pending, one); };
   const auto leads_back = [&](const plan::Change& one) {
     const plan::Change* back = find_by(way_back, one.path, &plan::Change::path);
+    if (back != nullptr && has_no_values(*back)) return !is_unapplied(query, today->plan.value());
     return back != nullptr && plan::equivalent(back->to, one.to);
   };
 
@@ -188,6 +213,15 @@ Answer answer_undo(const Query& query, const Planner& planner) {
   }
   if (std::ranges::all_of(edit, [&](const auto& one) { return has_change(pending, one); }))
     return undo_in_advance(query, planner);
+
+  if (const plan::Change* lost =
+          find_where(edit, [](const auto& one) { return has_free_text(one.from); }))
+    return rejection(
+        {"", "-",
+         fmt::format(
+             "the plan does not have the earlier value of {}, which may be a password. If the edit "
+             "is applied, give the earlier manifests with -f. If not, give the new ones",
+             visible(lost->path))});
 
   Query back = forward.without_edit();
   back.request.selection.sets = assignments_of(way_back);

@@ -54,7 +54,7 @@ OrErrors<std::vector<StageEdit>> saved_edits(const Query& query) {
                                     "--desired, and start each later stage with --then",
                                     i + 1)});
     } else if (digest->is_string()) {
-      is_same = is_same && *digest == Value(manifest_digest(edit.desired));
+      is_same = is_same && has_digest(edit.desired, *digest->get<std::string>());
     }
     if (!is_same)
       return rejection({"", "-",

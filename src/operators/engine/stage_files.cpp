@@ -5,6 +5,7 @@
 #include "core/terminal_text.hpp"
 #include "doc/access.hpp"
 #include "kube/object.hpp"
+#include "operators/engine/disclosure.hpp"
 #include "operators/input/state_record.hpp"
 #include "report/text/words.hpp"
 #include <fmt/format.h>
@@ -106,12 +107,16 @@ void choose_stage_files(const Query& query, const std::vector<StageChoice>& choi
     obstacle = obstacle_to(files, query.with_fix({.new_nodes = new_nodes}), planner);
     if (!obstacle.empty()) continue;
     response.stages = files;
-    if (route) {
-      response.file_warnings.push_back(fmt::format(
-          "the written stages follow the route of the first fix, and not the plan of your edit. To "
-          "save their plan for hplan check{}, run:\n  {} --save-plan route.json",
-          new_nodes.count > 0 ? " once the nodes exist" : "", visible(route->command)));
-    }
+    if (!route) return;
+
+    const std::string how =
+        Disclosure(query).allows(*route)
+            ? fmt::format("run:\n  {} --save-plan route.json", visible(route->command))
+            : "plan the files in order, each with -f, and with --then between them";
+    response.file_warnings.push_back(fmt::format(
+        "the written stages follow the route of the first fix, and not the plan of your edit. To "
+        "save their plan for hplan check{}, {}",
+        new_nodes.count > 0 ? " once the nodes exist" : "", how));
     return;
   }
 

@@ -12,6 +12,7 @@
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
 
 namespace ballast::operators {
 namespace {
@@ -19,8 +20,9 @@ namespace {
 using Kind = doc::Tree::Kind;
 
 std::string shown(const doc::Tree& node) {
-  return node.is_scalar() ? quoted(node.text())
-                          : std::string("a ") + std::string(to_string(node.kind()));
+  if (node.is_scalar())
+    return quoted_value(node.text(), node.as_string() ? "a string" : "a number");
+  return fmt::format("a {}", to_string(node.kind()));
 }
 
 }  // namespace
@@ -97,7 +99,7 @@ void MapReader::integer(std::string_view key, std::int64_t& out, std::int64_t le
   const auto value = node->as_int();
   if (!value || *value < least || *value > most) {
     complain(context_.codes.range, *node, key,
-             fmt::format("{}: expected a number from {} to {}", shown(*node), least, most));
+             fmt::format("{}: expected a number from {} to {}", quoted(node->text()), least, most));
     return;
   }
   out = *value;
@@ -156,7 +158,9 @@ std::optional<std::size_t> MapReader::one_of(std::string_view key,
   if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
   const std::string expected =
       joined(names, ", ", [](std::string_view name) { return name.empty() ? "\"\"" : name; });
-  complain(context_.codes.choice, *node, key, shown(*node) + ": expected one of " + expected);
+  complain(context_.codes.choice, *node, key,
+           node->is_scalar() ? about_value(node->text(), "expected one of " + expected)
+                             : shown(*node) + ": expected one of " + expected);
   return std::nullopt;
 }
 

@@ -16,6 +16,7 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "doc/manifest.hpp"
 #include "kube/quantity.hpp"
@@ -179,6 +180,7 @@ std::string expected_value(const doc::Tree& value, const Schema& schema) {
 std::string described(const doc::Tree& value) {
   if (value.is_null()) return "null";
   if (!value.is_scalar()) return fmt::format("a {}", to_string(value.kind()));
+  if (!is_quotable(value.text())) return value.as_string() ? "a string" : "a number";
   if (value.as_string()) return "the string " + quoted(value.text());
   return fmt::format("the {} {}", value.as_bool() ? "boolean" : "number", value.text());
 }
@@ -195,7 +197,7 @@ class Validator {
       found.push_back({lacks_quotes ? Violation::Kind::Unquoted : Violation::Kind::Type, path,
                        fmt::format("expected {}, found {}{}", type, described(value),
                                    lacks_quotes ? "; put the value in quotes" : ""),
-                       value.place()});
+                       value.place(), FreeText(value.text())});
     } else if (value.is_map()) {
       check_entries(value, schema, path.empty() ? path : path + ".");
     } else if (value.is_list()) {
@@ -206,7 +208,7 @@ class Validator {
       found.push_back({Violation::Kind::Value, path,
                        fmt::format("expected {}, found {}{}", valid, described(value),
                                    is_quantity ? kube::quantity_advice(value.text()) : ""),
-                       value.place()});
+                       value.place(), FreeText(value.text())});
     }
   }
 

@@ -61,12 +61,13 @@ struct Violation {
   Kind kind = Kind::Type;
   std::string path;
   std::string message;
-  Place place;  ///< without a line if the value comes from --set
+  Place place;         ///< without a line if the value comes from --set
+  FreeText value{""};  ///< of a scalar
 
   [[nodiscard]] bool is_wrong_type() const { return kind == Kind::Type || kind == Kind::Unquoted; }
   /// The place does not count.
   friend bool operator==(const Violation& a, const Violation& b) {
-    return a.path == b.path && a.message == b.message;
+    return a.path == b.path && a.message == b.message && a.value == b.value;
   }
 };
 

@@ -9,6 +9,7 @@
 
 #include "core/sha256.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "plan/effects.hpp"
 
 namespace ballast::operators {
@@ -73,6 +74,18 @@ std::string gate_of(std::string_view code) {
 }
 
 bool is_refusal(std::string_view code) { return code.starts_with("U-"); }
+
+void Fingerprint::hide(std::string_view text) {
+  auto known = hidden_.find(text);
+  if (known == hidden_.end()) known = hidden_.emplace(text, hidden_.size()).first;
+  put("hidden", known->second);
+}
+
+void Fingerprint::put_typed(const std::map<std::string, std::string>& fields) {
+  for (const auto& [path, text] : fields) {
+    if (is_typed_value("spec." + path, text)) put(path, text);
+  }
+}
 
 std::string Fingerprint::hex() const { return sha256_hex(text_); }
 

@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -175,11 +176,25 @@ class Fingerprint {
   void put_all(std::string_view key, const Map& entries) {
     for (const auto& [name, value] : entries) line(fmt::format("{}.{}={}", key, name, value));
   }
+  /// For a text that may have a password, which could be guessed from a hash. Only its place among
+  /// the distinct hidden texts counts, which still shows whether two parts of the inputs agree.
+  void hide(std::string_view text);
+  /// The same for each value of a map of texts.
+  template <class Map>
+  void hide_all(const Map& entries) {
+    for (const auto& [name, value] : entries) {
+      add(name);
+      hide(value);
+    }
+  }
+  /// The entries of a map of fields whose values are not free text.
+  void put_typed(const std::map<std::string, std::string>& fields);
   /// SHA-256 of the lines, in hexadecimal digits.
   [[nodiscard]] std::string hex() const;
 
  private:
   std::string text_;
+  std::map<std::string, std::size_t, std::less<>> hidden_;
 };
 
 }  // namespace ballast::operators

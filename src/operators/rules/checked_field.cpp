@@ -15,6 +15,7 @@
 #include "core/contains.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
 #include "doc/access.hpp"
 
 namespace ballast::operators {
@@ -140,7 +141,7 @@ std::vector<CheckedField> CheckedField::each(std::initializer_list<std::string_v
     if (field && !field.tree().is_list()) fields.push_back(field);
     const std::vector<doc::Tree>& items = field.tree().items();
     for (std::size_t i = 0; i < items.size(); ++i) {
-      const std::string name = text_at(items[i], {"name"});
+      const std::string name = name_in_path(text_at(items[i], {"name"}));
       fields.emplace_back(
           items[i], fmt::format("{}[{}]", field.path_, name.empty() ? std::to_string(i) : name),
           *found_);
@@ -165,8 +166,10 @@ bool CheckedField::is(std::string_view words) const { return contains(split(word
 
 void CheckedField::require(bool holds, std::string_view problem) const {
   if (holds) return;
+  const bool is_shown =
+      !text().empty() && (is_quotable(text()) || is_typed_value("spec." + path_, text()));
   found_->add(fmt::format("Kubernetes rejects {}: {} {}", visible(path_),
-                          text().empty() ? "it" : ballast::quoted(text()), problem));
+                          is_shown ? ballast::quoted(text()) : "it", problem));
 }
 
 const CheckedField& CheckedField::required() const {

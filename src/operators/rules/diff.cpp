@@ -14,6 +14,7 @@
 #include "core/find.hpp"
 #include "core/notations.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "kube/quantity.hpp"
 #include "plan/changes.hpp"
@@ -58,9 +59,10 @@ class Differ {
     if (before == after) return;
     const bool is_one_kind = before.is_null() || after.is_null() || before.kind() == after.kind();
     if (!is_one_kind || (is_leaf(before) && is_leaf(after))) {
-      plan::Change change{path, leaf_value(before), leaf_value(after)};
-      if (change.from != change.to && !(is_amount && is_same_amount(before, after)))
-        found.push_back({std::move(change)});
+      Value from = leaf_value(before);
+      Value to = leaf_value(after);
+      if (from != to && !(is_amount && is_same_amount(before, after)))
+        found.push_back({plan::field_change(path, std::move(from), std::move(to))});
     } else if (before.is_map() || after.is_map()) {
       compare_maps(before, after, path, is_amount);
     } else if (has_unique_names(before) && has_unique_names(after)) {
@@ -96,7 +98,7 @@ class Differ {
     for (const std::string& name : new_names) append_once(names, name);
     const std::size_t known = found.size();
     for (const std::string& name : names) {
-      const std::string item = fmt::format("{}[{}]", path, name);
+      const std::string item = fmt::format("{}[{}]", path, name_in_path(name));
       const std::size_t first = found.size();
       compare(doc::or_null(find_by(before.items(), name, item_name)),
               doc::or_null(find_by(after.items(), name, item_name)), item, is_amount);
@@ -105,7 +107,8 @@ class Differ {
         std::erase_if(found, [&](const auto& one) { return one.change.path == item + ".name"; });
     }
     if (found.size() == known && old_names != new_names)
-      found.push_back({{path, text_list(old_names), text_list(new_names)}});
+      found.push_back(
+          {{path, value_list(old_names, name_in_path), value_list(new_names, name_in_path)}});
   }
 };
 

@@ -7,6 +7,7 @@
 
 #include "core/contains.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "operators/rules/reading.hpp"
 
 namespace ballast::operators::server_settings {
@@ -101,14 +102,15 @@ void read_number(const Catalogue& catalogue, Setting& setting, std::string_view 
   } else if (intended && (is_float || *intended == std::floor(*intended))) {
     advice = fmt::format(is_float ? fmt::runtime("{}") : fmt::runtime("{:.0f}"), *intended);
   }
+  const std::string_view shown = intended || is_quotable(text) ? text : kNotShown;
   if (number && truncates) {
     setting.fault = {
         drops_magnitude(*setting.row, *number, intended) ? Judgement::Misread : Judgement::Ignored,
-        fmt::format("fdbserver 7.1 reads {} as {}; write {}", text, number->value, advice)};
+        fmt::format("fdbserver 7.1 reads {} as {}; write {}", shown, number->value, advice)};
   } else {
     setting.fault = {is_knob ? Judgement::Ignored : Judgement::Rejected,
                      fmt::format("fdbserver {} the value {}; write {}",
-                                 is_knob ? "ignores" : "rejects", text, advice)};
+                                 is_knob ? "ignores" : "rejects", shown, advice)};
   }
 }
 

@@ -19,6 +19,7 @@
 #include "core/find.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 
 namespace ballast::operators::server_settings {
 namespace {
@@ -230,6 +231,9 @@ class StartValues {
     if (setting == nullptr || !setting->meaning)
       return {value, fmt::format("{} ({} by default)", name, row->fallback)};
     const doc::Tree& written = setting->written;
+    const bool is_amount = std::holds_alternative<double>(*value);
+    if (!is_amount && has_free_text(classified("spec.config." + setting->name, written.to_value())))
+      return {value, setting->name};
     return {value, fmt::format("{} ({})", setting->name,
                                written.is_scalar() ? written.text() : doc::emit_json(written))};
   }

@@ -10,6 +10,7 @@
 #include "core/find.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "operators/rules/reading.hpp"
 
 namespace ballast::operators::server_settings {
@@ -237,8 +238,10 @@ std::string spelling_advice(Server server, const SettingRow& row, const doc::Tre
     candidates.push_back(doc::Tree::floating(fmt::format("{:#}", *number)));
   }
   for (const doc::Tree& candidate : candidates) {
-    if (scalar_meaning(server, row, row.type.substr(is_list ? 2 : 0), candidate))
-      return "; write " + doc::emit_json(is_list ? doc::Tree::list({candidate}) : candidate);
+    if (!scalar_meaning(server, row, row.type.substr(is_list ? 2 : 0), candidate)) continue;
+    if (candidate.as_string() && !is_quotable(text))
+      return is_list ? "; put the value in a list" : "; put the value in quotes";
+    return "; write " + doc::emit_json(is_list ? doc::Tree::list({candidate}) : candidate);
   }
   return "";
 }

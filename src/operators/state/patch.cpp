@@ -2,6 +2,7 @@
 // What carries over from a given document to its successor.
 #include <algorithm>
 #include <array>
+#include <limits>
 
 #include "core/collect.hpp"
 #include "core/contains.hpp"
@@ -91,6 +92,14 @@ void keep_identity(const doc::Tree& given, doc::Tree& resource) {
     const doc::Tree* value = given.at({"metadata", key});
     if (value != nullptr && metadata.find(key) == nullptr) metadata.set(key, *value);
   }
+
+  // The API server counts the edits of a spec, whichever generation a manifest has.
+  const auto generation = value_at(given, {"metadata", "generation"}).as_int();
+  if (generation && generation == value_at(resource, {"metadata", "generation"}).as_int() &&
+      *generation < std::numeric_limits<std::int64_t>::max() &&
+      doc::canonical(value_at(given, {"spec"}), {}) !=
+          doc::canonical(value_at(resource, {"spec"}), {}))
+    metadata.set("generation", doc::Tree::integer(*generation + 1));
 
   auto applied =
       doc::parse_json(text_at(given, {"metadata", "annotations", kube::kLastApplied}), "");

@@ -40,8 +40,8 @@ struct NextState {
 /// abridged. List items are matched by their name, type or store ID; other lists are replaced.
 doc::Tree patched(doc::Tree given, const doc::Tree& before, const doc::Tree& after);
 
-/// Gives a rewritten custom resource the identity of the `given` one, and updates the annotation
-/// that `kubectl apply` compares the next manifest with.
+/// Gives a rewritten custom resource the identity of the `given` one, and updates its generation
+/// and the annotation that `kubectl apply` compares the next manifest with.
 void keep_identity(const doc::Tree& given, doc::Tree& resource);
 
 /// The assumptions about missing input, which no step resolves. Those about one edit are left out.

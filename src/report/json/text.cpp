@@ -28,6 +28,12 @@ using doc::Tree;
 
 constexpr std::size_t kDeepest = 100;
 
+/// How JSON writes a FreeText.
+const Value& hidden_value() {
+  static const Value kHidden = ValueMap{{"hidden", true}};
+  return kHidden;
+}
+
 Value large_integer_or(const std::string& text) {
   if (text.size() < 16 || text.size() > 20) return {text};
   std::int64_t value = 0;
@@ -52,7 +58,8 @@ Result<Value> value_of(const Tree& tree, std::size_t depth) {
         if (!value) return value;
         map.emplace_back(key, std::move(*value));
       }
-      return Value(std::move(map));
+      Value whole = std::move(map);
+      return whole == hidden_value() ? FreeText() : std::move(whole);
     }
     case Tree::Kind::List: {
       ValueList list;
@@ -172,6 +179,8 @@ void write_value(JsonWriter& json, const Value& value, bool sorts_keys) {
       json.key(entry->first);
       write_value(json, entry->second, sorts_keys);
     });
+  } else {
+    write_value(json, hidden_value(), sorts_keys);
   }
 }
 

@@ -13,7 +13,6 @@
 #include "core/strings.hpp"
 #include "report/document_page.hpp"
 #include "report/formats.hpp"
-#include "report/text/free_text.hpp"
 #include "report/text/procedure.hpp"
 #include "report/text/summary.hpp"
 #include "report/text/text.hpp"
@@ -360,7 +359,7 @@ void add_list(std::string& text, std::string_view title, const std::vector<std::
 }  // namespace
 
 std::string plan_to_comment(const plan::Plan& plan) {
-  Summary summary = summary_of(has_operator(plan.system) ? FreeText().for_comment(plan) : plan);
+  Summary summary = summary_of(plan);
   Verdict& verdict = summary.verdict;
   for (std::string* part : {&verdict.goal, &verdict.assessment, &verdict.effort})
     *part = clipped(*part);

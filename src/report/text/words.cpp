@@ -15,10 +15,10 @@
 #include "core/result.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
 #include "plan/changes.hpp"
 #include "report/document.hpp"
 #include "report/formats.hpp"
-#include "report/text/free_text.hpp"
 #include "report/verdict/checks.hpp"
 #include "report/verdict/facts.hpp"
 #include "report/verdict/system_table.hpp"
@@ -111,6 +111,7 @@ std::string value_text(const Value& value) {
   if (const auto* integer = value.get<std::int64_t>()) return std::to_string(*integer);
   if (const auto* number = value.get<double>()) return plain(*number);
   if (const auto* text = value.get<std::string>()) return *text;
+  if (value.get<FreeText>() != nullptr) return std::string(kNotShown);
   std::string text;
   if (const auto* list = value.get<ValueList>()) {
     for (const Value& item : *list) append_part(text, value_text(item));
@@ -156,8 +157,15 @@ std::string placement_text(const plan::Step& step) {
 }
 
 std::string change_text(const plan::Change& change) {
-  if (change.from == Value(kWithheld) || change.to == Value(kWithheld))
+  const auto says_nothing = [](const Value& value) {
+    const auto* list = value.get<ValueList>();
+    if (list != nullptr) return !list->empty() && std::ranges::all_of(*list, has_free_text);
+    return value.is_null() || value.get<FreeText>() != nullptr;
+  };
+  if (says_nothing(change.from) && says_nothing(change.to)) {
+    if (change.from.is_null()) return change.path + ": added";
     return change.path + (change.to.is_null() ? ": removed" : ": changed");
+  }
   const auto spelled = [](const Value& value) {
     const auto* flag = value.get<bool>();
     return flag == nullptr ? value_text(value) : *flag ? "true" : "false";

@@ -11,6 +11,7 @@
 
 #include "core/notations.hpp"
 #include "core/numbers.hpp"
+#include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "doc/toml.hpp"
 #include "doc/tree.hpp"
@@ -64,10 +65,11 @@ namespace {
 void no_quantity(const Tree& node, const std::string& path, Diagnostics& errors) {
   const bool is_shown = node.is_scalar() && node.kind() != Tree::Kind::Bool;
   const std::string shown = is_shown ? node.text() : std::string(doc::to_string(node.kind()));
-  errors.add(
-      "E009", path,
-      fmt::format("quantity {} cannot be read{}", quoted(shown), kube::quantity_advice(shown)),
-      node.place());
+  errors.add("E009", path,
+             fmt::format("quantity {} cannot be read{}",
+                         is_shown ? quoted_value(shown, kNotShown) : quoted(shown),
+                         kube::quantity_advice(shown)),
+             node.place());
 }
 
 }  // namespace
@@ -117,9 +119,9 @@ namespace {
 
 void no_number(const Tree& node, const std::string& path, Diagnostics& errors) {
   errors.add("E015", path,
-             fmt::format(
-                 "must be a whole number, found {}",
-                 node.is_scalar() ? quoted(node.text()) : std::string(doc::to_string(node.kind()))),
+             fmt::format("must be a whole number, found {}",
+                         node.is_scalar() ? quoted_value(node.text())
+                                          : std::string(doc::to_string(node.kind()))),
              node.place());
 }
 

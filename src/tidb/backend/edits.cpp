@@ -6,8 +6,11 @@
 
 #include <algorithm>
 
+#include "core/contains.hpp"
 #include "core/find.hpp"
+#include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "doc/toml.hpp"
 #include "kube/quantity.hpp"
 #include "tidb/backend/canonical.hpp"
@@ -157,7 +160,9 @@ void changed_values(const Tree& before, const Tree& after, AppliedValue at,
     for (std::size_t i = 0; i < std::max(before.items().size(), after.items().size()); ++i)
       descend(fmt::format("[{}]", i), item(before, i), item(after, i));
   } else {
-    at.json = doc::emit_json(after);
+    const std::string path = joined(
+        at.path, "", [](const std::string& key) { return key.starts_with('[') ? key : "." + key; });
+    if (!has_free_text(classified(path, after.to_value()))) at.json = doc::emit_json(after);
     into.push_back(std::move(at));
   }
 }
@@ -183,6 +188,10 @@ std::vector<AppliedValue> applied_values(const Documents& current, const Documen
       return one.json == "null" &&
              (one.path.size() <= 3 || is_listed("max-backups protocol", one.path.back()));
     });
+    // A field whose value is left out may have been set before, so the generation must grow too.
+    const std::string generation = text_at(*known, {"metadata", "generation"});
+    if (contains(changed, "", &AppliedValue::json) && parse_number<std::int64_t>(generation))
+      values.push_back({kind, name, {"metadata", "generation"}, generation});
     constexpr std::size_t kEnoughValues = 6;
     changed.resize(std::min(changed.size(), kEnoughValues));
     append_all(values, changed);

@@ -8,6 +8,7 @@
 #include <iterator>
 
 #include "core/contains.hpp"
+#include "core/value_types.hpp"
 #include "operators/input/evidence.hpp"
 #include "operators/input/map_reader.hpp"
 #include "operators/input/state_record.hpp"
@@ -203,7 +204,7 @@ void known_keys(const Tree& item, const std::string& path,
 
 bool checked_flag(const FieldReader& fields, std::string_view key, bool otherwise) {
   if (fields.has(key) && !fields.value(key).as_bool())
-    fields.reject("E015", key, "must be true or false, found " + quoted(fields.string(key)));
+    fields.reject("E015", key, "must be true or false, found " + quoted_value(fields.string(key)));
   return fields.flag(key, otherwise);
 }
 

@@ -8,6 +8,7 @@
 
 #include "core/collect.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "doc/edit.hpp"
 #include "kube/object.hpp"
@@ -30,7 +31,7 @@ std::string shown(const Tree& node) {
   if (node.is_map()) return "a mapping";
   if (node.is_list()) return "a list";
   if (node.is_null()) return "nothing";
-  return node.kind() == Tree::Kind::String ? quoted(node.text()) : node.text();
+  return node.as_string() ? quoted_value(node.text()) : node.text();
 }
 
 class SetReader {

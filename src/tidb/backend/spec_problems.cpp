@@ -148,7 +148,7 @@ void reject_dotted_keys(const Tree& config, const std::string& path, EditList& e
   const std::string text = fmt::format(
       "the operator cannot parse the dotted key in {} ({}), and then no longer sees changes to any "
       "TidbCluster",
-      path, quoted(line));
+      path, quoted(trimmed(line.substr(0, line.find('=')))));
   edits.add(Edit::Kind::Rejected, "B-INVALID-SPEC", path, text).workaround =
       "write the key below a [table] header";
 }

@@ -10,6 +10,7 @@
 #include "core/collect.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "kube/object.hpp"
 #include "tidb/backend/canonical.hpp"
 #include "tidb/backend/fields.hpp"
@@ -322,7 +323,7 @@ class GroupsReader {
   void replicas(const FieldReader& spec, SetSpec& set) {
     const Tree* node = spec.find("replicas");
     if (node == nullptr) return spec.missing("E008", {"replicas"}, "replicas is missing");
-    const std::string found = node->as_string() ? quoted(node->text()) : node->text();
+    const std::string found = node->as_string() ? quoted_value(node->text()) : node->text();
     set.replicas = replica_count(*node, spec.path_of("replicas"), found, errors_);
   }
 

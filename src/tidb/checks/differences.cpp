@@ -9,6 +9,7 @@
 #include "core/collect.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "doc/access.hpp"
 #include "report/text/words.hpp"
 #include "tidb/backend/fields.hpp"
@@ -23,18 +24,14 @@ namespace {
 using operators::Differences;
 using plan::Coverage;
 
-std::string_view text_in(const Value& value) {
-  return value.is_string() ? *value.get<std::string>() : std::string_view();
-}
-
 using operators::Consequence;
 using operators::FieldEdit;
 using operators::RuleFindings;
 
 /// The helper needs only a shell. The operator's manual and examples use these two images.
 void unknown_helper(const FieldEdit& edit, RuleFindings& found) {
-  const std::string_view repository = operators::image_repository(text_in(edit.change.to));
-  found.add_if(repository != operators::image_repository(text_in(edit.change.from)) &&
+  const std::string_view repository = operators::image_repository(text_for_parsing(edit.change.to));
+  found.add_if(repository != operators::image_repository(text_for_parsing(edit.change.from)) &&
                !is_listed(" alpine busybox", repository));
 }
 
@@ -48,7 +45,7 @@ void lost_address(const FieldEdit& edit, RuleFindings& found) {
     return type == Value("LoadBalancer") ? 2 : type == Value("NodePort") ? 1 : 0;
   };
   found.add_if(rank(edit.change.to) < rank(edit.change.from) ||
-               !is_listed(" ClusterIP LoadBalancer NodePort", text_in(edit.change.to)));
+               !is_listed(" ClusterIP LoadBalancer NodePort", text_for_parsing(edit.change.to)));
 }
 
 constexpr auto kFieldRules = std::to_array<operators::Rule<const FieldEdit>>({
@@ -194,7 +191,7 @@ class DifferenceReview {
       const auto* flag = value.get<bool>();
       const std::string text = number != nullptr ? std::to_string(*number)
                                : flag != nullptr ? (*flag ? "true" : "false")
-                                                 : std::string(text_in(value));
+                                                 : std::string(text_for_parsing(value));
       return value.is_null() || (!text.empty() && text == field->fallback);
     };
     const bool is_spelling = is_default(one.change.from) && is_default(one.change.to);
@@ -355,8 +352,9 @@ class DifferenceReview {
       const Value old = std::exchange(one.change.from, {});
       operators::claim(
           one, Coverage::Planned,
-          old.is_null() ? ""
-                        : fmt::format("{} has {}", running.statefulset, report::value_text(old)));
+          old.is_null() || has_free_text(old)
+              ? ""
+              : fmt::format("{} has {}", running.statefulset, report::value_text(old)));
       found_.push_back(std::move(one));
     }
   }

@@ -230,7 +230,7 @@ cli::OptionTable option_rows(Settings& settings, Options& options) {
        operators::roll_rows(settings.roll),
        operators::output_rows(settings.output, roles,
                               "print every step in detail, and the free capacity of the nodes"),
-       file_rows(settings, options)});
+       operators::value_rows(settings.request, roles), file_rows(settings, options)});
 }
 
 }  // namespace ballast::tidb

@@ -406,6 +406,10 @@ bool is_amount_value(const AppliedValue& value) {
 std::string jq_is_applied(const AppliedValue& value) {
   const std::vector<std::string>& path = value.path;
   const bool is_string = value.json.starts_with('"');
+  if (path == std::vector<std::string>{"metadata", "generation"})
+    return ".metadata.generation > " + value.json;
+  if (value.json.empty())
+    return jq_get(std::span(path).first(is_config_value(value) ? 3 : path.size())) + " != null";
   if (is_config_value(value)) {
     if (value.json == "null" || is_index(path.back()) || contains(value.json, '\\')) return {};
     const std::string text = is_string ? value.json.substr(1, value.json.size() - 2) : value.json;

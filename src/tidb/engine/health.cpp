@@ -10,6 +10,7 @@
 #include "core/strings.hpp"
 #include "core/terminal_layout.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
 #include "kube/object.hpp"
 #include "operators/engine/progress.hpp"
 #include "report/text/words.hpp"
@@ -233,7 +234,7 @@ std::string service_type(const SetSpec& set) {
   std::string name = type->second;  // canonical: s'NodePort'
   if (name.starts_with('s')) name.erase(0, 1);
   std::erase(name, '\'');
-  return name;
+  return is_plain_value(name) ? name : std::string(kNotShown);
 }
 
 /// Pods that run; of a cluster that does not run yet, those that are wished.

@@ -282,19 +282,18 @@ using operators::Fingerprint;
 void put_set(Fingerprint& print, const SetSpec& set) {
   print.put("set", fmt::format("{}/{} {}", name_of(set.component), set.name, set.statefulset));
   print.put("replicas", set.replicas);
-  print.put_all("template", set.pod_template);
-  print.put_all("config", set.config);
-  print.put_all("service", set.service);
-  print.put_all("volumes", set.volumes);
+  print.put_typed(set.shown);
+  for (const Fields* texts : {&set.pod_template, &set.config, &set.service, &set.volumes})
+    print.hide_all(*texts);
   print.put("rollout", set.config_rollout);
   print.put("storage", fmt::format("{} {}", set.storage_class, set.storage_bytes.value_or(-1)));
-  print.put("dir", set.data_sub_dir);
+  print.hide(set.data_sub_dir);
   print.put("failover",
             fmt::format("{} {} {}", set.max_failover, set.recover_failover, set.recover_by_uid));
   print.put("parallel", fmt::format("{} {}", set.scale_in_parallelism, set.scale_out_parallelism));
   for (const std::int64_t slot : set.slots) print.put("slot", slot);
   for (const Topology& topology : set.spread) {
-    print.put_all("topology", topology.labels);
+    print.hide_all(topology.labels);
     print.put("weight", topology.weight);
   }
 }
@@ -304,7 +303,7 @@ void put_spec(Fingerprint& print, const ClusterSpec& spec) {
   for (const Component c : kComponents) {
     for (const SetSpec& set : spec.of(c)) put_set(print, set);
   }
-  print.put_all("other", spec.other_components);
+  print.hide_all(spec.other_components);
 }
 
 void put_live(Fingerprint& print, const Live& live) {
@@ -312,8 +311,10 @@ void put_live(Fingerprint& print, const Live& live) {
   for (const Component c : kComponents) {
     for (const LiveSet& set : live.of(c)) {
       put_set(print, set.spec);
-      print.put("running", fmt::format("{} {} {} {}", set.replicas, set.current_revision,
-                                       set.update_revision, set.partition.value_or(-1)));
+      print.put("running", fmt::format("{} {}", set.replicas, set.partition.value_or(-1)));
+      // A revision is a hash of the pod template.
+      print.hide(set.current_revision);
+      print.hide(set.update_revision);
       for (const LivePod& pod : set.pods) {
         print.put("pod", fmt::format("{} {} {} {} {} {} {}", pod.name, pod.updated, pod.ready,
                                      pod.scheduled, pod.healthy, pod.waiting_reason, pod.node));
@@ -324,15 +325,12 @@ void put_live(Fingerprint& print, const Live& live) {
     }
   }
   for (const Store& store : live.stores) {
-    // Saved plans have fingerprints without the TiFlash stores that only the status lists.
-    if (store.tiflash && !live.store_labels_known) continue;
     print.put("store", fmt::format("{} {} {} {} {} {}", store.id, store.pod, name_of(store.state),
                                    store.leaders.value_or(-1), store.used_bytes.value_or(-1),
                                    store.since.value_or(0)));
   }
   for (const StoppingSetting& setting : pd_scheduling_of(live).stopping_settings) {
-    // Saved plans have fingerprints without the settings of the balancer.
-    if (setting.stops_replicas || setting.stops_leaders) print.put("stopped", setting.name);
+    print.put("stopped", setting.name);
   }
   for (const std::uint64_t id : pd_scheduling_of(live).evicted_stores)
     print.put("evicted", std::to_string(id));

@@ -171,7 +171,7 @@ struct AppliedValue {
   std::string name;
   /// Keys from the root of the object. A list index is written as "[2]".
   std::vector<std::string> path;
-  std::string json;  ///< "null" if the value is removed.
+  std::string json;  ///< "null" if the value is removed, and empty if it may be a password.
 };
 
 /// One side of a plan: everything that is wished, defaults and inheritance resolved.

@@ -18,6 +18,8 @@
 #include "core/notations.hpp"
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
+#include "core/value_types.hpp"
+#include "doc/toml.hpp"
 #include "kube/quantity.hpp"
 #include "report/verdict/system_table.hpp"
 
@@ -218,6 +220,30 @@ std::vector<std::vector<std::uint16_t>> common_lengths(const Lines& now, const L
   return common;
 }
 
+std::string top_of(const std::string& path) { return path.substr(0, path.find_first_of(".[")); }
+
+/// A line of a configuration is shown if it is a header or a typed setting, without a comment.
+Value line_value(const std::string& path, const std::string& line) {
+  const auto setting =
+      path.ends_with(".config") && !contains(line, '#') ? doc::parse_toml(line) : fail("");
+  return setting && !has_free_text(classified(path, setting->to_value())) ? Value(line)
+                                                                          : FreeText(line);
+}
+
+/// SetSpec::shown has only texts, but in a configuration, a long number is no free text.
+Value shown_value(const SetSpec& set, const std::string& field, const std::string& path,
+                  const std::optional<std::string>& text) {
+  if (!text) return {};
+  Value value = classified(path, *text);
+  if (!has_free_text(value) || top_of(field) != "config") return value;
+  doc::each_leaf(config_of(set), "config", false,
+                 [&](const std::string& key, const doc::Tree& leaf) {
+                   if (key == field && !has_free_text(classified(path, leaf.to_value())))
+                     value = *text;
+                 });
+  return value;
+}
+
 /// Lines that go and come at one place are paired, and named by the line of the old text.
 void diff_lines(const std::string& path, const Lines& now, const Lines& then,
                 std::vector<plan::Change>& into) {
@@ -254,14 +280,12 @@ void diff_lines(const std::string& path, const Lines& now, const Lines& then,
                           {},
                           plan::ChangeKind::Line,
                           path};
-      if (k < gone.size()) change.from = gone[k];
-      if (k < come.size()) change.to = come[k];
+      if (k < gone.size()) change.from = line_value(path, gone[k]);
+      if (k < come.size()) change.to = line_value(path, come[k]);
       into.push_back(std::move(change));
     }
   }
 }
-
-std::string top_of(const std::string& path) { return path.substr(0, path.find_first_of(".[")); }
 
 /// How the document of the form spells a field of a set.
 std::string spelled(const SetSpec& set, const std::string& field, Form form) {
@@ -304,7 +328,8 @@ std::vector<plan::Change> changes_of(const SetSpec& now, const SetSpec& wished, 
     if (is_text) {
       diff_lines(path, lines_of_text(from.value_or("")), lines_of_text(to.value_or("")), changes);
     } else {
-      changes.push_back({path, value_or_null(from), value_or_null(to)});
+      changes.push_back(
+          {path, shown_value(now, field, path, from), shown_value(wished, field, path, to)});
     }
   };
   const auto at = [](const Fields& shown, const std::string& path) -> std::optional<std::string> {

@@ -96,7 +96,8 @@ def fault_of_route(case, question, route, directory):
 
 def judge(case, edits, counts):
     question, directory = question_for(case, edits, counts["rejected"] % 2), case.new_path("stages")
-    route = case.ask(question, None, f"--stages={directory}").document.get("route")
+    # A stage that holds a label of the manifest back repeats its value.
+    route = case.ask(question, None, f"--stages={directory}", "--show-values").document.get("route")
     has_order = has_accepted_order(case, edits)
     counts.update(rejected=1, orders=has_order, found=has_order and bool(route), routes=bool(route))
     if has_order and not route:

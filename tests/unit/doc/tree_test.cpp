@@ -97,7 +97,7 @@ TEST_CASE("the first character decides between JSON and YAML") {
   CHECK(only(doc::parse_documents("a: {b: 1}", "f")).at({"a", "b"})->as_int() == 1);
   CHECK(only(doc::parse_documents("{a: 1}", "f")).find("a")->as_int() == 1);
   CHECK(error_of(doc::parse_documents("{\"a\": 1, b: 2}", "f")) ==
-        "f:1:10: \"b: 2}\": expected a key in double quotes");
+        "f:1:10: expected a key in double quotes");
 }
 
 TEST_CASE("several documents are read, empty ones dropped") {
@@ -139,8 +139,8 @@ TEST_CASE("aliases and merge keys are followed; keys of the map itself win") {
 }
 
 TEST_CASE("what no document can begin with is an error, wherever it stands") {
-  CHECK(yaml_error("a: 1\n...\n,\n") == "f:3:1: \",\": expected a document");
-  CHECK(yaml_error("%\n...\n,\n") == "f:3:1: \",\": expected a document");
+  CHECK(yaml_error("a: 1\n...\n,\n") == "f:3:1: expected a document");
+  CHECK(yaml_error("%\n...\n,\n") == "f:3:1: expected a document");
   CHECK(yaml_error("a: 1\n---\n,\n").starts_with("f:3:1: "));
   CHECK(doc::parse_yaml("a: 1\n---\n---\nb: 2\n...\n...\n---\n", "f")->size() ==
         2);  // empty ones do not count
@@ -148,31 +148,30 @@ TEST_CASE("what no document can begin with is an error, wherever it stands") {
 
 TEST_CASE("YAML that is refused, with its place") {
   CHECK(yaml_error("a: 1\nb: 2\na: 3\n") == "f:3:1: key \"a\" appears twice, first on line 1");
-  CHECK(yaml_error("a:\n\tb: 1\n") ==
-        "f:2:1: \"\\x09b: 1\": expected spaces for indentation, not a tab");
-  CHECK(yaml_error("a:\n  - x\n  \t- y\n").starts_with("f:3:3: \"\\x09- y\": expected spaces"));
-  CHECK(yaml_error("a: 1\n\tb: 2\n").starts_with("f:2:1: \"\\x09b: 2\": expected spaces"));
+  CHECK(yaml_error("a:\n\tb: 1\n") == "f:2:1: expected spaces for indentation, not a tab");
+  CHECK(yaml_error("a:\n  - x\n  \t- y\n").starts_with("f:3:3: expected spaces"));
+  CHECK(yaml_error("a: 1\n\tb: 2\n").starts_with("f:2:1: expected spaces"));
   CHECK(yaml_error(std::string_view("a: \0b", 5)) ==
         "f:1:4: control character \"\\x00\": expected text");
   CHECK(yaml_error("a: b\n\x04\n") == "f:2:1: control character \"\\x04\": expected text");
   CHECK(yaml_error("a: b\nc: \xFF\n") == "f:2:4: byte \"\\xff\": expected UTF-8");
-  CHECK(yaml_error("a: b: c\n").starts_with("f:1:5: \": c\": a mapping is not allowed here"));
-  CHECK(yaml_error("a: 1\nfoo\n") == "f:2:1: \"foo\": expected a colon after the key");
-  CHECK(yaml_error("a: \"x\nb: 1\n") == "f:1:4: \"\\\"x\": expected a closing quote");
-  CHECK(yaml_error("a: 'it''s\n") == "f:1:4: \"'it''s\": expected a closing quote");
+  CHECK(yaml_error("a: b: c\n").starts_with("f:1:5: a mapping is not allowed here"));
+  CHECK(yaml_error("a: 1\nfoo\n") == "f:2:1: expected a colon after the key");
+  CHECK(yaml_error("a: \"x\nb: 1\n") == "f:1:4: expected a closing quote");
+  CHECK(yaml_error("a: 'it''s\n") == "f:1:4: expected a closing quote");
   CHECK(yaml_error("a: [1, 2\n") != "");
-  CHECK(yaml_error("{a: 1} x\n") == "f:1:8: \"x\": expected the end of the document");
+  CHECK(yaml_error("{a: 1} x\n") == "f:1:8: expected the end of the document");
   CHECK(yaml_error("[a]: 1\n") ==
-        "f:1:1: \"[a]: 1\": expected a string as the key; check for an unclosed bracket");
+        "f:1:1: expected a string as the key; check for an unclosed bracket");
   CHECK(yaml_error("a: *nope\n") ==
-        "f:1:4: \"*nope\": expected an alias to an anchor that is defined earlier");
+        "f:1:4: expected an alias to an anchor that is defined earlier");
   CHECK(yaml_error("a: &x {b: *x}\n") ==
-        "f:1:11: \"*x}\": expected an alias to something outside of itself");
+        "f:1:11: expected an alias to something outside of itself");
   CHECK(yaml_error("a: !thing 1\n") ==
-        "f:1:4: \"!thing 1\": unsupported YAML tag; use no tag, or a matching tag of the core "
+        "f:1:4: unsupported YAML tag; use no tag, or a matching tag of the core "
         "schema");
   CHECK(yaml_error("a: !!int x\n") != "");
-  CHECK(yaml_error("a: @x\n").starts_with("f:1:4: \"@x\": a YAML value cannot start"));
+  CHECK(yaml_error("a: @x\n").starts_with("f:1:4: a YAML value cannot start"));
 }
 
 TEST_CASE("a tab is no error in flow style, in a block of text or behind a colon") {
@@ -184,19 +183,19 @@ TEST_CASE("a tab is no error in flow style, in a block of text or behind a colon
 TEST_CASE("JSON that is refused, with its place") {
   CHECK(json_error("{\"a\": 1,\n \"a\": 2}") == "f:2:2: key \"a\" appears twice, first on line 1");
   CHECK(json_error("{\"a\": 1") == "f:1:8: end of the file: expected a comma or a closing brace");
-  CHECK(json_error("{\"a\": 1,}") == "f:1:9: \"}\": expected a key in double quotes");
-  CHECK(json_error("[1,]") == "f:1:4: \"]\": expected a value");
-  CHECK(json_error("[1 2]") == "f:1:4: \"2]\": expected a comma or a closing bracket");
-  CHECK(json_error("[01]") == "f:1:2: \"01]\": expected a value (a string needs double quotes)");
+  CHECK(json_error("{\"a\": 1,}") == "f:1:9: expected a key in double quotes");
+  CHECK(json_error("[1,]") == "f:1:4: expected a value");
+  CHECK(json_error("[1 2]") == "f:1:4: expected a comma or a closing bracket");
+  CHECK(json_error("[01]") == "f:1:2: expected a value (a string needs double quotes)");
   CHECK(json_error("[1.]") != "");
   CHECK(json_error("[-]") != "");
   CHECK(json_error("[1e]") != "");
   CHECK(json_error("[yes]") != "");
-  CHECK(json_error("[\"a\nb\"]") == "f:1:2: \"\\\"a\": expected a closing quote on the same line");
-  CHECK(json_error("[\"\\x\"]") == "f:1:3: \"\\\\x\\\"]\": expected a known escape");
+  CHECK(json_error("[\"a\nb\"]") == "f:1:2: expected a closing quote on the same line");
+  CHECK(json_error("[\"\\x\"]") == "f:1:3: expected a known escape");
   CHECK(json_error("[\"\\ud800\"]") != "");
   CHECK(json_error("[\"\\u12g4\"]") != "");
-  CHECK(json_error("{\"a\" 1}") == "f:1:6: \"1}\": expected a colon");
+  CHECK(json_error("{\"a\" 1}") == "f:1:6: expected a colon");
   CHECK(json_error("[\"") != "");
   CHECK(json_error("[\"\\") != "");
 }

@@ -45,7 +45,7 @@ TEST_CASE("metadata of the wrong kind is refused with its place") {
   CHECK(to_string(metadata_of("metadata: {annotations: []}\n").error()) ==
         "f:1:25: metadata.annotations: list: expected a mapping");
   CHECK(to_string(metadata_of("metadata: {generation: x}\n").error()) ==
-        "f:1:24: metadata.generation: \"x\": expected a whole number");
+        "f:1:24: metadata.generation: a string: expected a whole number");
 }
 
 TEST_CASE("times of RFC 3339") {

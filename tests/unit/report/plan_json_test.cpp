@@ -136,8 +136,7 @@ TEST_CASE("what is no plan is named") {
   CHECK(error_of("[1]") == "p.json:1:1: a list: expected a JSON object with a plan");
   CHECK(error_of("{}") == "p.json:1:1: not a plan: key \"kind\" is missing");
   CHECK(error_of("{\"kind\":\n \"error\"}") == "p.json:2:2: kind: \"error\": expected \"plan\"");
-  CHECK(error_of("g|u|preferred") ==
-        "p.json:1:1: \"g|u|preferred\": expected a value (a string needs double quotes)");
+  CHECK(error_of("g|u|preferred") == "p.json:1:1: expected a value (a string needs double quotes)");
   CHECK(error_of("{\"kind\": \"plan\"") ==
         "p.json:1:16: end of the file: expected a comma or a closing brace");
   CHECK(error_of(std::string("\0\1\2", 3)).starts_with("p.json:1:1: "));

@@ -208,7 +208,7 @@ std::vector<std::string> sections(const World& world, const std::string& key) {
         environment.process = process;
         if (image == ImageType::Split) environment.number = std::to_string(process);
         const std::string command =
-            joined(start_arguments(inputs, c, image, density, environment), " ");
+            joined(start_arguments(inputs, c, image, density, environment), " ", shown_argument);
         list.push_back(density > 1 ? fmt::format("{} [fdbserver.{}]: {}", key, process, command)
                                    : key + ": " + command);
       }

@@ -16,6 +16,7 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "fdb/model/counts.hpp"
 #include "fdb/model/labels.hpp"
 #include "fdb/model/names.hpp"
@@ -395,7 +396,8 @@ std::optional<Fields> arguments_of(std::string_view text) {
     if (line.empty()) continue;
     if (!line.starts_with("--")) return std::nullopt;
     const auto equals = line.find('=');
-    if (equals == std::string_view::npos) return std::nullopt;
+    if (equals == std::string_view::npos || contains(trimmed(line.substr(0, equals)), ' '))
+      return std::nullopt;
     fields[std::string(line.substr(2, equals - 2))] = line.substr(equals + 1);
   }
   return fields;
@@ -417,6 +419,30 @@ void compare_texts(Changes& changes, plan::Change whole, const std::string& pref
   whole.from = text_or_null(before);
   whole.to = text_or_null(after);
   record_change(changes, std::move(whole));
+}
+
+/// The field of the manifest that the values can come from. None if the operator makes them up.
+std::optional<std::string> field_of_values(const plan::Change& change) {
+  using Kind = plan::ChangeKind;
+  static const auto kOwnArguments = split(
+      "cluster_file datadir listen_address locality_data_hall locality_dcid "
+      "locality_dns_name "
+      "locality_instance_id locality_machineid locality_process_id locality_zoneid logdir loggroup "
+      "public_address seed_cluster_file",
+      ' ');
+  switch (change.kind) {
+    case Kind::Field:
+      return change.path;
+    case Kind::File:
+      if (change.owner == "cluster-file") return std::nullopt;
+      return change.owner;
+    case Kind::Argument:
+    case Kind::FileArgument:
+      if (contains(kOwnArguments, change.key)) return std::nullopt;
+      return "customParameters." + change.key;
+    default:
+      return std::nullopt;
+  }
 }
 
 }  // namespace
@@ -443,7 +469,23 @@ std::vector<PodSetting> pod_settings(const ClusterSpec& spec) {
 }
 
 void record_change(Changes& changes, plan::Change change) {
-  if (change.from != change.to) append_once(changes, std::move(change));
+  if (change.from == change.to) return;
+  if (const auto field = field_of_values(change)) {
+    change.from = classified(*field, std::move(change.from));
+    change.to = classified(*field, std::move(change.to));
+  }
+  append_once(changes, std::move(change));
+}
+
+std::string shown_argument(const std::string& argument) {
+  const std::size_t start = std::min(argument.find_first_not_of('-'), argument.size());
+  const std::size_t end = std::min(argument.find_first_of("=: "), argument.size());
+  const auto field = field_of_values(
+      {"", {}, {}, plan::ChangeKind::Argument, "", argument.substr(start, end - start)});
+  if (!field || end == argument.size() ||
+      is_typed_value(*field, trimmed(argument.substr(end), "= ")))
+    return argument;
+  return argument.substr(0, end + 1).append(kNotShown);
 }
 
 void add_change(Changes& changes, std::string path, Value from, Value to) {
