@@ -27,6 +27,18 @@ double free_share(const Machine& node, const NodeLoad& load) {
          share(amount_of(load.free, "memory"), node.memory_bytes);
 }
 
+/// The nodes whose scores are at most `slack` below the highest.
+std::vector<std::size_t> leading_nodes(const std::vector<std::size_t>& nodes,
+                                       const std::vector<std::int64_t>& scores,
+                                       std::int64_t slack) {
+  const std::int64_t least = std::ranges::max(scores) - slack;
+  std::vector<std::size_t> leading;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    if (scores[i] >= least) leading.push_back(nodes[i]);
+  }
+  return leading;
+}
+
 }  // namespace
 
 NodeRanks::NodeRanks(const std::vector<Machine>& nodes, const std::vector<NodeLoad>& loads)
@@ -77,11 +89,7 @@ std::optional<std::size_t> NodeChooser::plausible(const PodRules& pod, const Nod
   if (feasible.size() == 1) return feasible.front();
 
   const auto scores = node_scores(nodes_, loads_, pod, filter, feasible);
-  const std::int64_t least = std::ranges::max(scores) - (ties.former ? 0 : kScoreSlack);
-  std::vector<std::size_t> leading;
-  for (std::size_t i = 0; i < feasible.size(); ++i) {
-    if (scores[i] >= least) leading.push_back(feasible[i]);
-  }
+  const auto leading = leading_nodes(feasible, scores, ties.former ? 0 : kScoreSlack);
 
   constexpr std::uint64_t kZoneOrders = 6;
   const std::uint64_t variant = strategy_ - kFirstPlausible;
@@ -114,9 +122,13 @@ std::optional<std::size_t> NodeChooser::choose(const PodRules& pod, const NodeFi
   const std::optional<std::size_t> bound = ties.bound;
   const bool is_scored = strategy_ >= kFirstPlausible;
   const bool is_random = strategy_ > kMostAllocated && !is_scored;
+  // Spreading a group would contradict a pod that asks to run beside others.
+  const bool follows_affinity =
+      strategy_ == kSpreadGroup &&
+      std::ranges::any_of(pod.preferences.pods, [](const auto& one) { return one.weight > 0; });
 
   // An extender compares the feasible nodes with each other, so it needs all of them.
-  if (!bound && !policy_.extender && !is_scored) {
+  if (!bound && !policy_.extender && !is_scored && !follows_affinity) {
     if (!is_random)
       return best(pod, ties.preferred, [&](std::size_t i) { return filter.accepts(i); });
     // Rejection sampling gives every feasible node the same chance.
@@ -134,6 +146,9 @@ std::optional<std::size_t> NodeChooser::choose(const PodRules& pod, const NodeFi
   if (is_scored) return plausible(pod, filter, ties, std::move(feasible));
   if (is_random) return feasible[random_() % feasible.size()];
   if (feasible.size() == 1) return feasible.front();
+  if (follows_affinity && !(ties.preferred && contains(feasible, *ties.preferred)))
+    feasible =
+        leading_nodes(feasible, pod_affinity_scores(nodes_, loads_, pod, filter, feasible), 0);
   std::ranges::sort(feasible);
   return best(pod, ties.preferred,
               [&](std::size_t i) { return std::ranges::binary_search(feasible, i); });

@@ -167,4 +167,12 @@ std::vector<std::int64_t> node_scores(const std::vector<Machine>& nodes,
   return sums;
 }
 
+std::vector<std::int64_t> pod_affinity_scores(const std::vector<Machine>& nodes,
+                                              const std::vector<NodeLoad>& loads,
+                                              const PodRules& pod, const NodeFilter& filter,
+                                              const std::vector<std::size_t>& feasible) {
+  assert(!feasible.empty() && nodes.size() == loads.size());
+  return ScorePlugins(nodes, loads, pod, filter, feasible).pod_affinity();
+}
+
 }  // namespace ballast::kube

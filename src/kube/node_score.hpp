@@ -22,4 +22,10 @@ std::vector<std::int64_t> node_scores(const std::vector<Machine>& nodes,
                                       const NodeFilter& filter,
                                       const std::vector<std::size_t>& feasible);
 
+/// The scores of the plugin InterPodAffinity alone.
+std::vector<std::int64_t> pod_affinity_scores(const std::vector<Machine>& nodes,
+                                              const std::vector<NodeLoad>& loads,
+                                              const PodRules& pod, const NodeFilter& filter,
+                                              const std::vector<std::size_t>& feasible);
+
 }  // namespace ballast::kube

@@ -31,8 +31,4 @@ std::string spread_to_text(const Spread& spread, const Cluster& cluster);
 /// groups, and what pods of each domain get. Dangers are findings of severity "error".
 report::Document spread_document(const Spread& spread, const Cluster& cluster);
 
-/// `affinity` of a pod whose logical domain is `key`.
-doc::Tree spread_affinity(const Spread& spread, const Cluster& cluster, ProcessClass c,
-                          std::string_view key);
-
 }  // namespace ballast::fdb

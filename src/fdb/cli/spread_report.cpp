@@ -15,58 +15,9 @@
 #include "core/terminal_text.hpp"
 #include "fdb/cli/present.hpp"
 #include "fdb/cli/reports.hpp"
-#include "kube/object.hpp"
+#include "fdb/simulation/operator/domain_affinity.hpp"
 
 namespace ballast::fdb {
-namespace {
-
-using doc::Tree;
-
-constexpr std::string_view kKeyLabel = "foundationdb.org/distribution-key";
-constexpr std::string_view kClusterLabel = "foundationdb.org/fdb-cluster-name";
-constexpr std::string_view kClassLabel = "foundationdb.org/fdb-process-class";
-
-using kube::text;
-
-Tree entry(std::string_view key, Tree value) {
-  return Tree::map({{std::string(key), std::move(value)}});
-}
-
-Tree expression(std::string_view key, std::string_view operation, std::string_view value = {}) {
-  Tree node = entry("key", text(key));
-  node.set("operator", text(operation));
-  if (!value.empty()) node.set("values", Tree::list({text(value)}));
-  return node;
-}
-
-/// The pod affinity or anti-affinity that has one term.
-Tree rule(const Spread& spread, Tree selector, bool is_required) {
-  Tree term = Tree::map(
-      {{"topologyKey", text(spread.topology_key)}, {"labelSelector", std::move(selector)}});
-  if (is_required)
-    return entry("requiredDuringSchedulingIgnoredDuringExecution", Tree::list({term}));
-  Tree weighted = Tree::map({{"weight", Tree::integer(1)}, {"podAffinityTerm", std::move(term)}});
-  return entry("preferredDuringSchedulingIgnoredDuringExecution", Tree::list({weighted}));
-}
-
-}  // namespace
-
-Tree spread_affinity(const Spread& spread, const Cluster& cluster, ProcessClass c,
-                     std::string_view key) {
-  Tree labels = entry(kKeyLabel, text(key));
-  labels.set(kClusterLabel, text(cluster.name));
-  Tree together = rule(spread, entry("matchLabels", std::move(labels)), false);
-
-  // Exists: a pod from before the packing has no key and must not repel the new ones.
-  Tree expressions =
-      Tree::list({expression(kKeyLabel, "Exists"), expression(kKeyLabel, "NotIn", key),
-                  expression(kClusterLabel, "In", cluster.name)});
-  if (spread.options.by_class)
-    expressions.items().push_back(expression(kClassLabel, "In", name(c)));
-  Tree apart = rule(spread, entry("matchExpressions", expressions), spread.options.is_required);
-
-  return Tree::map({{"podAffinity", std::move(together)}, {"podAntiAffinity", std::move(apart)}});
-}
 
 // The answer of `hfdb spread` as the report document that all tools share.
 
@@ -104,9 +55,10 @@ std::vector<report::DataTable> tables_of(const Spread& spread, const Cluster& cl
                               spread.hosts_known ? text_list(domain.hosts) : Value(),
                               spread.hosts_known ? shares_of(domain) : Value()});
       if (domain.after == 0) continue;
-      pods.rows.push_back(
-          {c, domain.key, ValueMap{{"foundationdb.org/distribution-key", domain.key}}, domain.key,
-           spread_affinity(spread, cluster, row.process_class, domain.key).to_value()});
+      pods.rows.push_back({c, domain.key, ValueMap{{kDomainLabel, domain.key}}, domain.key,
+                           domain_affinity(spread.options, spread.topology_key, cluster,
+                                           row.process_class, domain.key)
+                               .to_value()});
     }
     for (const SpreadVictim& victim : row.victims) {
       replaced.rows.push_back({c, victim.id, victim.from.empty() ? Value() : Value(victim.from),
@@ -396,7 +348,8 @@ std::string labels(const Spread& spread, const Cluster& cluster) {
   if (spread.classes.empty()) return {};
   const ProcessClass c = spread.classes.front().process_class;
   const std::string key = domain_key(c, 0);
-  std::string yaml = doc::emit_yaml(spread_affinity(spread, cluster, c, key));
+  std::string yaml =
+      doc::emit_yaml(domain_affinity(spread.options, spread.topology_key, cluster, c, key));
   yaml.pop_back();
   return fmt::format(
       "\nEach pod gets these settings, where KEY is its domain:\n  label "

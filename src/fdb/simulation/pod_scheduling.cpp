@@ -12,6 +12,7 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "fdb/model/startup.hpp"
+#include "fdb/simulation/operator/domain_affinity.hpp"
 #include "fdb/simulation/operator/pods.hpp"
 #include "fdb/simulation/operator/spread.hpp"
 #include "fdb/simulation/world.hpp"
@@ -40,14 +41,34 @@ kube::ClaimRequest data_claim(const VolumeTemplate& volume, std::string claim_na
 
 namespace {
 
+/// The rules of a logical fault domain replace the operator's default anti-affinity.
+void add_domain_rules(const World& world, const ClusterSpec& spec, const ProcessGroup& group,
+                      kube::PodRules& pod) {
+  const Distribution& packing = spec.fault_domain.distribution;
+  const std::string& key = group.pod->distribution_key;
+  pod.labels[kDomainLabel] = key;
+  pod.labels.emplace(kDomainClusterLabel, world.snapshot->name);
+  // These keys are no labels of nodes, so the rules cannot tell any two nodes apart.
+  if (spec.fault_domain.key.starts_with("foundationdb.org/")) return;
+
+  const kube::PodRules rules = kube::read_pod_rules(doc::Tree::map(
+      {{"affinity",
+        domain_affinity({packing.domains, packing.is_required, world.options.spreads_by_class},
+                        spec.fault_domain.key, *world.snapshot, group.process_class, key)}}));
+  append_all(pod.anti_affinity, rules.anti_affinity);
+  append_all(pod.preferences.pods, rules.preferences.pods);
+}
+
 /// The operator prefers to keep the pods of a class in different fault domains. Its pods have no
 /// StatefulSet, so only the headless Service can give them the default spreading.
-void add_preferences(const ClusterSpec& spec, kube::PodRules& pod) {
+void add_placement_rules(const World& world, const ClusterSpec& spec, const ProcessGroup& group,
+                         kube::PodRules& pod) {
   kube::Selector selector = mapped(spec.match_labels, [](const auto& label) {
     return kube::Requirement{label.first, kube::Requirement::Op::In, {label.second}};
   });
   if (spec.routing.headless_service && spec.routing.public_ip_source == IpSource::Pod)
     pod.preferences.service_selector = selector;
+  if (!group.pod->distribution_key.empty()) return add_domain_rules(world, spec, group, pod);
 
   for (const std::string& key : spec.class_labels)
     selector.push_back({key, kube::Requirement::Op::In, {pod.group}});
@@ -68,11 +89,9 @@ kube::PodRules operator_pod(const World& world, const ClusterSpec& spec,
   for (const auto& [key, value] : spec.match_labels) pod.labels[key] = value;
   for (const std::string& key : spec.class_labels) pod.labels[key] = pod.group;
   for (const std::string& key : spec.id_labels) pod.labels[key] = group.id;
-  add_preferences(spec, pod);
+  add_placement_rules(world, spec, group, pod);
   if (group.volume)
     pod.claims.push_back(data_claim(settings.volume, group.volume->name, pod.unchecked));
-  if (spec.uses_distribution() && spec.fault_domain.distribution.is_required)
-    pod.unchecked.emplace_back("the anti-affinity between logical fault domains");
   return pod;
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "fdb/cli/reports.hpp"
+#include "fdb/simulation/operator/domain_affinity.hpp"
 
 #include <doctest/doctest.h>
 
@@ -86,8 +87,8 @@ TEST_CASE("spread text: who leaves, who comes, and why") {
 TEST_CASE("spread affinity: a required term is bare, and pods without a key repel nobody") {
   const SpreadScene scene;
   const Spread spread = plan_spread(scene.cluster, scene.spec, {2, true, true});
-  const std::string yaml = ballast::doc::emit_yaml(
-      spread_affinity(spread, scene.cluster, ProcessClass::Storage, "storage-1"));
+  const std::string yaml = ballast::doc::emit_yaml(domain_affinity(
+      spread.options, spread.topology_key, scene.cluster, ProcessClass::Storage, "storage-1"));
   CHECK(yaml == R"(podAffinity:
   preferredDuringSchedulingIgnoredDuringExecution:
   - weight: 1
