@@ -106,6 +106,38 @@ class FoundationDb(Pipes):
             self.assertEqual(plan["verdict"], verdict)
             self.assertNotIn("disks-unknown", codes(plan))
 
+    def test_datasets_share_the_free_space_of_their_pool(self):
+        def pooled(fill, **locality):
+            status = bare_metal(fill=fill)
+            for number, process in enumerate(processes_of(status)):
+                role = process["roles"][0]
+                role["kvstore_used_bytes"] += (number % 4 * 2 - 3) * 10**8
+                process["disk"]["total_bytes"] = process["disk"]["free_bytes"] + role["kvstore_used_bytes"]
+                process["locality"].update(locality)
+            return status
+
+        plan = self.drain(pooled(0.6), 5, 6)
+        self.assertIn("disks-unknown", codes(plan))
+        self.assertEqual(plan["totals"]["fullest_disk_percent"], self.drain(bare_metal(fill=0.6), 5, 6)["totals"]["fullest_disk_percent"])
+        self.assertEqual(self.drain(pooled(0.6, disk_id="tank"), 5, 6)["verdict"], "unsafe")
+        self.assertIn("disks-differ", {note["code"] for note in self.drain(pooled(0.2), 5, 6)["notes"]})
+        self.assertRegex(self.report(pooled(0.2)), "If they do, the fullest disk is at 20 %.*if not, the fullest disk is at 6 %")
+
+    def test_containers_with_their_own_machine_ids_share_a_disk(self):
+        status = bare_metal(fill=0.6)
+        for key, process in status["cluster"]["processes"].items():
+            process["locality"]["machineid"] = key
+            process["disk"]["writes"] = {"counter": 10**6 * int(key.split("-")[0]), "hz": 20}
+        plan = self.answer("hfdb drain --temporary - --zone db5 --zone db6", (0, 3), json.dumps(status))
+        self.assertEqual(plan["totals"]["fullest_disk_percent"], self.drain(bare_metal(fill=0.6), 5, 6)["totals"]["fullest_disk_percent"])
+
+    def test_status_says_if_the_fullest_disk_is_that_of_a_log(self):
+        status = bare_metal(fill=0.29)
+        log = {"role": "log", "queue_disk_total_bytes": DISK // 10, "queue_disk_available_bytes": DISK * 55 // 1000}
+        status["cluster"]["processes"]["log"] = status["cluster"]["processes"]["1-4501"] | {
+            "address": "10.1.0.1:4600", "class_type": "log", "roles": [log], "disk": {"total_bytes": DISK // 10, "free_bytes": DISK * 55 // 1000}}
+        self.assertIn("45 % (a log disk; the fullest storage disk is at 29 %)", self.report(status))
+
     def test_a_small_layout_is_no_recovery(self):
         for layout in ({"hosts": 4, "coordinators": 3}, {"hosts": 9, "coordinators": 3}, {"hosts": 4, "coordinators": 1, "mode": "double"}):
             with self.subTest(**layout):

@@ -272,7 +272,7 @@ class Tidb(Stages):
         self.assertEqual(self.progress(self.saved(inputs, "--set=tidb.replicas=4", "--then", "--set=tidb.replicas=2"), inputs), (0, "finished", True))
 
     def test_a_misspelled_class_of_a_running_set(self):
-        self.assertIn("the nearest is disks", json.dumps(self.ask(BILLING, "plan", "--set=tikv.storageClassName=diks")["warnings"]))
+        self.assertIn("the nearest is disks", json.dumps(self.ask(BILLING, "plan", "--set=tikv.storageClassName=diks")["blocked"]))
 
     def test_a_finished_round_trip_does_not_start_again(self):
         words = ["--set=tikv.replicas=9", "--then", "--set=tikv.replicas=6"]

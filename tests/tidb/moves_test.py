@@ -64,7 +64,7 @@ class ClassChange(unittest.TestCase):
         keeps_iops = [storage_class("standard", EBS, iops="9000"), storage_class("fast", EBS)]
         for flags, pvs, words in (([], classes(), []), ([MODIFYING], classes(GOOGLE, GOOGLE), []), ([MODIFYING], classes("kubernetes.io/aws-ebs"), []),
                                   ([MODIFYING], classes(AZURE, EBS), []), ([MODIFYING], classes(encrypted="true"), []), ([MODIFYING], keeps_iops, []),
-                                  ([MODIFYING], classes()[:1], []), ([MODIFYING], classes(AZURE, AZURE), ["--operator-version=v1.6.0"]),
+                                  ([MODIFYING], classes(AZURE, AZURE), ["--operator-version=v1.6.0"]),
                                   ([MODIFYING, "-cluster-scoped=false", "-cluster-permission-sc"], classes(), []),
                                   ([MODIFYING, "-cluster-scoped=false", "-cluster-permission-pv"], classes(), []),
                                   ([MODIFYING], classes(), ["--set=tikv.requests.storage=400Gi"]),
@@ -74,6 +74,11 @@ class ClassChange(unittest.TestCase):
                 found = tool().plan(FASTER, *words, **complete_site(*flags, pvs=pvs))
                 self.assertIn("W-CLASS-IGNORED", {one["code"] for one in found["blocked"]})
                 self.assertEqual(subjects(found, "modify-volume"), [])
+
+    def test_a_missing_class_stops_the_operator(self):
+        found = tool().plan(FASTER, **complete_site(MODIFYING, pvs=classes()[:1]))
+        self.assertIn("B-STORAGE-CLASS", {one["code"] for one in found["blocked"]})
+        self.assertEqual(subjects(found, "modify-volume"), [])
 
     def test_a_further_volume(self):
         cluster = edited(tidb_cluster(), "spec.tikv.storageVolumes", [{"name": "raft", "storageSize": "9Gi", "mountPath": "/raft"}])

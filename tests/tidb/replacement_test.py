@@ -132,7 +132,8 @@ class Replacement(unittest.TestCase):
         files = site(zoned("abc"))
         files["pvs"] = [files["pvs"], {"kind": "StorageClass", "metadata": {"name": "local"}, "provisioner": "kubernetes.io/no-provisioner"}]
         self.assertIn("U-CAPACITY", codes(plan("--set=tikv.storageClassName=local", **files)))
-        self.assertIn("W-REPLACEMENT-STALLS", codes(plan("--set=tikv.storageClassName=missing", **files)))
+        self.assertIn("B-STORAGE-CLASS", codes(plan("--set=tikv.storageClassName=missing", **files)))
+        self.assertIn("W-REPLACEMENT-STALLS", codes(plan("--set=pd.storageClassName=missing", **files)))
 
     def test_the_limit_of_the_capacity_stays(self):
         self.assertIn("W-CAPACITY-CAPPED", codes(plan(GROW, current=edited(tidb_cluster(), "spec.tikv.limits.storage", "90Gi"))))

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 #include <string>
+#include <utility>
 
 #include "core/collect.hpp"
 
@@ -22,9 +22,11 @@ double disk_bytes(const Process& process) {
   return static_cast<double>(process.disk_total_bytes.value_or(0));
 }
 
-double taken_bytes(const Process* process) {
-  return disk_bytes(*process) - static_cast<double>(process->disk_free_bytes.value_or(0));
+double free_bytes(const Process* process) {
+  return static_cast<double>(process->disk_free_bytes.value_or(0));
 }
+
+double taken_bytes(const Process* process) { return disk_bytes(*process) - free_bytes(process); }
 
 /// The part of its disk's used bytes that the process's own files explain.
 double explained_share(const Process* process) {
@@ -39,29 +41,49 @@ bool may_use_disk(const Process* process) {
          process->has_storage_role || process->has_log_role;
 }
 
+/// A counter is 0 if the file system has no block device.
+bool have_counters(const Process& first, const Process& second) {
+  return first.disk_writes > 0 && second.disk_writes > 0;
+}
+
+bool counters_differ(const Process& first, const Process& second) {
+  // Each process measures every 5 s.
+  constexpr double kSecondsApart = 10;
+  return have_counters(first, second) &&
+         std::abs(first.disk_writes - second.disk_writes) >
+             kSecondsApart * std::max(first.disk_writes_per_second, second.disk_writes_per_second);
+}
+
 bool may_share_disk(const Process& first, const Process& second) {
   if (!first.disk_id.empty() && !second.disk_id.empty()) return first.disk_id == second.disk_id;
-
-  // Each process measures every 5 s. A counter is 0 if the file system has no block device.
-  constexpr double kSecondsApart = 10;
-  const bool has_counters = first.disk_writes > 0 && second.disk_writes > 0;
-  if (has_counters &&
-      std::abs(first.disk_writes - second.disk_writes) >
-          kSecondsApart * std::max(first.disk_writes_per_second, second.disk_writes_per_second))
-    return false;
-
   const double size = disk_bytes(first);
-  return size > 0 && std::abs(size - disk_bytes(second)) <= 0.01 * size &&
+  return !counters_differ(first, second) && size > 0 &&
+         std::abs(size - disk_bytes(second)) <= 0.01 * size &&
          std::abs(taken_bytes(&first) - taken_bytes(&second)) <= 0.05 * size;
 }
 
-/// The groups of one machine's processes that nothing but the sizes of their files tells apart.
-std::vector<DiskUsers> similar_disks(const DiskUsers& processes) {
+/// The free bytes of one disk differ only by what was written between two measurements.
+bool may_share_free_space(const Process& first, const Process& second) {
+  if (!first.disk_id.empty() && !second.disk_id.empty() && first.disk_id != second.disk_id)
+    return false;
+  return !counters_differ(first, second) && disk_bytes(first) > 0 &&
+         std::abs(free_bytes(&first) - free_bytes(&second)) <= 0.001 * disk_bytes(first);
+}
+
+/// Containers can have machine IDs of their own, although they write to one device.
+bool may_share_machine(const Process& first, const Process& second) {
+  return first.machine_or_zone() == second.machine_or_zone() ||
+         (first.zone == second.zone && have_counters(first, second) &&
+          disk_bytes(first) == disk_bytes(second) && may_share_free_space(first, second));
+}
+
+/// Each process joins the first group in which it is related to a member.
+std::vector<DiskUsers> related_groups(const DiskUsers& processes,
+                                      bool (*are_related)(const Process&, const Process&)) {
   std::vector<DiskUsers> groups;
   for (Process* process : processes) {
     const auto group = std::ranges::find_if(groups, [&](const DiskUsers& users) {
-      return std::ranges::any_of(users,
-                                 [&](auto* user) { return may_share_disk(*user, *process); });
+      return std::ranges::any_of(users, [&](auto* user) { return are_related(*user, *process); });
     });
     (group == groups.end() ? groups.emplace_back() : *group).push_back(process);
   }
@@ -136,16 +158,73 @@ void divide_similar_disks(const DiskUsers& processes) {
   }
 }
 
+void resize_disk(Process& process, std::int64_t more_bytes) {
+  if (!process.disk_total_bytes) return;
+  const std::int64_t size = *process.disk_total_bytes;
+  const std::int64_t resized = std::llround(
+      std::clamp(static_cast<double>(size) + static_cast<double>(more_bytes), 0.0, 1e18));
+  for (auto* total :
+       {&process.disk_total_bytes, &process.store_total_bytes, &process.log_total_bytes}) {
+    // The store of a memory engine reports its memory instead of the disk.
+    if (*total && std::abs(static_cast<double>(**total) - static_cast<double>(size)) <=
+                      0.01 * static_cast<double>(size))
+      *total = resized;
+  }
+}
+
+/// A dataset of a pool, as in ZFS, reports its own files plus the free space of the whole pool as
+/// its size. If the processes do that, this gives each the size of the pool.
+void join_pool(const DiskUsers& users) {
+  const auto range_of = [&](const auto& bytes_of) {
+    const auto [least, most] = std::ranges::minmax(mapped(users, bytes_of));
+    return most - least;
+  };
+  // Equal disks have exactly the same size, and so has one dataset unless another one grows.
+  constexpr double kClearRatio = 4;
+  const double noise = range_of(free_bytes);
+  if (range_of([](const Process* user) { return disk_bytes(*user); }) <= kClearRatio * noise)
+    return;
+
+  // Neighbours with the same used bytes share a dataset, unless their files exceed those bytes.
+  double taken = 0;
+  double explained = 0;
+  const Process* previous = nullptr;
+  for (const Process* user : users) {
+    explained += explained_share(user);
+    if (previous == nullptr || taken_bytes(user) - taken_bytes(previous) > noise ||
+        (explained > kMostExplained && !report_same_bytes(user, previous))) {
+      taken += taken_bytes(user);
+      explained = explained_share(user);
+    }
+    previous = user;
+  }
+
+  for (Process* user : users) {
+    user->pooled_bytes = std::llround(std::clamp(taken - taken_bytes(user), 0.0, 1e18));
+    resize_disk(*user, user->pooled_bytes);
+  }
+  const bool is_certain = std::ranges::none_of(users, &std::string::empty, &Process::disk_id);
+  if (is_certain) count_compression(users);
+  put_on_one_disk(users, is_certain);
+}
+
+void divide_machine(const DiskUsers& processes) {
+  for (const DiskUsers& users : related_groups(processes, may_share_free_space)) join_pool(users);
+  const DiskUsers rest = filtered(processes, [](const Process* one) { return one->disk.empty(); });
+  std::ranges::for_each(related_groups(rest, may_share_disk), divide_similar_disks);
+}
+
 }  // namespace
 
 void identify_disks(std::vector<Process*> processes) {
   std::ranges::stable_sort(processes, {}, taken_bytes);
-  std::map<std::string, DiskUsers> machines;
-  for (Process* process : filtered(processes, may_use_disk))
-    machines[process->machine_or_zone()].push_back(process);
+  std::ranges::for_each(related_groups(filtered(processes, may_use_disk), may_share_machine),
+                        divide_machine);
+}
 
-  for (const auto& [machine, users] : machines)
-    std::ranges::for_each(similar_disks(users), divide_similar_disks);
+void put_on_own_disk(ForeignProcess& other) {
+  other.process.disk = other.group;
+  resize_disk(other.process, -std::exchange(other.process.pooled_bytes, 0));
 }
 
 }  // namespace ballast::fdb

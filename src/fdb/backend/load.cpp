@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <utility>
 
 #include "core/contains.hpp"
@@ -18,6 +17,7 @@
 #include "fdb/model/names.hpp"
 #include "fdb/model/releases.hpp"
 #include "fdb/model/server_config.hpp"
+#include "fdb/model/shared_fields.hpp"
 #include "fdb/model/spec.hpp"
 #include "kube/object.hpp"
 #include "kube/objects.hpp"
@@ -33,17 +33,11 @@ using doc::Tree;
 using operators::InputSet;
 using operators::Source;
 
-/// Every operator of a database enforces these fields on the whole database or its coordinators,
-/// or uses them to cooperate with the others. They must therefore agree across the objects.
-constexpr auto kDatabaseWideFields = std::to_array<std::string_view>(
-    {"automationOptions.synchronizationMode", "coordinatorSelection", "databaseConfiguration",
-     "lockOptions.disableLocks", "lockOptions.lockKeyPrefix", "mainContainer.enableTls",
-     "routing.useDNSInClusterFile", "version"});
-
 /// The part of a spec or a patch that also applies to the peers, as a merge patch.
 Tree database_wide_part(const Tree& spec) {
   Tree part = Tree::map();
-  for (const std::string_view path : kDatabaseWideFields) {
+  for (const SharedField& field : shared_fields()) {
+    const std::string_view path = field.path;
     const std::vector<std::string_view> keys = split(path, '.');
     const bool is_nested = keys.size() > 1;
     const Tree* value = is_nested ? spec.at({keys.front(), keys.back()}) : spec.find(path);

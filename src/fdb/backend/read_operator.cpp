@@ -43,6 +43,9 @@ OperatorProcess process_of(const OperatorPod& pod) {
     if (dot != std::string::npos) process.binaries.push_back(tag.substr(0, tag.find('.', dot + 1)));
   }
   process.is_stopped = pod.is_stopped();
+  process.selector = operators::read_operator_scope(*pod.container,
+                                                    text_at(*pod.object, {"metadata", "namespace"}))
+                         .selector;
   process.lacks_certificate =
       !contains(items_of(pod.container->find("env")), "FDB_TLS_CERTIFICATE_FILE",
                 [](const doc::Tree& entry) { return text_at(entry, {"name"}); }) &&

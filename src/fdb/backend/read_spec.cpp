@@ -123,14 +123,14 @@ void read_locks(MapReader reader, ClusterSpec& spec) {
   reader.boolean("disableLocks", disabled);
   spec.uses_locks = !disabled;
   reader.integer("lockDurationMinutes", spec.lock_minutes, 0);
-  reader.ignore({"lockKeyPrefix"});
+  reader.any_text("lockKeyPrefix", spec.lock_key_prefix);
   for (MapReader& entry : reader.maps("denyList")) {
     std::string id;
     bool is_allowed = false;
     entry.text("id", id);
     entry.boolean("allow", is_allowed);
     entry.finish();
-    if (!is_allowed && !id.empty()) spec.lock_deny_list.push_back(id);
+    if (!id.empty()) (is_allowed ? spec.lock_allow_list : spec.lock_deny_list).push_back(id);
   }
   reader.finish();
 }

@@ -289,7 +289,10 @@ void read_fields(MapReader& reader, Cluster& cluster) {
   std::sort(status.image_types.begin(), status.image_types.end());
   reader.ignore({"health", "hasIncorrectConfigMap", "hasIncorrectServiceConfig",
                  "needsNewCoordinators", "hasListenIPsForAllPods", "desiredProcessGroups",
-                 "reconciledProcessGroups", "locks", "maintenanceModeInfo"});
+                 "reconciledProcessGroups", "maintenanceModeInfo"});
+  std::vector<std::string> denied;
+  reader.map("locks").texts("lockDenyList", denied);
+  cluster.database.lock_denied.insert(denied.begin(), denied.end());
   read_generations(reader, cluster);
   read_old_counts(reader, status);
 }

@@ -274,6 +274,53 @@ void refuse_clashes(const std::vector<Loaded>& objects, Diagnostics& errors) {
   }
 }
 
+bool is_new_object(const Cluster& cluster) {
+  return cluster.groups.empty() && !cluster.given.status;
+}
+
+/// The snapshot of a new object has the connection string of the given database, which its operator
+/// does not know.
+const std::string& connection_to_use(const Loaded& object) {
+  return is_new_object(object.snapshot) ? object.desired.seed_connection_string
+                                        : object.snapshot.status.connection_string;
+}
+
+/// The ID in a connection string changes with the coordinators, but the description stays.
+bool name_different_databases(const std::string& first, const std::string& second) {
+  const auto one = parse_connection_string(first);
+  const auto other = parse_connection_string(second);
+  // hfdb writes an ID in angle brackets if it has made the connection string up.
+  const auto is_real = [](const std::optional<ConnectionString>& connection) {
+    return connection && !connection->generation.starts_with('<');
+  };
+  return is_real(one) && is_real(other) && one->name != other->name &&
+         std::ranges::find_first_of(one->coordinators, other->coordinators, {}, &Address::host,
+                                    &Address::host) == one->coordinators.end();
+}
+
+/// The simulation gives all objects one database, so each must have it or join it.
+void refuse_other_databases(const std::vector<Loaded>& objects, Diagnostics& errors) {
+  const Loaded* running =
+      find_where(objects, [](const Loaded& one) { return !one.snapshot.groups.empty(); });
+  if (running == nullptr) return;
+  const std::string& host = running->snapshot.name;
+  for (const Loaded& object : objects) {
+    const Cluster& cluster = object.snapshot;
+    const auto reject = [&](const char* path, const std::string& text) {
+      errors.add("F016", path, cluster.name + text, object.current_spec.place());
+    };
+    if (is_new_object(cluster) && connection_to_use(object).empty()) {
+      reject("spec.seedConnectionString",
+             fmt::format(" has none, so its operator would create a second, empty database; copy "
+                         "status.connectionString from {}. If it already runs, give its status",
+                         host));
+    } else if (name_different_databases(connection_to_use(*running), connection_to_use(object))) {
+      reject(is_new_object(cluster) ? "spec.seedConnectionString" : "status.connectionString",
+             fmt::format(" connects to another database than {}", host));
+    }
+  }
+}
+
 }  // namespace
 
 tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
@@ -290,6 +337,7 @@ tl::expected<std::vector<Loaded>, std::vector<Diagnostic>> join_objects(
       errors.add(error.code, error.path, error.message, error.place);
   }
   if (errors.empty()) refuse_clashes(objects, errors);
+  if (errors.empty()) refuse_other_databases(objects, errors);
   if (!errors.empty()) return tl::unexpected(errors.sorted());
   std::set<std::string> groups;
   for (const Loaded& object : objects) {

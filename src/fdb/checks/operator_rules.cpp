@@ -224,6 +224,29 @@ void warn_of_binaries(WarningList& list, RuleFindings& found) {
   }
 }
 
+void warn_of_selector(WarningList& list, RuleFindings& found) {
+  if (const std::string label = unmatched_label(list.snapshot, list.desired); !label.empty()) {
+    found.add(
+        fmt::format("The operator's --label-selector requires the label {}, so the operator cannot "
+                    "see the pods and other resources that it creates. Set that label in "
+                    "labels.resourceLabels.",
+                    label));
+  }
+}
+
+void warn_of_kept_ban(WarningList& list, RuleFindings& found) {
+  const ClusterSpec& spec = list.desired;
+  if (list.snapshot.groups.empty() || !list.snapshot.spec.uses_locks) return;
+  const auto dropped = filtered(list.snapshot.spec.lock_deny_list, [&](const std::string& id) {
+    return !contains(spec.lock_deny_list, id) && !contains(spec.lock_allow_list, id);
+  });
+  if (dropped.empty()) return;
+  found.add(
+      fmt::format("The database still denies the lock to {} after the entry is removed from "
+                  "lockOptions.denyList. Set allow: true in the entry first.",
+                  listed(dropped, 3)));
+}
+
 void warn_of_unread_flags(WarningList& list) {
   std::vector<std::string> unread;
   effective_flags(list.snapshot, list.options.flags, &unread);
@@ -424,6 +447,24 @@ constexpr auto kOperatorRules = std::to_array<ClusterRule>({
       .failing = "version: 7.4.5",
       .passing = "version: 7.3.69"},
      warn_of_binaries},
+    {{.name = "operator-selector",
+      .summary = "the operator's label selector does not match the resources that it creates",
+      .consequence = Consequence::Outage,
+      .code = "operator-selector",
+      .needs = Needs::Operator,
+      .evidence = "containers: [{name: manager, args: [--label-selector=shard=one]}]",
+      .before = "metadata: {labels: {shard: one}}, labels: {resourceLabels: {shard: one}}",
+      .failing = "labels: null",
+      .passing = "labels: {resourceLabels: {team: shop}}"},
+     warn_of_selector},
+    {{.name = "kept-ban",
+      .summary = "removing an entry of the lock deny list does not lift the ban",
+      .consequence = Consequence::Degrades,
+      .code = "lock-still-denied",
+      .before = "lockOptions: {disableLocks: false, denyList: [{id: west}]}",
+      .failing = "lockOptions: {denyList: null}",
+      .passing = "lockOptions: {denyList: [{id: west, allow: true}]}"},
+     warn_of_kept_ban},
     {{.name = "operator-certificate",
       .summary = "the cluster gets TLS, but the operator has no certificate",
       .consequence = Consequence::Outage,

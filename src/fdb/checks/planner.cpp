@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <deque>
 #include <iterator>
 #include <map>
 #include <utility>
@@ -16,6 +17,7 @@
 #include "fdb/checks/margins.hpp"
 #include "fdb/checks/replay.hpp"
 #include "fdb/checks/resilience.hpp"
+#include "fdb/checks/shared_database.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/checks/status_messages.hpp"
 #include "fdb/checks/survival.hpp"
@@ -23,6 +25,7 @@
 #include "fdb/model/counts.hpp"
 #include "fdb/simulation/simulate.hpp"
 #include "kube/object.hpp"
+#include "operators/input/object_health.hpp"
 #include "operators/plan/journal.hpp"
 #include "operators/rules/diff.hpp"
 #include "plan/changes.hpp"
@@ -75,6 +78,39 @@ bool restores_tolerance(const Cluster& snapshot, const Simulation& simulation,
          simulation.world.states.back().assessment->lack.empty();
 }
 
+/// An operator that cannot work takes no step, so its simulation never meets the other obstacles.
+bool is_stopped_by_operator(const Cluster& snapshot, const Simulation& simulation) {
+  return snapshot.operator_process && simulation.ending == Ending::Blocked &&
+         simulation.passes == 0;
+}
+
+Cluster without_deployment(Cluster snapshot) {
+  snapshot.operator_process.reset();
+  if (snapshot.object_health) {
+    auto health = std::make_shared<operators::ObjectHealth>(*snapshot.object_health);
+    health->operator_health = operators::OperatorHealth::NotGiven;
+    snapshot.object_health = std::move(health);
+  }
+  return snapshot;
+}
+
+/// Adds the blocks and the dangers that would follow once the operator works. Nobody should change
+/// a shared operator for an edit that fails anyway.
+void add_hidden_findings(plan::Plan unhindered, plan::Plan& plan) {
+  const std::optional<int> step = plan.blocked.front().step;
+  for (plan::Blocked& block : unhindered.blocked) {
+    block.step = step;
+    if (!contains(plan.blocked, block.code, &plan::Blocked::code))
+      plan.blocked.push_back(std::move(block));
+  }
+  for (plan::Warning& warning : unhindered.warnings) {
+    warning.steps.clear();
+    if (warning.severity == plan::Severity::Danger &&
+        !contains(plan.warnings, warning.code, &plan::Warning::code))
+      plan.warnings.push_back(std::move(warning));
+  }
+}
+
 }  // namespace
 
 Planned make_plan(const Cluster& snapshot, const ClusterSpec& desired, const PlanOptions& options,
@@ -82,6 +118,13 @@ Planned make_plan(const Cluster& snapshot, const ClusterSpec& desired, const Pla
   Planned result;
   result.simulation = simulate(snapshot, desired, options);
   result.plan = plan_of(snapshot, desired, options, desired_generation, result.simulation);
+  const ObjectWish object{&snapshot, desired, desired_generation};
+  check_shared_database({&object, 1}, result.plan);
+  if (is_stopped_by_operator(snapshot, result.simulation)) {
+    add_hidden_findings(
+        make_plan(without_deployment(snapshot), desired, options, desired_generation).plan,
+        result.plan);
+  }
   return result;
 }
 
@@ -525,6 +568,15 @@ JointPlan plan_together(const std::vector<ObjectWish>& wishes, const PlanOptions
   result.trace = mapped(places, [](const Place& place) { return *place.step; });
   append_all(result.trace, dead_ends);
   result.plan = Merger(wishes, joint, std::move(plans)).run(places);
+  check_shared_database(wishes, result.plan);
+
+  std::vector<ObjectWish> unhindered = wishes;
+  std::deque<Cluster> snapshots;
+  for (std::size_t i = 0; i < wishes.size(); ++i) {
+    if (is_stopped_by_operator(*wishes[i].snapshot, joint.objects[i]))
+      unhindered[i].snapshot = &snapshots.emplace_back(without_deployment(*wishes[i].snapshot));
+  }
+  if (!snapshots.empty()) add_hidden_findings(plan_together(unhindered, options).plan, result.plan);
   return result;
 }
 

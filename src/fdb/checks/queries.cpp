@@ -120,8 +120,9 @@ Analysis analysis_of(const World& now, const Simulation& rest,
     result.replication = "not known, because the data distributor is starting";
   if (state.missing.empty() && std::ranges::any_of(now.groups, &Member::has_unverified_data))
     result.replication = "not known, because a storage server is down";
-  if (const auto fullest = state.fullest_disk())
-    result.fullest_disk_percent = std::llround(100 * std::clamp(*fullest, 0.0, 1.0));
+  const auto percent = [](double share) { return std::llround(100 * std::clamp(share, 0.0, 1.0)); };
+  if (const auto fullest = state.fullest_disk()) result.fullest_disk_percent = percent(*fullest);
+  if (state.fullest) result.fullest_storage_percent = percent(*state.fullest);
   result.peak_disk_percent = peak_fill_percent(rest);
   result.unconverted_servers =
       unconverted_servers(live_configuration(now.db, now.spec), workers_of(now));

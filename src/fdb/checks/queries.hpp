@@ -59,8 +59,9 @@ struct Analysis {
   std::vector<CodedText> problems{};  ///< that the status reports: space, rate limit, lag, a lock
   bool commits = true;
   bool is_readable = true;
-  int zone_failures{};  ///< how many more zones may fail
-  std::optional<std::int64_t> fullest_disk_percent{};
+  int zone_failures{};                                 ///< how many more zones may fail
+  std::optional<std::int64_t> fullest_disk_percent{};  ///< of a storage server or a log
+  std::optional<std::int64_t> fullest_storage_percent{};
   std::optional<std::int64_t> peak_disk_percent{};  ///< until the operator and the database finish
   int unconverted_servers{};                        ///< that still have an old storage engine
   std::vector<CodedText> dangers{};                 ///< that the database is heading for

@@ -55,10 +55,19 @@ std::vector<engine::Proposal> migrations(const RemedyContext& context) {
 }
 
 engine::Proposal unlock(const RemedyContext& context) {
-  return spec_edit(
-      "find out why this cluster's ID is on the lock deny list, then remove it", Loss::Wish,
-      "this operator acts on the database again, together with the other operators",
-      {fmt::format("lockOptions.denyList[id={}].allow=true", context.desired.group_prefix)});
+  const ClusterSpec& spec = context.desired;
+  const std::string& id = spec.group_prefix;
+  // Only an entry with `allow` lifts the ban, so a deleted one must return.
+  std::vector<std::string> entries = mapped(spec.lock_deny_list, [](const std::string& other) {
+    return fmt::format("{{id: {}}}", other);
+  });
+  entries.push_back(fmt::format("{{id: {}, allow: true}}", id));
+  return spec_edit("find out why this cluster's ID is on the lock deny list, then allow it",
+                   Loss::Wish,
+                   "this operator acts on the database again, together with the other operators",
+                   {contains(spec.lock_deny_list, id)
+                        ? fmt::format("lockOptions.denyList[id={}].allow=true", id)
+                        : fmt::format("lockOptions.denyList=[{}]", join(entries, ", "))});
 }
 
 std::vector<engine::Proposal> by_locality(const RemedyContext& context) {
@@ -159,6 +168,12 @@ std::vector<engine::Proposal> database_remedies(const RemedyContext& context) {
   if (gate == "coordinators") {
     std::vector<engine::Proposal> edits = with_exclusion(context);
     return edits.empty() ? tls_before_names(context) : edits;
+  }
+  if (gate == "operator-selector") {
+    return {
+        advice("add that label to the cluster's pods, PVCs, Services and ConfigMap with kubectl "
+               "label, and "
+               "set it in labels.resourceLabels")};
   }
   if (gate == "lock") return {unlock(context)};
   if (gate == "redundancy-mode") return {configure_by_hand(context)};

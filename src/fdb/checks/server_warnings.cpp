@@ -518,6 +518,7 @@ struct EngineEdit {
   std::string type = migration_type(live, wanted);
   bool changes = !is_same_engine(live.storage_engine, wanted.storage_engine);
   bool converts = !is_same_engine(final_engine(live), final_engine(wanted));
+  bool never_starts = changes && type == "gradual" && !has_wiggle(wanted);
 };
 
 /// Makes a rule for a database that exists.
@@ -532,7 +533,7 @@ void of_engine(WarningList& list, RuleFindings& found) {
 }
 
 void warn_of_engine_change(const EngineEdit& edit, RuleFindings& found) {
-  if (!edit.changes) return;
+  if (!edit.changes || edit.never_starts) return;
   found.add(edit.type == "gradual"
                 ? "The storage engine changes. The perpetual storage wiggle converts the servers "
                   "one at a time, long after the plan has ended."
@@ -540,8 +541,17 @@ void warn_of_engine_change(const EngineEdit& edit, RuleFindings& found) {
 }
 
 void warn_of_missing_wiggle(const EngineEdit& edit, RuleFindings& found) {
-  if (edit.changes && edit.type == "gradual" && !has_wiggle(edit.wanted))
+  const auto engine_of = [](const DatabaseConfiguration& configuration) {
+    return lookup(configuration.knobs, "perpetual_storage_wiggle_engine", "none");
+  };
+  const std::string engine = engine_of(edit.wanted);
+  if (edit.never_starts) {
     found.add("No data moves to the new storage engine until perpetual_storage_wiggle is 1.");
+  } else if (edit.type == "gradual" && engine != engine_of(edit.live) && engine != "none" &&
+             !engine.empty() && !is_same_engine(engine, final_engine(edit.wanted))) {
+    found.add(
+        "No data moves to perpetual_storage_wiggle_engine until perpetual_storage_wiggle is 1.");
+  }
 }
 
 void warn_of_aggressive_migration(const EngineEdit& edit, RuleFindings& found) {
@@ -615,7 +625,8 @@ constexpr auto kConfigurationRules = std::to_array<ClusterRule>({
       .consequence = Consequence::Degrades,
       .code = "engine-stays",
       .before = "databaseConfiguration: {storage_migration_type: gradual}",
-      .failing = "databaseConfiguration: {storage_engine: ssd-rocksdb-v1}",
+      .failing = "databaseConfiguration: {storage_engine: ssd-rocksdb-v1}\n"
+                 "databaseConfiguration: {perpetual_storage_wiggle_engine: ssd-rocksdb-v1}",
       .passing =
           "databaseConfiguration: {storage_engine: ssd-rocksdb-v1, perpetual_storage_wiggle: 1}"},
      of_engine<warn_of_missing_wiggle>},

@@ -51,9 +51,11 @@ std::string fact_lines(const Analysis& analysis, const std::string& unit, bool h
         status_line("tolerates", counted(std::int64_t{analysis.zone_failures}, unit + " failure"));
   if (const auto& now = analysis.fullest_disk_percent) {
     const std::int64_t peak = analysis.peak_disk_percent.value_or(0);
-    text += status_line("fullest disk", peak > *now
-                                            ? fmt::format("{} %, and will peak at {} %", *now, peak)
-                                            : fmt::format("{} %", *now));
+    std::string fill = fmt::format("{} %", *now);
+    if (const auto& storage = analysis.fullest_storage_percent; storage && storage < now)
+      fill += fmt::format(" (a log disk; the fullest storage disk is at {} %)", *storage);
+    if (peak > *now) fill += fmt::format(", and will peak at {} %", peak);
+    text += status_line("fullest disk", fill);
   }
   if (analysis.unconverted_servers > 0) {
     text += status_line(

@@ -119,6 +119,8 @@ struct Process {
   /// Equal for the processes that share a disk. If it is empty, the process group stands for it.
   std::string disk{};
   bool is_disk_assumed{};  ///< the status cannot show whether that disk is shared
+  /// The used bytes of the other datasets in its pool, which were added to the size of its disk.
+  std::int64_t pooled_bytes{};
 
   /// A machine that is not known is told apart as its zone is.
   [[nodiscard]] const std::string& machine_or_zone() const {
@@ -343,6 +345,7 @@ struct OperatorProcess {
   std::vector<std::string> binaries;
   bool is_stopped = false;  ///< every Deployment has 0 replicas
   bool lacks_certificate = false;
+  std::string selector{};  ///< its --label-selector; empty if it has none
   friend bool operator==(const OperatorProcess&, const OperatorProcess&) = default;
 };
 

@@ -276,6 +276,8 @@ struct ClusterSpec {
   Version operator_version{};  ///< the release that reconciles this spec; unknown means the newest
   std::vector<std::string> sidecar_variables{};
   Pairs resource_labels{};
+  std::vector<std::string> lock_allow_list{};  ///< the entries of denyList with `allow: true`
+  std::string lock_key_prefix{};
 
   friend bool operator==(const ClusterSpec&, const ClusterSpec&) = default;
 

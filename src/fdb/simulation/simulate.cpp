@@ -229,8 +229,6 @@ class Meeting {
     std::set<std::string> known;
     for (const ObjectWish& wish : wishes) {
       for (const ProcessGroup& group : wish.snapshot->groups) known.insert(group.id);
-      const auto& denied = wish.desired.lock_deny_list;
-      shared_.lock_denied.insert(denied.begin(), denied.end());
     }
     for (const ForeignProcess& other : shared_.foreign) {
       if (!known.contains(other.group)) strangers_.push_back(other);
@@ -248,6 +246,7 @@ class Meeting {
       operators_.push_back(std::move(own));
     }
     shared_.replicas_remaining = operators_.front().simulation.world.db.replicas_remaining;
+    merge_deny_lists(wishes);
   }
 
   JointSimulation run() {
@@ -278,6 +277,24 @@ class Meeting {
   }
 
  private:
+  /// Any operator can lift a ban, but one that still denies the ID puts it back.
+  void merge_deny_lists(const std::vector<ObjectWish>& wishes) {
+    std::set<std::string>& denied = shared_.lock_denied;
+    for (const Operator& own : operators_) {
+      const std::set<std::string>& known = own.simulation.world.db.lock_denied;
+      denied.insert(known.begin(), known.end());
+    }
+    const auto is_listed_in = [&](const auto list, const std::string& id) {
+      return std::ranges::any_of(wishes, [&](const ObjectWish& wish) {
+        return wish.desired.uses_locks && contains(wish.desired.*list, id);
+      });
+    };
+    std::erase_if(denied, [&](const std::string& id) {
+      return is_listed_in(&ClusterSpec::lock_allow_list, id) &&
+             !is_listed_in(&ClusterSpec::lock_deny_list, id);
+    });
+  }
+
   Operator* earliest() {
     Operator* best = nullptr;
     for (Operator& own : operators_) {

@@ -121,6 +121,12 @@ World make_world(const Cluster& snapshot, const ClusterSpec& desired, const Plan
   world.options.flags = effective_flags(snapshot, options.flags);
   world.status = snapshot.status;
   world.db = snapshot.database;
+  // The database stores the deny list, so an entry outlives the spec that had it.
+  for (const ClusterSpec* spec : {&snapshot.spec, &desired}) {
+    if (!spec->uses_locks) continue;
+    for (const std::string& id : spec->lock_allow_list) world.db.lock_denied.erase(id);
+    world.db.lock_denied.insert(spec->lock_deny_list.begin(), spec->lock_deny_list.end());
+  }
   // A data distributor that is starting lists no teams, so the replication is not known yet.
   if (world.db.replicas_remaining == std::vector<int>() && has_just_recovered(snapshot))
     world.db.replicas_remaining.reset();
@@ -446,8 +452,7 @@ bool is_tolerant(World& world, const DatabaseGate& gate) {
 bool takes_lock(World& world, Reconciler reconciler, const std::vector<std::string>& targets) {
   if (!world.spec.uses_locks || world.is_seed()) return true;
   const std::string& own = world.spec.group_prefix;
-  const auto& denied = world.spec.lock_deny_list;
-  if (contains(denied, own) || world.db.lock_denied.contains(own)) {
+  if (world.db.lock_denied.contains(own)) {
     world.block(reconciler, "lock", targets,
                 fmt::format("this cluster's ID \"{}\" is on the lock deny list", own));
     return false;

@@ -159,8 +159,13 @@ Tree next_resource(const Loaded& loaded, const World& world, Concrete& concrete)
   if (connection_of(world).ends_with('@')) status.erase("connectionString");
   status = concrete.of(std::move(status));
   status.set("health", health_node(world));
-  for (const char* key : {"locks", "maintenanceModeInfo"}) {
-    if (const Tree* value = given.at({"status", key})) status.set(key, *value);
+  if (const Tree* value = given.at({"status", "maintenanceModeInfo"}))
+    status.set("maintenanceModeInfo", *value);
+  if (const auto& denied = world.db.lock_denied; !denied.empty()) {
+    const auto ids = mapped(denied, [](const std::string& id) { return Tree::string(id); });
+    status.set("locks", Tree::map({{"lockDenyList", Tree::list(ids)}}));
+  } else if (given.at({"status", "locks"}) != nullptr) {
+    status.set("locks", Tree::map());
   }
   if (given.at({"status", "hasListenIPsForAllPods"}) != nullptr)
     status.set("hasListenIPsForAllPods", Tree::boolean(world.status.has_listen_ips));

@@ -9,9 +9,12 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "kube/quantity.hpp"
+#include "kube/volume_binder.hpp"
 #include "tidb/checks/remedies.hpp"
 #include "tidb/model/live.hpp"
+#include "tidb/model/volumes.hpp"
 #include "tidb/simulation/input.hpp"
+#include "tidb/simulation/v1/class_lookup.hpp"
 #include "tidb/simulation/v1/engine.hpp"
 
 namespace ballast::tidb {
@@ -507,6 +510,33 @@ void repair_for_replacement(Candidates& into, const BlockedSet& at) {
   });
 }
 
+void create_class(Candidates& into, const BlockedSet& at) {
+  std::optional<std::string> name;
+  if (const LivePod* pod = at.pod()) {
+    if (const auto missing = missing_claim_class(at.input, *at.live, *pod)) name = missing->name;
+  } else if (at.spec != nullptr) {
+    name = missing_spec_class(at.input, *at.spec);
+  }
+  if (!name) return;
+
+  std::string text;
+  if (at.pod() == nullptr) {
+    text = name->empty() ? "remove the empty storageClassName, or name an existing StorageClass"
+                         : kube::missing_class_advice(*at.input.live.scheduling, *name);
+  } else if (name->empty()) {
+    text = fmt::format("name an existing StorageClass in the annotation {} of each such PVC",
+                       kModifiedClass);
+  } else {
+    text = fmt::format("create the StorageClass {}, with the provisioner of its volumes", *name);
+  }
+  // The lookup treats the empty name like any other, so one effect stands for all these fixes.
+  into.add_action(text, {}, {}, [name = *name](Input& tried) {
+    auto objects = std::make_shared<kube::SchedulingState>(*tried.live.scheduling);
+    objects->classes.push_back({name, false, true});
+    tried.live.scheduling = std::move(objects);
+  });
+}
+
 void stores_not_up(Candidates& into, const Input& input) {
   into.add_action("remove the check annotation",
                   {Loss::Redundancy,
@@ -529,6 +559,7 @@ void store_remedies(Candidates& into, const Input& input, const Line& block) {
   if (code == "B-NO-SPARE") more_spares(into, {input, block});
   if (code == "B-REPLACEMENT-WAITS") repair_for_replacement(into, {input, block});
   if (code == "B-STALE-CLAIM") stale_claim(into, input, block);
+  if (code == "B-STORAGE-CLASS") create_class(into, {input, block});
   if (code == "B-STORE-UNKNOWN") store_unknown(into, input, block);
   if (code == "B-STORES-NOT-UP") stores_not_up(into, input);
 }

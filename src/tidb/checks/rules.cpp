@@ -112,6 +112,18 @@ bool writes_binlog_without_pump(const SetSettings& settings) {
          total_replicas(settings.cluster.of(Component::Pump)) == 0;
 }
 
+/// Operator v1 signs with the cluster's certificate if there is one, and v2 only with the gate.
+bool lacks_session_keys(const SetSettings& settings) {
+  const SetSpec& set = settings.set;
+  if (total_replicas(settings.cluster.of(Component::Tiproxy)) == 0 ||
+      (set.group ? set.group->gates.contains("featureGates.SessionTokenSigning")
+                 : settings.cluster.tls))
+    return false;
+  const doc::Tree config = config_of(set);
+  return text_at(config, {"security", "session-token-signing-cert"}).empty() ||
+         text_at(config, {"security", "session-token-signing-key"}).empty();
+}
+
 bool waits_beyond_grace_period(const SetSettings& settings) {
   return !settings.set.group &&
          parse_number<std::int64_t>(settings["config.graceful-wait-before-shutdown"]) >
@@ -312,7 +324,7 @@ std::set<std::string> storage_classes_of(const SetSpec& spec) {
 
 /// The scheduler's model covers the PVCs that the plan itself creates.
 void unknown_storage_class(const SetEdit& edit, RuleFindings& found) {
-  if (edit.live == nullptr) return;
+  if (edit.live == nullptr || contains(edit.steps, "B-STORAGE-CLASS", &Line::code)) return;
   const Live& live = edit.input.live;
   const std::set<std::string> in_use = storage_classes_of(edit.live->spec);
   for (const std::string& name : storage_classes_of(edit.spec)) {
@@ -658,7 +670,7 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
       .fields = "storageClassName",
       .needs = Needs::StorageClasses,
       .evidence = "metadata: {name: fast}",
-      .failing = "tikv: {storageClassName: fsat}",
+      .failing = "pd: {storageClassName: fsat}",
       .passing = "tikv: {storageClassName: fast}"},
      unknown_storage_class},
     {{.name = "short-eviction",
@@ -756,6 +768,15 @@ constexpr auto kSetRules = std::to_array<operators::Rule<const SetEdit>>({
                  "pump: {replicas: 0}",
       .passing = "tidb: {binlogEnabled: false}"},
      binlog_without_pump},
+    {{.name = "session-token-keys",
+      .summary = "TiProxy cannot move sessions between TiDB servers that have no shared key pair. "
+                 "Set security.session-token-signing-cert and security.session-token-signing-key",
+      .consequence = Consequence::Degrades,
+      .failing = "tiproxy: {replicas: 2, version: v1.3.2}",
+      .passing =
+          R"(tiproxy: {replicas: 2, version: v1.3.2}, tidb: {config: "[security]\n)"
+          R"(session-token-signing-cert = '/k/crt'\nsession-token-signing-key = '/k/key'"})"},
+     new_conflict<lacks_session_keys, Component::Tidb>},
     {{.name = "wait-beyond-grace",
       .summary = "graceful-wait-before-shutdown exceeds terminationGracePeriodSeconds, so TiDB is "
                  "killed before it closes its connections",

@@ -49,8 +49,13 @@ std::optional<std::int64_t> bytes_to_move(const World& world, const DatabaseConf
                                           const DatabaseConfiguration& next) {
   const auto total = world.db.total_kv_bytes;
   if (!total) return std::nullopt;
-  // The wiggle rewrites every server, even if the engine stays the same.
-  if (live.storage_engine != next.storage_engine || (has_wiggle(next) && !has_wiggle(live)))
+  DatabaseConfiguration after = next;
+  after.knobs.insert(world.db.configuration->knobs.begin(), world.db.configuration->knobs.end());
+  // A gradual migration leaves the work to the wiggle, which rewrites every server even if the
+  // engine stays the same.
+  const bool migrates = has_wiggle(after) || migration_type(after, after) != "gradual";
+  if ((live.storage_engine != next.storage_engine && migrates) ||
+      (has_wiggle(next) && !has_wiggle(live)))
     return *total * redundancy_of(live.redundancy_mode).replicas;
   if (!enters_data_halls(live, next))
     return *total * std::max(0, total_replicas(next) - total_replicas(live));

@@ -12,6 +12,10 @@ namespace ballast::fdb {
 /// operator provides. Empty if there is none.
 std::string missing_binaries(const Cluster& snapshot, const ClusterSpec& desired);
 
+/// The key of a label for which the operator's selector misses resources that it creates for
+/// `spec`. Empty if it selects them all.
+std::string unmatched_label(const Cluster& snapshot, const ClusterSpec& spec);
+
 /// Records a block and returns true if the operator will do nothing.
 bool block_on_operator(World& world);
 

@@ -275,6 +275,7 @@ class TikvRules final : public StoreRules {
   [[nodiscard]] bool keeps_max_replicas(const Store* store, std::int64_t up) const;
   bool check_max_replicas(const LiveSet& live, const LivePod& pod);
   bool check_other_stores(const SetSpec& spec, const LivePod& pod);
+  bool check_classes(const SetSpec& spec, const LivePod& pod);
   void assess_restart(const LivePod& pod);
 
   void serve_eviction_annotation(const LiveSet& live, LivePod& pod);

@@ -10,6 +10,7 @@
 #include "tidb/simulation/input.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/review.hpp"
+#include "tidb/simulation/v1/class_lookup.hpp"
 
 namespace ballast::tidb {
 namespace {
@@ -168,6 +169,29 @@ void TikvRules::assess_restart(const LivePod& pod) {
   }
 }
 
+/// A pod that this plan has added has new volumes, whose classes the scheduler has checked.
+bool TikvRules::check_classes(const SetSpec& spec, const LivePod& pod) {
+  const LiveSet* before = initial(spec.name);
+  if (before == nullptr || before->pod(pod.ordinal) == nullptr || !looks_up_classes(input_))
+    return true;
+  // Without any volumes, the check of the scheduling already asks for that input.
+  if (live_.volumes_known && (!live_.scheduling || live_.scheduling->classes.empty())) {
+    journal_.assume("A-CLASSES-EXIST",
+                    "the StorageClass of each PVC of TiKV exists; otherwise the operator stops the "
+                    "rollout");
+  }
+  const auto missing = missing_claim_class(input_, *before, pod);
+  return !missing ||
+         journal_.block(
+             at(spec.name, pod.name),
+             {"B-STORAGE-CLASS",
+              "the operator evicts the store's leaders, and then needs the StorageClass of each "
+              "PVC to restart the pod",
+              missing->name.empty() ? fmt::format("PVC {} has no StorageClass", missing->claim)
+                                    : fmt::format("the StorageClass {} of PVC {} does not exist",
+                                                  missing->name, missing->claim)});
+}
+
 bool TikvRules::before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod, Line& step) {
   if (!check_other_stores(spec, pod)) return false;
   assess_restart(pod);
@@ -181,6 +205,7 @@ bool TikvRules::before_restart(const SetSpec& spec, LiveSet& live, LivePod& pod,
     return true;
   }
   if (const Store* store = active_store(pod.name)) {
+    if (!check_classes(spec, pod)) return false;
     // The operator skips pods that have no store yet, and starts to evict the next outdated one.
     const bool skips = std::ranges::any_of(live.pods, [&](const LivePod& other) {
       return !other.updated && contains(added, other.name);

@@ -7,6 +7,7 @@
 #include "core/find.hpp"
 #include "core/strings.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
+#include "tidb/simulation/v1/class_lookup.hpp"
 #include "tidb/simulation/v1/volume_replacer.hpp"
 #include "tidb/simulation/v2/groups.hpp"
 
@@ -98,7 +99,7 @@ class MemberManager : public Reconciler {
     ObjectManager objects(simulation_, rules_);
     Scaler scaler(simulation_, rules_);
     Failover failover(simulation_, rules_, scaler);
-    if (!check_recovery_mode() || !rules_.before_sync()) return;
+    if (!check_recovery_mode() || !check_classes() || !rules_.before_sync()) return;
     objects.create_services();
     if (!failover.recover() || (failover.precedes_scaling() && !failover.fail_over())) return;
     // Operator v1.0 upgrades before it scales. Later versions scale first.
@@ -123,6 +124,19 @@ class MemberManager : public Reconciler {
            journal_.block(at(""), {"B-RECOVERY-MODE",
                                    "with recoveryMode, a restore must prepare the TiKV volumes",
                                    "the annotation tikv-volumes-ready is missing"});
+  }
+
+  bool check_classes() {
+    return std::ranges::all_of(sets(), [&](const SetSpec& spec) {
+      const auto name = missing_spec_class(input_, spec);
+      return !name ||
+             journal_.block(at(spec.name),
+                            {"B-STORAGE-CLASS",
+                             fmt::format("the operator needs each StorageClass of the spec to "
+                                         "reconcile {} and the later components",
+                                         row_.title),
+                             fmt::format("the StorageClass {} does not exist", quoted(*name))});
+    });
   }
 
   bool upgrade() {

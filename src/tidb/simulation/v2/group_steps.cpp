@@ -59,7 +59,8 @@ bool GroupUpdater::take_turn() {
 /// Writes the objects that change once, before the first instance moves.
 bool GroupUpdater::begin() {
   if (group_.live == nullptr) {
-    if (const auto violation = creation_failure(group_); violation && group_.target() > 0)
+    if (const auto violation = creation_failure(input_.desired, group_);
+        violation && group_.target() > 0)
       return give_up(group_.spec().statefulset, *violation);
     if (!placer().place(group_.target())) return false;
     create();
@@ -423,7 +424,7 @@ bool GroupUpdater::add() {
     live_.store_of(component_, step.object)->state = StoreState::Up;
     return true;
   }
-  if (const auto violation = creation_failure(group_))
+  if (const auto violation = creation_failure(input_.desired, group_))
     return give_up(group_.spec().statefulset + "-??????", *violation);
   if (group_.placed.empty() && group_.turns.empty() && !placer().place(1)) return false;
   const GroupCounts counts = counts_of(group_);

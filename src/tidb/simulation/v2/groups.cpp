@@ -13,6 +13,7 @@
 #include "core/contains.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
+#include "doc/access.hpp"
 #include "kube/quantity.hpp"
 #include "report/verdict/system_table.hpp"
 #include "tidb/model/live.hpp"
@@ -27,6 +28,19 @@ namespace ballast::tidb {
 // version changes.
 
 namespace {
+
+/// Whether the operator finds no Secret for the feature gate SessionTokenSigning.
+bool lacks_signing_key(const ClusterSpec& cluster) {
+  const auto signs = [](const SetSpec& set) {
+    return set.replicas > 0 && set.group &&
+           set.group->gates.contains("featureGates.SessionTokenSigning");
+  };
+  const auto names_key = [](const doc::Tree::Entry& spec) {
+    return !text_at(spec.second, {"security", "sessionTokenSigningCertKeyPair", "name"}).empty();
+  };
+  return !cluster.tls && std::ranges::any_of(cluster.of(Component::Tidb), signs) &&
+         std::ranges::none_of(entries_of(cluster.shared_fields.get()), names_key);
+}
 
 class GroupPlanner {
  public:
@@ -60,6 +74,13 @@ class GroupPlanner {
     if (desired.of(Component::Pd).size() > 1 && !input_.options.features.contains("MultiPDGroup")) {
       journal_.warn("W-MULTI-PD-GROUP", desired.name,
                     "more than one PDGroup needs the feature MultiPDGroup");
+    }
+    if (lacks_signing_key(desired)) {
+      journal_.warn(
+          "W-NO-SIGNING-KEY", desired.name,
+          "with the feature gate SessionTokenSigning, new TiDB pods mount a Secret without "
+          "a name, which Kubernetes rejects. Set security.sessionTokenSigningCertKeyPair "
+          "in the Cluster");
     }
     if (desired.paused)
       journal_.warn("W-PAUSED", desired.name,
@@ -326,9 +347,23 @@ std::optional<Violation> overlay_failure(const SetSpec& desired, bool has_topolo
                      " fails if overlay.pod has no spec and the group is spread over topologies");
 }
 
+/// PD's client caches the TSO members only in that mode, and the controller does not check for that
+/// (pkg/controllers/tso/tasks/ctx.go).
+std::optional<Violation> mode_failure(const ClusterSpec& cluster, const SetSpec& spec) {
+  const auto is_plain = [](const SetSpec& pd) {
+    return text_at(or_null(pd.block.get()), {"template", "spec", "mode"}) != "ms";
+  };
+  const std::vector<SetSpec>& pds = cluster.of(Component::Pd);
+  if (spec.component != Component::Tso || pds.empty() || !std::ranges::all_of(pds, is_plain))
+    return std::nullopt;
+  return Violation{"B-PD-MODE", "a TSOGroup needs a PDGroup with mode ms, or the operator crashes",
+                   "no PDGroup has that mode, and the mode of an existing group cannot change"};
+}
+
 }  // namespace
 
-std::optional<Violation> creation_failure(const GroupState& group) {
+std::optional<Violation> creation_failure(const ClusterSpec& cluster, const GroupState& group) {
+  if (auto violation = mode_failure(cluster, group.spec())) return violation;
   return overlay_failure(group.spec(), !group.spec().spread.empty());
 }
 

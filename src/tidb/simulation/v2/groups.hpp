@@ -192,7 +192,7 @@ class GroupUpdater : public ComponentView {
 // The edits of a group that the API server accepts, but that the operator can never complete.
 
 /// Why a new instance of the group gets no pod.
-std::optional<Violation> creation_failure(const GroupState& group);
+std::optional<Violation> creation_failure(const ClusterSpec& cluster, const GroupState& group);
 /// Why the rollout stops at this instance.
 std::optional<Violation> update_failure(const GroupState& group, const Instance& instance);
 /// Why a deleted group never disappears.
