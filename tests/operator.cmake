@@ -12,7 +12,7 @@ ballast_script_test(operator/questions operator operator/questions_test.py --bin
 ballast_script_test(operator/fdb-manifest operator operator/fdb_manifest_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-peers operator operator/fdb_peers_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 ballast_script_test(operator/fdb-copies operator operator/fdb_copies_test.py --bin "${CMAKE_BINARY_DIR}/bin")
-foreach(name answers arguments goals hints pipelines printed_paths quotas unattended written_files)
+foreach(name answers arguments goals hints pipelines printed_paths quotas successors unattended written_files)
   ballast_script_test(operator/${name} operator operator/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()
 # Independent models of the operators' plans; longer with BALLAST_LONG=1.
@@ -24,7 +24,8 @@ ballast_script_test(operator/remedies operator operator/follow_remedies.py --bin
 ballast_script_test(kubernetes/control-plane kubernetes kubernetes/run.py --bin "${CMAKE_BINARY_DIR}/bin")
 set_tests_properties(kubernetes/control-plane PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 ballast_script_test(kubernetes/pod-edits kubernetes kubernetes/pod_edits_test.py --bin "${CMAKE_BINARY_DIR}/bin")
-set_tests_properties(kubernetes/pod-edits PROPERTIES TIMEOUT 900)
+ballast_script_test(kubernetes/admission kubernetes kubernetes/admission_test.py --bin "${CMAKE_BINARY_DIR}/bin")
+set_tests_properties(kubernetes/pod-edits kubernetes/admission PROPERTIES TIMEOUT 900)
 foreach(name save trimming status deletions clusters drain comparison agreement action repository rendering sandbox)
   ballast_script_test(kubernetes/${name} kubernetes kubernetes/${name}_test.py --bin "${CMAKE_BINARY_DIR}/bin")
 endforeach()

@@ -96,6 +96,46 @@ bool uses_up(const Allowance& allowance, const PodPointer& pod) {
   return pod->is_ready || !(allowance.is_met || allowance.budget->evicts_unhealthy);
 }
 
+/// Nodes of which a majority must stay up.
+struct Quorum {
+  std::string_view name;
+  std::string_view roles;  ///< each distribution has its own
+
+  [[nodiscard]] bool includes(const Labels& labels) const {
+    return std::ranges::any_of(split(roles, ' '), [&](std::string_view role) {
+      return labels.contains(fmt::format("node-role.kubernetes.io/{}", role));
+    });
+  }
+};
+
+constexpr auto kQuorums = std::to_array<Quorum>(
+    {{"the control plane", "control-plane controlplane master"}, {"etcd", "etcd"}});
+
+std::optional<Hang> majority_loss(const Quorum& quorum, const std::vector<Machine>& all,
+                                  const std::set<std::string>& nodes) {
+  std::size_t members = 0;
+  std::size_t drained = 0;
+  std::vector<std::string> failed;
+  for (const Machine& node : all) {
+    if (!quorum.includes(node.labels)) continue;
+    ++members;
+    if (nodes.contains(node.name)) {
+      ++drained;
+    } else if (!node.ready) {
+      failed.push_back(node.name);
+    }
+  }
+
+  const std::size_t down = drained + failed.size();
+  if (drained == 0 || down == 1 || 2 * down < members) return std::nullopt;
+  if (!failed.empty())
+    return Hang{
+        fmt::format("{} has a node that is not Ready, and would lose its majority", quorum.name),
+        "repair or delete " + listed(failed)};
+  return Hang{fmt::format("{} would lose {} of its {} nodes", quorum.name, drained, members),
+              "take them down one at a time"};
+}
+
 }  // namespace
 
 std::int64_t DisruptionBudget::least_of(std::int64_t all) const {
@@ -141,41 +181,16 @@ bool is_drained(const PodRules& pod) {
   return !pod.is_terminating && pod.controller != "DaemonSet" && pod.controller != "Node";
 }
 
-std::optional<Hang> stranding_of(const PodRules& pod, const SchedulingState& state,
-                                 const VolumeBinder& volumes) {
-  const std::vector<Machine>& nodes = state.nodes;
-  if (nodes.empty() || pod.claims.empty() || !is_drained(pod)) return std::nullopt;
-  const auto bound = volumes.bound_node(pod);
-  const auto takes_it = [&](const Machine& node) { return node_mismatch(node, pod).empty(); };
-  if (bound ? takes_it(nodes[*bound]) : std::ranges::any_of(nodes, takes_it)) return std::nullopt;
-  return Hang{fmt::format("{}/{} would not start again ({})", pod.name_space, pod.name,
-                          bound ? "local volume, " + node_mismatch(nodes[*bound], pod)
-                                : "no node accepts it"),
-              "remove the cordon or the taint, or restore the labels that the pod selects"};
+bool is_control_plane(const Labels& labels) {
+  return std::ranges::any_of(kQuorums, [&](const Quorum& one) { return one.includes(labels); });
 }
 
 std::optional<Hang> control_plane_loss(const std::vector<Machine>& all,
                                        const std::set<std::string>& nodes) {
-  std::size_t members = 0;
-  std::size_t drained = 0;
-  std::vector<std::string> failed;
-  for (const Machine& node : all) {
-    if (!node.labels.contains(kControlPlaneLabel)) continue;
-    ++members;
-    if (nodes.contains(node.name)) {
-      ++drained;
-    } else if (!node.ready) {
-      failed.push_back(node.name);
-    }
+  for (const Quorum& quorum : kQuorums) {
+    if (auto loss = majority_loss(quorum, all, nodes)) return loss;
   }
-
-  const std::size_t down = drained + failed.size();
-  if (drained == 0 || down == 1 || 2 * down < members) return std::nullopt;
-  if (!failed.empty())
-    return Hang{"the control plane has a node that is not Ready, and would lose its majority",
-                "repair or delete " + listed(failed)};
-  return Hang{fmt::format("the control plane would lose {} of its {} nodes", drained, members),
-              "take them down one at a time"};
+  return std::nullopt;
 }
 
 void bring_back(Machine& node) {

@@ -21,7 +21,8 @@ inline constexpr auto kOutageTaints = std::to_array<std::string_view>(
     {"node.kubernetes.io/unschedulable", "node.kubernetes.io/unreachable",
      "node.kubernetes.io/not-ready"});
 
-inline constexpr const char* kControlPlaneLabel = "node-role.kubernetes.io/control-plane";
+/// Whether a node with these labels runs an API server or a member of etcd.
+bool is_control_plane(const Labels& labels);
 
 DisruptionBudget read_disruption_budget(const doc::Tree& object);
 
@@ -54,13 +55,8 @@ struct Hang {
   std::string fix;
 };
 
-/// Set if the pod has a volume and would not start again after its eviction. A taint, a label or a
-/// cordon may have been added since it started. `volumes` must be those of `state`.
-std::optional<Hang> stranding_of(const PodRules& pod, const SchedulingState& state,
-                                 const VolumeBinder& volumes);
-
-/// Set if the control plane would lose its majority while the nodes are down. One with fewer than
-/// three nodes loses it in any maintenance, so a single node is always allowed.
+/// Set if the control plane, or etcd on nodes of its own, would lose its majority while the nodes
+/// are down. Fewer than three nodes lose it in any maintenance, so a single node is always allowed.
 std::optional<Hang> control_plane_loss(const std::vector<Machine>& all,
                                        const std::set<std::string>& nodes);
 

@@ -26,9 +26,11 @@ bool ports_conflict(const HostPort& a, const HostPort& b) {
 }  // namespace
 
 NodeFilter::NodeFilter(const SchedulingState& state, const std::vector<NodeLoad>& loads,
-                       const VolumeBinder& volumes, const PodRules& pod)
+                       const VolumeBinder& volumes, const PodRules& pod,
+                       const std::vector<std::size_t>* near)
     : state_(state), loads_(loads), volumes_(volumes), pod_(pod), claims_(volumes.claims_of(pod)) {
-  for (std::size_t node = 0; node < loads.size(); ++node) {
+  for (std::size_t i = 0; i < (near != nullptr ? near->size() : loads.size()); ++i) {
+    const std::size_t node = near != nullptr ? (*near)[i] : i;
     for (const PodPointer& other : loads[node].pods) count_affinity(state.nodes[node], *other);
   }
   for (const SpreadConstraint& constraint : pod.spread) spread_.push_back(count_spread(constraint));

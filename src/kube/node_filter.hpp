@@ -14,8 +14,10 @@ namespace ballast::kube {
 /// pod's rules refer to, so that each node is then checked quickly. The arguments must outlive it.
 class NodeFilter {
  public:
+  /// If `near` is given, only the pods of those nodes count for affinity and anti-affinity.
   NodeFilter(const SchedulingState& state, const std::vector<NodeLoad>& loads,
-             const VolumeBinder& volumes, const PodRules& pod);
+             const VolumeBinder& volumes, const PodRules& pod,
+             const std::vector<std::size_t>* near = nullptr);
 
   /// The first rule that keeps the pod off the node; empty if there is none. If a resource is
   /// short, this is the name of the resource.

@@ -125,11 +125,17 @@ std::vector<Eviction> Relocator::drain(const std::set<std::string>& nodes, bool 
         !std::exchange(machines[node->second].unschedulable, true))
       drained.push_back(node->second);
   }
+  // A spread constraint with nodeTaintsPolicy: Honor sees a cordon only through its taint.
+  for (const std::size_t node : drained)
+    machines[node].taints.push_back({"node.kubernetes.io/unschedulable", "", "NoSchedule"});
   for (const Eviction* eviction : unbound)
     remove_load(loads_[eviction->from], shared_->pods[eviction->pod].rules);
   for (Eviction* eviction : unbound) start_elsewhere(*eviction, explains);
 
-  for (const std::size_t node : drained) machines[node].unschedulable = false;
+  for (const std::size_t node : drained) {
+    machines[node].unschedulable = false;
+    machines[node].taints.pop_back();
+  }
   for (Eviction* eviction : unbound) {
     if (eviction->fate != Fate::Moves) start_on_return(*eviction, drained);
   }

@@ -149,6 +149,7 @@ StorageClass:
   allowVolumeExpansion:
 PodDisruptionBudget: {spec, status}
 ResourceQuota: {spec, status}
+LimitRange: {spec}
 )";
 
 /// Adds the `fields` of `from` to `to`. In a list, they apply to each item.

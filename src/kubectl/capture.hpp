@@ -108,7 +108,7 @@ struct Capture {
   std::string status_failure;  ///< why the status of the database, or a part, was not read
   LiveSecrets secrets;
   Words config_maps;  ///< the names of those that are deployed with its manifests
-  Objects quotas;     ///< the ResourceQuotas that are deployed likewise
+  Objects quotas;     ///< the ResourceQuotas, LimitRanges and Namespace that are deployed likewise
   Objects budgets;    ///< the PodDisruptionBudgets that are deployed with a TiDB cluster
 
   /// KIND/NAME, as the plugin accepts it.

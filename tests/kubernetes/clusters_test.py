@@ -73,7 +73,7 @@ class JoinedLists(ReadOnlyTest):
 
     def test_one_call_for_each_scope(self):
         self.assertEqual(self.read("exit 1"), self.read())
-        self.assertEqual([call.count(",") + 1 for call in self.calls], [1, 4, 5, 1], self.calls)
+        self.assertEqual([call.count(",") + 1 for call in self.calls], [1, 6, 5, 1], self.calls)
 
     def test_each_list_fails_after_its_first_object(self):
         for name, items in self.lists.items():
@@ -155,13 +155,13 @@ class Clusters(ReadOnlyTest):
     def test_roll_reads_the_quotas(self):
         def findings():
             plan = json.loads(self.plugin("roll", "-n", "db", "--json").stdout)
-            return {one["code"] for one in plan["warnings"] + plan["assumptions"]}
+            return {one["code"] for one in plan["warnings"] + plan["assumptions"] + plan["blocked"]}
         self.serve(nodes=NODES)
         unlimited = findings()
         self.serve(resourcequotas=[resource("ResourceQuota", "team", "db", spec={"hard": {"pods": "5"}}, status={"used": {"pods": "16"}})])
-        self.assertEqual(findings(), unlimited | {"U-QUOTA"})
+        self.assertEqual(findings() - unlimited, {"B-NODE"})
         self.respond("resourcequotas", "", DENIED, 1)
-        self.assertEqual(findings(), unlimited)
+        self.assertEqual(findings(), unlimited | {"A-NO-ADMISSION"})
 
     def test_worst_row_decides(self):
         self.assertEqual(self.rows("plan", manifests=[tidb("cart"), tidb("shop", tikv=2)]), [3, "db tc/shop blocked", "db tc/cart unchanged"])

@@ -180,6 +180,11 @@ def _(cluster):
     cluster.claim_of(cluster.victim)["status"]["capacity"] = {"storage": "1Gi"}
 
 
+@example("claims-not-given")
+def _(cluster):
+    cluster.objects = [one for one in cluster.objects if one["kind"] != "PersistentVolumeClaim"]
+
+
 @example("budget-blocks")
 def _(cluster):
     cluster.budget["spec"]["minAvailable"] += 1

@@ -57,7 +57,7 @@ class Quotas(unittest.TestCase):
 
     def test_a_roll_agrees_with_a_drain(self):
         for tool, drain in (("hfdb", ["drain", "--temporary"]), ("htidb", ["drain"])):
-            for given, result in ((quota("pods", 11, 11), SAFE), (quota("pods", 5, 11), EXCEEDED), (quota("pods", 5, 11, scopes=["PriorityClass"]), OPEN)):
+            for given, result in ((quota("pods", 11, 11), SAFE), (quota("pods", 5, 11), ("blocked", [])), (quota("pods", 5, 11, scopes=["PriorityClass"]), OPEN)):
                 for words in (["roll"], [*drain, "--node=node-2"]):
                     self.assertEqual(judge(tool, given, *words, "-"), result, (tool, words))
 
@@ -65,8 +65,12 @@ class Quotas(unittest.TestCase):
         for words in (["plan", "-", TWO_MORE["htidb"]], ["drain", "-", "--node=node-2"], ["roll", "-"],
                       ["plan", "-", "--set=tikv.config.log.level=debug"]):
             self.assertEqual(judge("htidb", quota("limits.cpu", 400, 0), *words), OPEN, words)
-            self.assertEqual(judge("htidb", quota("requests.cpu", 400, 0), *words), SAFE, words)
-        self.assertEqual(judge("htidb", quota("limits.cpu", 400, 0), "plan", "-", TWO_MORE["htidb"], "--set=tikv.limits.cpu=4")[1], [])
+            # A roll also stops the TiDB servers, whose container slowlog has no requests.
+            self.assertEqual(judge("htidb", quota("requests.cpu", 400, 0), *words), OPEN if words[0] == "roll" else SAFE, words)
+        limited = ["plan", "-", "--set=tikv.limits.cpu=4"]
+        self.assertEqual(judge("htidb", quota("limits.cpu", 400, 0), *limited)[1], [])
+        # The operator adds the pods before it changes their template.
+        self.assertEqual(judge("htidb", quota("limits.cpu", 400, 0), *limited, TWO_MORE["htidb"])[1], ["A-QUOTA"])
 
     def test_an_invalid_amount_is_an_error(self):
         for tool, edit in TWO_MORE.items():

@@ -12,6 +12,7 @@
 #include "core/strings.hpp"
 #include "fdb/checks/states.hpp"
 #include "fdb/checks/status_messages.hpp"
+#include "fdb/checks/workloads.hpp"
 #include "fdb/simulation/database/logs.hpp"
 #include "fdb/simulation/database/space.hpp"
 #include "fdb/simulation/operator/coordinators.hpp"
@@ -607,6 +608,7 @@ judge::State judged_state(const Examined& at) {
     pod.is_dispensable = is_dispensable(at, one);
     return pod;
   });
+  add_workloads(world, state.pods);
   state.groups = {stateful_group(at, state.pods)};
   state.prepares_one_zone = true;
   state.has_pods = snapshot.given.pods;

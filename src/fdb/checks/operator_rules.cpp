@@ -154,6 +154,12 @@ bool recreates_pods(const TraceStep& step) {
   return step.reconciler == Reconciler::UpdatePods && step.action == Action::DeletePod;
 }
 
+bool recreates_stateful_pods(const TraceStep& step) {
+  constexpr ClassSet kStateful = class_bit(ProcessClass::Storage) | class_bit(ProcessClass::Log) |
+                                 class_bit(ProcessClass::Transaction);
+  return recreates_pods(step) && (step.classes & kStateful) != 0;
+}
+
 /// The zones of the pods with data that the step deletes.
 std::set<std::string> deleted_zones(const WarningList& list, const TraceStep& step) {
   std::set<std::string> zones;
@@ -269,13 +275,11 @@ void warn_of_trusted_cas(WarningList& list, RuleFindings& found) {
 /// a storage server as failed only after 60 s.
 void warn_of_zone_overlap(WarningList& list, RuleFindings& found) {
   if (!predates(list.desired, since::kPodStartWait)) return;
-  constexpr ClassSet kStateful = class_bit(ProcessClass::Storage) | class_bit(ProcessClass::Log) |
-                                 class_bit(ProcessClass::Transaction);
   // A pod is recreated in the reconcile after its deletion.
   int recreated_in = 0;
   std::vector<int> early;
   for (const TraceStep& step : list.simulation.steps) {
-    if (!recreates_pods(step) || (step.classes & kStateful) == 0) continue;
+    if (!recreates_stateful_pods(step)) continue;
     if (step.pass == recreated_in) early.push_back(list.number_of(step));
     recreated_in = step.pass + 1;
   }
@@ -286,6 +290,20 @@ void warn_of_zone_overlap(WarningList& list, RuleFindings& found) {
       "automationOptions.maintenanceModeOptions.UseMaintenanceModeChecker, and keep the "
       "default deletionMode and podUpdateStrategy.",
       early);
+}
+
+/// Of all differences between the releases, only the overlap of zones turns a safe plan into an
+/// outage. Without the pods, the plan already says that it knows nothing about what runs.
+void warn_of_unknown_release(WarningList& list) {
+  const auto& steps = list.simulation.steps;
+  if (list.desired.operator_version.is_known() || !list.snapshot.given.pods ||
+      std::ranges::count_if(steps, recreates_stateful_pods) < 2 ||
+      contains(steps, Action::SetMaintenance, &TraceStep::action))
+    return;
+  list.warn("operator-release-unknown",
+            fmt::format("The operator's release is not known. Before {}, it can take several zones "
+                        "down at once. Give its Deployment in --kube, or --operator-version.",
+                        release_name(since::kPodStartWait)));
 }
 
 bool is_custom_name(const std::string& path) {
@@ -488,6 +506,7 @@ void enlist_operator_rules(operators::Registry& registry) {
 
 void warn_of_operator_rules(WarningList& list) {
   apply_rules(kOperatorRules, list);
+  warn_of_unknown_release(list);
   if (list.snapshot.operator_process) warn_of_unread_flags(list);
   const auto is_unsettled = [](const ProcessGroup& group) {
     return group.is_marked() || group.carried.any() || group.processes.empty();

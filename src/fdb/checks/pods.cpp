@@ -132,6 +132,10 @@ doc::Tree pod_spec_of(const PodTemplate& pod) {
   return parsed && !parsed->empty() ? parsed->front() : doc::Tree::map();
 }
 
+doc::Tree pod_manifest(const ClusterSpec& spec, ProcessClass c) {
+  return pod_building::pod_of(spec, c).manifest;
+}
+
 std::vector<operators::PodEdit> pod_edits(const WarningList& list) {
   ClassSet starting = 0;
   for (const TraceStep& step : list.simulation.steps) {

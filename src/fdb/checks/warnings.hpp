@@ -117,6 +117,8 @@ void each_class(WarningList& list, operators::RuleFindings& found) {
 }
 
 doc::Tree pod_spec_of(const PodTemplate& pod);
+/// With `metadata` and `spec`, and with the operator's own containers.
+doc::Tree pod_manifest(const ClusterSpec& spec, ProcessClass c);
 std::vector<operators::PodEdit> pod_edits(const WarningList& list);
 
 /// The rules that only FoundationDB has.

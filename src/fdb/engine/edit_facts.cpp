@@ -5,7 +5,9 @@
 #include "doc/edit.hpp"
 #include "fdb/backend/crd.hpp"
 #include "fdb/backend/readers.hpp"
+#include "fdb/checks/workloads.hpp"
 #include "fdb/engine/questions.hpp"
+#include "operators/engine/quotas.hpp"
 #include "operators/input/state_record.hpp"
 
 namespace ballast::fdb {
@@ -71,6 +73,16 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, std::span<const Simul
       .shows_progress = loaded.snapshot.given.pods && loaded.snapshot.given.database};
   for (const Loaded& peer : cluster.peers)
     facts.objects.emplace_back(edited_object(peer)).is_peer = true;
+  for (const Simulation& simulation : simulations) {
+    // The objects of the main inputs may be those of another Kubernetes cluster than a peer's.
+    const Cluster& snapshot = *simulation.world.snapshot;
+    const bool is_peer = &simulation != simulations.data();
+    if (is_peer && !snapshot.object_health) continue;
+    append_all(facts.workloads,
+               started_workloads(simulation, is_peer ? snapshot.object_health->admission
+                                                     : engine::admission_of(cluster.inputs,
+                                                                            snapshot.name_space)));
+  }
   if (!cluster.request.is_trial && (cluster.request.wants_state || cluster.inputs.is_predicted))
     facts.growth = growth_of(cluster, simulations);
   if (!cluster.request.wants_proposals) return facts;

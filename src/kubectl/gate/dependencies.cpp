@@ -607,6 +607,9 @@ void add_dependencies(const Options& options, const repo::Reading& reading, Capt
     if (kind == "ConfigMap") capture.config_maps.push_back(object_name(document.object));
     if (kind == "PodDisruptionBudget" && capture.kind->owner != Operator::Fdb)
       capture.budgets.push_back(as_written(document.object));
+    if (kind == "LimitRange" ||
+        (kind == "Namespace" && object_name(document.object) == capture.index.name_space))
+      capture.quotas.push_back(as_written(document.object));
     if (kind != "ResourceQuota") continue;
 
     // The planners would reject an unknown amount as invalid.

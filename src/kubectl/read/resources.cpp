@@ -7,6 +7,7 @@
 #include "core/collect.hpp"
 #include "core/find.hpp"
 #include "doc/access.hpp"
+#include "kube/admission.hpp"
 #include "kube/scheduling_state.hpp"
 #include "kubectl/read/joined_lists.hpp"
 #include "kubectl/read/readers.hpp"
@@ -18,7 +19,8 @@
 namespace ballast::kubectl {
 namespace {
 
-// The largest fields. Of a pod that runs neither a cluster nor an operator, only a roll needs any.
+// The largest fields. Of a pod that runs neither a cluster nor an operator, only an eviction
+// needs any.
 constexpr auto kUnusedPodFields = std::to_array<std::string_view>(
     {"annotations", "args", "command", "env", "volumeMounts", "livenessProbe", "readinessProbe",
      "securityContext", "tolerations", "volumes", "conditions", "containerStatuses",
@@ -107,6 +109,7 @@ constexpr ListedKind kPodList{"pods", "Pod"};
 constexpr ListedKind kOperatorList{"deployments.apps", "Deployment", {}, is_operator};
 constexpr ListedKind kBudgetList{"poddisruptionbudgets.policy", "PodDisruptionBudget"};
 constexpr ListedKind kQuotaList{"resourcequotas", "ResourceQuota"};
+constexpr ListedKind kLimitRangeList{"limitranges", "LimitRange"};
 constexpr ListedKind kNodeList{"nodes", "Node", kUnusedNodeFields};
 constexpr ListedKind kNamespaceList{"namespaces", "Namespace"};
 constexpr ListedKind kVolumeList{"persistentvolumes", "PersistentVolume"};
@@ -149,12 +152,14 @@ class ResourceReader {
     has_all_pods_ = pods.is_cluster_wide;
     read_operators();
     if (needs_budgets()) read_budgets();
-    if (options_.command != "analyze") read_quotas();
+    read_admission();
     if (options_.no_nodes) {
       assume_all("A-NO-NODES", "new and recreated pods can be scheduled (--no-nodes was given)");
     } else {
       read_nodes();
     }
+    read_namespaces();
+    if (options_.command == "drain") prepare_drain();
     if (are_deployments_denied_ && !has_all_pods_) assume_hidden_operators();
     return std::move(out_);
   }
@@ -187,6 +192,19 @@ class ResourceReader {
     }
   }
 
+  /// Only a denial is a lasting state of the account. Any other failure is an error.
+  void record_all(const Resource& resource, const Listing& listing) {
+    for (const Cluster& cluster : clusters_) {
+      for (const auto& [name_space, failure] : listing.failures) {
+        if (name_space.empty() || name_space == cluster.capture->index.name_space)
+          record(resource, failure, *cluster.capture);
+      }
+    }
+  }
+
+  /// A drain and a roll evict the pods of all namespaces.
+  [[nodiscard]] bool evicts() const { return options_.is_roll() || options_.command == "drain"; }
+
   void assume_all(const char* code, const char* text) {
     for (const Cluster& cluster : clusters_) cluster.capture->assume(code, text);
   }
@@ -195,9 +213,10 @@ class ResourceReader {
   /// would fail the whole call. So those lists are read alone.
   void announce_lists() {
     if (!options_.no_nodes) {
-      for (const ListedKind& kind : {kNodeList, kNamespaceList, kVolumeList, kStorageClassList})
+      for (const ListedKind& kind : {kNodeList, kVolumeList, kStorageClassList})
         lists_.announce(kind);
     }
+    lists_.announce(kNamespaceList);
     lists_.announce(kOperatorList);
 
     const auto announce_own = [&](const ListedKind& kind, bool (*is_needed)(const Capture&)) {
@@ -209,6 +228,8 @@ class ResourceReader {
     announce_own(kServiceList, is_fdb_capture);
     announce_own(kServiceList, has_tidb_service);
     announce_own(kStatefulSetList, has_statefulsets);
+    announce_own(kQuotaList, nullptr);
+    announce_own(kLimitRangeList, nullptr);
     if (needs_budgets()) lists_.announce(kBudgetList, budget_namespaces());
   }
 
@@ -253,11 +274,11 @@ class ResourceReader {
   }
 
   [[nodiscard]] std::set<std::string> budget_namespaces() const {
-    if (options_.is_roll()) return {};
+    if (evicts()) return {};
     return readable_namespaces();
   }
 
-  /// Only its Deployment shows an operator that is scaled to 0. If the list cannot be read, the
+  /// Only its Deployment shows an operator that is scaled to 0. If the list is denied, the
   /// planners look for the operator's pods.
   void read_operators() {
     const std::set<std::string> namespaces = readable_namespaces();
@@ -269,7 +290,9 @@ class ResourceReader {
     if (everywhere.is_cluster_wide) return;
 
     are_deployments_denied_ = everywhere.failures.at("").kind == Failure::Kind::Denied;
-    for (const std::string& one : namespaces) lists_.list_in({one}, kOperatorList, take);
+    if (!are_deployments_denied_) return record_all({kOperatorList}, everywhere);
+    for (const std::string& one : namespaces)
+      record_all({kOperatorList}, lists_.list_in({one}, kOperatorList, take));
   }
 
   void add_operator(const std::string& name_space, const doc::Tree& workload) {
@@ -292,13 +315,16 @@ class ResourceReader {
   /// An account that may not list budgets still gets its plans, and a quiet health report.
   void read_budgets() {
     if (readable_namespaces().empty()) return;
-    const Listing listing =
-        lists_.list_in(budget_namespaces(), kBudgetList,
-                       [&](const std::string& name_space, const doc::Tree& budget) {
-                         out_.add_object(name_space, kube::trimmed_object(budget));
-                         add_to_pool(budget);
-                       });
+    const auto take = [&](const std::string& name_space, const doc::Tree& budget) {
+      out_.add_object(name_space, kube::trimmed_object(budget));
+      add_to_pool(budget);
+    };
+    const Listing listing = lists_.list_in(budget_namespaces(), kBudgetList, take);
     if (listing.failures.empty()) return;
+    record_all({kBudgetList}, listing);
+    // An account that is limited to some namespaces may still see the budgets of its databases.
+    for (const std::string& one : evicts() ? readable_namespaces() : std::set<std::string>())
+      record_all({kBudgetList}, lists_.list_in({one}, kBudgetList, take));
     if (options_.command != "plan")
       return assume_all("A-NO-BUDGETS",
                         "no PodDisruptionBudget holds up a drain (they could not be listed)");
@@ -314,21 +340,65 @@ class ResourceReader {
     }
   }
 
-  /// Older roles lack this permission, and a denied list would fail a joined call, so it is read
-  /// alone. Without it, a plan still assumes that no quota blocks its pods.
-  void read_quotas() {
+  /// A health report starts no pod, so it needs no assumption about their admission.
+  [[nodiscard]] Resource admission_input(const ListedKind& list, std::string_view assumed) const {
+    return {list, "A-NO-ADMISSION", options_.command == "analyze" ? "" : assumed};
+  }
+
+  void read_admission() {
     if (readable_namespaces().empty()) return;
-    lists_.list_in(readable_namespaces(), kQuotaList,
-                   [&](const std::string& name_space, const doc::Tree& quota) {
-                     out_.add_object(name_space, kube::trimmed_object(quota));
-                   });
+    const auto read_list = [&](const Resource& resource, std::set<std::string>& found_in) {
+      const Listing listing =
+          lists_.list_in(readable_namespaces(), resource.list,
+                         [&](const std::string& name_space, const doc::Tree& object) {
+                           out_.add_object(name_space, kube::trimmed_object(object));
+                           found_in.insert(name_space);
+                         });
+      record_all(resource, listing);
+      return listing;
+    };
+    std::set<std::string> with_quotas;
+    std::set<std::string> with_ranges;
+    read_list(admission_input(kQuotaList, "no ResourceQuota rejects the new pods"), with_quotas);
+    const Listing ranges = read_list(
+        admission_input(kLimitRangeList, "no LimitRange rejects the new pods"), with_ranges);
+
+    // A quota can demand amounts that only a LimitRange adds, so it matters that there is none.
+    for (const std::string& name_space : with_quotas) {
+      if (readable_namespaces().contains(name_space) && !with_ranges.contains(name_space) &&
+          !ranges.failures.contains(name_space))
+        out_.add_object(name_space, kube::empty_limit_range(name_space));
+    }
+  }
+
+  void read_namespaces() {
+    read_global(admission_input(kNamespaceList, "Pod Security admits the new pods"), {},
+                [&](const doc::Tree& one) {
+                  if (object_name(one) == "kube-system")
+                    out_.cluster_uid = text_at(one, {"metadata", "uid"});
+                  out_.add_object("", kube::trimmed_object(one));
+                  add_to_pool(one);
+                });
+  }
+
+  /// A drain has no step that starts a pod, so no other check would ask for these inputs.
+  void prepare_drain() {
+    out_.prepare_drain(options_.drain.nodes, options_.drain.zones);
+    constexpr auto kNeeded =
+        std::to_array<std::string_view>({"A-NO-ADMISSION", "A-NO-BUDGETS", "A-NO-CLAIMS",
+                                         "A-NO-NODES", "A-NO-OTHER-PODS", "A-NO-VOLUMES"});
+    const auto is_needed = [&](const CodedText& one) { return contains(kNeeded, one.code); };
+    for (const Cluster& cluster : clusters_) {
+      if (std::ranges::any_of(cluster.capture->index.assumptions, is_needed))
+        cluster.capture->assume("A-EVICTIONS", "the pods can be evicted, and start again");
+    }
   }
 
   void add_to_pool(const doc::Tree& object) {
-    if (!options_.is_roll()) return;
+    if (!evicts()) return;
     const doc::Tree reduced = kube::trimmed_object(object);
     out_.pool.add(reduced);
-    if (!options_.save.empty()) out_.pool_text.add(reduced);
+    if (options_.is_roll() && !options_.save.empty()) out_.pool_text.add(reduced);
   }
 
   void add(const std::string& name_space, const doc::Tree& object, const Readers& readers) {
@@ -383,8 +453,7 @@ class ResourceReader {
       if (cluster.capture->has_pod_list) listed.insert(own.empty() ? "default" : own);
     }
     if (listed.empty()) return;
-    const ListedKind others{"pods in all namespaces", "Pod",
-                            options_.is_roll() ? Keys() : kUnusedPodFields};
+    const ListedKind others{"pods in all namespaces", "Pod", evicts() ? Keys() : kUnusedPodFields};
     has_all_pods_ = read_global(
         {others, "A-NO-OTHER-PODS", "pods of other namespaces leave enough capacity"},
         {"pods", "--all-namespaces",
@@ -413,12 +482,6 @@ class ResourceReader {
     if (!out_.has_nodes())
       return assume_all("A-NO-NODES", "nodes will be added for the pods (the cluster has none)");
     if (!has_all_pods_) read_other_pods();
-    // The scheduling model names this assumption itself if a rule selects namespaces by label.
-    read_global({kNamespaceList}, {}, [&](const doc::Tree& one) {
-      if (object_name(one) == "kube-system") out_.cluster_uid = text_at(one, {"metadata", "uid"});
-      out_.add_object("", kube::trimmed_object(one));
-      add_to_pool(one);
-    });
     if (!read_global({kVolumeList, "A-NO-VOLUMES", "every volume can be mounted on every node"}, {},
                      [&](const doc::Tree& volume) {
                        out_.add_volume(kube::trimmed_object(volume));

@@ -140,11 +140,11 @@ std::size_t Surroundings::add_object(const std::string& name_space, const doc::T
   const std::size_t index = objects_.size();
   Object& object = objects_.emplace_back(
       Object{name_space, object_name(reduced), reduced, text_at(reduced, {"kind"}) == "Pod"});
-  object.is_quota = text_at(reduced, {"kind"}) == "ResourceQuota";
-  object.is_policy = object.is_quota || text_at(reduced, {"kind"}) == "PodDisruptionBudget";
+  const std::string kind = text_at(reduced, {"kind"});
+  object.admits_pods = kind == "ResourceQuota" || kind == "LimitRange" || kind == "Namespace";
+  object.is_policy = object.admits_pods || kind == "PodDisruptionBudget";
   if (!object.is_pod) {
-    others_by_namespace_[text_at(reduced, {"kind"}) == "Namespace" ? object.name : name_space]
-        .push_back(index);
+    others_by_namespace_[kind == "Namespace" ? object.name : name_space].push_back(index);
     return index;
   }
   kube::PodRules rules = kube::read_pod_rules(doc::value_at(reduced, {"spec"}));
@@ -171,7 +171,7 @@ void Surroundings::add_operator(const std::string& name_space, const doc::Tree& 
 }
 
 void Surroundings::add_node(doc::Tree node) {
-  if (node.at({"metadata", "labels", kube::kControlPlaneLabel}) != nullptr)
+  if (kube::is_control_plane(kube::read_texts(node.at({"metadata", "labels"}))))
     control_plane.push_back(kube::read_machine(node, {}));
   for (const auto& label : doc::entries_of(node.at({"metadata", "labels"})))
     label_keys_.insert(label.first);
@@ -207,6 +207,39 @@ void Surroundings::add_volume(const doc::Tree& volume) {
 void Surroundings::add_storage_class(const doc::Tree& reduced) {
   common_volumes_.push_back(volumes_.size());
   volumes_.push_back(reduced);
+}
+
+void Surroundings::prepare_drain(const Words& nodes, const Words& zones) {
+  Names drained(nodes.begin(), nodes.end());
+  for (const std::string& zone : zones) {
+    // Only the planners know the nodes of the other kinds of zone.
+    const Names members = lookup(nodes_by_zone, zone, node_names);
+    drained.insert(members.begin(), members.end());
+  }
+  for (const std::string& node : drained) insert_listed(pods_by_node_, node, drained_.objects);
+  for (const kube::PodPointer& pod : pool.pods) {
+    if (!drained.contains(pod->node)) continue;
+    for (const kube::ClaimRequest& claim : pod->claims)
+      insert_listed(volumes_by_claim_, pod->name_space + "/" + claim.name, drained_.volumes);
+  }
+
+  // A budget counts its pods on all nodes.
+  const kube::Evictions evictions(pool);
+  std::multimap<std::string, const kube::DisruptionBudget*> budgets;
+  for (const kube::Allowance* allowance : evictions.allowances_on(drained))
+    budgets.emplace(allowance->budget->meta.name_space, allowance->budget);
+  for (std::size_t i = 0; i < objects_.size(); ++i) {
+    const Object& object = objects_[i];
+    for (auto [entry, end] = budgets.equal_range(object.name_space); entry != end; ++entry) {
+      const kube::DisruptionBudget& budget = *entry->second;
+      const bool is_needed =
+          object.is_pod
+              ? selects(budget.selector.value(),
+                        kube::read_texts(object.tree.at({"metadata", "labels"})))
+              : object.is_policy && !object.admits_pods && object.name == budget.meta.name;
+      if (is_needed) drained_.objects.insert(i);
+    }
+  }
 }
 
 bool Surroundings::can_sample(const Capture& capture) const {
@@ -312,7 +345,7 @@ Surroundings::Selection Surroundings::own_of(const Capture& capture) const {
   Selection own{{operators_.begin(), operators_.end()}, {}, {}};
   for (const auto& object : capture.own_objects) own.objects.insert(object.first);
   for (const std::size_t i : lookup(others_by_namespace_, capture.index.name_space)) {
-    if (objects_[i].is_quota) own.objects.insert(i);
+    if (objects_[i].admits_pods) own.objects.insert(i);
   }
   for (const std::string& name : capture.nodes) {
     if (node_indexes_.contains(name)) own.nodes.insert(node_indexes_.at(name));
@@ -321,9 +354,11 @@ Surroundings::Selection Surroundings::own_of(const Capture& capture) const {
 }
 
 void Surroundings::add_inputs(Capture& capture, Extent extent) const {
-  const Selection selected = extent == Extent::Sample ? sample_for(capture)
-                             : extent == Extent::Own  ? own_of(capture)
-                                                      : everything();
+  Selection selected = extent == Extent::Sample ? sample_for(capture)
+                       : extent == Extent::Own  ? own_of(capture)
+                                                : everything();
+  selected.objects.insert(drained_.objects.begin(), drained_.objects.end());
+  selected.volumes.insert(drained_.volumes.begin(), drained_.volumes.end());
   // Without the cluster's own pods, a list of other pods would say that they are missing.
   const bool needs_pods = capture.has_pod_list && !nodes_.empty();
   const bool merges =
@@ -335,6 +370,8 @@ void Surroundings::add_inputs(Capture& capture, Extent extent) const {
     const bool is_near = object.name_space == capture.index.name_space;
     if (const auto own = capture.own_objects.find(i); own != capture.own_objects.end()) {
       kube.push_back(own->second);
+    } else if (drained_.objects.contains(i) && capture.has_pod_list) {
+      kube.push_back(object.tree);
     } else if (merges && object.is_load && !is_near) {
       Load& load = loads[object.node];
       load.name_space = object.name_space;

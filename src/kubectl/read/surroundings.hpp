@@ -30,10 +30,10 @@ class Surroundings {
     /// Merged, and only the cluster's nodes and the emptiest others of each type. Pods that fit
     /// there also fit on all nodes, but a failure must be confirmed with all.
     Sample,
-    Own  ///< only the cluster's own objects, quotas and nodes
+    Own  ///< only the cluster's own objects and nodes, and what admits its pods
   };
 
-  /// Adds a reduced Pod, PVC, budget, quota or Namespace, and returns its key for
+  /// Adds a reduced Pod, PVC, budget, quota, LimitRange or Namespace, and returns its key for
   /// Capture::own_objects.
   std::size_t add_object(const std::string& name_space, const doc::Tree& reduced);
   /// Likewise for an object that only its own cluster needs.
@@ -44,6 +44,10 @@ class Surroundings {
   void add_volume(const doc::Tree& volume);
   void add_storage_class(const doc::Tree& reduced);
 
+  /// Makes every planner get what decides about the eviction of the other pods on these nodes. Call
+  /// it once all objects have been added.
+  void prepare_drain(const Words& nodes, const Words& zones);
+
   [[nodiscard]] bool has_nodes() const { return !nodes_.empty(); }
   /// False if the cluster has a rule that looks at all nodes.
   [[nodiscard]] bool can_sample(const Capture& capture) const;
@@ -53,7 +57,7 @@ class Surroundings {
   std::set<std::string> node_names;                            ///< from the nodes and the pods
   std::map<std::string, std::set<std::string>> nodes_by_zone;  ///< by their topology label
   std::vector<kube::Machine> control_plane;  ///< its nodes, all of which a drain must count
-  kube::SchedulingState pool;  ///< for a roll: all objects that decide about evictions
+  kube::SchedulingState pool;  ///< for a drain or a roll: all objects that decide about evictions
   ListText pool_text;          ///< the same, for --save
   std::string cluster_uid;     ///< that of the namespace kube-system
 
@@ -68,9 +72,9 @@ class Surroundings {
     bool is_pod = false;
     std::string node{};
     kube::Resources requests{};
-    bool is_load = false;    ///< it affects other namespaces only through its requests
-    bool is_policy = false;  ///< a budget or a quota, which concerns any cluster of its namespace
-    bool is_quota = false;
+    bool is_load = false;      ///< it affects other namespaces only through its requests
+    bool is_policy = false;    ///< it concerns any cluster of its namespace, as a budget does
+    bool admits_pods = false;  ///< a quota, a LimitRange or a Namespace
   };
   struct Selection {
     std::set<std::size_t> objects, nodes, volumes;
@@ -94,6 +98,7 @@ class Surroundings {
   /// The nodes of pods whose rules reach beyond their node; "" has those for all namespaces.
   std::map<std::string, Names> reaching_nodes_;
   Indexes operators_;
+  Selection drained_;                                ///< see prepare_drain()
   std::map<std::string, Indexes> volumes_by_claim_;  ///< by NAMESPACE/NAME
   std::map<std::string, Indexes> free_volumes_by_host_;
   Indexes common_volumes_;

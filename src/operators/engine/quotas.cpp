@@ -7,8 +7,9 @@
 #include "core/strings.hpp"
 #include "core/terminal_text.hpp"
 #include "doc/access.hpp"
-#include "kube/quantity.hpp"
+#include "kube/limit_range.hpp"
 #include "kube/quota.hpp"
+#include "operators/judge/evictions.hpp"
 #include "report/text/words.hpp"
 #include <algorithm>
 #include <array>
@@ -22,11 +23,10 @@
 namespace ballast::engine {
 namespace {
 
+using kube::Quota;
+using kube::quota_amount_text;
 using kube::QuotaAmounts;
 using ObjectPointers = std::vector<const doc::Tree*>;
-
-/// Amounts are whole thousandths, so a smaller difference is a rounding error.
-constexpr double kQuotaTolerance = 0.0005;
 
 void add_objects_in(const std::string& name_space, const doc::Tree& document,
                     ObjectPointers& objects) {
@@ -57,31 +57,10 @@ ObjectPointers given_objects(const std::string& name_space, const InputSet& inpu
   return all;
 }
 
-struct Quota {
-  QuotaAmounts hard{};
-  QuotaAmounts used{};  ///< empty without a status
-  bool may_not_apply = false;
-  bool is_for_best_effort = false;  ///< it counts only pods without requests and limits
-};
-
-/// By name. A manifest sets the limits, because it is applied to the exported quota.
 std::map<std::string, Quota> quotas_among(const ObjectPointers& objects) {
   std::map<std::string, Quota> quotas;
   for (const doc::Tree* object : objects) {
-    if (text_at(*object, {"kind"}) != "ResourceQuota") continue;
-    auto scopes = mapped(doc::items_of(object->at({"spec", "scopes"})), &doc::Tree::text);
-    if (contains(scopes, "Terminating")) continue;
-    std::erase(scopes, "NotTerminating");
-    std::erase(scopes, "NotBestEffort");
-
-    const auto [entry, is_new] = quotas.try_emplace(text_at(*object, {"metadata", "name"}));
-    Quota& quota = entry->second;
-    const doc::Tree* used = object->at({"status", "used"});
-    if (used != nullptr) quota.used = kube::read_quota_amounts(used);
-    if (is_new || used == nullptr)
-      quota.hard = kube::read_quota_amounts(object->at({"spec", "hard"}));
-    quota.may_not_apply = !scopes.empty() || object->at({"spec", "scopeSelector"}) != nullptr;
-    quota.is_for_best_effort = contains(scopes, "BestEffort");
+    if (text_at(*object, {"kind"}) == "ResourceQuota") kube::add_quota(*object, quotas);
   }
   return quotas;
 }
@@ -123,11 +102,6 @@ bool counts_pods(std::string_view key) {
          (key == "pods" || key.starts_with("requests.") || key.starts_with("limits."));
 }
 
-std::string quota_amount_text(std::string_view key, double amount) {
-  const bool is_size = key.ends_with("memory") || key.ends_with("storage");
-  return is_size ? size_text(std::llround(amount)) : fmt::format("{:g}", amount);
-}
-
 /// The pods of the cluster that are new or changed at the `end`. Without an end, any of them may be
 /// recreated.
 ObjectPointers started_pods(const NamespaceUsage& start, const NamespaceUsage* end,
@@ -154,19 +128,18 @@ ObjectPointers started_pods(const NamespaceUsage& start, const NamespaceUsage* e
   return started;
 }
 
-/// A quota that caps CPU or memory rejects a pod unless each container states its amount.
-bool lacks_amount(const doc::Tree& pod, std::string_view key) {
-  const std::string_view resource = key.substr(key.find('.') + 1);
-  const auto lacks = [&](const doc::Tree& container) {
-    // The next state has only the name of a container that the inputs do not show.
-    return container.find("image") != nullptr &&
-           container.at({"resources", "limits", resource}) == nullptr &&
-           (key.starts_with("limits.") ||
-            container.at({"resources", "requests", resource}) == nullptr);
-  };
-  return (resource == "cpu" || resource == "memory") &&
-         (std::ranges::any_of(doc::items_of(pod.at({"spec", "containers"})), lacks) ||
-          std::ranges::any_of(doc::items_of(pod.at({"spec", "initContainers"})), lacks));
+/// What the defaults of the LimitRanges add to the pods, which the next state does not show.
+QuotaAmounts default_amounts(const ObjectPointers& pods, const kube::Admission& admission) {
+  QuotaAmounts added;
+  if (admission.limit_ranges.empty()) return added;
+  for (const doc::Tree* pod : pods) {
+    const doc::Tree& spec = doc::value_at(*pod, {"spec"});
+    const QuotaAmounts stated = kube::pod_amounts(spec);
+    for (const auto& [key, amount] :
+         kube::pod_amounts(kube::with_default_amounts(spec, admission.limit_ranges)))
+      added[key] += amount - lookup(stated, key);
+  }
+  return added;
 }
 
 bool has_requests(const doc::Tree* pod) {
@@ -182,11 +155,13 @@ std::string cluster_fact(const plan::Plan& plan, const char* key) {
 class QuotaCheck {
  public:
   /// `end` is null if there is no next state.
-  QuotaCheck(const NamespaceUsage& start, const NamespaceUsage* end, plan::Plan& plan)
+  QuotaCheck(const NamespaceUsage& start, const NamespaceUsage* end,
+             const kube::Admission& admission, plan::Plan& plan)
       : start_(start),
         end_(end),
         plan_(plan),
-        started_(started_pods(start, end, cluster_fact(plan, "name"))) {
+        started_(started_pods(start, end, cluster_fact(plan, "name"))),
+        defaults_(end == nullptr ? QuotaAmounts() : default_amounts(started_, admission)) {
     const plan::Peak extra = plan.totals.extra.value_or(plan::Peak());
     const auto amount = [](std::optional<std::int64_t> value) {
       return static_cast<double>(value.value_or(0));
@@ -198,7 +173,7 @@ class QuotaCheck {
   }
 
   void run(const std::string& name, const Quota& quota, bool starts_pods) {
-    if (quota.is_for_best_effort && !started_.empty() &&
+    if (quota.best_effort == true && !started_.empty() &&
         std::ranges::all_of(started_, has_requests))
       return;
 
@@ -208,7 +183,6 @@ class QuotaCheck {
 
     std::vector<std::string> exceeded;
     std::vector<std::string> open;
-    std::vector<std::string> unstated;
     for (const auto& limit : quota.hard) {
       const std::string& key = limit.first;
       const double hard = limit.second;
@@ -220,7 +194,7 @@ class QuotaCheck {
       // A quota that is already exceeded also rejects a pod that is only recreated.
       const auto exceeds = [&](double more) {
         return (more > 0 || (starts_pods && counts_pods(key))) &&
-               used + more > hard + kQuotaTolerance;
+               used + more > hard + kube::kAmountTolerance;
       };
       if (exceeds(need.least) && !quota.may_not_apply) {
         exceeded.push_back(fmt::format("{} reaches {} of {}", key,
@@ -229,9 +203,6 @@ class QuotaCheck {
       } else if (exceeds(need.most) || (doubts_usage && need.most > 0)) {
         open.push_back(key);
       }
-
-      const auto lacks = [&](const doc::Tree* pod) { return lacks_amount(*pod, key); };
-      if (starts_pods && std::ranges::any_of(started_, lacks)) unstated.push_back(key);
     }
 
     if (!exceeded.empty()) {
@@ -248,12 +219,6 @@ class QuotaCheck {
       plan_.assumptions.push_back(
           {"A-QUOTA", fmt::format("the ResourceQuota {} has enough {}", name, listed(open))});
     }
-    if (!unstated.empty()) {
-      plan_.assumptions.push_back(
-          {"A-QUOTA", fmt::format("a LimitRange adds {} to the pods, because the ResourceQuota {} "
-                                  "rejects them otherwise",
-                                  listed(unstated), name)});
-    }
   }
 
  private:
@@ -264,10 +229,13 @@ class QuotaCheck {
   };
 
   [[nodiscard]] Need need_of(const std::string& quota, const std::string& key) const {
+    const double defaults = lookup(defaults_, key);
     const double growth =
-        end_ == nullptr ? 0 : std::max(0.0, end_->used(quota, key) - start_.used(quota, key));
+        end_ == nullptr
+            ? 0
+            : std::max(0.0, end_->used(quota, key) + defaults - start_.used(quota, key));
     if (peak_.contains(key)) {
-      const double stated = peak_.at(key) > 0 ? peak_.at(key) : growth;
+      const double stated = peak_.at(key) > 0 ? peak_.at(key) + defaults : growth;
       return {stated, stated};
     }
 
@@ -285,41 +253,34 @@ class QuotaCheck {
 
     // No pod that exists only meanwhile is larger than the largest that stays.
     const double objects = new_pods * (counts_claims(key) ? latest.most_claims : 1);
-    return {least, std::max(least, growth + objects * lookup(latest.largest, key))};
+    return {least, std::max(least, growth + defaults + objects * lookup(latest.largest, key))};
   }
 
   const NamespaceUsage& start_;
   const NamespaceUsage* end_;
   plan::Plan& plan_;
   ObjectPointers started_;
+  QuotaAmounts defaults_;
   QuotaAmounts peak_;
 };
 
-/// The quotas of one namespace, and what its objects use at the start. It points into the inputs.
-class NamespaceQuotas {
- public:
-  NamespaceQuotas(const InputSet& inputs, const std::string& name_space)
-      : quotas_(quotas_among(given_objects(name_space, inputs))),
-        start_(quotas_.empty() ? ObjectPointers() : objects_in(name_space, inputs.kube)) {}
-
-  [[nodiscard]] bool empty() const { return quotas_.empty(); }
-
-  /// `end` is null if there is no next state.
-  void check(const NamespaceUsage* end, bool starts_pods, plan::Plan& plan) const {
-    QuotaCheck check(start_, end, plan);
-    for (const auto& [name, quota] : quotas_) check.run(name, quota, starts_pods);
+void check_workloads(const std::vector<kube::Workload>& workloads, plan::Plan& plan) {
+  kube::Successors successors;
+  for (const kube::Workload& workload : workloads) {
+    for (const kube::StartObstacle& obstacle : successors.obstacles({.workload = &workload})) {
+      if (!obstacle.is_certain()) {
+        append_once(plan.assumptions, judge::assumption_of(obstacle));
+        continue;
+      }
+      plan.warnings.push_back(
+          {obstacle.stage == kube::StartObstacle::Stage::Quota ? "U-QUOTA" : "U-ADMISSION",
+           plan::Severity::Danger,
+           fmt::format("{}. {}.", report::capitalized(obstacle.text),
+                       report::capitalized(obstacle.fix)),
+           {},
+           {}});
+    }
   }
-
- private:
-  std::map<std::string, Quota> quotas_;
-  NamespaceUsage start_;
-};
-
-/// Kubernetes also accepts amounts that are too large for a Quantity. They cap nothing.
-bool is_valid_amount(std::string_view text) {
-  const std::size_t unit = std::min(text.find_first_not_of("0123456789."), text.size());
-  return kube::parse_quantity(text) ||
-         (unit > 0 && kube::parse_quantity(fmt::format("0{}", text.substr(unit))));
 }
 
 }  // namespace
@@ -329,7 +290,7 @@ Status validate_quotas(const InputSet& inputs) {
     if (text_at(*object, {"kind"}) != "ResourceQuota") continue;
     for (const doc::Tree* map : {object->at({"spec", "hard"}), object->at({"status", "used"})}) {
       for (const auto& [key, amount] : doc::entries_of(map)) {
-        if (is_valid_amount(amount.text())) continue;
+        if (kube::is_valid_amount(amount.text())) continue;
         return fail(
             fmt::format("{} of the ResourceQuota {}: {}: expected an amount such as 20 or 64Gi",
                         visible(key), visible(text_at(*object, {"metadata", "name"})),
@@ -341,33 +302,30 @@ Status validate_quotas(const InputSet& inputs) {
   return {};
 }
 
-void check_quotas(const InputSet& inputs,
-                  const std::function<std::optional<operators::NextState>()>& next_state,
-                  plan::Plan& plan) {
-  if (plan.steps.empty()) return;
+std::shared_ptr<const kube::Admission> admission_of(const InputSet& inputs,
+                                                    const std::string& name_space) {
+  return kube::read_admission(given_objects(name_space, inputs), name_space);
+}
+
+void check_admission(const InputSet& inputs, const EditFacts& edit,
+                     const std::function<std::optional<operators::NextState>()>& next_state,
+                     plan::Plan& plan) {
+  if (plan.steps.empty() || edit.objects.empty()) return;
+  check_workloads(edit.workloads, plan);
+
   const std::string name_space = cluster_fact(plan, "namespace");
-  const NamespaceQuotas quotas(inputs, name_space);
-  if (quotas.empty()) return;
+  const auto admission = admission_of(inputs, name_space);
+  if (!admission || admission->quotas.empty()) return;
 
   const auto state = next_state();
   const InputSet next = state ? operators::state_inputs(state->files, "", 0) : InputSet();
+  const NamespaceUsage start(objects_in(name_space, inputs.kube));
   const NamespaceUsage end(objects_in(name_space, next.kube));
   const plan::Totals& totals = plan.totals;
   const bool starts_pods =
       totals.added > 0 || totals.replaced > 0 || totals.restarted > 0 || totals.recreated > 0;
-  quotas.check(state ? &end : nullptr, starts_pods, plan);
-}
-
-void check_quotas_of_waves(const InputSet& inputs, operators::Pool& pool) {
-  // The pool outlives the caller's inputs.
-  const auto kept = std::make_shared<const InputSet>(inputs);
-  for (auto& database : pool.databases) {
-    NamespaceQuotas quotas(*kept, database->facts().name_space);
-    if (quotas.empty()) continue;
-    database->further_check = [kept, quotas = std::move(quotas)](plan::Plan& drain) {
-      if (!drain.steps.empty()) quotas.check(nullptr, /*starts_pods=*/true, drain);
-    };
-  }
+  QuotaCheck check(start, state ? &end : nullptr, *admission, plan);
+  for (const auto& [name, quota] : admission->quotas) check.run(name, quota, starts_pods);
 }
 
 }  // namespace ballast::engine

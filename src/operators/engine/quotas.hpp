@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-// Compares what a plan needs with the ResourceQuotas among the inputs.
+// Asks whether the API server admits the pods and PVCs of an edit. kube::Successors judges each of
+// them, and this file adds whether all of them together fit in the ResourceQuotas.
 //
 // A plan states its peak for pods, requests and disk. A quota can also cap limits, PVCs and single
 // StorageClasses, which only the objects of the next state show, and only for the end of the plan.
@@ -14,12 +15,14 @@ namespace ballast::engine {
 /// Fails if a quota has an invalid amount, which the other functions would skip.
 Status validate_quotas(const InputSet& inputs);
 
-/// `next_state` is called at most once, and only if a quota applies. It may return none.
-void check_quotas(const InputSet& inputs,
-                  const std::function<std::optional<operators::NextState>()>& next_state,
-                  plan::Plan& plan);
+/// With the objects beside the desired manifests. Null if nothing restricts the namespace.
+std::shared_ptr<const kube::Admission> admission_of(const InputSet& inputs,
+                                                    const std::string& name_space);
 
-/// Makes each wave of the pool's database get the same check as a drain.
-void check_quotas_of_waves(const InputSet& inputs, operators::Pool& pool);
+/// `next_state` is called at most once, and only if a quota applies. It may return none. A
+/// temporary drain is no edit, and has been checked by OutageJudge.
+void check_admission(const InputSet& inputs, const EditFacts& edit,
+                     const std::function<std::optional<operators::NextState>()>& next_state,
+                     plan::Plan& plan);
 
 }  // namespace ballast::engine

@@ -33,10 +33,14 @@ PodHealth read_pod_health(const doc::Tree& pod) {
     health.cannot_start |= one.type == "PodScheduled" && !one.holds;
     health.is_disruption_target |= one.type == "DisruptionTarget" && one.holds;
   }
+  health.mounts_claim = std::ranges::any_of(
+      items_of(pod.at({"spec", "volumes"})),
+      [](const doc::Tree& volume) { return volume.find("persistentVolumeClaim") != nullptr; });
   return health;
 }
 
 void read_claim_health(const doc::Tree& object, const std::string& name, ObjectHealth& health) {
+  health.lists_claims = true;
   if (object.at({"metadata", "deletionTimestamp"}) != nullptr) {
     health.lost_claims[name] = "is being deleted";
   } else if (text_at(object, {"status", "phase"}) == "Lost") {
@@ -107,6 +111,8 @@ ObjectHealth read_object_health(const std::vector<doc::Tree>& objects,
     if (kind == "Pod") health.pods[name] = read_pod_health(object);
     if (kind == "PersistentVolumeClaim") read_claim_health(object, name, health);
   }
+  health.admission = kube::read_admission(
+      mapped(objects, [](const doc::Tree& object) { return &object; }), cluster.name_space);
   if (const std::vector<OperatorPod> found = operator_pods(objects, cluster); !found.empty()) {
     read_operator_health(found, cluster, health);
   } else {

@@ -4,11 +4,13 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "doc/tree.hpp"
+#include "kube/admission.hpp"
 #include "operators/input/operator_scope.hpp"
 #include "operators/input/state_record.hpp"
 
@@ -22,6 +24,7 @@ struct PodHealth {
   bool was_oom_killed = false;
   bool cannot_start = false;  ///< it crashes, lacks its image or fits on no node
   bool is_disruption_target = false;
+  bool mounts_claim = false;
   std::string waiting_reason{};  ///< of a container that does not start, such as CrashLoopBackOff
 };
 
@@ -38,9 +41,11 @@ struct ObjectHealth {
   std::map<std::string, PodHealth> pods;           ///< of the cluster's namespace
   std::map<std::string, std::string> lost_claims;  ///< "is Lost" or "is being deleted", by PVC
   std::vector<std::string> short_claims;           ///< those that are smaller than their request
-  bool is_deleted = false;                         ///< the custom resource
+  bool lists_claims = false;
+  bool is_deleted = false;  ///< the custom resource
   OperatorHealth operator_health = OperatorHealth::NotGiven;
-  std::string operator_text;  ///< a clause on why it is Down or Elsewhere
+  std::string operator_text;                         ///< a clause on why it is Down or Elsewhere
+  std::shared_ptr<const kube::Admission> admission;  ///< null if nothing restricts the namespace
 };
 
 /// The assumption with which the kubectl plugin records that the operator is Hidden.

@@ -77,6 +77,7 @@ constexpr auto kReadKinds = std::to_array<ReadKind>({
     {"CustomResourceDefinition"},
     {"DaemonSet"},
     {"Deployment", true},
+    {"LimitRange"},
     {"Namespace", true},
     {"Node"},
     {"PersistentVolume"},

@@ -118,12 +118,14 @@ class SharedKinds {
     find_operator();
     find_nodes();
     find_prepared_nodes();
+    find_unlisted_claims();
     for (const Pod& pod : state_.pods) {
       find_in_pod(pod);
       if (!pod.is_leaving) find_in_claims(pod);
       if (!pod.is_leaving && pod.is_stateful && pod.failure.empty()) find_threat(pod);
     }
-    if (question_.purpose != Purpose::Drain) append_all(found_, stranded_pods(state_));
+    if (question_.purpose != Purpose::Drain)
+      append_all(found_, stranded_pods(state_, question_.purpose));
     if (question_.purpose == Purpose::Health)
       append_all(found_, budget_conditions(state_, question_));
   }
@@ -270,6 +272,19 @@ class SharedKinds {
                                "",
                                pod.role});
     }
+  }
+
+  /// A PVC that is being deleted takes the data with it as soon as its pod stops.
+  void find_unlisted_claims() {
+    if (!state_.has_pods || health_.lists_claims ||
+        contains(state_.assumptions, "A-NO-CLAIMS", &CodedText::code))
+      return;
+    const auto pods = filtered(
+        state_.pods, [&](const Pod& pod) { return lookup(health_.pods, pod.name).mounts_claim; },
+        &Pod::id);
+    if (!pods.empty())
+      add(Kind::ClaimsNotGiven,
+          {"no PVC of the pods is being deleted (the inputs list none)", pods});
   }
 
   void find_in_claims(const Pod& pod) {

@@ -36,6 +36,7 @@
 #include "ballast/plan.hpp"
 #include "core/result.hpp"
 #include "kube/scheduling_state.hpp"
+#include "kube/successor.hpp"
 #include "operators/input/object_health.hpp"
 #include "operators/judge/table.hpp"
 
@@ -77,7 +78,8 @@ struct Pod {
   bool is_given_up = false;  ///< the database no longer waits for it
   std::vector<std::string> claims{};
   bool lacks_claim = false;
-  bool is_dispensable = false;  ///< the database has restored all that it held
+  bool is_dispensable = false;                       ///< the database has restored all that it held
+  std::shared_ptr<const kube::Workload> workload{};  ///< null if nothing restricts its namespace
 };
 
 /// Pods whose failures add up, so that one PodDisruptionBudget must cover them all.

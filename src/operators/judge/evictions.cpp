@@ -2,34 +2,53 @@
 #include "operators/judge/evictions.hpp"
 
 #include <map>
+#include <utility>
+
+#include "core/collect.hpp"
+#include "core/find.hpp"
 
 namespace ballast::judge {
-namespace {
 
-/// The objects when all nodes are back and uncordoned.
-std::shared_ptr<const kube::SchedulingState> after_return(kube::SchedulingState state) {
-  for (kube::Machine& node : state.nodes) kube::bring_back(node);
-  return std::make_shared<const kube::SchedulingState>(std::move(state));
-}
-
-}  // namespace
-
-Conditions stranded_pods(const State& state) {
-  if (state.objects.nodes.empty()) return {};
-  std::map<std::string, std::string> ids;
-  for (const Pod& pod : state.pods) ids.emplace(pod.name, pod.id);
-
+Conditions stranded_pods(const State& state, Purpose purpose) {
   // A cordon and the outage of a node end, but any other reason outlasts the stop of the pod.
-  const auto later = after_return(state.objects);
-  const kube::VolumeBinder volumes(later);
+  kube::SchedulingState later = state.objects;
+  for (kube::Machine& node : later.nodes) kube::bring_back(node);
+  kube::Successors successors(std::move(later));
+
+  std::map<std::string, const kube::PodRules*> running;
+  for (const kube::PodPointer& pod : state.objects.pods) {
+    if (kube::is_drained(*pod) && (state.name_space.empty() || pod->name_space == state.name_space))
+      running.emplace(pod->name, pod.get());
+  }
+
   Conditions found;
-  for (const kube::PodPointer& pod : later->pods) {
-    const bool is_own = ids.contains(pod->name) &&
-                        (state.name_space.empty() || pod->name_space == state.name_space);
-    if (const auto hang = is_own ? kube::stranding_of(*pod, *later, volumes) : std::nullopt)
-      found.emplace_back(condition_of(Kind::PodStranded, *hang)).pods = {ids.at(pod->name)};
+  for (const Pod& pod : state.pods) {
+    kube::Successor successor{pod.workload.get(), lookup(running, pod.name)};
+    kube::PodRules unspread;
+    if (purpose == Purpose::Edit) {
+      // An edit has templates of its own to admit. Its simulation checks the spread of each pod
+      // that restarts, which is too slow to repeat for all the others.
+      successor.workload = nullptr;
+      if (successor.stopped != nullptr && !successor.stopped->spread.empty()) {
+        unspread = *std::exchange(successor.stopped, &unspread);
+        unspread.spread.clear();
+      }
+    }
+
+    for (const kube::StartObstacle& obstacle : successors.obstacles(successor)) {
+      if (!obstacle.is_certain()) continue;
+      Condition* known = find_by(found, obstacle.text, &Condition::text);
+      if (known == nullptr)
+        known = &found.emplace_back(condition_of(Kind::PodStranded, {obstacle.text, obstacle.fix}));
+      known->pods.push_back(pod.id);
+    }
   }
   return found;
+}
+
+CodedText assumption_of(const kube::StartObstacle& obstacle) {
+  return {obstacle.stage == kube::StartObstacle::Stage::Quota ? "A-QUOTA" : "A-LIMIT-RANGE",
+          obstacle.text};
 }
 
 }  // namespace ballast::judge

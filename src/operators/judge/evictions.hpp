@@ -8,7 +8,10 @@
 namespace ballast::judge {
 
 /// The pods of the database that would not start again. OutageJudge finds those of a drain.
-Conditions stranded_pods(const State& state);
+Conditions stranded_pods(const State& state, Purpose purpose);
+
+/// The open check for an obstacle that is not certain.
+CodedText assumption_of(const kube::StartObstacle& obstacle);
 
 /// `kind` is BudgetBlocks or PodStranded.
 inline Condition condition_of(Kind kind, const kube::Hang& hang) {

@@ -135,6 +135,9 @@ class PlanWriter {
       if (one.kind == Kind::SpaceExhausted && ruling.level == Level::Danger && effects_.finishes &&
           contains(plan_.notes, "N-WRITES-RESUME", &CodedText::code)) {
         ruling = {Level::Existing, Level::Existing};
+      } else if (one.kind == Kind::PodStranded && ruling.effect == Effect::RestartsIt &&
+                 has_placed_all_pods()) {
+        continue;
       } else if (ruling.level < Level::Caution && is_relieved(one)) {
         warn(one, one.codes.plan, plan::Severity::Warning);
         has_relief = true;
@@ -160,6 +163,10 @@ class PlanWriter {
 
  private:
   [[nodiscard]] bool is_drain() const { return effects_.base == Effect::Drains; }
+  /// The scheduling model has found a node for each new pod, which may have gained a toleration.
+  [[nodiscard]] bool has_placed_all_pods() const {
+    return effects_.finishes && contains(plan_.assumptions, "A-ADMISSION", &CodedText::code);
+  }
   /// The simulation follows the free space of each TiKV store to the end of the plan.
   [[nodiscard]] bool is_relieved(const Condition& one) const {
     constexpr std::array kOfSpace{Kind::SpaceLow, Kind::ReserveNear, Kind::ServerFull,

@@ -8,8 +8,9 @@
 #include "core/collect.hpp"
 #include "core/find.hpp"
 #include "core/strings.hpp"
-#include "kube/volume_binder.hpp"
+#include "kube/successor.hpp"
 #include "operators/judge/evictions.hpp"
+#include "operators/judge/roll_findings.hpp"
 #include "plan/changes.hpp"
 #include "report/pool.hpp"
 
@@ -28,6 +29,9 @@ const Pool& with_returning_nodes(Pool& pool, const NameSet& nodes, bool is_drain
   }
   return pool;
 }
+
+/// The drain of a zone has no nodes if the inputs lack the pods, whose node is then "".
+NameSet with_unknown_node(const NameSet& nodes) { return nodes.empty() ? NameSet{""} : nodes; }
 
 /// Two cluster objects of one database may share a wave only if each knows the other's nodes.
 WaveRule sibling_rule(const DatabaseFacts& first, const DatabaseFacts& second,
@@ -81,16 +85,47 @@ OutageJudge::OutageJudge(Pool& pool, const NameSet& nodes, OutageSettings settin
     : pool_(pool),
       settings_(settings),
       unready_(nodes_where(pool, [](const auto& node) { return !node.ready; })),
-      control_plane_(nodes_where(
-          pool, [](const auto& node) { return node.labels.contains(kube::kControlPlaneLabel); })),
+      control_plane_(
+          nodes_where(pool, [](const auto& node) { return kube::is_control_plane(node.labels); })),
       facts_(mapped(pool.databases, [](const auto& database) { return database->facts(); })),
       evictions_(pool.objects),
       placement_(with_returning_nodes(pool, nodes, settings.is_drain), nodes, settings.is_drain) {
-  const kube::VolumeBinder volumes(std::make_shared<const kube::SchedulingState>(pool.objects));
-  for (const kube::PodPointer& pod : pool.objects.pods) {
-    if (!nodes.contains(pod->node)) continue;
-    if (auto hang = kube::stranding_of(*pod, pool.objects, volumes))
-      stranded_.emplace(pod->node, std::move(*hang));
+  check_successors(with_unknown_node(nodes));
+}
+
+void OutageJudge::check_successors(const NameSet& nodes) {
+  kube::Successors successors(pool_.objects);
+  const auto check = [&](const kube::Successor& successor, const std::string& node) {
+    std::vector<CodedText> doubts;
+    for (kube::StartObstacle& obstacle : successors.obstacles(successor)) {
+      if (obstacle.is_certain()) {
+        stranded_.emplace(node, kube::Hang{std::move(obstacle.text), std::move(obstacle.fix)});
+      } else {
+        doubts.push_back(judge::assumption_of(obstacle));
+      }
+    }
+    return doubts;
+  };
+
+  std::map<std::pair<std::string, std::string>, const kube::PodRules*> evicted;
+  for (const kube::PodPointer& pod : pool_.objects.pods) {
+    if (nodes.contains(pod->node) && kube::is_drained(*pod))
+      evicted.emplace(std::pair(pod->name_space, pod->name), pod.get());
+  }
+
+  for (std::size_t database = 0; database < facts_.size(); ++database) {
+    const DatabaseFacts& facts = facts_[database];
+    for (const judge::Pod& pod : facts.diagnosis.pods) {
+      if (!nodes.contains(pod.node) || pod.is_leaving) continue;
+      const auto stopped = evicted.extract({facts.name_space, pod.name});
+      append_all(doubts_[{database, pod.node}],
+                 check({pod.workload.get(), stopped ? stopped.mapped() : nullptr}, pod.node));
+    }
+  }
+
+  // Any other pod matters only if it has data. An autoscaler may add a node for the rest.
+  for (const auto& other : evicted) {
+    if (!other.second->claims.empty()) check({.stopped = other.second}, other.second->node);
   }
 }
 
@@ -105,10 +140,13 @@ Obstacle OutageJudge::node_obstacle(const NameSet& nodes) const {
 
 judge::Conditions OutageJudge::pod_conditions(const NameSet& nodes) const {
   judge::Conditions found;
-  for (const std::string& node : nodes) {
+  for (const std::string& node : with_unknown_node(nodes)) {
     const auto [first, last] = stranded_.equal_range(node);
-    for (auto hang = first; hang != last; ++hang)
-      found.push_back(judge::condition_of(judge::Kind::PodStranded, hang->second));
+    for (auto hang = first; hang != last; ++hang) {
+      // The pods of one template are rejected for the same reason.
+      if (!contains(found, hang->second.text, &judge::Condition::text))
+        found.push_back(judge::condition_of(judge::Kind::PodStranded, hang->second));
+    }
   }
   for (const kube::Hang& hang : evictions_.hangs(nodes))
     found.push_back(judge::condition_of(judge::Kind::BudgetBlocks, hang));
@@ -173,7 +211,10 @@ JudgedOutage OutageJudge::judge(const NameSet& nodes) {
     Aftermath& aftermath = aftermaths[database];
     PoolDatabase& model = *pool_.databases[database];
     WavePart part = model.next_wave(own, aftermath.fates);
-    if (model.further_check && part.margin) model.further_check(part.drain);
+    for (const std::string& node : with_unknown_node(own)) {
+      for (const CodedText& doubt : lookup(doubts_, {database, node}))
+        append_once(part.drain.assumptions, doubt);
+    }
     judge_aftermath(aftermath, part.drain);
     judge::judge_wave(facts.diagnosis,
                       {own, part.fails_over, settings_.is_drain && settings_.allows_unsafe},
@@ -213,6 +254,25 @@ CodedText moved_pods_note(const std::map<std::string, std::string>& pods) {
           "evicted pods stay on the nodes where they start again, probably " + listed(places, 12)};
 }
 
+std::vector<std::string> bare_pods(const kube::SchedulingState& objects, const NameSet& nodes) {
+  // An operator recreates the pods of its database, even if they have no owner.
+  const auto is_bare = [&](const kube::PodPointer& pod) {
+    return nodes.contains(pod->node) && kube::is_drained(*pod) && pod->controller == "" &&
+           !is_database_pod(*pod);
+  };
+  return filtered(objects.pods, is_bare,
+                  [](const kube::PodPointer& pod) { return pod->name_space + "/" + pod->name; });
+}
+
+plan::Warning bare_pod_warning(const std::vector<std::string>& pods) {
+  return {"W-BARE-POD",
+          plan::Severity::Warning,
+          fmt::format("kubectl drain stops at a pod without a controller. First delete {}",
+                      listed(pods, 3)),
+          {},
+          {}};
+}
+
 plan::Plan plan_drain(Pool pool, const NameSet& nodes, bool allows_unsafe) {
   assert(pool.databases.size() == 1);
   JudgedOutage judged =
@@ -222,6 +282,12 @@ plan::Plan plan_drain(Pool pool, const NameSet& nodes, bool allows_unsafe) {
   if (const auto pods = only.moved_pods(); !pods.empty() && !drain.steps.empty())
     drain.notes.push_back(moved_pods_note(pods));
   pool.databases.front()->add_final_tolerance(drain);
+  auto bare = bare_pods(pool.objects, nodes);
+  std::erase_if(bare, [&](const std::string& pod) {
+    return pod.starts_with(only.facts.name_space + "/") &&
+           only.facts.pods.contains(pod.substr(pod.find('/') + 1));
+  });
+  if (!bare.empty()) drain.warnings.push_back(bare_pod_warning(bare));
   if (!judged.of_nodes && judged.of_pods.empty()) return drain;
 
   if (drain.result == plan::Outcome::NoChange) {
@@ -237,12 +303,13 @@ plan::Plan plan_drain(Pool pool, const NameSet& nodes, bool allows_unsafe) {
   }
 
   // These conditions hold up the drain whichever pods the nodes have, so one stands for all.
-  const judge::Pod any{.id = "", .name = "", .role = "", .node = *nodes.begin()};
+  const NameSet down = with_unknown_node(nodes);
+  const judge::Pod any{.id = "", .name = "", .role = "", .node = *down.begin()};
   for (judge::Condition& condition : judged.of_pods) {
     condition.pods = {any.id};
     condition.codes = judge::completed({}, condition.kind, drain.system);
   }
-  judge::judge_wave({{any}, true, std::move(judged.of_pods)}, {nodes, false, allows_unsafe}, drain);
+  judge::judge_wave({{any}, true, std::move(judged.of_pods)}, {down, false, allows_unsafe}, drain);
   return drain;
 }
 

@@ -4,7 +4,7 @@
 // OutageJudge::judge() does the same for both, and for both databases:
 //
 //  1. It applies the rules of the pool: the budgets, the control plane, nodes that are not Ready,
-//     and pods that would not start again.
+//     and pods that would not start again (kube/successor.hpp).
 //  2. It places the evicted pods, and compares what each database survives afterwards
 //     (placement.hpp).
 //  3. Each database plans its preparations and computes its margin, with all evicted pods down.
@@ -79,6 +79,7 @@ class OutageJudge {
   [[nodiscard]] const kube::Evictions& evictions() const { return evictions_; }
 
  private:
+  void check_successors(const NameSet& nodes);
   [[nodiscard]] Obstacle node_obstacle(const NameSet& nodes) const;
   [[nodiscard]] judge::Conditions pod_conditions(const NameSet& nodes) const;
   [[nodiscard]] WaveRule database_rule(std::size_t database, NameSet nodes) const;
@@ -89,7 +90,9 @@ class OutageJudge {
   NameSet unready_;
   NameSet control_plane_;
   std::multimap<std::string, kube::Hang> stranded_;  ///< by node
-  std::vector<DatabaseFacts> facts_;                 ///< as they are now
+  /// What must be assumed for the new pods, by the index of their database and by node.
+  std::map<std::pair<std::size_t, std::string>, std::vector<CodedText>> doubts_;
+  std::vector<DatabaseFacts> facts_;  ///< as they are now
   kube::Evictions evictions_;
   PoolPlacement placement_;
 };
@@ -99,6 +102,11 @@ bool stands_for(const DatabaseFacts& first, const DatabaseFacts& second);
 
 /// The note that says on which nodes the pods stay. `pods` has the node of each.
 CodedText moved_pods_note(const std::map<std::string, std::string>& pods);
+
+/// The pods on the nodes at which kubectl drain stops, because nothing would recreate them, as
+/// NAMESPACE/NAME.
+std::vector<std::string> bare_pods(const kube::SchedulingState& objects, const NameSet& nodes);
+plan::Warning bare_pod_warning(const std::vector<std::string>& pods);
 
 /// The temporary drain of the pool's only database.
 plan::Plan plan_drain(Pool pool, const NameSet& nodes, bool allows_unsafe);

@@ -73,9 +73,6 @@ class PoolDatabase {
   virtual void relocate(const Destinations& moved) = 0;
   /// Gives a judged drain the fault tolerance with which it ends.
   virtual void add_final_tolerance(plan::Plan& drain) const = 0;
-
-  /// For what only the database's inputs show, such as quotas. It may be empty.
-  std::function<void(plan::Plan& drain)> further_check;
 };
 
 /// A database that no planner could load.

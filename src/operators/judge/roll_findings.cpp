@@ -195,15 +195,7 @@ void RollFindings::add_other_pods(const Pool& pool, const NameSet& nodes) {
              "the databases of {} survive these waves; kubectl ballast roll -A plans all together",
              listed(strangers, 2))});
   }
-  if (!bare.empty()) {
-    plan_.warnings.push_back(
-        {"W-BARE-POD",
-         plan::Severity::Warning,
-         fmt::format("kubectl drain stops at a pod without a controller. First delete {}",
-                     listed(bare, 3)),
-         {},
-         {}});
-  }
+  if (!bare.empty()) plan_.warnings.push_back(bare_pod_warning(bare));
 }
 
 void RollFindings::add_local_volumes(const Pool& pool, const NameSet& nodes) {

@@ -57,6 +57,7 @@ constexpr auto kKinds = std::to_array<KindRow>({
     {VolumeLost,        "volume-lost",        Grade::Unhealthy, "E - - -  - - D -  E - - D  - -", "", {"W-VOLUME-LOST"}, {"W-NOT-SETTLED", "", "W-VOLUME-LOST"}},
     {VolumeMissing,     "volume-missing",     Grade::Caution,   "E - - -  - - C -  E - - C  - -", "", {"W-NOT-SETTLED", "", "outage-no-volume"}, {"W-NOT-SETTLED", "", "W-CLAIM-MISSING"}},
     {VolumeShort,       "volume-short",       Grade::Progress,  "E - - -  - - - -  E - - -  - -", "", {"W-NOT-SETTLED"}},
+    {ClaimsNotGiven,    "claims-not-given",   Grade::Assumed,   "- - - -  - - U -  - - - U  - -", "", {"A-CLAIMS-NOT-LISTED"}},
     {BudgetBlocks,      "budget-blocks",      Grade::Note,      "- - - -  - - - -  - - - B  - -", "B-BUDGET", {"N-BUDGET-BLOCKS", "W-BUDGET"}},
     {BudgetTooLoose,    "budget-too-loose",   Grade::Note,      "- - - -  - - - -  - - - -  - -", "", {"N-BUDGET-TOO-LOOSE"}},
     {BudgetMissing,     "budget-missing",     Grade::Note,      "- - - -  - - - -  - - - -  - -", "", {"N-BUDGET-MISSING"}},

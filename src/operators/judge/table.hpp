@@ -38,6 +38,7 @@ enum class Kind : std::uint8_t {
   VolumeLost,
   VolumeMissing,
   VolumeShort,
+  ClaimsNotGiven,
   BudgetBlocks,
   BudgetTooLoose,
   BudgetMissing,

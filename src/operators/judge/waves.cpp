@@ -152,7 +152,7 @@ class RollPlanner {
   void add_nodes() {
     for (const kube::Machine& node : pool_.objects.nodes) {
       if (node.unschedulable) cordoned_.insert(node.name);
-      if (!nodes_.contains(node.name) || !node.labels.contains(kube::kControlPlaneLabel)) continue;
+      if (!nodes_.contains(node.name) || !kube::is_control_plane(node.labels)) continue;
       if (const auto loss = kube::control_plane_loss(pool_.objects.nodes, {node.name}))
         findings_.add_pool_failure("control-plane", loss->text);
     }

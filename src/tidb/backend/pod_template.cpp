@@ -182,9 +182,17 @@ void add_v1_helpers(const ComponentRow& row, const Tree& block, Tree& spec) {
       add("containers", sidecar.name, sidecar.resources_key);
   }
   if (row.component == Component::Tiflash) add("initContainers", "init", "initializer");
-  // An init container then sets the sysctls.
-  if (row.sets_sysctls && text_at(block, {"annotations", "tidb.pingcap.com/sysctl-init"}) == "true")
-    erase_keys(spec.find("securityContext"), "sysctls");
+  // A privileged init container with the resources of the main one then sets the sysctls.
+  if (!row.sets_sysctls ||
+      text_at(block, {"annotations", "tidb.pingcap.com/sysctl-init"}) != "true")
+    return;
+  if (!items_of(spec.at({"securityContext", "sysctls"})).empty()) {
+    list_at(spec, "initContainers")
+        .emplace_back(
+            container_with(row.component == Component::Tiflash ? "sysctl" : "init", &block))
+        .set("securityContext", Tree::map({{"privileged", Tree::boolean(true)}}));
+  }
+  erase_keys(spec.find("securityContext"), "sysctls");
 }
 
 Tree v1_main(std::string_view component, const Tree& block) {

@@ -13,6 +13,7 @@
 #include "tidb/checks/releases.hpp"
 #include "tidb/checks/resilience.hpp"
 #include "tidb/checks/rules.hpp"
+#include "tidb/checks/workloads.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/simulation/pd/assessment.hpp"
 #include "tidb/simulation/review.hpp"
@@ -678,7 +679,9 @@ judge::Diagnosis diagnose(const Input& input, const judge::Question& question, b
                      input.options.now};
   for (const LiveSet& set : all_sets(live)) {
     const std::size_t first = state.pods.size();
-    for (const LivePod& pod : set.pods) state.pods.push_back(judged_pod(at, set, pod));
+    const auto workload = running_workload(input, set);
+    for (const LivePod& pod : set.pods)
+      state.pods.emplace_back(judged_pod(at, set, pod)).workload = workload;
     mark_missing_claims(live, std::span(state.pods).subspan(first));
   }
   for (const std::string& name : live.pods_without_set)

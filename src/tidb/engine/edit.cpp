@@ -76,8 +76,10 @@ void assume_expansion(const LoadedCluster& cluster, Outcome& outcome) {
       flags->features.contains("VolumeReplacing") ||
       !contains(outcome.steps, Action::ExpandVolume, &Line::action))
     return;
+  // Without the pods, the plan already says that it knows nothing about what runs.
   outcome.assumptions.push_back(
-      {"A-NO-REPLACEMENT", "the operator's feature gate VolumeReplacing is off"});
+      {cluster.loaded.live.pods_known ? "A-OPERATOR-FLAGS" : "A-NO-REPLACEMENT",
+       "the operator's feature gate VolumeReplacing is off (the inputs lack the operator)"});
 }
 
 /// The plan of a changed input.

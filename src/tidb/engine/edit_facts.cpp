@@ -6,9 +6,11 @@
 #include "core/strings.hpp"
 #include "doc/access.hpp"
 #include "kube/object.hpp"
+#include "operators/engine/quotas.hpp"
 #include "operators/state/writer.hpp"
 #include "tidb/backend/manifests.hpp"
 #include "tidb/checks/drain.hpp"
+#include "tidb/checks/workloads.hpp"
 #include "tidb/engine/questions.hpp"
 #include "tidb/model/live.hpp"
 #include "tidb/simulation/moved_sets.hpp"
@@ -133,6 +135,10 @@ engine::EditFacts edit_facts(const LoadedCluster& cluster, const Input& input,
                           .companions = budgets_to_apply(cluster, input),
                           .growth = capacity_growth(input, planned.outcome.steps),
                           .shows_progress = input.live.pods_known};
+  facts.workloads = started_workloads(
+      input, planned.outcome.steps,
+      engine::admission_of(cluster.inputs,
+                           input.desired.ns.empty() ? input.live.ns : input.desired.ns));
   facts.fits_responses =
       input.live.stores_known && total_replicas(input.desired.of(Component::Tikv)) ==
                                      std::ranges::count_if(input.live.stores, [](const Store& one) {

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: BSD-2-Clause
+// What the admission plugin LimitRanger does to pods and PVCs.
+#pragma once
+
+#include <cstdint>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "doc/tree.hpp"
+
+namespace ballast::kube {
+
+/// The spec of a pod with the requests and limits that the API server fills in. If several of the
+/// LimitRange objects have a default for one resource, the first one wins.
+doc::Tree with_default_amounts(doc::Tree spec, std::span<const doc::Tree> ranges);
+
+/// Why the pod is rejected, as clauses that name the LimitRange.
+std::vector<std::string> pod_limit_violations(const doc::Tree& spec,
+                                              std::span<const doc::Tree> ranges);
+
+/// Likewise for a PVC of this size.
+std::vector<std::string> claim_limit_violations(std::int64_t bytes,
+                                                std::span<const doc::Tree> ranges);
+
+/// False if an amount is no quantity. The other functions skip such an amount.
+bool has_valid_amounts(const doc::Tree& range);
+
+}  // namespace ballast::kube
