@@ -10,6 +10,7 @@
 
 #include "ballast/plan.hpp"
 #include "doc/tree.hpp"
+#include "kube/successor.hpp"
 #include "operators/engine/proposal.hpp"
 #include "operators/input/sources.hpp"
 #include "operators/judge/survival.hpp"
@@ -35,6 +36,8 @@ struct EditFacts {
   bool shows_progress = false;  ///< the inputs show whether the operator has finished
   bool fits_responses = true;   ///< the database's own responses show the desired number of servers
   operators::SpreadAdvice spread{};
+  /// Those of which the plan creates pods or PVCs, if something restricts their namespace.
+  std::vector<kube::Workload> workloads{};
 
   // These are set only for Request::wants_proposals.
 

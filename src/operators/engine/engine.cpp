@@ -135,7 +135,6 @@ Answer judged_question(InputSet inputs, Request request, std::string_view usage_
   assert(answer->plan.has_value() == (!answer->health && !answer->pool));
 
   if (answer->health) conclude(*answer->health);
-  if (answer->pool) check_quotas_of_waves(inputs, *answer->pool);
   if (answer->pool && request.asks<Roll>()) {
     auto roll = answer_roll(std::move(*answer->pool), request);
     if (!roll) return rejection({std::string(usage_code), "-", roll.error().message});
@@ -147,8 +146,8 @@ Answer judged_question(InputSet inputs, Request request, std::string_view usage_
   if (answer->state) answer->input_names = source_names(inputs);
   plan::Plan& plan = *answer->plan;
   record_request(request, inputs, plan);
-  check_quotas(
-      inputs, [&] { return final_state(inputs, request, simulate, *answer); }, plan);
+  check_admission(
+      inputs, answer->edit, [&] { return final_state(inputs, request, simulate, *answer); }, plan);
   add_comparison(request, plan);
   if (request.comparison.looks_past_blocks) look_past_blocks(inputs, request, simulate, plan);
   if (request.saved != nullptr) answer->check = compare_with_saved(request, plan);
