@@ -21,6 +21,7 @@
 #include "kubectl/cluster_result.hpp"
 #include "kubectl/gate/comparison.hpp"
 #include "kubectl/overview.hpp"
+#include "kubectl/read/other_pods.hpp"
 #include "kubectl/read/readers.hpp"
 #include "kubectl/roll/roll.hpp"
 #include "operators/cli/planner.hpp"
@@ -294,6 +295,7 @@ class PluginRun {
              std::ranges::none_of(options_.drain.nodes, is_used) && zones_of(capture).empty();
     });
     check_control_plane();
+    if (auto row = other_pods_row(options_, surroundings_, captures_)) rows_.push_back(*row);
     const auto is_complete = [](const Capture& one) { return !one.error && one.has_pod_list; };
     for (const std::string& node : options_.drain.nodes) {
       if (!surroundings_.node_names.contains(node) && std::ranges::all_of(captures_, is_complete))
