@@ -98,7 +98,7 @@ def main():
         fdb = {"status": (["--status", DENSITY / "status.json"], []), "pods": (["--kube", DENSITY / "pods.json"], []),
                "nodes": (["--nodes", nodes, "--pvs", classes, "--pvs", volumes], [])}
         for edit in FDB_EDITS:
-            trial.subsets(["hfdb", "plan", "--current", DENSITY / "cluster.yaml", "--set", edit], fdb)
+            trial.subsets(["hfdb", "plan", "--current", DENSITY / "cluster.yaml", "--operator-version=2.33", "--set", edit], fdb)
         for edit in TIDB_EDITS:
             trial.subsets(["htidb", "plan", "--current", TIDB / "figures/values-fig1.yaml", "--set", edit], tidb_inputs())
         trial.subsets(["hbal", "-t", TIERS, "--summary"], {"storage": ([], ["--ignore-storage"])})
