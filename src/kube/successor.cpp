@@ -292,10 +292,10 @@ std::string Successors::placement_failure(const PodRules& stopped, const Resourc
     const NodeFilter filter(places_, loads_, volumes, pod);
     if (filter.feasible_nodes().empty()) {
       const std::string refusal = filter.refusal(node);
-      cause = fmt::format("{}{}{}",
-                          volumes.bound_node(pod) ? "local volume, "
-                                                  : "no other node accepts it, and its own fails: ",
-                          pod.requests.contains(refusal) ? "insufficient " : "", refusal);
+      const std::string place = volumes.bound_node(pod)
+                                    ? "local volume, "
+                                    : fmt::format("no node accepts it; on {}: ", stopped.node);
+      cause = place + (pod.requests.contains(refusal) ? "insufficient " : "") + refusal;
     }
   }
 
