@@ -38,7 +38,7 @@ def draw_resources(draw, sizes):
     """`sizes` are indexes into AMOUNTS."""
     resources = {"requests": {}, "limits": {}}
     for name, amounts in AMOUNTS.items():
-        for kind, size in zip(resources, sorted(draw.choices(sizes, k=2))):
+        for kind, size in zip(resources, sorted(draw.choices(sizes, k=2)), strict=True):
             if draw.random() < 0.8:
                 resources[kind][name] = amounts[size]
     return {kind: amounts for kind, amounts in resources.items() if amounts}
@@ -107,7 +107,7 @@ def draw_limits(draw):
         item = collections.defaultdict(dict)
         for name, amounts in AMOUNTS.items():
             sizes = sorted([0, *draw.choices(range(5), k=len(keys) - 2), draw.choice([3, 4, 4])])
-            for key, size in zip(keys, sizes):
+            for key, size in zip(keys, sizes, strict=True):
                 if draw.random() < 0.2:
                     item[key][name] = amounts[size]
             if draw.random() < 0.08:
@@ -169,7 +169,8 @@ def rejections(planner, old, new, objects, directory):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--count", type=int, default=1500 if harness.IS_LONG else 150, help="the number of combinations (default: 150, or 1500 with BALLAST_LONG=1)")
+    parser.add_argument("--count", type=int, default=1500 if harness.IS_LONG else 150,
+                        help="the number of combinations (default: 150, or 1500 with BALLAST_LONG=1)")
     options = harness.parse_args(parser)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))
     draw = random.Random(options.seed)
@@ -181,7 +182,7 @@ def main():
             time.sleep(1)  # The admission plugins read from caches.
             drawn = [(planner, base({})[0], *build(draw), objects) for (planner, base, build), objects in cases]
             reasons = [dry_run(server, objects[0]["metadata"]["name"], spec) for *_, spec, objects in drawn]
-        for (planner, old, new, spec, objects), reason in zip(drawn, reasons):
+        for (planner, old, new, spec, objects), reason in zip(drawn, reasons, strict=True):
             found = rejections(planner, old, new, objects, directory)
             result = "differ" if bool(found) != bool(reason) else "rejected by both" if found else "admitted by both"
             counts[result] += 1

@@ -100,7 +100,7 @@ class Failures(unittest.TestCase):
                 self.assertEqual(run(files, "plan", "--set=version=7.3.78")["verdict"] in ("unsafe", "blocked"), zones == 0)
 
     def test_a_dead_pod_without_data_is_no_risk(self):
-        self.assertEqual(run(state("healed-failure-still-counts/input"), "plan", "--set=version=7.3.78")["verdict"], "safe")
+        self.assertEqual(run(state("healed-failure-still-counts/input"), "plan", "--set=version=7.3.78", "--operator-version=2.33")["verdict"], "safe")
 
     def test_only_the_operator_can_confirm_the_exclusion_of_a_dead_pod(self):
         plan = run(state("dead-replica-counts-as-healed/control"), "plan", "--set=processGroupsToRemove=[storage-1]")

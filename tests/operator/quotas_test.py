@@ -57,7 +57,8 @@ class Quotas(unittest.TestCase):
 
     def test_a_roll_agrees_with_a_drain(self):
         for tool, drain in (("hfdb", ["drain", "--temporary"]), ("htidb", ["drain"])):
-            for given, result in ((quota("pods", 11, 11), SAFE), (quota("pods", 5, 11), ("blocked", [])), (quota("pods", 5, 11, scopes=["PriorityClass"]), OPEN)):
+            for given, result in ((quota("pods", 11, 11), SAFE), (quota("pods", 5, 11), ("blocked", [])),
+                                  (quota("pods", 5, 11, scopes=["PriorityClass"]), OPEN)):
                 for words in (["roll"], [*drain, "--node=node-2"]):
                     self.assertEqual(judge(tool, given, *words, "-"), result, (tool, words))
 
