@@ -63,6 +63,9 @@ class LastLine(ClusterTest):
         drain = ["drain", "--node", "node-1", "--temporary"]
         self.assertIn("kubectl cordon node-1", self.plugin([self.fdb, self.tidb], *drain, status=0))
         self.fail_pod(self.tidb, "ledger-tikv-3")
+        # The failure closes TiDB's budget, which holds up the drain for both clusters.
+        self.assertIn("Blocked: 2 of 2 clusters", self.plugin([self.fdb, self.tidb], *drain, status=3))
+        self.tidb.objects.remove(self.tidb.budget)
         for options in ([], ["-v"], ["-o", "markdown"], ["-o", "markdown", "--summary"]):
             text = self.plugin([self.fdb, self.tidb], *drain, *options, status=3)
             self.assertEqual(text.splitlines()[-1].strip("*"), "Blocked: 1 of 2 clusters (db/tc/ledger). Do not drain node-1.")
