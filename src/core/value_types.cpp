@@ -175,7 +175,6 @@ bool is_quotable(std::string_view text) {
   const std::string_view unit = trimmed(text.substr(end));
   const bool has_unit =
       end > 0 && unit.size() <= kLongestUnit && is_plain_value(text.substr(0, end));
-  // The gate recognizes an error about an unknown value by its placeholder.
   return has_unit || is_plain_value(text) || has_stand_in(text) || matches_glob("*${*}*", text);
 }
 

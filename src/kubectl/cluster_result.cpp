@@ -102,22 +102,16 @@ std::vector<Diagnostic> errors_on(const Planners::Call& call, const operators::I
 
 std::string error_key(const Diagnostic& error) { return error.path + error.message; }
 
-/// A message need not quote its value, so two different mistakes in one field can read alike.
-bool is_edited_field(const Capture& capture, const std::string& path) {
-  const auto leaves_of = [&](const std::vector<Manifest>& manifests) {
-    Words texts;
-    for (const Manifest& manifest : manifests) {
-      doc::each_leaf(manifest.object, "", false,
-                     [&](const std::string& own, const doc::Tree& leaf) {
-                       if (operators::without_items(path).ends_with(operators::without_items(own)))
-                         texts.push_back(leaf.text());
-                     });
-    }
-    return texts;
-  };
-  const Words earlier = leaves_of(capture.base);
-  return !std::ranges::all_of(leaves_of(capture.manifests),
-                              [&](const std::string& text) { return contains(earlier, text); });
+/// The values of the field that an error is about, which its message need not quote.
+Words values_at(const std::vector<Manifest>& manifests, const Diagnostic& error) {
+  const std::string field = operators::without_items(error.path);
+  Words values;
+  for (const Manifest& manifest : manifests) {
+    doc::each_leaf(manifest.object, "", false, [&](const std::string& path, const doc::Tree& leaf) {
+      if (field.ends_with(operators::without_items(path))) values.push_back(leaf.text());
+    });
+  }
+  return values;
 }
 
 /// Whether each error is about an unknown value, or is also one of the base revision.
@@ -140,9 +134,14 @@ bool are_errors_inherited(const Options& options, const Planners::Call& call,
   append_all(found, errors);
   const Words earlier = mapped(errors_of(capture.base), error_key);
   return std::ranges::all_of(found, [&](const Diagnostic& error) {
-    return !error.place.file.empty() &&
-           (repo::has_placeholder(error.message) ||
-            (contains(earlier, error_key(error)) && !is_edited_field(capture, error.path)));
+    const Words values = values_at(capture.manifests, error);
+    const bool is_unknown = repo::has_placeholder(error.message) ||
+                            (!values.empty() && std::ranges::all_of(values, repo::has_placeholder));
+    const Words old_values = values_at(capture.base, error);
+    const bool is_old =
+        contains(earlier, error_key(error)) &&
+        std::ranges::all_of(values, [&](const auto& one) { return contains(old_values, one); });
+    return !error.place.file.empty() && (is_unknown || is_old);
   });
 }
 

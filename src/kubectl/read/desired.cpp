@@ -273,7 +273,9 @@ class DesiredReader {
     }
     const bool is_merged = edit.live != nullptr && !options_.is_offline;
     std::erase_if(found, [&](const operators::Violation& one) {
-      return one.is_wrong_type() || (options_.compares() && repo::has_placeholder(one.message)) ||
+      return one.is_wrong_type() ||
+             (options_.compares() &&
+              repo::has_placeholder(one.message + one.value.for_parsing().value())) ||
              (is_merged && one.kind == operators::Violation::Kind::Missing);
     });
     if (found.empty()) return {};
