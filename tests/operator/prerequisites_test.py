@@ -54,6 +54,23 @@ class FoundationDb(unittest.TestCase):
         self.assertEqual(self.plan(self.alone(IN_REGIONS), KNOB)["verdict"], "safe")
         self.assertEqual(self.plan(self.files({"bank": BASE}), "--set=databaseConfiguration.resolvers=2")["verdict"], "safe")
 
+    def with_pod_spec(self, **fields):
+        return self.files({"bank": merged(BASE, {"processes": {"general": {"podTemplate": {"spec": {"containers": [], **fields}}}}})})
+
+    def test_a_second_change_hides_no_item_that_has_only_a_name(self):
+        files, pod = self.with_pod_spec(imagePullSecrets=[{"name": "registry"}]), "processes.general.podTemplate.spec"
+        for others in ([], [f"--set={pod}.terminationGracePeriodSeconds=60"]):
+            plan = self.plan(files, f"--set={pod}.imagePullSecrets=null", *others)
+            self.assertEqual(plan["verdict"], "unchecked")
+            self.assertIn(f"spec.{pod}.imagePullSecrets[registry].name", [one["path"] for one in plan["differences"]])
+
+    def test_the_template_of_a_class_drops_the_service_account(self):
+        files, pod = self.with_pod_spec(serviceAccountName="monitor"), "--set=processes.storage.podTemplate.spec"
+        edit = [f"{pod}.containers=[]", f"{pod}.terminationGracePeriodSeconds=60"]
+        plan = self.plan(files, *edit)
+        self.assertLessEqual({"pod-permissions", "own-template"}, codes(plan, "warnings", "notes"))
+        self.assertEqual(self.plan(files, *edit, f"{pod}.serviceAccountName=monitor")["verdict"], "safe")
+
     def test_objects_disagree_without_a_fight(self):
         plan = self.plan(self.files(IN_REGIONS), "--set=lockOptions.disableLocks=true")
         self.assertEqual(plan["verdict"], "caution")

@@ -337,9 +337,9 @@ class Fdb(Stages):
 
     def test_localities_come_first(self):
         inputs = self.write(hosts=12, data_pods=9, voters=9, is_unified=True, has_zone_rule=True)
-        for edit, field in (("redundancy_mode=three_data_hall", "customParameters[0]"), ("regions=[{datacenters: [{id: dc1, priority: 1}]}]", "customParameters[0]")):
+        for edit in ("redundancy_mode=three_data_hall", "regions=[{datacenters: [{id: dc1, priority: 1}]}]"):
             route = self.route(inputs, f"--set=databaseConfiguration.{edit}")
-            self.assertEqual((assignments(route)[0][0].split("=")[0].split(".")[-1], route["end_differs"]), (field, True))
+            self.assertEqual((assignments(route)[0][0].split("=")[0].split(".")[-1], route["end_differs"]), ("customParameters[0]", True))
 
     def test_the_unified_image_replaces_no_variable_in_the_field_data_hall(self):
         inputs = self.write(hosts=12, data_pods=9, voters=9, is_unified=True, has_zone_rule=True)
