@@ -175,7 +175,10 @@ bool is_quotable(std::string_view text) {
   const std::string_view unit = trimmed(text.substr(end));
   const bool has_unit =
       end > 0 && unit.size() <= kLongestUnit && is_plain_value(text.substr(0, end));
-  return has_unit || is_plain_value(text) || has_stand_in(text) || matches_glob("*${*}*", text);
+  const bool is_placeholder = (text.starts_with(kStandIn) || text.starts_with(kUnknownValue) ||
+                               matches_glob("${*}", text)) &&
+                              has_only(text, "${}_-");
+  return has_unit || is_placeholder || is_plain_value(text);
 }
 
 std::string quoted_value(std::string_view text, std::string_view instead) {

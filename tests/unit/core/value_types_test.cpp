@@ -52,6 +52,8 @@ TEST_CASE("a message quotes a misspelled amount, but no other text") {
   CHECK(about_value("10Gb", "expected a quantity") == "\"10Gb\": expected a quantity");
   CHECK(about_value("made-up", "expected a quantity") == "expected a quantity");
   CHECK(quoted_value("12345678") == "a string");
+  CHECK(quoted_value("${HOST}") == "\"${HOST}\"");
+  CHECK(quoted_value("--password=made-up --host=${HOST}") == "a string");
 }
 
 }  // namespace
