@@ -26,7 +26,7 @@ std::vector<Tree> items_of_type(const Tree& range, std::string_view type) {
                   [&](const Tree& item) { return text_at(item, {"type"}) == type; });
 }
 
-void add_missing(const Tree* from, Tree& to) {
+void add_absent_amounts(const Tree* from, Tree& to) {
   for (const auto& [resource, amount] : entries_of(from)) {
     if (value_at(to, {resource}).is_null()) to.set(resource, amount);
   }
@@ -37,13 +37,13 @@ void add_missing(const Tree* from, Tree& to) {
 void add_defaults(const Tree& range, Tree& resources) {
   for (const Tree& item : items_of_type(range, "Container")) {
     for (const char* key : {"default", "max"})
-      add_missing(item.find(key), map_at(resources, "limits"));
+      add_absent_amounts(item.find(key), map_at(resources, "limits"));
     for (const char* key : {"defaultRequest", "default", "max", "min"})
-      add_missing(item.find(key), map_at(resources, "requests"));
+      add_absent_amounts(item.find(key), map_at(resources, "requests"));
   }
 }
 
-std::string amount_text(std::string_view resource, double amount) {
+std::string limit_amount_text(std::string_view resource, double amount) {
   return resource == "cpu" ? format_cpu(std::llround(amount * 1000))
                            : format_bytes(std::llround(amount));
 }
@@ -61,7 +61,7 @@ class ItemCheck {
   /// A PVC has no limit, so its maximum applies to the request.
   void run(const Tree& item, bool needs_limit) {
     for (const auto& [resource, least] : amounts_as_written(item.find("min"))) {
-      const std::string rule = "at least " + amount_text(resource, least);
+      const std::string rule = "at least " + limit_amount_text(resource, least);
       if (!require("requests", resource, rule)) continue;
       for (const char* kind : {"requests", "limits"}) {
         if (amount(kind, resource).value_or(least) < least - kAmountTolerance)
@@ -70,7 +70,7 @@ class ItemCheck {
     }
 
     for (const auto& [resource, most] : amounts_as_written(item.find("max"))) {
-      const std::string rule = "at most " + amount_text(resource, most);
+      const std::string rule = "at most " + limit_amount_text(resource, most);
       if (needs_limit && !require("limits", resource, rule)) continue;
       for (const char* kind : {"limits", "requests"}) {
         if (amount(kind, resource).value_or(most) <= most + kAmountTolerance) continue;
@@ -106,7 +106,7 @@ class ItemCheck {
   void report(std::string_view kind, const std::string& resource, const std::string& rule) {
     const auto stated = amount(kind, resource);
     const std::string has =
-        stated ? fmt::format("{}.{} {}", kind, resource, amount_text(resource, *stated))
+        stated ? fmt::format("{}.{} {}", kind, resource, limit_amount_text(resource, *stated))
                : fmt::format("no {}.{}", kind, resource);
     found_.push_back(
         fmt::format("{} has {}, but the LimitRange {} demands {}", subject_, has, range_, rule));
@@ -133,8 +133,9 @@ void check_default_limits(const Tree& container, std::span<const Tree> ranges,
       if (request > limits.at(resource) + kAmountTolerance)
         found.push_back(fmt::format(
             "the container {} has requests.{} {}, but the LimitRange {} gives it a limit of {}",
-            text_at(container, {"name"}), resource, amount_text(resource, request),
-            text_at(range, {"metadata", "name"}), amount_text(resource, limits.at(resource))));
+            text_at(container, {"name"}), resource, limit_amount_text(resource, request),
+            text_at(range, {"metadata", "name"}),
+            limit_amount_text(resource, limits.at(resource))));
       break;
     }
   }
@@ -151,7 +152,7 @@ doc::Tree with_default_amounts(doc::Tree spec, std::span<const doc::Tree> ranges
       // A limit becomes the missing request before any LimitRange is applied.
       doc::Tree& resources = map_at(container, "resources");
       const doc::Tree limits = value_at(resources, {"limits"});
-      limit_ranger::add_missing(&limits, map_at(resources, "requests"));
+      limit_ranger::add_absent_amounts(&limits, map_at(resources, "requests"));
       for (const doc::Tree& range : ranges) limit_ranger::add_defaults(range, resources);
     }
   }

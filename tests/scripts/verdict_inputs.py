@@ -74,11 +74,14 @@ class Trial:
                     self.complete(words)
 
 
-def tidb_inputs():
+def tidb_inputs(scratch):
+    classes = scratch / "local-class.json"
+    classes.write_text(json.dumps({"kind": "StorageClass", "provisioner": "kubernetes.io/no-provisioner",
+                                   "volumeBindingMode": "WaitForFirstConsumer", "metadata": {"name": "local-storage"}}))
     state, infra = TIDB / "state/fig1-healthy", TIDB / "state/infra"
     return {"status": ([f"--pd={path}" for path in sorted(state.glob("pd-*.json"))], []),
             "pods": (["--kube", state / "kube.json", "--kube", infra / "pods-other.json"], []),
-            "nodes": (["--nodes", infra / "nodes.json", "--pvs", infra / "pvs-fig1.json"], [])}
+            "nodes": (["--nodes", infra / "nodes.json", "--pvs", infra / "pvs-fig1.json", "--pvs", classes], [])}
 
 
 def main():
@@ -100,7 +103,7 @@ def main():
         for edit in FDB_EDITS:
             trial.subsets(["hfdb", "plan", "--current", DENSITY / "cluster.yaml", "--operator-version=2.33", "--set", edit], fdb)
         for edit in TIDB_EDITS:
-            trial.subsets(["htidb", "plan", "--current", TIDB / "figures/values-fig1.yaml", "--set", edit], tidb_inputs())
+            trial.subsets(["htidb", "plan", "--current", TIDB / "figures/values-fig1.yaml", "--set", edit], tidb_inputs(pathlib.Path(scratch)))
         trial.subsets(["hbal", "-t", TIERS, "--summary"], {"storage": ([], ["--ignore-storage"])})
         trial.complete(["hbal", "-t", ROOT / "data/ganeti/office.data", "--summary"])
     print("\n".join(trial.problems) or "Every verdict matches its inputs.")

@@ -348,12 +348,11 @@ class ResourceReader {
   void read_admission() {
     if (readable_namespaces().empty()) return;
     const auto read_list = [&](const Resource& resource, std::set<std::string>& found_in) {
-      const Listing listing =
-          lists_.list_in(readable_namespaces(), resource.list,
-                         [&](const std::string& name_space, const doc::Tree& object) {
-                           out_.add_object(name_space, kube::trimmed_object(object));
-                           found_in.insert(name_space);
-                         });
+      Listing listing = lists_.list_in(readable_namespaces(), resource.list,
+                                       [&](const std::string& name_space, const doc::Tree& object) {
+                                         out_.add_object(name_space, kube::trimmed_object(object));
+                                         found_in.insert(name_space);
+                                       });
       record_all(resource, listing);
       return listing;
     };

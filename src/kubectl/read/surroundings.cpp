@@ -368,10 +368,10 @@ void Surroundings::add_inputs(Capture& capture, Extent extent) const {
   for (const std::size_t i : selected.objects) {
     const Object& object = objects_[i];
     const bool is_near = object.name_space == capture.index.name_space;
-    if (const auto own = capture.own_objects.find(i); own != capture.own_objects.end()) {
-      kube.push_back(own->second);
-    } else if (drained_.objects.contains(i) && capture.has_pod_list) {
-      kube.push_back(object.tree);
+    const bool is_drained = drained_.objects.contains(i) && capture.has_pod_list;
+    if (const auto own = capture.own_objects.find(i);
+        own != capture.own_objects.end() || is_drained) {
+      kube.push_back(own != capture.own_objects.end() ? own->second : object.tree);
     } else if (merges && object.is_load && !is_near) {
       Load& load = loads[object.node];
       load.name_space = object.name_space;

@@ -11,6 +11,7 @@
 #include "core/notations.hpp"
 #include "core/numbers.hpp"
 #include "core/strings.hpp"
+#include "core/value_types.hpp"
 #include "doc/toml.hpp"
 #include "kube/quantity.hpp"
 #include "operators/input/crds.hpp"
@@ -51,7 +52,7 @@ void validate_containers(const Tree& block, const Requirer& require) {
   };
   for (const Tree& variable : items_of(block.find("env"))) {
     const std::string name = text_at(variable, {"name"});
-    const std::string key = fmt::format("env[{}]", name);
+    const std::string key = fmt::format("env[{}]", name_in_path(name));
     require(name.find_first_not_of("0123456789") == 0 && std::ranges::all_of(name, is_allowed), key,
             "the name is invalid");
     const auto& sources = entries_of(variable.find("valueFrom"));

@@ -288,8 +288,8 @@ void put_set(Fingerprint& print, const SetSpec& set) {
   print.put("rollout", set.config_rollout);
   print.put("storage", fmt::format("{} {}", set.storage_class, set.storage_bytes.value_or(-1)));
   print.hide(set.data_sub_dir);
-  print.put("failover",
-            fmt::format("{} {} {}", set.max_failover, set.recover_failover, set.recover_by_uid));
+  print.put("failover", fmt::format("{} {}", set.max_failover, set.recover_failover));
+  print.hide(set.recover_by_uid);
   print.put("parallel", fmt::format("{} {}", set.scale_in_parallelism, set.scale_out_parallelism));
   for (const std::int64_t slot : set.slots) print.put("slot", slot);
   for (const Topology& topology : set.spread) {

@@ -33,8 +33,10 @@ def plans(record):
     """Returns the plan that a user gets, and the plan to perform, which differs if the first is blocked."""
     with tempfile.TemporaryDirectory() as directory:
         extract(record, pathlib.Path(directory))
-        plan = harness.plan("hfdb", *record["arguments"], cwd=directory)
-        return plan, harness.plan("hfdb", *record["arguments"], "--allow-unsafe", cwd=directory) if plan["verdict"] == "blocked" else plan
+        # The inputs have no Deployment, and perform.py waits for each pod as this release does.
+        arguments = [*record["arguments"], "--operator-version=2.33.0"]
+        plan = harness.plan("hfdb", *arguments, cwd=directory)
+        return plan, harness.plan("hfdb", *arguments, "--allow-unsafe", cwd=directory) if plan["verdict"] == "blocked" else plan
 
 
 def reports(record, plan):
